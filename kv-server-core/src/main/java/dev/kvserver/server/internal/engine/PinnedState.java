@@ -23,18 +23,15 @@ final class PinnedState implements BackupSource.State {
 
 	private static final long RETRY_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
+	/** The stored state. */
 	private final Storage.Pinned pin;
 
+	/** The index. */
 	private final StoreView view;
 
+	/** The description of this member for a snapshot. */
 	private final SnapshotMember member;
 
-	/**
-	 * Creates an instance.
-	 * @param pin the stored state
-	 * @param view the index
-	 * @param member the description of this member for a snapshot
-	 */
 	PinnedState(Storage.Pinned pin, StoreView view, SnapshotMember member) {
 		this.pin = pin;
 		this.view = view;

@@ -13,12 +13,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class Instance {
 
+	/** Its JVM. */
 	private final Process process;
 
-	/**
-	 * Creates an instance.
-	 * @param process its JVM
-	 */
 	Instance(Process process) {
 		this.process = process;
 	}

@@ -26,19 +26,14 @@ public final class EmbeddedWatches {
 
 	private static final Logger logger = LoggerFactory.getLogger(EmbeddedWatches.class);
 
+	/** Delivers the events. */
 	private final WatchLoop loop;
 
 	private final WatchAuthorizer authorizer;
 
+	/** The call for which the watches are kept; none for those of the application. */
 	private final @Nullable CallMemoryTracker call;
 
-	/**
-	 * Creates an instance.
-	 * @param loop delivers the events
-	 * @param authorizer checks permissions
-	 * @param call the call for which the watches are kept; none for those of the
-	 * application
-	 */
 	public EmbeddedWatches(WatchLoop loop, WatchAuthorizer authorizer, @Nullable CallMemoryTracker call) {
 		this.loop = loop;
 		this.authorizer = authorizer;

@@ -36,16 +36,12 @@ public interface AdminCalls {
 
 		private final KvServerOptions options;
 
+		/** Returns the engine, {@code null} while there is none. */
 		private final Supplier<@Nullable Engine> engine;
 
+		/** Returns the client URLs. */
 		private final Supplier<List<String>> clientUrls;
 
-		/**
-		 * Creates an instance.
-		 * @param options the options
-		 * @param engine returns the engine, {@code null} while there is none
-		 * @param clientUrls returns the client URLs
-		 */
 		public Local(KvServerOptions options, Supplier<@Nullable Engine> engine, Supplier<List<String>> clientUrls) {
 			this.options = options;
 			this.engine = engine;

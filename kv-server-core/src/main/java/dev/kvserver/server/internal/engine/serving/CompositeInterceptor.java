@@ -12,12 +12,9 @@ import io.grpc.ServerInterceptor;
  */
 public final class CompositeInterceptor implements ServerInterceptor {
 
+	/** In the order in which a call passes them. */
 	private final List<ServerInterceptor> interceptors;
 
-	/**
-	 * Creates an instance.
-	 * @param interceptors in the order in which a call passes them
-	 */
 	public CompositeInterceptor(List<ServerInterceptor> interceptors) {
 		this.interceptors = interceptors;
 	}

@@ -29,14 +29,9 @@ final class Endpoints {
 
 	private final Engine engine;
 
+	/** The state behind the probes. */
 	private final HealthCheck health;
 
-	/**
-	 * Creates an instance.
-	 * @param options the options
-	 * @param engine the engine
-	 * @param health the state behind the probes
-	 */
 	Endpoints(KvServerOptions options, Engine engine, HealthCheck health) {
 		this.options = options;
 		this.engine = engine;

@@ -36,16 +36,12 @@ public final class EngineHealth implements HealthCheck {
 
 	private final Engine engine;
 
+	/** Whether the application is still starting. */
 	private final BooleanSupplier starting;
 
+	/** Adds what is known about other servers to the reason of the engine. */
 	private final UnaryOperator<String> explain;
 
-	/**
-	 * Creates an instance.
-	 * @param engine the engine
-	 * @param starting whether the application is still starting
-	 * @param explain adds what is known about other servers to the reason of the engine
-	 */
 	public EngineHealth(KvServerOptions options, Engine engine, BooleanSupplier starting,
 			UnaryOperator<String> explain) {
 		this.options = options;

@@ -34,12 +34,9 @@ final class AuthRequests {
 
 	private final AuthStore auth;
 
+	/** The index of the entry that is being applied. */
 	private final LongSupplier index;
 
-	/**
-	 * Creates an instance.
-	 * @param index the index of the entry that is being applied
-	 */
 	AuthRequests(MvccStore store, AuthStore auth, LongSupplier index) {
 		this.store = store;
 		this.auth = auth;

@@ -22,16 +22,11 @@ public final class TimesFile {
 
 	private final Disk disk;
 
+	/** The data directory. */
 	private final Path directory;
 
 	private final String name;
 
-	/**
-	 * Creates an instance.
-	 * @param disk the disk
-	 * @param directory the data directory
-	 * @param name the name of the file
-	 */
 	public TimesFile(Disk disk, Path directory, String name) {
 		this.disk = disk;
 		this.directory = directory;

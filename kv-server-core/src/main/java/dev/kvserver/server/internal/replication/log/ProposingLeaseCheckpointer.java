@@ -15,10 +15,6 @@ public final class ProposingLeaseCheckpointer implements LeaseCheckpointer {
 
 	private final Proposer proposer;
 
-	/**
-	 * Creates an instance.
-	 * @param proposer accepts the entries
-	 */
 	public ProposingLeaseCheckpointer(Proposer proposer) {
 		this.proposer = proposer;
 	}

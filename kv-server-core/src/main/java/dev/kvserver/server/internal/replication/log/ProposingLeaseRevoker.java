@@ -17,10 +17,6 @@ public final class ProposingLeaseRevoker implements LeaseRevoker {
 
 	private final Proposer proposer;
 
-	/**
-	 * Creates an instance.
-	 * @param proposer accepts the entries
-	 */
 	public ProposingLeaseRevoker(Proposer proposer) {
 		this.proposer = proposer;
 	}

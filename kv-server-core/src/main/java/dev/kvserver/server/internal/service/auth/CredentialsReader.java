@@ -36,17 +36,15 @@ public final class CredentialsReader {
 
 	private static final String BEARER = "Bearer ";
 
+	/**
+	 * Returns the common name of the verified client certificate of a call, or
+	 * {@code null}.
+	 */
 	private final Function<ServerCall<?, ?>, @Nullable String> commonName;
 
+	/** Returns the user of a call, or {@code null} to use the token or certificate. */
 	private final BiFunction<ServerCall<?, ?>, Metadata, @Nullable String> user;
 
-	/**
-	 * Creates an instance.
-	 * @param commonName returns the common name of the verified client certificate of a
-	 * call, or {@code null}
-	 * @param user returns the user of a call, or {@code null} to use the token or
-	 * certificate
-	 */
 	public CredentialsReader(Function<ServerCall<?, ?>, @Nullable String> commonName,
 			BiFunction<ServerCall<?, ?>, Metadata, @Nullable String> user) {
 		this.commonName = commonName;

@@ -28,28 +28,26 @@ import dev.kvserver.server.internal.store.auth.Passwords;
  */
 public final class Logins {
 
+	/** Users and tokens. */
 	private final AuthStore auth;
 
 	private final Passwords passwords;
 
+	/** Creates the random part of a token. */
 	private final Supplier<String> random;
 
+	/** Adds requests to the log. */
 	private final Proposer proposer;
 
+	/** Ensures that logins see the latest users. */
 	private final ReadBarrier barrier;
 
+	/**
+	 * Hashes passwords and signs tokens; may reject tasks with a
+	 * {@code RejectedExecutionException}.
+	 */
 	private final Executor pool;
 
-	/**
-	 * Creates an instance.
-	 * @param auth users and tokens
-	 * @param passwords hashes and checks passwords
-	 * @param random creates the random part of a token
-	 * @param proposer adds requests to the log
-	 * @param barrier ensures that logins see the latest users
-	 * @param pool hashes passwords and signs tokens; may reject tasks with a
-	 * {@code RejectedExecutionException}
-	 */
 	public Logins(AuthStore auth, Passwords passwords, Supplier<String> random, Proposer proposer, ReadBarrier barrier,
 			Executor pool) {
 		this.auth = auth;

@@ -48,21 +48,18 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 	private static final Executor AFTER_STATUS_DELAY = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS,
 			Runnable::run);
 
+	/** Opens when the member has caught up after its start. */
 	private final StartGate gate;
 
+	/** Whether auth is enabled. */
 	private final AuthStore auth;
 
+	/** Runs a call when all committed entries have been applied. */
 	private final ReadBarrier barrier;
 
+	/** The index of the last applied entry; called on any thread. */
 	private final LongSupplier appliedIndex;
 
-	/**
-	 * Creates an instance.
-	 * @param gate opens when the member has caught up after its start
-	 * @param auth whether auth is enabled
-	 * @param barrier runs a call when all committed entries have been applied
-	 * @param appliedIndex the index of the last applied entry; called on any thread
-	 */
 	public CatchUpInterceptor(StartGate gate, AuthStore auth, ReadBarrier barrier, LongSupplier appliedIndex) {
 		this.gate = gate;
 		this.auth = auth;

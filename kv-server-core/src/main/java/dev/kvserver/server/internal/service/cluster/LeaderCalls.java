@@ -22,24 +22,20 @@ import dev.kvserver.server.internal.store.lease.Lessor;
  */
 public final class LeaderCalls implements LeaderCallHandler {
 
+	/** Knows the leader and the state of other members. */
 	private final Consensus consensus;
 
 	private final Lessor lessor;
 
+	/** Checks changes of members. */
 	private final MemberChecks members;
 
+	/** Completes the calls about members. */
 	private final LeaderCallHandler others;
 
+	/** Measures the time of leases. */
 	private final Clock clock;
 
-	/**
-	 * Creates an instance.
-	 * @param consensus knows the leader and the state of other members
-	 * @param lessor the leases
-	 * @param members checks changes of members
-	 * @param others completes the calls about members
-	 * @param clock measures the time of leases
-	 */
 	public LeaderCalls(Consensus consensus, Lessor lessor, MemberChecks members, LeaderCallHandler others,
 			Clock clock) {
 		this.consensus = consensus;

@@ -50,12 +50,9 @@ public final class LeaseLookup implements ServerInterceptor {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+	/** Starts a read of a lease; must not block. */
 	private final Function<LeaseKeysRequest, CompletableFuture<LeaseKeys>> keys;
 
-	/**
-	 * Creates an instance.
-	 * @param keys starts a read of a lease; must not block
-	 */
 	public LeaseLookup(Function<LeaseKeysRequest, CompletableFuture<LeaseKeys>> keys) {
 		this.keys = keys;
 	}

@@ -28,29 +28,22 @@ public final class RangeStreams {
 
 	private final MvccStore store;
 
+	/** Makes reads linearizable. */
 	private final ReadBarrier barrier;
 
 	private final ResponseHeaders headers;
 
+	/** Reads all chunks. */
 	private final Executor readers;
 
+	/** The maximum size of a request, on which the size of chunks depends. */
 	private final int chunkBytes;
 
+	/** The limit for the size of responses. */
 	private final MemoryBudget memory;
 
 	private final Authorizer authorizer;
 
-	/**
-	 * Creates an instance.
-	 * @param store the store to read
-	 * @param barrier makes reads linearizable
-	 * @param headers creates response headers
-	 * @param readers reads all chunks
-	 * @param chunkBytes the maximum size of a request, on which the size of chunks
-	 * depends
-	 * @param memory the limit for the size of responses
-	 * @param authorizer checks permissions
-	 */
 	public RangeStreams(MvccStore store, ReadBarrier barrier, ResponseHeaders headers, Executor readers, int chunkBytes,
 			MemoryBudget memory, Authorizer authorizer) {
 		this.store = store;

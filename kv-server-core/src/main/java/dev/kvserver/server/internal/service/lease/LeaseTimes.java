@@ -26,16 +26,11 @@ public final class LeaseTimes {
 
 	private final Lessor lessor;
 
+	/** Measures the time of leases. */
 	private final Clock clock;
 
 	private final @Nullable Consensus cluster;
 
-	/**
-	 * Creates an instance.
-	 * @param lessor the leases
-	 * @param clock measures the time of leases
-	 * @param consensus calls the leader, {@code null} for a standalone server
-	 */
 	public LeaseTimes(Lessor lessor, Clock clock, @Nullable Consensus consensus) {
 		this.lessor = lessor;
 		this.clock = clock;

@@ -30,23 +30,19 @@ public final class SnapshotStreams {
 
 	private final Storage storage;
 
+	/** Describes this member, called for each call. */
 	private final Supplier<SnapshotMember> member;
 
+	/** Reads the storage; accepts at least {@link #CALLS_MAX} tasks. */
 	private final Executor executor;
 
 	private final Executor afterTimeout;
 
+	/** Counts the calls. */
 	private final MaintenanceMetrics metrics;
 
 	private final Semaphore calls = new Semaphore(CALLS_MAX);
 
-	/**
-	 * Creates an instance.
-	 * @param storage the storage to save
-	 * @param member describes this member, called for each call
-	 * @param executor reads the storage; accepts at least {@link #CALLS_MAX} tasks
-	 * @param metrics counts the calls
-	 */
 	public SnapshotStreams(Storage storage, Supplier<SnapshotMember> member, Executor executor,
 			MaintenanceMetrics metrics) {
 		this(storage, member, executor,

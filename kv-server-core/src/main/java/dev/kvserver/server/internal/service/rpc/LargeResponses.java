@@ -21,15 +21,12 @@ public final class LargeResponses {
 	/** The allowance for heap regions that a single large value leaves partly unused. */
 	private static final long UNUSED_BYTES_MAX = 2 << 20;
 
+	/** Provides the memory. */
 	private final MemoryBudget budget;
 
+	/** The threads that run reads. */
 	private final Executor readers;
 
-	/**
-	 * Creates an instance.
-	 * @param budget provides the memory
-	 * @param readers the threads that run reads
-	 */
 	public LargeResponses(MemoryBudget budget, Executor readers) {
 		this.budget = budget;
 		this.readers = readers;

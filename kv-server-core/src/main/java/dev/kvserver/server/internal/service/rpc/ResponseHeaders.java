@@ -13,10 +13,13 @@ public final class ResponseHeaders {
 
 	private final long clusterId;
 
+	/** The ID of this member. */
 	private final long memberId;
 
+	/** Returns the store's current revision; any thread, never blocks. */
 	private final LongSupplier revision;
 
+	/** Returns the current term; any thread, never blocks. */
 	private final LongSupplier raftTerm;
 
 	/** Reused while revision and term do not change. */
@@ -24,13 +27,6 @@ public final class ResponseHeaders {
 
 	private volatile @Nullable ResponseHeader latestPrototype;
 
-	/**
-	 * Creates an instance.
-	 * @param clusterId the cluster ID
-	 * @param memberId the ID of this member
-	 * @param revision returns the store's current revision; any thread, never blocks
-	 * @param raftTerm returns the current term; any thread, never blocks
-	 */
 	public ResponseHeaders(long clusterId, long memberId, LongSupplier revision, LongSupplier raftTerm) {
 		this.clusterId = clusterId;
 		this.memberId = memberId;

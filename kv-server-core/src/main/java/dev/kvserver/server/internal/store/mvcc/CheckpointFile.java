@@ -15,18 +15,18 @@ public final class CheckpointFile {
 
 	private final Disk disk;
 
+	/**
+	 * The file, in an existing directory; a file with {@code .tmp} appended to its name
+	 * is used as well.
+	 */
 	private final Path path;
 
+	/**
+	 * A checkpoint is written if a start would otherwise read at least this many changes,
+	 * above 0.
+	 */
 	private final int changesMin;
 
-	/**
-	 * Creates an instance.
-	 * @param disk the disk
-	 * @param path the file, in an existing directory; a file with {@code .tmp} appended
-	 * to its name is used as well
-	 * @param changesMin a checkpoint is written if a start would otherwise read at least
-	 * this many changes, above 0
-	 */
 	public CheckpointFile(Disk disk, Path path, int changesMin) {
 		this.disk = disk;
 		this.path = path;

@@ -26,16 +26,12 @@ public class MemberData {
 
 	private final Disk disk;
 
+	/** The directories, which may not exist. */
 	private final DataLayout layout;
 
+	/** Whether the member of a cluster is before its first term. */
 	private final BooleanSupplier neverVoted;
 
-	/**
-	 * Creates an instance.
-	 * @param disk the disk
-	 * @param layout the directories, which may not exist
-	 * @param neverVoted whether the member of a cluster is before its first term
-	 */
 	public MemberData(Disk disk, DataLayout layout, BooleanSupplier neverVoted) {
 		this.disk = disk;
 		this.layout = layout;

@@ -24,15 +24,12 @@ public final class OfflineFiles {
 
 	private static final Disk DISK = new FileDisk();
 
+	/** The data directory, or data that was set aside. */
 	private final Path directory;
 
+	/** The directory of the log, {@code null} for the default. */
 	private final @Nullable Path walDirectory;
 
-	/**
-	 * Creates an instance.
-	 * @param directory the data directory, or data that was set aside
-	 * @param walDirectory the directory of the log, {@code null} for the default
-	 */
 	public OfflineFiles(Path directory, @Nullable Path walDirectory) {
 		this.directory = directory;
 		this.walDirectory = walDirectory;

@@ -7,16 +7,11 @@ import org.rocksdb.Snapshot;
  */
 final class RocksPin implements Storage.Pinned {
 
+	/** The store, which releases the snapshot at the latest when it is closed. */
 	private final RocksStorage storage;
 
 	private final Snapshot snapshot;
 
-	/**
-	 * Creates an instance.
-	 * @param storage the store, which releases the snapshot at the latest when it is
-	 * closed
-	 * @param snapshot the state
-	 */
 	RocksPin(RocksStorage storage, Snapshot snapshot) {
 		this.storage = storage;
 		this.snapshot = snapshot;

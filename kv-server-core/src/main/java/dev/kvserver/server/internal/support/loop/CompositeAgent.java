@@ -7,15 +7,12 @@ import java.util.List;
  */
 public final class CompositeAgent implements Agent {
 
+	/** The agent that runs first in each turn. */
 	private final Agent first;
 
+	/** The agent that runs after it. */
 	private final Agent second;
 
-	/**
-	 * Creates an instance.
-	 * @param first the agent that runs first in each turn
-	 * @param second the agent that runs after it
-	 */
 	public CompositeAgent(Agent first, Agent second) {
 		this.first = first;
 		this.second = second;

@@ -329,22 +329,18 @@ public final class ClientMemoryLimiter {
 
 		private final long bytesMax;
 
+		/** Whether only owners without a login count. */
 		private final boolean ofUnauthenticated;
 
+		/** The memory in use. */
 		private final AtomicLong bytes;
 
+		/** The part of it that event loops were ordered to release. */
 		private final AtomicLong ordered;
 
+		/** The part of the limit that large HTTP bodies can reserve. */
 		private final MemoryBudget bodies;
 
-		/**
-		 * Creates an instance.
-		 * @param bytesMax the limit
-		 * @param ofUnauthenticated whether only owners without a login count
-		 * @param bytes the memory in use
-		 * @param ordered the part of it that event loops were ordered to release
-		 * @param bodies the part of the limit that large HTTP bodies can reserve
-		 */
 		Share(long bytesMax, boolean ofUnauthenticated, AtomicLong bytes, AtomicLong ordered, MemoryBudget bodies) {
 			this.bytesMax = bytesMax;
 			this.ofUnauthenticated = ofUnauthenticated;
@@ -365,21 +361,18 @@ public final class ClientMemoryLimiter {
 	 */
 	private static final class Connection {
 
+		/** What it keeps. */
 		private final MemoryAccount account;
 
+		/** Its event loop. */
 		private final Loop loop;
 
+		/** The host of its client. */
 		private final Object address;
 
+		/** The memory that it was ordered to release. */
 		private final AtomicLong ordered;
 
-		/**
-		 * Creates an instance.
-		 * @param account what it keeps
-		 * @param loop its event loop
-		 * @param address the host of its client
-		 * @param ordered the memory that it was ordered to release
-		 */
 		Connection(MemoryAccount account, Loop loop, Object address, AtomicLong ordered) {
 			this.account = account;
 			this.loop = loop;

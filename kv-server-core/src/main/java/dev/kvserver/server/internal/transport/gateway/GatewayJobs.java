@@ -34,8 +34,13 @@ public final class GatewayJobs {
 	 */
 	public static final int WAITING_MAX = 2 * STREAMS_MAX + LARGE_MAX;
 
+	/**
+	 * Runs the jobs; must accept at least {@link #WAITING_MAX} of them until it is shut
+	 * down.
+	 */
 	private final Executor executor;
 
+	/** Counts the memory of large jobs. */
 	private final MemoryBudget memory;
 
 	private final Semaphore streams;
@@ -46,14 +51,6 @@ public final class GatewayJobs {
 
 	private final Semaphore large = new Semaphore(LARGE_MAX);
 
-	/**
-	 * Creates an instance.
-	 * @param executor runs the jobs; must accept at least {@link #WAITING_MAX} of them
-	 * until it is shut down
-	 * @param memory counts the memory of large jobs
-	 * @param openBytes the memory for open calls
-	 * @param abandonedBytes the memory for requests whose clients have left
-	 */
 	public GatewayJobs(Executor executor, MemoryBudget memory, long openBytes, long abandonedBytes) {
 		int budgets = OWN_BUDGETS.size() + 1;
 		this.executor = executor;

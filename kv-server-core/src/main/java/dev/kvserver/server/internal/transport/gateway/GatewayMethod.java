@@ -38,25 +38,21 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 	 */
 	private static final String FORM = "application/x-www-form-urlencoded";
 
+	/** The method, with its interceptors. */
 	private final ServerMethodDefinition<Q, S> definition;
 
+	/** Its description in protobuf. */
 	private final Descriptors.MethodDescriptor descriptor;
 
+	/** The maximum size of a request. */
 	private final int maxBodyBytes;
 
+	/** The threads and the memory of the gateway. */
 	private final GatewayJobs jobs;
 
+	/** Counts large requests that the service still has after their clients have left. */
 	private final MemoryBudget abandoned;
 
-	/**
-	 * Creates an instance.
-	 * @param definition the method, with its interceptors
-	 * @param descriptor its description in protobuf
-	 * @param maxBodyBytes the maximum size of a request
-	 * @param jobs the threads and the memory of the gateway
-	 * @param abandoned counts large requests that the service still has after their
-	 * clients have left
-	 */
 	GatewayMethod(ServerMethodDefinition<Q, S> definition, Descriptors.MethodDescriptor descriptor, int maxBodyBytes,
 			GatewayJobs jobs, MemoryBudget abandoned) {
 		this.definition = definition;

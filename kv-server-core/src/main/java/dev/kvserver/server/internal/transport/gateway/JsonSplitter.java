@@ -13,6 +13,7 @@ final class JsonSplitter {
 	/** A parsed object takes some hundred bytes for each value. */
 	private static final int VALUES_MAX = 100_000;
 
+	/** The maximum size of an object. */
 	private final int maxBytes;
 
 	/** What follows the next object. */
@@ -47,10 +48,6 @@ final class JsonSplitter {
 
 	private boolean tooLarge;
 
-	/**
-	 * Creates an instance.
-	 * @param maxBytes the maximum size of an object
-	 */
 	JsonSplitter(int maxBytes) {
 		this.maxBytes = maxBytes;
 	}

@@ -11,14 +11,12 @@ public final class AccountedBody implements HttpBody {
 
 	private final HttpBody body;
 
+	/**
+	 * Counts memory until the stream or the connection ends; handlers release what they
+	 * add.
+	 */
 	private final MemoryAccount account;
 
-	/**
-	 * Creates an instance.
-	 * @param body the body
-	 * @param account counts memory until the stream or the connection ends; handlers
-	 * release what they add
-	 */
 	public AccountedBody(HttpBody body, MemoryAccount account) {
 		this.body = body;
 		this.account = account;

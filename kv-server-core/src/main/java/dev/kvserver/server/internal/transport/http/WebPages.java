@@ -12,15 +12,12 @@ import dev.kvserver.server.extension.KvHttpResponse;
  */
 public final class WebPages {
 
+	/** The files; the prefix is one name between slashes. */
 	private final HttpTree files;
 
+	/** The calls of the pages, below that prefix. */
 	private final HttpTree api;
 
-	/**
-	 * Creates an instance.
-	 * @param files the files; the prefix is one name between slashes
-	 * @param api the calls of the pages, below that prefix
-	 */
 	public WebPages(HttpTree files, HttpTree api) {
 		this.files = files;
 		this.api = api;

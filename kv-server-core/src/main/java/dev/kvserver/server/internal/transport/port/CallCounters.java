@@ -9,18 +9,14 @@ import io.grpc.MethodDescriptor;
  */
 final class CallCounters {
 
+	/** The metrics of all calls. */
 	private final CallMetrics calls;
 
+	/** The metrics of the method. */
 	private final MethodMetrics method;
 
 	private final MethodDescriptor.MethodType type;
 
-	/**
-	 * Creates an instance.
-	 * @param calls the metrics of all calls
-	 * @param method the metrics of the method
-	 * @param type the type of the method
-	 */
 	CallCounters(CallMetrics calls, MethodMetrics method, MethodDescriptor.MethodType type) {
 		this.calls = calls;
 		this.method = method;

@@ -27,23 +27,18 @@ final class GrpcConnection implements Http2Requests {
 
 	private final GrpcMethods methods;
 
+	/** The maximum size of a message. */
 	private final int messageBytesMax;
 
+	/** The attributes of each call. */
 	private final Attributes attributes;
 
+	/** Serves requests without the content type of gRPC; {@code null} to refuse them. */
 	private final @Nullable HttpRoutes routes;
 
+	/** The options of HTTP/1 connections. */
 	private final HttpOptions httpOptions;
 
-	/**
-	 * Creates an instance.
-	 * @param methods the gRPC methods
-	 * @param messageBytesMax the maximum size of a message
-	 * @param attributes the attributes of each call
-	 * @param routes serves requests without the content type of gRPC; {@code null} to
-	 * refuse them
-	 * @param httpOptions the options of HTTP/1 connections
-	 */
 	GrpcConnection(GrpcMethods methods, int messageBytesMax, Attributes attributes, @Nullable HttpRoutes routes,
 			HttpOptions httpOptions) {
 		this.methods = methods;

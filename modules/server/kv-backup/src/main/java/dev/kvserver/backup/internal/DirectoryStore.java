@@ -37,12 +37,9 @@ final class DirectoryStore implements BackupStore {
 	/** Syncs in small steps, so as not to delay a write-ahead log on the same disk. */
 	private static final int SYNC_BYTES = 8 << 20;
 
+	/** The directory with all objects. */
 	private final Path root;
 
-	/**
-	 * Creates an instance.
-	 * @param root the directory with all objects
-	 */
 	DirectoryStore(Path root) {
 		this.root = root;
 	}

@@ -35,19 +35,15 @@ final class NewestBackup implements BackupDriver.Fetched {
 
 	private final Path file;
 
+	/** The name of the timeline. */
 	private final String name;
 
+	/** Its revision and time. */
 	private final String state;
 
+	/** Contains the file. */
 	private final Workspace workspace;
 
-	/**
-	 * Creates an instance.
-	 * @param file the file
-	 * @param name the name of the timeline
-	 * @param state its revision and time
-	 * @param workspace contains the file
-	 */
 	NewestBackup(Path file, String name, String state, Workspace workspace) {
 		this.file = file;
 		this.name = name;

@@ -23,21 +23,18 @@ final class Retention {
 
 	private static final Logger logger = LoggerFactory.getLogger(Retention.class);
 
+	/** The location. */
 	private final Repository repository;
 
+	/** The writer of the manifest. */
 	private final Archiver archiver;
 
+	/** The present time. */
 	private final Instant now;
 
+	/** The retention, and the interval of snapshots. */
 	private final BackupOptions options;
 
-	/**
-	 * Creates an instance.
-	 * @param repository the location
-	 * @param archiver the writer of the manifest
-	 * @param now the present time
-	 * @param options the retention, and the interval of snapshots
-	 */
 	Retention(Repository repository, Archiver archiver, Instant now, BackupOptions options) {
 		this.repository = repository;
 		this.archiver = archiver;

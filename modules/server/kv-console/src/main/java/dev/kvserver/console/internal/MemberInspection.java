@@ -55,17 +55,12 @@ final class MemberInspection {
 
 	private final Engine engine;
 
+	/** Returns the URLs that the member advertises. */
 	private final Supplier<List<String>> clientUrls;
 
+	/** Returns {@code null} without autopilot. */
 	private final Supplier<@Nullable KvClusterStatus> cluster;
 
-	/**
-	 * Creates an instance.
-	 * @param options the options of the server
-	 * @param engine the engine of the member
-	 * @param clientUrls returns the URLs that the member advertises
-	 * @param cluster returns {@code null} without autopilot
-	 */
 	MemberInspection(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
 			Supplier<@Nullable KvClusterStatus> cluster) {
 		this.options = options;

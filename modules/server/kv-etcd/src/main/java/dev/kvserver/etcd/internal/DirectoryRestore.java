@@ -29,15 +29,12 @@ import dev.kvserver.server.options.StoreOptions;
  */
 final class DirectoryRestore {
 
+	/** The data directory. */
 	private final EtcdDirectories target;
 
+	/** Follows the restore. */
 	private final CommandProgress progress;
 
-	/**
-	 * Creates an instance.
-	 * @param target the data directory
-	 * @param progress follows the restore
-	 */
 	DirectoryRestore(EtcdDirectories target, CommandProgress progress) {
 		this.target = target;
 		this.progress = progress;

@@ -31,15 +31,12 @@ final class DiscoveryService {
 
 	private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+	/** The client of the existing cluster. */
 	private final KvClient client;
 
+	/** The prefix of the keys of the new cluster. */
 	private final String cluster;
 
-	/**
-	 * Creates an instance.
-	 * @param client the client of the existing cluster
-	 * @param cluster the prefix of the keys of the new cluster
-	 */
 	DiscoveryService(KvClient client, String cluster) {
 		this.client = client;
 		this.cluster = cluster;

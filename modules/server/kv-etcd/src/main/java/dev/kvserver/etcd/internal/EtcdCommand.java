@@ -36,6 +36,7 @@ final class EtcdCommand {
 
 	static final int USAGE_ERROR = 2;
 
+	/** The arguments, without the name of the command. */
 	private final List<String> arguments;
 
 	private final Map<String, String> environment;
@@ -44,13 +45,6 @@ final class EtcdCommand {
 
 	private final OutputStream err;
 
-	/**
-	 * Creates an instance.
-	 * @param arguments the arguments, without the name of the command
-	 * @param environment the environment variables
-	 * @param out the standard output
-	 * @param err the standard error
-	 */
 	EtcdCommand(List<String> arguments, Map<String, String> environment, OutputStream out, OutputStream err) {
 		this.arguments = arguments;
 		this.environment = environment;

@@ -17,15 +17,12 @@ import dev.kvserver.server.internal.shared.flags.FlagException;
  */
 final class Subcommand {
 
+	/** The word after {@code etcd}. */
 	private final String name;
 
+	/** The text for {@code --help}. */
 	private final String help;
 
-	/**
-	 * Creates an instance.
-	 * @param name the word after {@code etcd}
-	 * @param help the text for {@code --help}
-	 */
 	Subcommand(String name, String help) {
 		this.name = name;
 		this.help = help;

@@ -30,22 +30,21 @@ final class TlsFlags {
 
 	private static final Logger logger = LoggerFactory.getLogger(TlsFlags.class);
 
+	/** The flags, checked. */
 	private final FlagValues values;
 
+	/** The set of flags to read. */
 	private final Side side;
 
+	/**
+	 * The data directory, for certificates that the server creates; {@code null} to keep
+	 * them in memory.
+	 */
 	private final @Nullable Path directory;
 
+	/** The cipher suites, checked. */
 	private final List<String> ciphers;
 
-	/**
-	 * Creates an instance.
-	 * @param values the flags, checked
-	 * @param side the set of flags to read
-	 * @param directory the data directory, for certificates that the server creates;
-	 * {@code null} to keep them in memory
-	 * @param ciphers the cipher suites, checked
-	 */
 	TlsFlags(FlagValues values, Side side, @Nullable Path directory, List<String> ciphers) {
 		this.values = values;
 		this.side = side;

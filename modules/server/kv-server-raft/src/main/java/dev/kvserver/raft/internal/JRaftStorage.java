@@ -14,12 +14,9 @@ import com.alipay.sofa.jraft.storage.SnapshotStorage;
  */
 final class JRaftStorage implements JRaftServiceFactory {
 
+	/** The log, the vote and the snapshots. */
 	private final MemberFiles files;
 
-	/**
-	 * Creates an instance.
-	 * @param files the log, the vote and the snapshots
-	 */
 	JRaftStorage(MemberFiles files) {
 		this.files = files;
 	}

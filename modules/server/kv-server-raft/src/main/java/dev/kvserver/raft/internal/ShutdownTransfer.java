@@ -17,21 +17,18 @@ final class ShutdownTransfer {
 
 	private static final int POLL_MILLIS = 10;
 
+	/** The Raft node of the leader. */
 	private final JRaftNode node;
 
+	/** The connections to other members. */
 	private final Peers peers;
 
+	/** The id of the leader. */
 	private final long memberId;
 
+	/** The maximum time to wait. */
 	private final Duration timeout;
 
-	/**
-	 * Creates an instance.
-	 * @param node the Raft node of the leader
-	 * @param peers the connections to other members
-	 * @param memberId the id of the leader
-	 * @param timeout the maximum time to wait
-	 */
 	ShutdownTransfer(JRaftNode node, Peers peers, long memberId, Duration timeout) {
 		this.node = node;
 		this.peers = peers;

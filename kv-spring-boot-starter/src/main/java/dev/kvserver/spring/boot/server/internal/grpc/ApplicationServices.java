@@ -42,18 +42,15 @@ public final class ApplicationServices {
 
 	private static final String ALL = "*";
 
+	/** Contains the services. */
 	private final ApplicationContext context;
 
+	/** Names of beans, or {@code *} for all. */
 	private final List<String> wanted;
 
+	/** Contain the denied methods, which must exist. */
 	private final InterceptorProperties properties;
 
-	/**
-	 * Creates an instance.
-	 * @param context contains the services
-	 * @param wanted names of beans, or {@code *} for all
-	 * @param properties contain the denied methods, which must exist
-	 */
 	public ApplicationServices(ApplicationContext context, List<String> wanted, InterceptorProperties properties) {
 		this.context = context;
 		this.wanted = wanted;

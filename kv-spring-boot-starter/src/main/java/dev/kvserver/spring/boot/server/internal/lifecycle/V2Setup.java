@@ -21,15 +21,12 @@ public final class V2Setup implements AutoCloseable {
 
 	private static final String ENABLED = "kv.server.v2.enabled";
 
+	/** What the server needs; empty if the API is disabled. */
 	private final List<KvHttpApi> apis;
 
+	/** Ends it. */
 	private final Runnable onClose;
 
-	/**
-	 * Creates an instance.
-	 * @param apis what the server needs; empty if the API is disabled
-	 * @param onClose ends it
-	 */
 	public V2Setup(List<KvHttpApi> apis, Runnable onClose) {
 		this.apis = apis;
 		this.onClose = onClose;

@@ -40,22 +40,20 @@ public final class PodDefaults {
 
 	private static final Log logger = LogFactory.getLog(PodDefaults.class);
 
+	/** Whether this process runs in a pod. */
 	private final boolean kubernetes;
 
+	/**
+	 * Returns whether the server can be a member of a cluster; searches the class path.
+	 */
 	private final BooleanSupplier clusters;
 
+	/** Returns the host name, fully qualified if possible; may block. */
 	private final Supplier<String> host;
 
+	/** Where a volume for the data is mounted, if there is one. */
 	private final Path volume;
 
-	/**
-	 * Creates an instance.
-	 * @param kubernetes whether this process runs in a pod
-	 * @param clusters returns whether the server can be a member of a cluster; searches
-	 * the class path
-	 * @param host returns the host name, fully qualified if possible; may block
-	 * @param volume where a volume for the data is mounted, if there is one
-	 */
 	public PodDefaults(boolean kubernetes, BooleanSupplier clusters, Supplier<String> host, Path volume) {
 		this.kubernetes = kubernetes;
 		this.clusters = clusters;

@@ -23,10 +23,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicaPoller implements AutoCloseable {
 
+	/** Creates the client for a URL. */
 	private final Function<String, ReplicaClient> clientFactory;
 
+	/** How long a poll waits for responses. */
 	private final Duration timeout;
 
+	/** Whether replicas with another token can belong to the cluster. */
 	private final boolean anyToken;
 
 	private final ExecutorService threads = DaemonThreads.cachedPool("kv-replica-poll");
@@ -43,12 +46,6 @@ final class ReplicaPoller implements AutoCloseable {
 	/** The clients of the replicas in the last poll, by their processes. */
 	private volatile Map<Long, ReplicaClient> responded = Map.of();
 
-	/**
-	 * Creates an instance.
-	 * @param clientFactory creates the client for a URL
-	 * @param timeout how long a poll waits for responses
-	 * @param anyToken whether replicas with another token can belong to the cluster
-	 */
 	ReplicaPoller(Function<String, ReplicaClient> clientFactory, Duration timeout, boolean anyToken) {
 		this.clientFactory = clientFactory;
 		this.timeout = timeout;

@@ -45,6 +45,7 @@ public final class RemoteAuth {
 
 	private final CredentialsReader reader;
 
+	/** Calls {@link ReportedCaller#IDENTIFY}; must not block. */
 	private final Function<ReportedCaller, CompletableFuture<String>> member;
 
 	@SuppressWarnings("deprecation") // older releases of Guava lack the replacement
@@ -58,12 +59,6 @@ public final class RemoteAuth {
 
 	private volatile boolean enabled;
 
-	/**
-	 * Creates an instance.
-	 * @param commonName as for an {@link AuthInterceptor}
-	 * @param user as for {@link AuthInterceptor#withUsers}
-	 * @param member calls {@link ReportedCaller#IDENTIFY}; must not block
-	 */
 	public RemoteAuth(Function<ServerCall<?, ?>, @Nullable String> commonName,
 			BiFunction<ServerCall<?, ?>, Metadata, @Nullable String> user,
 			Function<ReportedCaller, CompletableFuture<String>> member) {

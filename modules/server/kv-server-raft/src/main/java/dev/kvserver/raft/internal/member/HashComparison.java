@@ -27,21 +27,18 @@ public final class HashComparison {
 
 	private static final Logger logger = LimitedLogger.getLogger(HashComparison.class);
 
+	/** The data of this member. */
 	private final MvccStore store;
 
+	/** The active alarms. */
 	private final AlarmStore alarms;
 
+	/** Proposes the alarm. */
 	private final Proposer proposer;
 
+	/** Computes hashes, which can take minutes. */
 	private final Executor jobs;
 
-	/**
-	 * Creates an instance.
-	 * @param store the data of this member
-	 * @param alarms the active alarms
-	 * @param proposer proposes the alarm
-	 * @param jobs computes hashes, which can take minutes
-	 */
 	public HashComparison(MvccStore store, AlarmStore alarms, Proposer proposer, Executor jobs) {
 		this.store = store;
 		this.alarms = alarms;

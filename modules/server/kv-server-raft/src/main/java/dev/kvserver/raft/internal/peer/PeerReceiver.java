@@ -21,26 +21,21 @@ public final class PeerReceiver {
 
 	private final String version;
 
+	/** A random number that no other process has. */
 	private final long process;
 
+	/** Whether the member with an id was removed from the cluster. */
 	private final LongPredicate removed;
 
+	/** Processes messages. */
 	private final PeerRequests requests;
 
+	/** Sends the whole state; may block. */
 	private final Consumer<SnapshotSink> snapshots;
 
+	/** The connections of this member to the others. */
 	private final Peers peers;
 
-	/**
-	 * Creates an instance.
-	 * @param self the identity of this member
-	 * @param version the version of this member
-	 * @param process a random number that no other process has
-	 * @param removed whether the member with an id was removed from the cluster
-	 * @param requests processes messages
-	 * @param snapshots sends the whole state; may block
-	 * @param peers the connections of this member to the others
-	 */
 	public PeerReceiver(MemberIdentity self, String version, long process, LongPredicate removed, PeerRequests requests,
 			Consumer<SnapshotSink> snapshots, Peers peers) {
 		this.self = self;

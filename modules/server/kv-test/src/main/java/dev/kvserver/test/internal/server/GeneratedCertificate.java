@@ -13,12 +13,9 @@ import dev.kvserver.server.internal.shared.tls.SelfSigned;
  */
 final class GeneratedCertificate {
 
+	/** The temporary directory with both files. */
 	private final Path directory;
 
-	/**
-	 * Creates an instance.
-	 * @param directory the temporary directory with both files
-	 */
 	GeneratedCertificate(Path directory) {
 		this.directory = directory;
 	}

@@ -15,13 +15,9 @@ final class TestClients {
 
 	private final TestScopes scopes;
 
+	/** The clock of the server. */
 	private final Clock clock;
 
-	/**
-	 * Creates an instance.
-	 * @param scopes the scopes of the tests
-	 * @param clock the clock of the server
-	 */
 	TestClients(TestScopes scopes, Clock clock) {
 		this.scopes = scopes;
 		this.clock = clock;

@@ -178,15 +178,11 @@ public final class IntegrationCandidates implements SmartInitializingSingleton {
 	 */
 	private static final class RoleContext implements Context {
 
+		/** The leadership of all roles. */
 		private final KvLeadership leadership;
 
 		private final String role;
 
-		/**
-		 * Creates an instance.
-		 * @param leadership the leadership of all roles
-		 * @param role the role
-		 */
 		RoleContext(KvLeadership leadership, String role) {
 			this.leadership = leadership;
 			this.role = role;

@@ -146,15 +146,12 @@ final class ListenerResult {
 	 */
 	private static final class EndSubscriber implements Flow.Subscriber<Object> {
 
+		/** The end of the subscription. */
 		private final CompletableFuture<Void> end;
 
+		/** Cancels the subscription. */
 		private final CompletableFuture<Void> abandoned;
 
-		/**
-		 * Creates an instance.
-		 * @param end the end of the subscription
-		 * @param abandoned cancels the subscription
-		 */
 		EndSubscriber(CompletableFuture<Void> end, CompletableFuture<Void> abandoned) {
 			this.end = end;
 			this.abandoned = abandoned;

@@ -19,10 +19,6 @@ final class MigrationsFirst implements DependsOnDatabaseInitializationDetector {
 
 	private final Environment environment;
 
-	/**
-	 * Creates an instance.
-	 * @param environment provides the properties
-	 */
 	MigrationsFirst(Environment environment) {
 		this.environment = environment;
 	}
