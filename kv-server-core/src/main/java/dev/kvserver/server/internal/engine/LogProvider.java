@@ -18,4 +18,12 @@ public interface LogProvider {
 	 */
 	OpenedLog open(LogContext context);
 
+	/**
+	 * Whether {@link #open} imports the snapshot that {@link LogContext#start()} names.
+	 * If not, a start with a snapshot fails before the log is opened.
+	 */
+	default boolean supportsRestore() {
+		return false;
+	}
+
 }

@@ -16,6 +16,7 @@ import dev.kvserver.server.internal.replication.consensus.StandaloneConsensus;
 import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.replication.log.LogRetention;
+import dev.kvserver.server.internal.replication.log.LogSync;
 import dev.kvserver.server.internal.replication.log.MemoryLog;
 import dev.kvserver.server.internal.replication.log.SegmentLog;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
@@ -27,12 +28,19 @@ import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
+import dev.kvserver.server.options.SyncPolicy;
+import org.jspecify.annotations.Nullable;
 
 /** The log of a single server, in its data directory or in memory. */
 public enum OwnLog implements LogProvider {
 
 	/** The only instance, since the engine has all state. */
 	INSTANCE;
+
+	@Override
+	public boolean supportsRestore() {
+		return true;
+	}
 
 	@Override
 	public OpenedLog open(LogContext context) {
@@ -42,10 +50,16 @@ public enum OwnLog implements LogProvider {
 	private static OpenedLog openOnDisk(LogContext context) {
 		DirectoryOpener opener = new DirectoryOpener(context.directory());
 		DirectoryOpener.Opened opened = opener.open();
-		Log log = opener.openOwnLog(opened);
+		SegmentLog log = opener.openOwnLog(opened);
 		opened.directory().complete();
 		opener.deleteHistory();
-		return resume(context, opened.data(), log);
+		ConsensusParts parts = beginTerm(context, opened.data(), log);
+		KvServerOptions options = context.options();
+		Agent sync = (options.sync() instanceof SyncPolicy.Interval interval)
+				? new LogSync(log, interval, options.clock()) : null;
+		Agent retention = new LogRetention(log, opened.data().storage(), parts::appliedIndex,
+				context.disk().segmentBytes(), options);
+		return withConsensus(context, parts, log, sync, retention);
 	}
 
 	private static OpenedLog openInMemory(LogContext context) {
@@ -74,6 +88,10 @@ public enum OwnLog implements LogProvider {
 	 * Blocks.
 	 */
 	public static OpenedLog resume(LogContext context, OpenedData data, Log log) {
+		return withConsensus(context, beginTerm(context, data, log), log, null, null);
+	}
+
+	private static ConsensusParts beginTerm(LogContext context, OpenedData data, Log log) {
 		ConsensusParts parts = context.load(data, members(context.options(), data));
 		log.replay(parts.appliedIndex(), parts.apply()::apply);
 		boolean fresh = log.lastIndex() < Log.FIRST_INDEX && context.start().restore() == null;
@@ -82,10 +100,13 @@ public enum OwnLog implements LogProvider {
 		log.append(entries);
 		parts.apply().apply(entries);
 		raiseFormat(log, parts, fresh);
-		Agent retention = (log instanceof SegmentLog files) ? new LogRetention(files, data.storage(),
-				parts::appliedIndex, context.disk().segmentBytes(), parts.options()) : null;
-		Consensus consensus = new StandaloneConsensus(log, parts.apply(), data.memberId(), parts.limits(),
-				parts.options().sync(), parts.options().clock(), retention, context.leaderCalls(), parts.scheduler());
+		return parts;
+	}
+
+	private static OpenedLog withConsensus(LogContext context, ConsensusParts parts, Log log, @Nullable Agent sync,
+			@Nullable Agent retention) {
+		Consensus consensus = new StandaloneConsensus(log, parts.apply(), parts.data().memberId(), parts.limits(), sync,
+				retention, context.leaderCalls(), parts.scheduler());
 		return new OpenedLog(parts, consensus, MemberTasks.NONE, SpaceAuthority.SERVER);
 	}
 

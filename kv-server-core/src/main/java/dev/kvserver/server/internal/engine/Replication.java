@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 import com.google.protobuf.Message;
+import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.engine.membership.FormatMonitor;
 import dev.kvserver.server.internal.engine.membership.LeaderAgent;
 import dev.kvserver.server.internal.engine.membership.LeaderTerm;
@@ -85,6 +86,9 @@ public final class Replication {
 	 */
 	Replication(KvServerOptions options, DataOpener source, DataStart start, LogProvider provider,
 			EngineResources resources) {
+		if (start.restore() != null && !provider.supportsRestore()) {
+			throw new RestoreException("The log of this server cannot restore a snapshot. Start without one", null);
+		}
 		ClusterOptions cluster = options.cluster();
 		this.options = options;
 		this.resources = resources;

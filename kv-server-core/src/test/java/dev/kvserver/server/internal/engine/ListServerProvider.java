@@ -3,7 +3,6 @@ package dev.kvserver.server.internal.engine;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.engine.runtime.ServerContext;
 import dev.kvserver.server.internal.engine.runtime.ServerProvider;
 import dev.kvserver.server.internal.engine.runtime.StartedServer;
@@ -37,9 +36,6 @@ public final class ListServerProvider implements ServerProvider {
 
 	/** The storage begins empty, so the whole list is replayed. */
 	private static OpenedLog open(LogContext context, ListDatabase database) {
-		if (context.start().restore() != null) {
-			throw new RestoreException("a list cannot be restored from a snapshot", null);
-		}
 		MemoryStorage storage = context.closer().add(new MemoryStorage());
 		MemberIdentity identity = MemberIdentity.of(context.options().cluster());
 		OpenedData data = OpenedData.inMemory(storage, identity, context.disk().build());

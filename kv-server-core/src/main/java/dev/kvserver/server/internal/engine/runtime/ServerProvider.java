@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.engine.runtime;
 
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.Function;
 
 import dev.kvserver.server.internal.engine.LogProvider;
 import dev.kvserver.server.internal.engine.OwnLog;
@@ -30,26 +31,31 @@ public interface ServerProvider {
 	}
 
 	/**
-	 * Chooses the way to run by the options.
+	 * Returns what starts a server with these options.
 	 * @throws MissingLibraryException if it needs a module that is missing
+	 * @throws IllegalArgumentException if no provider supports the database
 	 */
-	static ServerProvider of(KvServerOptions options) {
+	static Function<ServerContext, StartedServer> select(KvServerOptions options) {
 		KvDatabase database = options.store().database();
 		if (database == null && !options.cluster().hasPeers()) {
 			return (context) -> context.start(OwnLog.INSTANCE);
 		}
-		return find(database)
-			.orElseThrow((database != null) ? MissingLibraryException::ofDatabase : MissingLibraryException::ofCluster);
+		ServerProvider provider = find(database)
+			.orElseThrow(() -> (database != null) ? unsupported(database) : MissingLibraryException.ofCluster());
+		return provider::start;
+	}
+
+	private static RuntimeException unsupported(KvDatabase database) {
+		return new IllegalArgumentException("No provider supports the database " + database.getClass().getName()
+				+ ". Name its provider in META-INF/services/" + ServerProvider.class.getName()
+				+ ", and merge the files of that name if you combine jars");
 	}
 
 	/**
 	 * Whether this provider is the one for a database, or for servers with a peer port if
-	 * that is {@code null}. The default only accepts {@code null}, so the provider of a
-	 * database must override it.
+	 * that is {@code null}.
 	 */
-	default boolean supports(@Nullable KvDatabase database) {
-		return database == null;
-	}
+	boolean supports(@Nullable KvDatabase database);
 
 	/**
 	 * Opens the first engine, if the server should have one. Called once. Blocks, but

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.internal.engine.serving.AdminCalls;
@@ -60,14 +61,14 @@ public final class ServerRuntime implements AutoCloseable {
 
 	/** Starts the server, without opening the client port. Blocks. */
 	public ServerRuntime(KvServerOptions options, DiskOptions disk) {
-		ServerProvider provider = ServerProvider.of(options);
+		Function<ServerContext, StartedServer> starter = ServerProvider.select(options);
 		this.options = options;
 		this.engine = new CurrentEngine(() -> this.options, disk, this.lock, this::wakeUp);
 		this.ports = new ServerPorts(this.engine, this::server, this.lock);
 		this.closer.add(this.callbacks::close);
 		this.closer.add(this.engine.opener());
 		try {
-			this.started = provider.start(new ServerContext(this.engine, this.ports, this.closer));
+			this.started = starter.apply(new ServerContext(this.engine, this.ports, this.closer));
 			this.engine.addListener(this.ports);
 			FormatMetrics.register(this.ports.metricsWithoutEngine(), status()::formats);
 			List<Agent> agents = new ArrayList<>(this.started.supervision());

@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.replication.consensus;
 
 import com.google.protobuf.Message;
-import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
@@ -9,17 +8,14 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.replication.log.LogLoop;
-import dev.kvserver.server.internal.replication.log.LogSync;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
-import dev.kvserver.server.internal.replication.log.SegmentLog;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.loop.CompositeAgent;
 import dev.kvserver.server.internal.support.loop.Scheduler;
 import dev.kvserver.server.internal.support.loop.StallDetector;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
-import dev.kvserver.server.options.SyncPolicy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,18 +51,16 @@ public final class StandaloneConsensus implements Consensus {
 	 * @param apply applies entries
 	 * @param memberId the id of this member
 	 * @param limits the limits for proposals
-	 * @param syncPolicy when the log is synced
-	 * @param clock the source of time
-	 * @param retention deletes old log segments, {@code null} for a log in memory
+	 * @param sync syncs the log between appends, {@code null} if that is not needed
+	 * @param retention deletes old log segments, {@code null} if there are none
 	 * @param leaderCalls processes calls for the leader
 	 * @param scheduler creates the threads
 	 */
-	public StandaloneConsensus(Log log, ApplyLoop apply, long memberId, LogLimits limits, SyncPolicy syncPolicy,
-			Clock clock, @Nullable Agent retention, LeaderCallHandler leaderCalls, Scheduler scheduler) {
+	public StandaloneConsensus(Log log, ApplyLoop apply, long memberId, LogLimits limits, @Nullable Agent sync,
+			@Nullable Agent retention, LeaderCallHandler leaderCalls, Scheduler scheduler) {
 		this.apply = apply;
 		this.loop = new LogLoop(log, apply, limits);
-		this.writer = (syncPolicy instanceof SyncPolicy.Interval interval && log instanceof SegmentLog files)
-				? new CompositeAgent(this.loop, new LogSync(files, interval, clock)) : this.loop;
+		this.writer = (sync != null) ? new CompositeAgent(this.loop, sync) : this.loop;
 		this.retention = retention;
 		this.leadership = Leadership.ofOnlyMember(memberId, log.term());
 		this.metrics = new ConsensusMetrics(this.loop.metrics(), log.metrics(), new ClusterMetrics(memberId));

@@ -40,14 +40,6 @@ public final class MissingLibraryException extends StorageException {
 	}
 
 	/**
-	 * Creates the exception for a database that no module on the class path supports.
-	 * @return the exception
-	 */
-	public static MissingLibraryException ofDatabase() {
-		return new MissingLibraryException("a database needs its module", "dev.kvserver:kv-server-jdbc");
-	}
-
-	/**
 	 * Returns the library to add.
 	 * @return the group and artifact, separated by a colon
 	 */

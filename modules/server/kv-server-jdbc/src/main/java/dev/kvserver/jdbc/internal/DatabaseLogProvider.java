@@ -53,6 +53,11 @@ final class DatabaseLogProvider implements LogProvider {
 	}
 
 	@Override
+	public boolean supportsRestore() {
+		return true;
+	}
+
+	@Override
 	public OpenedLog open(LogContext context) {
 		DatabaseConnection connection = new DatabaseConnection(this.database, DatabaseLog.TIMEOUT_SECONDS,
 				this.metrics.statements());

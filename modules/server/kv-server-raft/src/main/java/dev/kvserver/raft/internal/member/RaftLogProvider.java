@@ -51,6 +51,11 @@ public final class RaftLogProvider implements LogProvider {
 	}
 
 	@Override
+	public boolean supportsRestore() {
+		return true;
+	}
+
+	@Override
 	public OpenedLog open(LogContext context) {
 		DirectoryOpener.Context location = context.directory();
 		MemberData files = location.files();

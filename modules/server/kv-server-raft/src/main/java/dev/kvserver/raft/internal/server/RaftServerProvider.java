@@ -23,6 +23,7 @@ import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.transport.port.KvPort;
+import dev.kvserver.server.options.KvDatabase;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import io.grpc.ServerServiceDefinition;
@@ -30,6 +31,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts a server with a peer port, which stays open while engines are replaced. */
 public final class RaftServerProvider implements ServerProvider {
+
+	@Override
+	public boolean supports(@Nullable KvDatabase database) {
+		return database == null;
+	}
 
 	@Override
 	public StartedServer start(ServerContext context) {
