@@ -16,9 +16,31 @@
 	</properties>
 
 	<dependencies>
+		<!-- With what they depend on, these are all published modules. -->
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-etcd</artifactId>
+			<version>${project.version}</version>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-test</artifactId>
+			<scope>test</scope>
+		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-spring-boot-starter</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-spring-boot-starter-jdbc</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-spring-boot-starter-test</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
@@ -44,6 +66,11 @@
 		<dependency>
 			<groupId>com.tngtech.archunit</groupId>
 			<artifactId>archunit</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.assertj</groupId>
+			<artifactId>assertj-core</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

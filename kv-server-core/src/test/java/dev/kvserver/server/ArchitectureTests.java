@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-import com.google.protobuf.UnknownFieldSet;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -27,7 +26,6 @@ import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
 import dev.kvserver.server.internal.engine.supervision.Supervisor;
 import dev.kvserver.server.internal.service.kv.KvRequests;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
-import dev.kvserver.server.internal.support.proto.UnknownFields;
 import dev.kvserver.server.options.AutopilotOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -80,17 +78,6 @@ class ArchitectureTests {
 	void packagesUseOnlyThoseBelowThem() {
 		assertThat(CLASSES.size()).isGreaterThanOrEqualTo(LAYERS.size());
 		classes().should(useOnlyLowerPackages()).check(CLASSES);
-	}
-
-	/** Each meaning has a declared field, so unknown ones are only refused or dropped. */
-	@Test
-	void unknownFieldsCarryNoMeaning() {
-		noClasses().that()
-			.doNotBelongToAnyOf(UnknownFields.class)
-			.should()
-			.dependOnClassesThat()
-			.belongToAnyOf(UnknownFieldSet.class)
-			.check(CLASSES);
 	}
 
 	@Test

@@ -28,6 +28,7 @@ import dev.kvserver.client.internal.write.WriteEvidence;
 import dev.kvserver.client.internal.write.WriteExecutor;
 import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.value.KvTxn;
+import dev.kvserver.spring.boot.test.KvTestCluster;
 import org.junit.jupiter.api.Test;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
@@ -42,8 +43,10 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMembers;
 /** The features in the client and in the Spring modules have one way to write. */
 class ClientBoundaryTests {
 
-	private static final JavaClasses CLASSES = new ClassFileImporter().importPackages("dev.kvserver.client",
-			"dev.kvserver.spring", "dev.kvserver.api");
+	/** The test starter is left out, since it prepares the store directly. */
+	private static final JavaClasses CLASSES = new ClassFileImporter()
+		.withImportOption((location) -> !location.contains(KvTestCluster.class.getPackageName().replace('.', '/')))
+		.importPackages("dev.kvserver.client", "dev.kvserver.spring", "dev.kvserver.api");
 
 	private static final DescribedPredicate<JavaClass> EXECUTOR = resideInAPackage(
 			WriteExecutor.class.getPackageName());

@@ -1,16 +1,11 @@
 package dev.kvserver.spring.boot.server.autoconfigure;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
-import com.tngtech.archunit.core.domain.AccessTarget.MethodCallTarget;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
@@ -79,28 +74,6 @@ class StarterArchitectureTests {
 			.beAnnotatedWith(AutoConfiguration.class)
 			.orShould(be(describe("a hook of Spring Boot", StarterArchitectureTests::isHook)))
 			.check(CLASSES);
-	}
-
-	/**
-	 * The default is the common pool, which the application can occupy. This covers all
-	 * modules that the starter depends on.
-	 */
-	@Test
-	@Tag("integration")
-	void futuresDoNotUseTheDefaultExecutor() {
-		JavaClasses modules = new ClassFileImporter().withImportOption(new ImportOption.DoNotIncludeTests())
-			.withImportOption((location) -> !location.contains("/kv-proto") && !location.contains("/testing/"))
-			.importPackages("dev.kvserver");
-		noClasses().should()
-			.callMethodWhere(describe("the executor is missing", (call) -> lacksExecutor(call.getTarget())))
-			.check(modules);
-	}
-
-	private static boolean lacksExecutor(MethodCallTarget method) {
-		return method.getName().matches(".*Async|delayedExecutor")
-				&& (method.getOwner().isAssignableTo(CompletionStage.class)
-						|| method.getOwner().isAssignableTo(CompletableFuture.class))
-				&& method.getRawParameterTypes().stream().noneMatch((type) -> type.isEquivalentTo(Executor.class));
 	}
 
 	private static boolean isHook(JavaClass type) {

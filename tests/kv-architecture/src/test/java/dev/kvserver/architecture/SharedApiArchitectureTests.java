@@ -1,4 +1,4 @@
-package dev.kvserver.spring.boot.server.autoconfigure;
+package dev.kvserver.architecture;
 
 import java.util.HashSet;
 import java.util.List;
@@ -33,8 +33,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * kv-api only has what both the client and the server need. The test is here because the
- * starter has both on its class path.
+ * kv-api only has what both the client and the server need.
  */
 @Tag("integration")
 class SharedApiArchitectureTests {
