@@ -29,6 +29,7 @@ public final class LeaseTimes {
 	/** Measures the time of leases. */
 	private final Clock clock;
 
+	/** Calls the leader; {@code null} for a standalone server. */
 	private final @Nullable Consensus cluster;
 
 	public LeaseTimes(Lessor lessor, Clock clock, @Nullable Consensus consensus) {

@@ -51,6 +51,10 @@ public final class GatewayJobs {
 
 	private final Semaphore large = new Semaphore(LARGE_MAX);
 
+	/**
+	 * Allows {@code openBytes} of memory for open calls, and {@code abandonedBytes} for
+	 * requests whose clients have left.
+	 */
 	public GatewayJobs(Executor executor, MemoryBudget memory, long openBytes, long abandonedBytes) {
 		int budgets = OWN_BUDGETS.size() + 1;
 		this.executor = executor;

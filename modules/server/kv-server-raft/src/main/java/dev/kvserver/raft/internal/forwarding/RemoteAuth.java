@@ -59,6 +59,7 @@ public final class RemoteAuth {
 
 	private volatile boolean enabled;
 
+	/** The first two functions are those of a {@link CredentialsReader}. */
 	public RemoteAuth(Function<ServerCall<?, ?>, @Nullable String> commonName,
 			BiFunction<ServerCall<?, ?>, Metadata, @Nullable String> user,
 			Function<ReportedCaller, CompletableFuture<String>> member) {
