@@ -2,6 +2,7 @@ package dev.kvserver.raft.internal;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
-import dev.kvserver.raft.internal.peer.PeerService;
+import dev.kvserver.raft.internal.peer.PeerRefusal;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.support.loop.Agent;
@@ -62,7 +63,7 @@ final class FirstStart implements Agent {
 
 	private final BiConsumer<Long, Completion> requests;
 
-	private final LongFunction<String> failures;
+	private final LongFunction<Optional<PeerRefusal.Kind>> refusals;
 
 	private final Consumer<Boolean> outcome;
 
@@ -87,17 +88,17 @@ final class FirstStart implements Agent {
 	 * @param options the options of the cluster
 	 * @param nanos returns the current time
 	 * @param requests sends {@link LeaderCall#MAY_START} to a member
-	 * @param failures returns why a member is not connected
+	 * @param refusals returns why a member currently rejects this one, if it does
 	 * @param outcome receives whether this member may start, {@code false} if it has lost
 	 * its log. Called once, by any thread; must not block
 	 */
 	FirstStart(List<Long> others, PeerOptions options, LongSupplier nanos, BiConsumer<Long, Completion> requests,
-			LongFunction<String> failures, Consumer<Boolean> outcome) {
+			LongFunction<Optional<PeerRefusal.Kind>> refusals, Consumer<Boolean> outcome) {
 		this.others = others;
 		this.options = options;
 		this.nanos = nanos;
 		this.requests = requests;
-		this.failures = failures;
+		this.refusals = refusals;
 		this.outcome = outcome;
 		this.beginNanos = nanos.getAsLong();
 		this.requestedNanos = this.beginNanos - REQUEST_NANOS;
@@ -143,13 +144,12 @@ final class FirstStart implements Agent {
 		int found = this.withoutLog.size();
 		int missing = this.others.size() - found;
 		boolean waited = now - this.foundNanos >= ELECTIONS * this.options.electionTimeout().toNanos();
-		List<String> foreign = this.others.stream()
+		List<PeerRefusal.Kind> foreign = this.others.stream()
 			.filter((id) -> !this.withoutLog.contains(id))
-			.map(this.failures::apply)
-			.filter((failure) -> failure.startsWith(PeerService.OTHER_CLUSTER))
+			.flatMap((id) -> this.refusals.apply(id).stream())
+			.filter(PeerRefusal.Kind::isOfOtherCluster)
 			.toList();
-		return 1 + found > missing && this.withLog.isEmpty()
-				&& foreign.stream().allMatch((failure) -> failure.endsWith(PeerService.WITHOUT_DATA))
+		return 1 + found > missing && this.withLog.isEmpty() && !foreign.contains(PeerRefusal.Kind.OTHER_CLUSTER)
 				&& (missing == foreign.size() || (this.options.startWithMajority() && waited));
 	}
 

@@ -4,6 +4,7 @@ import java.util.function.Consumer;
 
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.raft.internal.peer.PeerRefusal;
 import dev.kvserver.raft.internal.peer.PeerService;
 import dev.kvserver.raft.internal.peer.Peers;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
@@ -68,15 +69,16 @@ final class IdentityCheck implements Agent {
 	 * Called when another member has rejected a connection. Any thread. If the other one
 	 * belongs to another cluster, its options can be wrong, so this one continues.
 	 */
-	void refused(long id, String reason) {
+	void refused(long id, PeerRefusal refusal) {
+		String reason = refusal.reason();
 		// Start scripts look for etcd's field.
 		logger.atWarn()
-			.addKeyValue("error", reason.startsWith(PeerService.OTHER_CLUSTER) ? PeerService.OTHER_CLUSTER : reason)
+			.addKeyValue("error", refusal.kind().isOfOtherCluster() ? PeerService.OTHER_CLUSTER : reason)
 			.log("Member {} rejects this one: {}", Long.toHexString(id), reason);
-		if (reason.equals(PeerService.REMOVED)) {
+		if (refusal.kind() == PeerRefusal.Kind.REMOVED) {
 			this.removed = true;
 		}
-		else if (reason.startsWith(PeerService.OTHER_LEVEL)) {
+		else if (refusal.kind() == PeerRefusal.Kind.OTHER_LEVEL) {
 			this.leave.accept(new UnsupportedFormatException(reason,
 					"The data is intact. Start this member with the release that the cluster runs."));
 		}

@@ -25,6 +25,7 @@ import dev.kvserver.raft.internal.log.RaftLog;
 import dev.kvserver.raft.internal.peer.ClusterMember;
 import dev.kvserver.raft.internal.peer.PeerLink;
 import dev.kvserver.raft.internal.peer.PeerReceiver;
+import dev.kvserver.raft.internal.peer.PeerRefusal;
 import dev.kvserver.raft.internal.peer.PeerRequests;
 import dev.kvserver.raft.internal.peer.Peers;
 import dev.kvserver.raft.internal.snapshot.SnapshotStore;
@@ -193,8 +194,8 @@ final class RaftMember implements RaftConsensus {
 			.build();
 		return new FirstStart(MemberFiles.others(this.state, this.memberId).stream().map(Member::getID).toList(),
 				this.options, System::nanoTime,
-				(id, response) -> this.peers.call(id, LeaderCall.MAY_START, self, response), this::failure,
-				(mayStart) -> this.blocking.execute(() -> firstStart(mayStart)));
+				(id, response) -> this.peers.call(id, LeaderCall.MAY_START, self, response),
+				(id) -> this.peers.link(id).refusal(), (mayStart) -> this.blocking.execute(() -> firstStart(mayStart)));
 	}
 
 	/** Combines agents for one thread, which only an {@link Error} ends. */
@@ -312,8 +313,8 @@ final class RaftMember implements RaftConsensus {
 		this.blocking.execute(this.node::close);
 	}
 
-	private void refused(long id, String reason) {
-		this.identityCheck.refused(id, reason);
+	private void refused(long id, PeerRefusal refusal) {
+		this.identityCheck.refused(id, refusal);
 	}
 
 	JRaftNode node() {

@@ -5,12 +5,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 import com.google.protobuf.BoolValue;
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.raft.internal.peer.PeerService;
+import dev.kvserver.raft.internal.peer.PeerRefusal;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.options.PeerOptions;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,7 @@ class FirstStartTests {
 	/** The responses of the other members by their ids, which start at 1. */
 	private final Map<Long, Consumer<Completion>> others = new HashMap<>();
 
-	private final Map<Long, String> failures = new HashMap<>();
+	private final Map<Long, PeerRefusal.Kind> failures = new HashMap<>();
 
 	private final List<Boolean> outcomes = new ArrayList<>();
 
@@ -51,7 +52,7 @@ class FirstStartTests {
 		return new FirstStart(LongStream.range(1, size).boxed().toList(),
 				PeerOptions.builder(Map.of("a", List.of("http://a:2380"))).startWithMajority(withMajority).build(),
 				() -> this.nanos, (id, response) -> this.others.getOrDefault(id, DOWN).accept(response),
-				(id) -> this.failures.getOrDefault(id, ""), this.outcomes::add);
+				(id) -> Optional.ofNullable(this.failures.get(id)), this.outcomes::add);
 	}
 
 	private void askAfter(Duration time, FirstStart start) {
@@ -123,7 +124,7 @@ class FirstStartTests {
 	@Test
 	void majorityWaitsWhileAMemberRunsInAnotherCluster() {
 		this.others.put(1L, NO_LOG);
-		this.failures.put(2L, PeerService.OTHER_CLUSTER);
+		this.failures.put(2L, PeerRefusal.Kind.OTHER_CLUSTER);
 		FirstStart start = create(3, true);
 		askAfter(LONG, start);
 		askAfter(LONG, start);
@@ -137,8 +138,7 @@ class FirstStartTests {
 	@CsvSource({ "1, true", "2, false" })
 	void newMembersWithOtherOptionsDoNotHoldUpAMajority(int wrong, boolean starts) {
 		LongStream.range(1, 4 - wrong).forEach((id) -> this.others.put(id, NO_LOG));
-		LongStream.range(4 - wrong, 4)
-			.forEach((id) -> this.failures.put(id, PeerService.OTHER_CLUSTER + PeerService.WITHOUT_DATA));
+		LongStream.range(4 - wrong, 4).forEach((id) -> this.failures.put(id, PeerRefusal.Kind.OTHER_NEW_CLUSTER));
 		askAfter(Duration.ZERO, create(4, false));
 		assertThat(this.outcomes).isEqualTo(starts ? List.of(true) : List.of());
 	}

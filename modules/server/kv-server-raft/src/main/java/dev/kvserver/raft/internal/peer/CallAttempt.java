@@ -105,7 +105,7 @@ final class CallAttempt {
 		PeerInbox caller = inbound.current(nowNanos);
 		long limit = this.route.timeout().nanos();
 		long waited = nowNanos - this.sinceNanos;
-		if (this.failure != null && (caller == null || PeerService.REMOVED.equals(this.failure.getDescription()))) {
+		if (this.failure != null && (caller == null || isRemoval(this.failure))) {
 			return this.failure;
 		}
 		if (caller != null && caller != this.asked
@@ -126,6 +126,10 @@ final class CallAttempt {
 			inbound.ignored(caller, nowNanos);
 		}
 		return (this.failure != null) ? this.failure : Status.UNAVAILABLE.withDescription(PeerRoute.NO_RESPONSE);
+	}
+
+	private static boolean isRemoval(Status status) {
+		return status.getCause() instanceof PeerRefusal refusal && refusal.kind() == PeerRefusal.Kind.REMOVED;
 	}
 
 	private void failed(Status status) {

@@ -36,6 +36,9 @@ final class PeerException extends Exception {
 	 */
 	static String describe(Status status) {
 		Throwable cause = status.getCause();
+		if (cause instanceof PeerRefusal refusal) {
+			return refusal.reason();
+		}
 		if (cause == null) {
 			return (status.getDescription() != null) ? status.getDescription() : status.getCode().toString();
 		}

@@ -3,6 +3,7 @@ package dev.kvserver.raft.internal.peer;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -47,9 +48,9 @@ public final class PeerLink {
 	private final PeerTimeout timeout;
 
 	/**
-	 * The last reason that was reported; empty after the member has accepted this one.
+	 * The last refusal that was reported; none after the member has accepted this one.
 	 */
-	private volatile String refusal = "";
+	private volatile @Nullable PeerRefusal refusal;
 
 	/** Why there was no connection the last time. */
 	private volatile String failure = "not connected yet";
@@ -233,12 +234,17 @@ public final class PeerLink {
 	/** Called when this member could not connect. The other one may still call back. */
 	private void failed(Status status) {
 		String reason = PeerException.describe(status);
+		PeerRefusal last = this.refusal;
 		synchronized (this) {
+			if (status.getCause() instanceof PeerRefusal refused) {
+				this.refusal = refused;
+			}
 			this.failure = reason;
 			if (status.getCause() instanceof SSLException) {
 				this.retryNanos = System.nanoTime() + HANDSHAKE_NANOS;
 			}
-			else if (status.getCause() == null && this.connection != null && !this.connection.isOpen()) {
+			else if ((status.getCause() == null || status.getCause() instanceof PeerRefusal) && this.connection != null
+					&& !this.connection.isOpen()) {
 				// The member is starting, for example. Handshakes must leave it time for
 				// that.
 				long now = System.nanoTime();
@@ -246,15 +252,14 @@ public final class PeerLink {
 			}
 		}
 		// Each connection is rejected again, but only the first one is worth a report.
-		if (status.getCode() == Status.Code.FAILED_PRECONDITION && !reason.equals(this.refusal)) {
-			this.refusal = reason;
-			this.peer.refusals().accept(reason);
+		if (status.getCause() instanceof PeerRefusal refused && (last == null || !last.reason().equals(reason))) {
+			this.peer.refusals().accept(refused);
 		}
 	}
 
 	/** Called when the member has accepted the first stream, with these headers. */
 	void accepted(Metadata response) {
-		this.refusal = "";
+		this.refusal = null;
 		this.version = String.valueOf(response.get(PeerMethods.VERSION));
 		this.build = Build.decode(response.get(PeerMethods.BUILD));
 		this.process = String.valueOf(response.get(PeerMethods.PROCESS));
@@ -276,6 +281,12 @@ public final class PeerLink {
 	public String failure() {
 		PeerConnection current = this.connection;
 		return (current != null && current.isOpen()) ? "" : this.failure;
+	}
+
+	/** Returns the kind of the {@link #failure()}, if that is a refusal. */
+	public Optional<PeerRefusal.Kind> refusal() {
+		String reason = failure();
+		return Optional.ofNullable(this.refusal).filter((last) -> last.reason().equals(reason)).map(PeerRefusal::kind);
 	}
 
 	/** The version of the member; empty if it was never connected. */
@@ -428,7 +439,7 @@ public final class PeerLink {
 	 * @param bytesMax returns the memory for requests that have no response yet
 	 */
 	record Settings(long memberId, Supplier<List<String>> urls, Metadata headers, PeerCredentials credentials,
-			Executor blocking, long electionNanos, LongConsumer notTaken, Consumer<String> refusals,
+			Executor blocking, long electionNanos, LongConsumer notTaken, Consumer<PeerRefusal> refusals,
 			Supplier<@Nullable PeerReceiver> receiver, ClusterMetrics.Peer metrics, LongSupplier bytesMax) {
 
 		/** Whether the link leads to the address of this member, to find a duplicate. */

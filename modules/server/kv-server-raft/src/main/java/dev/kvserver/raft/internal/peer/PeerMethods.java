@@ -48,6 +48,9 @@ final class PeerMethods {
 	/** The version of a member, in the header of etcd. */
 	static final Metadata.Key<String> VERSION = key("x-server-version");
 
+	/** The trailer with the kind of a {@link PeerRefusal}. */
+	static final Metadata.Key<String> REFUSAL = key("x-kv-refusal");
+
 	/** The {@link Build} of a member. */
 	static final Metadata.Key<String> BUILD = key("x-kv-build");
 

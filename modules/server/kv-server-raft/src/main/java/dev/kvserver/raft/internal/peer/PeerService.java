@@ -9,6 +9,7 @@ import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.raft.internal.peer.PeerRefusal.Kind;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.support.metrics.LogLimit;
@@ -29,17 +30,11 @@ public final class PeerService {
 	/** The largest message between members, in bytes. */
 	public static final int MESSAGE_BYTES_MAX = PeerMethods.MESSAGE_BYTES_MAX;
 
-	/** The reason for rejecting a removed member. */
-	public static final String REMOVED = "the member has been permanently removed from the cluster";
+	/** etcd's text for a removed member. */
+	static final String REMOVED = "the member has been permanently removed from the cluster";
 
-	/** The start of the reason for rejecting a member of another cluster. */
+	/** etcd's text for a member of another cluster. */
 	public static final String OTHER_CLUSTER = "cluster ID mismatch";
-
-	/** The end of that reason if the rejecting member is new. */
-	public static final String WITHOUT_DATA = "; it has no data yet";
-
-	/** The start of the reason for rejecting a member that lacks the active level. */
-	public static final String OTHER_LEVEL = "The cluster has format level ";
 
 	/** Limits senders whose addition to the cluster is not yet applied here. */
 	static final int UNKNOWN_SENDERS_MAX = 64;
@@ -110,15 +105,16 @@ public final class PeerService {
 		if (isFromItselfToAnother(receiver.self(), headers)) {
 			return reject(call, Status.UNAVAILABLE.withDescription("its address is that of this member"));
 		}
-		String reason = refusal(receiver, headers);
-		if (reason != null) {
+		PeerRefusal refusal = refusal(receiver, headers);
+		if (refusal != null) {
 			if (this.limit.admit() >= 0) {
 				// Do not log etcd's text for a removed member: start scripts that see it
 				// would delete the data of this member.
 				logger.warn("Rejected a connection of member {} of cluster {}: {}", headers.get(PeerMethods.FROM),
-						headers.get(PeerMethods.CLUSTER), reason.equals(REMOVED) ? "it was removed" : reason);
+						headers.get(PeerMethods.CLUSTER),
+						(refusal.kind() == Kind.REMOVED) ? "it was removed" : refusal.reason());
 			}
-			return reject(call, Status.FAILED_PRECONDITION.withDescription(reason));
+			return reject(call, Status.FAILED_PRECONDITION.withDescription(refusal.reason()), refusal.trailers());
 		}
 		if (!admit(receiver, sender(headers))) {
 			return reject(call, Status.UNAVAILABLE.withDescription("too many unknown members have connected"));
@@ -164,7 +160,12 @@ public final class PeerService {
 	}
 
 	private static ServerCall.Listener<byte[]> reject(ServerCall<byte[], byte[]> call, Status status) {
-		call.close(status, new Metadata());
+		return reject(call, status, new Metadata());
+	}
+
+	private static ServerCall.Listener<byte[]> reject(ServerCall<byte[], byte[]> call, Status status,
+			Metadata trailers) {
+		call.close(status, trailers);
 		return new ServerCall.Listener<>() {
 		};
 	}
@@ -183,34 +184,38 @@ public final class PeerService {
 		}
 	}
 
-	private static @Nullable String refusal(PeerReceiver receiver, Metadata headers) {
+	private static @Nullable PeerRefusal refusal(PeerReceiver receiver, Metadata headers) {
 		MemberIdentity self = receiver.self();
 		if (!Long.toHexString(self.clusterId()).equals(headers.get(PeerMethods.CLUSTER))) {
 			// Member IDs depend on the cluster token, but not on the member list.
-			return OTHER_CLUSTER + ": set the same "
+			String reason = OTHER_CLUSTER + ": set the same "
 					+ (Long.toHexString(self.memberId()).equals(headers.get(PeerMethods.TO))
 							? "'kv.cluster.members' (etcd: --initial-cluster)"
 							: "'kv.cluster.token' (etcd: --initial-cluster-token) and peer URLs")
-					+ " for all members of a new cluster"
-					+ (receiver.requests().leading().hasData() ? "" : WITHOUT_DATA);
+					+ " for all members of a new cluster";
+			return receiver.requests().leading().hasData() ? new PeerRefusal(Kind.OTHER_CLUSTER, reason)
+					: new PeerRefusal(Kind.OTHER_NEW_CLUSTER, reason + "; it has no data yet");
 		}
 		if (!Long.toHexString(self.memberId()).equals(headers.get(PeerMethods.TO))) {
-			return "member ID mismatch: this is member " + Long.toHexString(self.memberId());
+			return new PeerRefusal(Kind.OTHER,
+					"member ID mismatch: this is member " + Long.toHexString(self.memberId()));
 		}
 		long sender = sender(headers);
 		// A removed member may still consider itself a voting member, and form a majority
 		// with others.
-		return (sender == 0 || receiver.removed().test(sender)) ? REMOVED
+		return (sender == 0 || receiver.removed().test(sender)) ? new PeerRefusal(Kind.REMOVED, REMOVED)
 				: refusal(receiver, Build.decode(headers.get(PeerMethods.BUILD)));
 	}
 
-	private static @Nullable String refusal(PeerReceiver receiver, @Nullable Build sender) {
+	private static @Nullable PeerRefusal refusal(PeerReceiver receiver, @Nullable Build sender) {
 		FormatLevel format = receiver.peers().format();
 		if (sender == null) {
-			return "a build before the first release cannot be in a cluster with " + format.build();
+			return new PeerRefusal(Kind.OTHER,
+					"a build before the first release cannot be in a cluster with " + format.build());
 		}
-		return format.admits(sender, receiver.requests().leading().isLeading()) ? null : OTHER_LEVEL + format.active()
-				+ " and runs " + format.build() + ", so " + sender + " cannot take part.";
+		return format.admits(sender, receiver.requests().leading().isLeading()) ? null
+				: new PeerRefusal(Kind.OTHER_LEVEL, "The cluster has format level " + format.active() + " and runs "
+						+ format.build() + ", so " + sender + " cannot take part.");
 	}
 
 }

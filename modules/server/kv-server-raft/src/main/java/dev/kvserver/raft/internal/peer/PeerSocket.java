@@ -210,8 +210,10 @@ final class PeerSocket implements PeerCall {
 	private static Status status(Metadata trailers) {
 		String code = trailers.get(Metadata.Key.of("grpc-status", Metadata.ASCII_STRING_MARSHALLER));
 		String message = trailers.get(Metadata.Key.of("grpc-message", Metadata.ASCII_STRING_MARSHALLER));
-		return Status.fromCodeValue((code != null) ? Integer.parseInt(code) : Status.Code.UNKNOWN.value())
+		Status status = Status.fromCodeValue((code != null) ? Integer.parseInt(code) : Status.Code.UNKNOWN.value())
 			.withDescription(message);
+		return (status.getCode() == Status.Code.FAILED_PRECONDITION)
+				? status.withCause(PeerRefusal.read(trailers, message)) : status;
 	}
 
 	private void settings(ByteBuffer settings) {

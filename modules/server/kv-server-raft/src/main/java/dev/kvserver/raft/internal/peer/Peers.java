@@ -64,7 +64,7 @@ public final class Peers implements Agent, AutoCloseable {
 
 	private final LongConsumer notTaken;
 
-	private final BiConsumer<Long, String> refusals;
+	private final BiConsumer<Long, PeerRefusal> refusals;
 
 	/**
 	 * Writes late notices to the sockets while this member leads.
@@ -121,7 +121,7 @@ public final class Peers implements Agent, AutoCloseable {
 	 * @param metrics the metrics of this member
 	 */
 	public Peers(ClusterMember self, long process, Executor blocking, LongFunction<List<String>> urls,
-			LongConsumer notTaken, BiConsumer<Long, String> refusals, ClusterMetrics metrics) {
+			LongConsumer notTaken, BiConsumer<Long, PeerRefusal> refusals, ClusterMetrics metrics) {
 		this.self = self.identity();
 		this.version = self.version();
 		this.format = self.format();

@@ -61,9 +61,9 @@ class PeerFixtureTests {
 		for (EtcdError error : EtcdError.values()) {
 			lines.add("error " + PendingLeaderCall.error(error.exception()).getName());
 		}
-		// Members act on these texts.
-		Stream.of(PeerService.REMOVED, PeerService.OTHER_CLUSTER, PeerService.WITHOUT_DATA, PeerService.OTHER_LEVEL)
-			.forEach((text) -> lines.add("refusal '" + text + "'"));
+		for (PeerRefusal.Kind kind : PeerRefusal.Kind.values()) {
+			lines.add("trailer " + PeerMethods.REFUSAL.name() + ": " + kind);
+		}
 		FormatFixtures.checkDefinitions("peer-messages", lines);
 	}
 

@@ -182,7 +182,9 @@ class PeerServiceTests {
 		IncomingCall call = new IncomingCall();
 		start(PeerMethods.MESSAGES, call,
 				PeerMethods.headers(new MemberIdentity(7, 2), "3.7.0", new Build("0.0.1", 0, 0, 0), 10, 1));
-		assertThat(call.status.getDescription()).contains(PeerService.OTHER_LEVEL, "0.0.1", Build.CURRENT.version());
+		assertThat(call.status.getDescription()).contains("The cluster has format level ", "0.0.1",
+				Build.CURRENT.version());
+		assertThat(PeerRefusal.read(call.trailers, null).kind()).isEqualTo(PeerRefusal.Kind.OTHER_LEVEL);
 	}
 
 	private Status.Code call(MethodDescriptor<byte[], byte[]> method, long sender) {
@@ -226,6 +228,8 @@ class PeerServiceTests {
 
 		private volatile Status status = Status.OK;
 
+		private Metadata trailers = new Metadata();
+
 		@Override
 		public void request(int messages) {
 			// All requests come from the test.
@@ -244,6 +248,7 @@ class PeerServiceTests {
 		@Override
 		public void close(Status end, Metadata trailers) {
 			this.status = end;
+			this.trailers = trailers;
 		}
 
 		@Override
