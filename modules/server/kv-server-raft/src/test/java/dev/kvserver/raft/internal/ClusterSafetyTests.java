@@ -124,7 +124,7 @@ class ClusterSafetyTests {
 				Map.of("app-0", List.of(this.cluster.url(0)), "app-1", List.of(this.cluster.url(1))));
 		members.put("missing", List.of("http://missing.invalid:2380"));
 		customize(members);
-		awaitLog("dev.kvserver.raft.internal.topology.NoLeaderWarning", "app-1 at " + this.cluster.url(1),
+		awaitLog("dev.kvserver.raft.internal.server.NoLeaderWarning", "app-1 at " + this.cluster.url(1),
 				() -> this.cluster.launch(0));
 		this.cluster.stop(0);
 		members.remove("missing");
@@ -187,7 +187,7 @@ class ClusterSafetyTests {
 		put(0);
 		this.cluster.stop(0);
 		this.cluster.launch(1, 2);
-		awaitLog("dev.kvserver.raft.internal.topology.NoLeaderWarning", "(cluster ID mismatch",
+		awaitLog("dev.kvserver.raft.internal.server.NoLeaderWarning", "(cluster ID mismatch",
 				() -> this.cluster.launch(0));
 		assertThat(this.cluster.get(1).status().leaderId()).isZero();
 		assertThat(this.cluster.get(2).status().leaderId()).isZero();
@@ -198,7 +198,7 @@ class ClusterSafetyTests {
 	void serverWithDataWarnsThatItContinuesAlone() {
 		this.cluster.launchAlone(0);
 		this.cluster.stop(0);
-		awaitLog("dev.kvserver.server.internal.engine.supervision.SettingNotices", "its number of members is 1",
+		awaitLog("dev.kvserver.server.internal.engine.runtime.SettingNotices", "its number of members is 1",
 				() -> this.cluster.launch(0));
 	}
 

@@ -74,7 +74,7 @@ class MajorityStartTests {
 		this.cluster.leader();
 		this.cluster.get(0).store().put("key", VALUE, TIMEOUT);
 		this.cluster.stop(1);
-		try (LogMessages messages = new LogMessages("dev.kvserver.raft.internal.topology.NoLeaderWarning")) {
+		try (LogMessages messages = new LogMessages("dev.kvserver.raft.internal.server.NoLeaderWarning")) {
 			launch(2);
 			await("the reason").until(() -> messages.contain("its first start needs a leader"));
 		}

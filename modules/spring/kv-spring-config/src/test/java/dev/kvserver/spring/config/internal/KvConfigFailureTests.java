@@ -37,6 +37,12 @@ class KvConfigFailureTests {
 	}
 
 	@Test
+	void misspelledPropertyFailsTheStart(CapturedOutput output) {
+		assertThatItDoesNotStart(withoutServer(OPTIONAL, "kv.config.denny=a"));
+		assertThat(output).contains("kv.config.denny", "kv.config.deny");
+	}
+
+	@Test
 	void unavailableServerFailsTheStart(CapturedOutput output) {
 		assertThatItDoesNotStart(withoutServer(IMPORT));
 		assertThat(output).contains("APPLICATION FAILED TO START")
