@@ -1,9 +1,5 @@
 package dev.kvserver.client.queue;
 
-import java.util.List;
-
-import dev.kvserver.api.internal.Futures;
-import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
@@ -81,7 +77,7 @@ public final class KvClaim<T> implements KvOwnership {
 	 * same. The item is then either deleted, or returns to the queue
 	 */
 	public boolean acknowledge() {
-		return Futures.await(this.ownership.releaseWith(List.of(Requests.deleteOp(entry().key()))));
+		return this.queue.acknowledge(this.claimed);
 	}
 
 	/**

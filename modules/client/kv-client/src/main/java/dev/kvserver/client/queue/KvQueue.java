@@ -8,10 +8,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Futures;
@@ -28,6 +24,9 @@ import dev.kvserver.client.value.KvDecodeException;
 import dev.kvserver.client.value.KvTypedEntry;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.client.watch.KvWatch;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import static java.util.Objects.requireNonNull;
 
@@ -274,6 +273,10 @@ public final class KvQueue<T> {
 			logger.error("An item of the queue '{}' has failed, and was moved to {}{}. {}", this.items.name(),
 					this.items.failedPrefix(), claimed.id().toStringUtf8(), logged);
 		}
+	}
+
+	boolean acknowledge(QueueItems.Claimed claimed) {
+		return this.items.acknowledge(claimed);
 	}
 
 	void release(QueueItems.Claimed claimed) {

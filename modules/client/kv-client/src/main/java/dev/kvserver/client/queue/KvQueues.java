@@ -70,6 +70,8 @@ public final class KvQueues implements AutoCloseable {
 
 	private final SessionPool sessions;
 
+	private final MarkerCleanup markers;
+
 	private final Supplier<CompletableFuture<?>> closeAction = this::stop;
 
 	/** The workers that wait for an item or hold a claim. */
@@ -129,6 +131,7 @@ public final class KvQueues implements AutoCloseable {
 		this.prefix = prefix;
 		this.sessions = new SessionPool(this.writer, parts.leases(), this.watcher, this.scheduler, timeToLive,
 				IDLE_LEASES_MAX);
+		this.markers = new MarkerCleanup(this.reader.background(), this.writer.background(), this.scheduler);
 		this.lifecycle.closeActions().add(this.closeAction);
 	}
 
@@ -169,7 +172,7 @@ public final class KvQueues implements AutoCloseable {
 		this.features.add(FeatureRegistry.Kind.QUEUES, this.prefix, escaped);
 		Budget budget = this.budgets.get(BudgetKind.QUEUES, this.prefix);
 		QueueItems items = new QueueItems(this.reader, this.writer, this.watcher, this.scheduler, budget, this.sessions,
-				this.unreadableSince, name, this.prefix + escaped + "/");
+				this.markers, this.unreadableSince, name, this.prefix + escaped + "/");
 		KvQueue<T> queue = new KvQueue<>(this.client, items, this.consumers, codec, policy, this.identity);
 		synchronized (this.reported) {
 			if (this.reported.size() < REPORTED_MAX && this.reported.putIfAbsent(name, queue) == null) {

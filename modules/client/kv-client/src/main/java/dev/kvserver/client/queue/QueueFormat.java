@@ -14,9 +14,10 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 
 /**
  * The key by which a later layout of a queue stops this release. It is also the
- * {@link Marker} of the queue, and outlasts its items. Other clients only need a put to
- * add an item, so the first addition or claim that finds no such key writes it. The key
- * is read by requests that are sent anyway. A stranger's value in it is ignored.
+ * {@link Marker} of the queue, which {@link MarkerCleanup} deletes after the last item.
+ * Other clients only need a put to add an item, so the first addition or claim that finds
+ * no such key writes it. The key is read by requests that are sent anyway. A stranger's
+ * value in it is ignored.
  */
 final class QueueFormat {
 
@@ -60,6 +61,13 @@ final class QueueFormat {
 			.addFailure(Requests.op(request))
 			.addAllFailure(creation(revision))
 			.build();
+	}
+
+	/**
+	 * Returns the transaction that deletes the key if it has the level of this layout.
+	 */
+	TxnRequest deletion() {
+		return Requests.txnIf(Requests.hasValue(this.key, Keys.of(LABEL + LEVEL)), Requests.deleteOp(this.key));
 	}
 
 	/** Returns the operations that create the key; none if a check has found it. */

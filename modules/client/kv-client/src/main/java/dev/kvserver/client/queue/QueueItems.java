@@ -109,6 +109,8 @@ final class QueueItems {
 
 	private final SessionPool sessions;
 
+	private final MarkerCleanup markers;
+
 	private final String name;
 
 	private final String prefix;
@@ -141,7 +143,8 @@ final class QueueItems {
 	private volatile boolean hasDueItems;
 
 	QueueItems(StoreReader reader, StoreWriter writer, StoreWatcher watcher, ClientScheduler scheduler, Budget budget,
-			SessionPool sessions, Map<ItemKey, Long> unreadableSince, String name, String prefix) {
+			SessionPool sessions, MarkerCleanup markers, Map<ItemKey, Long> unreadableSince, String name,
+			String prefix) {
 		this.unreadableSince = unreadableSince;
 		this.reader = reader;
 		this.writer = writer;
@@ -149,6 +152,7 @@ final class QueueItems {
 		this.scheduler = scheduler;
 		this.budget = budget;
 		this.sessions = sessions;
+		this.markers = markers;
 		this.name = name;
 		this.prefix = prefix;
 		this.items = Keys.of(prefix + "queued/");
@@ -216,20 +220,41 @@ final class QueueItems {
 	}
 
 	String add(ByteString value, Duration delay) {
+		String id;
+		do {
+			id = tryAdd(value, delay);
+		}
+		while (id == null);
+		return id;
+	}
+
+	/** Returns {@code null} if the marker was changed or deleted after it was read. */
+	private @Nullable String tryAdd(ByteString value, Duration delay) {
 		RangeResponse read = readFormat();
-		List<RequestOp> creation = this.format.creation(this.format.check(read));
+		long formatRevision = this.format.check(read);
 		long revision = read.getHeader().getRevision();
 		ByteString id = ItemKey.newId(revision, now());
 		ByteString key = (delay.compareTo(Duration.ZERO) > 0) ? delayedKey(id, ItemKey.after(now(), delay), 0)
 				: key(id);
 		TxnRequest put = TxnRequest.newBuilder()
+			.addCompare(Requests.modifiedAt(this.format.key(), formatRevision))
 			.addSuccess(Requests.putOp(key, value, 0))
-			.addAllSuccess(creation)
+			.addAllSuccess(this.format.creation(formatRevision))
 			.build();
-		this.writer.execute(Write.of(put)
+		Write write = Write.of(put)
 			.atMostOnce(new WriteEvidence(revision, true))
-			.within(this.budget, WriteCost.ofNewKey(key.size() + value.size())));
-		return id.toStringUtf8();
+			.within(this.budget, WriteCost.ofNewKey(key.size() + value.size()));
+		return this.writer.execute(write).getSucceeded() ? id.toStringUtf8() : null;
+	}
+
+	/** Deletes a claimed item; returns whether it was still claimed. */
+	boolean acknowledge(Claimed claimed) {
+		try {
+			return Futures.await(claimed.ownership().releaseWith(List.of(Requests.deleteOp(claimed.item().key()))));
+		}
+		finally {
+			this.markers.schedule(this.format, List.of(this.items, this.delayed, Keys.of(failedPrefix())));
+		}
 	}
 
 	KvQueue.Statistics statistics() {
