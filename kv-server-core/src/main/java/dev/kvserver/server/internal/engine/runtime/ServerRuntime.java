@@ -65,7 +65,7 @@ public final class ServerRuntime implements AutoCloseable {
 		this.options = options;
 		this.engine = new CurrentEngine(() -> this.options, disk, this.lock, this::wakeUp);
 		this.ports = new ServerPorts(this.engine, this::server, this.lock);
-		this.closer.add(this.callbacks::close);
+		this.closer.add(this.callbacks);
 		this.closer.add(this.engine.opener());
 		try {
 			this.started = starter.apply(new ServerContext(this.engine, this.ports, this.closer));

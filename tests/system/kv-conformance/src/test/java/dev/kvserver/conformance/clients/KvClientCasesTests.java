@@ -35,6 +35,7 @@ import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.testing.Ports;
 import io.grpc.TlsChannelCredentials;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -151,7 +152,7 @@ class KvClientCasesTests {
 			int port = this.etcd.port();
 			this.etcd.kill();
 			// On another port, to which the watch does not connect.
-			this.etcd.start();
+			this.etcd.startAt(Ports.reserve());
 			assertThat(this.etcd.port()).isNotEqualTo(port);
 			long compacted;
 			try (KvClient other = client(this.etcd)) {
