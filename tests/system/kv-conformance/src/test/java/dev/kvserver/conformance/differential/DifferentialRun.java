@@ -47,6 +47,9 @@ final class DifferentialRun {
 
 	private int turns;
 
+	/** As in etcd, the hash of such a compaction hides that of the current revision. */
+	private boolean compactedAtZero;
+
 	private int stepsSinceSettle;
 
 	DifferentialRun(Connection left, long seed, Set<Feature> features) {
@@ -166,6 +169,9 @@ final class DifferentialRun {
 		}
 		CompletableFuture<Outcome> leftOutcome = this.left.start(call);
 		Outcome right = instance.run(call);
+		if (call.request() instanceof CompactionRequest compaction && compaction.getRevision() == 0 && right.isOk()) {
+			this.compactedAtZero = true;
+		}
 		Outcome left = Connection.join(leftOutcome);
 		List<String> differences = Differences.between(call, left, right);
 		if (!differences.isEmpty()) {
@@ -222,7 +228,10 @@ final class DifferentialRun {
 	 * it since its start, and a request only waits for the one that receives it.
 	 */
 	private boolean isCertain(long hashed) {
-		return this.right.size() == 1 || hashed <= 0 || hashed > this.history.state().compactRevision();
+		if (this.right.size() == 1 || hashed < 0) {
+			return true;
+		}
+		return (hashed == 0) ? !this.compactedAtZero : hashed > this.history.state().compactRevision();
 	}
 
 	private void hash(long revision) {
