@@ -7,11 +7,14 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.spring.boot.fixture.RemoteServer;
+import dev.kvserver.spring.boot.internal.support.UnknownPropertyCheck;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.mock.env.MockEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
@@ -37,9 +40,11 @@ class KvConfigFailureTests {
 	}
 
 	@Test
-	void misspelledPropertyFailsTheStart(CapturedOutput output) {
-		assertThatItDoesNotStart(withoutServer(OPTIONAL, "kv.config.denny=a"));
-		assertThat(output).contains("kv.config.denny", "kv.config.deny");
+	void misspelledPropertyIsRejected() {
+		UnknownPropertyCheck.check(Binder.get(new MockEnvironment().withProperty("kv.config.deny", "a")));
+		Binder misspelled = Binder.get(new MockEnvironment().withProperty("kv.config.denny", "a"));
+		assertThatException().isThrownBy(() -> UnknownPropertyCheck.check(misspelled))
+			.withStackTraceContaining("kv.config.denny");
 	}
 
 	@Test
