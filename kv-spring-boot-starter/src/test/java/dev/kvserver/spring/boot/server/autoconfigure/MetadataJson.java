@@ -11,10 +11,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 import com.jayway.jsonpath.JsonPath;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+import dev.kvserver.spring.config.KvConfigProperties;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The generated metadata of the configuration properties.
@@ -39,7 +39,7 @@ public final class MetadataJson {
 	/** Returns the metadata of all properties by name. */
 	public static SortedMap<String, Map<String, @Nullable Object>> properties() {
 		SortedMap<String, Map<String, @Nullable Object>> properties = new TreeMap<>();
-		for (Class<?> type : List.of(KvClientProperties.class, KvServerProperties.class)) {
+		for (Class<?> type : List.of(KvClientProperties.class, KvServerProperties.class, KvConfigProperties.class)) {
 			try (InputStream stream = ofStarterWith(type).openStream()) {
 				List<Map<String, @Nullable Object>> list = JsonPath.parse(stream).read("$.properties");
 				list.forEach((property) -> properties.put(String.valueOf(property.get("name")), property));
