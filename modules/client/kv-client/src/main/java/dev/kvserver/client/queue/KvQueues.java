@@ -131,7 +131,7 @@ public final class KvQueues implements AutoCloseable {
 		this.prefix = prefix;
 		this.sessions = new SessionPool(this.writer, parts.leases(), this.watcher, this.scheduler, timeToLive,
 				IDLE_LEASES_MAX);
-		this.markers = new MarkerCleanup(this.reader.background(), this.writer.background(), this.scheduler);
+		this.markers = new MarkerCleanup(this.reader.background(), this.writer.background(), this.scheduler, prefix);
 		this.lifecycle.closeActions().add(this.closeAction);
 	}
 

@@ -1,6 +1,7 @@
 package dev.kvserver.client.queue;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.Keys;
@@ -30,13 +31,18 @@ final class QueueFormat {
 
 	private final ByteString key;
 
-	QueueFormat(String prefix) {
-		this.queue = Keys.of(prefix);
+	QueueFormat(ByteString prefix) {
+		this.queue = prefix;
 		this.key = Marker.QUEUE.key(this.queue.substring(0, this.queue.size() - 1));
 	}
 
 	ByteString key() {
 		return this.key;
+	}
+
+	/** Returns the prefixes below which the queue has its items. */
+	List<ByteString> itemPrefixes() {
+		return Stream.of("queued/", "delayed/", "failed/").map(Keys::of).map(this.queue::concat).toList();
 	}
 
 	/** Fails for another layout. Returns the revision of the key, 0 if it is absent. */

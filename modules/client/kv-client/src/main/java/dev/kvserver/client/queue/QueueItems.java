@@ -158,7 +158,7 @@ final class QueueItems {
 		this.items = Keys.of(prefix + "queued/");
 		this.claims = Keys.of(prefix + "claims/");
 		this.delayed = Keys.of(prefix + "delayed/");
-		this.format = new QueueFormat(prefix);
+		this.format = new QueueFormat(Keys.of(prefix));
 	}
 
 	String name() {
@@ -220,6 +220,9 @@ final class QueueItems {
 	}
 
 	String add(ByteString value, Duration delay) {
+		if (this.budget.isHalfFull()) {
+			this.markers.sweep();
+		}
 		String id;
 		do {
 			id = tryAdd(value, delay);
@@ -253,7 +256,7 @@ final class QueueItems {
 			return Futures.await(claimed.ownership().releaseWith(List.of(Requests.deleteOp(claimed.item().key()))));
 		}
 		finally {
-			this.markers.schedule(this.format, List.of(this.items, this.delayed, Keys.of(failedPrefix())));
+			this.markers.schedule(this.format);
 		}
 	}
 

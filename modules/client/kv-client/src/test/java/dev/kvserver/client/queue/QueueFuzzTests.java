@@ -37,7 +37,7 @@ class QueueFuzzTests extends DecoderFuzzing {
 		assertThat(QueueItems.claimedIds(ByteString.EMPTY, read).test(ByteString.EMPTY))
 			.isEqualTo(value.startsWith(text("/")));
 		try {
-			new QueueFormat("queue/").check(read);
+			new QueueFormat(ByteString.copyFromUtf8("queue/")).check(read);
 		}
 		catch (UnsupportedFormatException ex) {
 			// Another release may have written it.

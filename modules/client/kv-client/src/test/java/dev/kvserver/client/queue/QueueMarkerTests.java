@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.ForwardingStore;
 import dev.kvserver.client.KvClient;
@@ -50,6 +51,26 @@ class QueueMarkerTests {
 		this.timer.advance(MarkerCleanup.DELAY);
 		await().until(() -> this.client.getAll("a/").isEmpty());
 		assertThat(parts).allMatch((part) -> this.client.get(part + "/format") != null);
+	}
+
+	@Test
+	void markersOfCancelledItemsDoNotFillTheBudget() {
+		this.client.put("queues/long/format", "format-level=1");
+		for (int i = 0; i < 600; i++) {
+			this.client.put("queues/long/queued/" + i, "x");
+			this.client.put("queues/job" + i + "/format", "format-level=1");
+			this.client.put("queues/task" + i + "/format", "format-level=1");
+		}
+		this.client.put("queues/other/format", "of a stranger");
+		KvClient limited = this.instances.client(this.instances.store, (builder) -> builder.maxQueueBytes(1 << 20));
+		KvQueue<String> mail = new KvQueues(limited).queue("mail", KvCodec.text());
+		await().ignoreExceptionsInstanceOf(KvException.class).until(() -> {
+			mail.queued().delete(mail.add("x"));
+			return this.client.getAll("queues/task").isEmpty();
+		});
+		assertThat(this.client.getAll("queues/job")).isEmpty();
+		assertThat(this.client.getAll("queues/long/")).hasSize(601);
+		assertThat(this.client.get("queues/other/format")).isNotNull();
 	}
 
 	@Test
