@@ -3,13 +3,12 @@ package dev.kvserver.server.internal.store.storage;
 import java.nio.file.Path;
 import java.util.List;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.shared.failure.DirectoryInUseException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The directory with all durable data, used by one server at a time. {@link DataFile}
@@ -156,6 +155,13 @@ public final class DataDirectory implements AutoCloseable {
 	private static void requireNotOfEtcd(Disk disk, Path directory) {
 		List<Path> present = disk.list(directory);
 		if (present.contains(directory.resolve(ETCD)) && !present.contains(DataFile.META.in(directory))) {
+			Path member = directory.resolve(ETCD);
+			if (disk.list(member).contains(DataFile.META.in(member))) {
+				throw new StorageException(
+						"The data directory %s was created by this server's command 'etcd'. ".formatted(directory)
+								+ "To use its data, name the directory " + member,
+						null);
+			}
 			throw new StorageException("The data directory %s belongs to etcd, and this server cannot read its files. "
 				.formatted(directory)
 					+ "Choose another data directory, into which %s can be restored"

@@ -213,6 +213,19 @@ class DataDirectoryTests {
 	}
 
 	@Test
+	void directoryOfTheCommandIsRefusedWithThePathOfItsData() {
+		SimulatedDisk disk = new SimulatedDisk();
+		Path member = DIRECTORY.resolve("member");
+		try (DataDirectory ofCommand = DataDirectory.open(disk, member, null, OTHER, Build.CURRENT)) {
+			ofCommand.complete();
+		}
+		assertThatThrownBy(() -> open(disk, IDENTITY)).hasMessageEndingWith("name the directory " + member);
+		try (DataDirectory advised = DataDirectory.open(disk, member, null, IDENTITY, Build.CURRENT)) {
+			assertThat(advised.identity()).isEqualTo(OTHER);
+		}
+	}
+
+	@Test
 	void newerLevelIsRefusedWhateverLinesFollow() {
 		SimulatedDisk disk = complete();
 		disk.damage(META, withChecksum("kv-server data directory\nlevel 99\nwriter 9.1.0\nsomething new\n"));
