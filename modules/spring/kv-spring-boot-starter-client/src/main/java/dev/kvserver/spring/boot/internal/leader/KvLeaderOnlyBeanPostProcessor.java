@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
+import dev.kvserver.spring.boot.internal.support.AnnotatedMethods;
+import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
@@ -17,12 +19,7 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
-import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.annotation.AnnotationUtils;
-import org.springframework.util.ReflectionUtils.MethodFilter;
-
-import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 
 /**
  * Creates proxies for beans with methods that are annotated with {@link KvLeaderOnly}.
@@ -114,13 +111,14 @@ public final class KvLeaderOnlyBeanPostProcessor extends AbstractBeanFactoryAwar
 		return super.postProcessAfterInitialization(bean, beanName);
 	}
 
+	@Override
+	protected boolean isEligible(Class<?> type) {
+		return AnnotatedMethods.existIn(type, KvLeaderOnly.class.getName()) && super.isEligible(type);
+	}
+
 	/** Returns the methods of a type that only run on the leader. */
 	public static Set<Method> annotatedMethods(Class<?> type) {
-		if (!AnnotationUtils.isCandidateClass(type, KvLeaderOnly.class)) {
-			return Set.of();
-		}
-		MethodFilter annotated = (method) -> AnnotatedElementUtils.hasAnnotation(method, KvLeaderOnly.class);
-		return MethodIntrospector.selectMethods(type, annotated);
+		return AnnotatedMethods.find(type, KvLeaderOnly.class).keySet();
 	}
 
 	private static void check(Method method, String beanName) {

@@ -3,12 +3,12 @@ package dev.kvserver.spring.boot.internal.listener;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 import dev.kvserver.client.watch.KvWatchRequest;
+import dev.kvserver.spring.boot.internal.support.AnnotatedMethods;
 import dev.kvserver.spring.boot.listener.KvListener;
 import dev.kvserver.spring.boot.listener.KvQueueListener;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +20,6 @@ import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
-import org.springframework.core.MethodIntrospector;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.annotation.AnnotationUtils;
 
 /**
  * Finds bean methods that are annotated with {@link KvListener} or
@@ -54,10 +51,11 @@ public final class KvListenerBeanPostProcessor implements BeanPostProcessor, Bea
 			this.withoutListeners.add(type);
 			return bean;
 		}
-		methods(type, KvListener.class).forEach((method, annotation) -> this.keyListeners
-			.add(new KvListenerMethod(bean, beanName, callable(bean, beanName, method, annotation),
-					request(method, annotation), annotation.encrypted())));
-		methods(type, KvQueueListener.class)
+		AnnotatedMethods.find(type, KvListener.class)
+			.forEach((method, annotation) -> this.keyListeners
+				.add(new KvListenerMethod(bean, beanName, callable(bean, beanName, method, annotation),
+						request(method, annotation), annotation.encrypted())));
+		AnnotatedMethods.find(type, KvQueueListener.class)
 			.forEach((method, annotation) -> this.queueListeners.add(new QueueListenerMethod(bean, beanName,
 					callable(bean, beanName, method, annotation), annotation, this::resolve)));
 		return bean;
@@ -70,16 +68,8 @@ public final class KvListenerBeanPostProcessor implements BeanPostProcessor, Bea
 	 * @return whether it has methods with one of the annotations
 	 */
 	public static boolean listens(Class<?> type) {
-		return !methods(type, KvListener.class).isEmpty() || !methods(type, KvQueueListener.class).isEmpty();
-	}
-
-	private static <A extends Annotation> Map<Method, A> methods(Class<?> type, Class<A> annotation) {
-		if (!AnnotationUtils.isCandidateClass(type, annotation)) {
-			return Map.of();
-		}
-		return MethodIntrospector.selectMethods(type,
-				(MethodIntrospector.MetadataLookup<@Nullable A>) (method) -> AnnotatedElementUtils
-					.findMergedAnnotation(method, annotation));
+		return !AnnotatedMethods.find(type, KvListener.class).isEmpty()
+				|| !AnnotatedMethods.find(type, KvQueueListener.class).isEmpty();
 	}
 
 	private Method callable(Object bean, String beanName, Method method, Annotation annotation) {

@@ -5,13 +5,12 @@ import java.lang.reflect.Method;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+import dev.kvserver.spring.boot.internal.support.AnnotatedMethods;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
-import org.springframework.core.annotation.MergedAnnotations;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Inspects the beans of a context without creating them. Until a bean exists, only the
@@ -39,10 +38,7 @@ public final class DeclaredBeans {
 	/** Whether a method of a bean has the annotation with this class name. */
 	public boolean hasMethodWith(String annotation) {
 		return names(Object.class).flatMap(this::applicationClass)
-			.flatMap(DeclaredBeans::methods)
-			.filter(ReflectionUtils.USER_DECLARED_METHODS::matches)
-			.anyMatch((method) -> MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
-				.isPresent(annotation));
+			.anyMatch((type) -> AnnotatedMethods.existIn(type, annotation));
 	}
 
 	/** Whether a bean takes a type as a parameter, or was otherwise injected with it. */
@@ -65,16 +61,6 @@ public final class DeclaredBeans {
 		return has(type) && names(type).allMatch((name) -> creators(name).map(Executable::getDeclaringClass)
 			.anyMatch((owner) -> owner.getName().startsWith("dev.kvserver.")
 					&& owner.isAnnotationPresent(AutoConfiguration.class)));
-	}
-
-	private static Stream<Method> methods(Class<?> type) {
-		try {
-			return Stream.of(ReflectionUtils.getAllDeclaredMethods(type));
-		}
-		catch (IllegalStateException ex) {
-			// A bean that is never created can refer to a missing library.
-			return Stream.empty();
-		}
 	}
 
 	private Stream<String> names(Class<?> type) {
