@@ -223,10 +223,6 @@ public final class ClientPort implements AutoCloseable {
 	private void start() {
 		this.backend.begin(this.grpcHealth::fail);
 		this.port.start();
-		List<PortAddress> configured = this.options.port().listenAddresses(Serves.ALL);
-		if (!configured.isEmpty() && !this.options.port().acceptsTls(configured.get(0))) {
-			PortWarmup.make((InetSocketAddress) this.port.addresses().get(0));
-		}
 		if (this.inProcess != null) {
 			this.inProcess.start();
 		}

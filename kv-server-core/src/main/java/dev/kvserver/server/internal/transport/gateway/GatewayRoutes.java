@@ -3,9 +3,11 @@ package dev.kvserver.server.internal.transport.gateway;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 import com.google.api.AnnotationsProto;
 import com.google.api.HttpRule;
+import com.google.common.base.Suppliers;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.internal.transport.http.HttpTree;
 import io.grpc.ServerInterceptor;
@@ -15,7 +17,7 @@ import io.grpc.Status;
 
 /**
  * The routes of the gateway, which are defined by the {@code google.api.http} options of
- * the methods.
+ * the methods. They are built for the first request, since they need the descriptors.
  */
 public final class GatewayRoutes implements HttpTree {
 
@@ -26,7 +28,7 @@ public final class GatewayRoutes implements HttpTree {
 
 	private static final Status NO_PATH = Status.NOT_FOUND.withDescription("Not Found");
 
-	private final Map<String, HttpRoute> routes = new HashMap<>();
+	private final Supplier<Map<String, HttpRoute>> routes;
 
 	/**
 	 * Creates the routes.
@@ -38,20 +40,27 @@ public final class GatewayRoutes implements HttpTree {
 	 */
 	public GatewayRoutes(List<ServerServiceDefinition> services, List<ServerInterceptor> interceptors, int maxBodyBytes,
 			GatewayJobs jobs) {
+		this.routes = Suppliers.memoize(() -> routes(services, interceptors, maxBodyBytes, jobs))::get;
+	}
+
+	private static Map<String, HttpRoute> routes(List<ServerServiceDefinition> services,
+			List<ServerInterceptor> interceptors, int maxBodyBytes, GatewayJobs jobs) {
+		Map<String, HttpRoute> routes = new HashMap<>();
 		List<ServerServiceDefinition> intercepted = services.stream()
 			.map((service) -> ServerInterceptors.interceptForward(service, interceptors))
 			.toList();
 		for (GatewayMethod<?, ?> method : GatewayMethod.of(intercepted, maxBodyBytes, jobs)) {
 			if (method.descriptor().getOptions().hasExtension(AnnotationsProto.http)) {
 				HttpRule rule = method.descriptor().getOptions().getExtension(AnnotationsProto.http);
-				add(rule.getPost(), method);
-				rule.getAdditionalBindingsList().forEach((other) -> add(other.getPost(), method));
+				add(routes, rule.getPost(), method);
+				rule.getAdditionalBindingsList().forEach((other) -> add(routes, other.getPost(), method));
 			}
 		}
+		return routes;
 	}
 
-	private void add(String path, GatewayMethod<?, ?> target) {
-		if (this.routes.put(path, target.route(path)) != null) {
+	private static void add(Map<String, HttpRoute> routes, String path, GatewayMethod<?, ?> target) {
+		if (routes.put(path, target.route(path)) != null) {
 			throw new IllegalArgumentException("Two methods for " + path);
 		}
 	}
@@ -68,7 +77,7 @@ public final class GatewayRoutes implements HttpTree {
 
 	@Override
 	public HttpRoute find(String method, String path) {
-		HttpRoute route = this.routes.get(path);
+		HttpRoute route = this.routes.get().get(path);
 		if (route == null) {
 			return HttpRoute.always(GatewayReplies.error(NO_PATH));
 		}

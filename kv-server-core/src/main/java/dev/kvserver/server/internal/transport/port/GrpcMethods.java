@@ -3,8 +3,11 @@ package dev.kvserver.server.internal.transport.port;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
+import com.google.common.base.Suppliers;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -15,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GrpcMethods {
 
-	private final Map<String, GrpcMethod<?, ?>> byPath = new ConcurrentHashMap<>();
+	private final Map<String, Supplier<GrpcMethod<?, ?>>> byPath = new ConcurrentHashMap<>();
 
 	private final KnownServices services = new KnownServices();
 
@@ -40,15 +43,19 @@ final class GrpcMethods {
 		this.services.complete(added, this::add);
 	}
 
+	/** The metrics exist at once, but the descriptors are loaded by the first call. */
 	private void add(ServerMethodDefinition<?, ?> method) {
-		this.byPath.put('/' + method.getMethodDescriptor().getFullMethodName(),
-				new GrpcMethod<>(method, CallCounters.of(this.calls, method.getMethodDescriptor()),
-						MessageSizeEstimator.of(method.getMethodDescriptor().getRequestMarshaller())));
+		MethodDescriptor<?, ?> descriptor = method.getMethodDescriptor();
+		CallCounters counters = CallCounters.of(this.calls, descriptor);
+		this.byPath.put('/' + descriptor.getFullMethodName(),
+				Suppliers.<GrpcMethod<?, ?>>memoize(() -> new GrpcMethod<>(method, counters,
+						MessageSizeEstimator.of(descriptor.getRequestMarshaller())))::get);
 	}
 
 	/** The method of a path, {@code null} if it does not exist. */
 	@Nullable GrpcMethod<?, ?> find(String path) {
-		return this.byPath.get(path);
+		Supplier<GrpcMethod<?, ?>> method = this.byPath.get(path);
+		return (method != null) ? method.get() : null;
 	}
 
 	/** Why a method does not exist, with the message of grpc-go. */

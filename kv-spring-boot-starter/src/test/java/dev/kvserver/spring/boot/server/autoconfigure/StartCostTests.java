@@ -1,0 +1,65 @@
+package dev.kvserver.spring.boot.server.autoconfigure;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import com.google.protobuf.DescriptorProtos;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Loading classes is the largest cost of a start, and can be counted without timing. */
+@Tag("integration")
+class StartCostTests {
+
+	/** About a tenth above what is needed. */
+	private static final int OWN_CLASSES_MAX = 2_350;
+
+	@Test
+	void startLoadsNothingThatOnlyCallsNeed(@TempDir Path directory) throws Exception {
+		List<String> classes = loadedClasses(directory);
+		assertThat(classes).filteredOn(DescriptorProtos.class.getName()::equals).isEmpty();
+		assertThat(classes).filteredOn((name) -> name.endsWith(".Http2Connection")).isEmpty();
+		assertThat(classes.stream().filter((name) -> name.startsWith("dev.kvserver.")).count())
+			.as("our classes and lambdas")
+			.isPositive()
+			.isLessThan(OWN_CLASSES_MAX);
+	}
+
+	private static List<String> loadedClasses(Path directory) throws Exception {
+		Path output = directory.resolve("output");
+		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+				"-Xlog:class+load:file=classes:none", "-XX:TieredStopAtLevel=1",
+				"-Dspring.devtools.restart.enabled=false", "-cp", System.getProperty("java.class.path"),
+				Application.class.getName(), "--spring.main.web-application-type=none",
+				"--kv.server.listen.addresses=127.0.0.1:0")
+			.directory(directory.toFile())
+			.redirectErrorStream(true)
+			.redirectOutput(output.toFile())
+			.start();
+		try {
+			assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
+		}
+		finally {
+			process.destroyForcibly();
+		}
+		assertThat(process.exitValue()).as(Files.readString(output)).isZero();
+		return Files.readAllLines(directory.resolve("classes")).stream().map((line) -> line.split(" ", 2)[0]).toList();
+	}
+
+	@EnableAutoConfiguration
+	static class Application {
+
+		public static void main(String[] args) {
+			SpringApplication.run(Application.class, args).close();
+		}
+
+	}
+
+}
