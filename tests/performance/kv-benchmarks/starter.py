@@ -1,0 +1,103 @@
+"""What the starter adds to the start of an empty web application with the Actuator, and its first calls."""
+import statistics
+import subprocess
+import sys
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+from common import PUT, ROOT, TARGET, cpu_seconds, free_port, grpc, medians, output, post, print_lines
+
+SOURCE = TARGET.parent / 'empty-app'
+BUILT = TARGET / 'empty-app'
+
+
+def maven(*arguments):
+    subprocess.run(['./mvnw', '-q', '-ntp', *arguments], cwd=ROOT, check=True)
+
+
+def class_path(profile):
+    file = BUILT / 'class-path'
+    maven('-f', SOURCE, '-P', profile, 'dependency:build-classpath', '-DincludeScope=runtime',
+          f'-Dmdep.outputFile={file}')
+    return f'{BUILT}:{file.read_text()}'
+
+
+def await_line(process, word):
+    """Returns the numbers after a word, in the next line of the log that has it."""
+    for line in process.stdout:
+        if word in line:
+            return [int(number) for number in line.partition(word)[2].split()]
+    sys.exit(f'The application has ended: {" ".join(process.args)}')
+
+
+def cpu_without_compilers(process):
+    """The seconds of all living threads except the JVM's compilers, which are still busy with the code of the start."""
+    nanos = 0
+    for thread in Path(f'/proc/{process.pid}/task').iterdir():
+        with suppress(FileNotFoundError, ProcessLookupError):
+            if 'Compiler' not in (thread / 'comm').read_text():
+                nanos += int((thread / 'schedstat').read_text().split()[0])
+    return nanos / 1e9
+
+
+@contextmanager
+def application(path, starts):
+    """Provides the process and the address of its KV server, and appends the figures of the start to a list."""
+    address = f'127.0.0.1:{free_port()}'
+    command = ['java', '-cp', path, 'dev.kvserver.empty.EmptyApplication', '--server.port=0',
+               f'--kv.server.listen.addresses={address}']
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+        try:
+            counts = await_line(process, 'Counted')
+            starts.append([cpu_seconds(process), *counts])
+            yield process, address
+        finally:
+            process.kill()
+
+
+def put_with_template(process, _):
+    print(file=process.stdin, flush=True)
+    await_line(process, 'Written')
+
+
+def put_with_grpc(_, address):
+    call = grpc('Put', PUT)
+    subprocess.run(['curl', '-sSf', '--http2-prior-knowledge', '-H', 'content-type: application/grpc', '--data-binary',
+                    '@-', f'http://{address}{call.path}'], input=call.body, stdout=subprocess.DEVNULL, check=True)
+
+
+def put_with_json(_, address):
+    post(address, '/v3/kv/put', {'key': 'a2V5'})
+
+
+PUTS = {'`KvTemplate`': put_with_template, 'gRPC': put_with_grpc, 'JSON': put_with_json}
+
+
+def table(plain_path, starter_path, rounds):
+    """Yields the lines of the table. Each first put has a process of its own."""
+    plain, starter, puts = [], [], {name: [] for name in PUTS}
+    for name in rounds * list(PUTS):
+        with application(plain_path, plain):
+            pass
+        with application(starter_path, starter) as (process, address):
+            before = cpu_without_compilers(process)
+            PUTS[name](process, address)
+            puts[name].append(cpu_without_compilers(process) - before)
+    yield '| | Without the starter | With the starter | Added |'
+    yield '|---|' + '---:|' * 3
+    rows = ('CPU of the start', '{:.1f} s'), ('Classes', '{:,.0f}'), ('Bean definitions', '{:.0f}')
+    for (name, cell), before, after in zip(rows, medians(plain), medians(starter)):
+        yield f'| {name} | {cell.format(before)} | {cell.format(after)} | {100 * (after / before - 1):.0f} % |'
+    for name, seconds in puts.items():
+        yield f'| CPU of the first put, {name} | | {statistics.median(seconds):.2f} s | |'
+
+
+def add_options(options):
+    options.add_argument('--rounds', type=int, default=3, help='how often each first put is measured (3)')
+
+
+def run(given):
+    maven('-Dmaven.test.skip=true', '-pl', 'kv-spring-boot-starter', '-am', 'install')
+    plain, starter = class_path('!starter'), class_path('starter')
+    output(['javac', '-proc:none', '-cp', starter, '-d', BUILT, SOURCE / 'EmptyApplication.java'])
+    print_lines(table(plain, starter, given.rounds))
