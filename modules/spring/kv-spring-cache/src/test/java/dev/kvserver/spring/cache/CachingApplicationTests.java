@@ -142,7 +142,7 @@ class CachingApplicationTests {
 	void failureOfTheStoreOnlyFailsChanges() {
 		this.kv.failNext(KvMethod.TXN, EtcdError.NO_LEADER);
 		assertThat(this.library.price(1, () -> "loaded")).isEqualTo("loaded");
-		this.kv.failNext(KvMethod.TXN, EtcdError.NO_LEADER);
+		this.kv.failNext(KvMethod.PUT, EtcdError.NO_LEADER);
 		assertThatExceptionOfType(KvException.class).isThrownBy(() -> this.library.delete(1));
 	}
 

@@ -298,7 +298,7 @@ class CoherenceTests {
 		this.one.hold("a", "old");
 		this.one.nonBlocking().put("a", "new");
 		assertThat(this.one.cache().get("a", String.class)).isEqualTo("new");
-		CompletableFuture<?> overtaken = this.one.connection().delayNextTransaction();
+		CompletableFuture<?> overtaken = this.one.connection().delayNextPutOrTransaction();
 		this.one.nonBlocking().put("a", "overtaken");
 		await().until(() -> overtaken.getNumberOfDependents() > 0);
 		this.one.cache().evict("a");

@@ -10,8 +10,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvStore.Watch;
@@ -19,12 +17,15 @@ import dev.kvserver.api.KvStore.WatchListener;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.mvccpb.Event;
+import io.grpc.MethodDescriptor;
 
 /** The way of one instance to the store, on which a test causes failures. */
 final class FaultyConnection extends ForwardingKvStore {
@@ -39,7 +40,7 @@ final class FaultyConnection extends ForwardingKvStore {
 
 	private volatile State state = State.UP;
 
-	private volatile CompletableFuture<?> transactions = CompletableFuture.completedFuture(null);
+	private volatile CompletableFuture<?> nextGate = CompletableFuture.completedFuture(null);
 
 	private final AtomicBoolean losesResponse = new AtomicBoolean();
 
@@ -59,10 +60,10 @@ final class FaultyConnection extends ForwardingKvStore {
 		this.watches.forEach(Relay::flush);
 	}
 
-	/** The next transaction is only sent when the returned future is completed. */
-	CompletableFuture<?> delayNextTransaction() {
+	/** The next put or transaction is only sent when the returned future is completed. */
+	CompletableFuture<?> delayNextPutOrTransaction() {
 		CompletableFuture<?> gate = new CompletableFuture<>();
-		this.transactions = gate;
+		this.nextGate = gate;
 		return gate;
 	}
 
@@ -99,11 +100,20 @@ final class FaultyConnection extends ForwardingKvStore {
 		};
 	}
 
+	private CompletableFuture<?> takeGate() {
+		CompletableFuture<?> gate = this.nextGate;
+		this.nextGate = CompletableFuture.completedFuture(null);
+		return gate;
+	}
+
+	@Override
+	public CompletableFuture<PutResponse> put(PutRequest request) {
+		return takeGate().thenCompose((open) -> super.put(request));
+	}
+
 	@Override
 	public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-		CompletableFuture<?> gate = this.transactions;
-		this.transactions = CompletableFuture.completedFuture(null);
-		return gate.thenCompose((open) -> super.txn(request)).thenApply((response) -> {
+		return takeGate().thenCompose((open) -> super.txn(request)).thenApply((response) -> {
 			if (!Requests.isRead(request) && this.losesResponse.getAndSet(false)) {
 				throw new KvUnavailableException("The connection is lost", null);
 			}

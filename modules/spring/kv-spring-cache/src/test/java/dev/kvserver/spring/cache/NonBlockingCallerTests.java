@@ -35,7 +35,7 @@ class NonBlockingCallerTests {
 	void lookupCompletesWhenTheStoreResponds() {
 		this.other.cache().put("a", "shared");
 		this.one.hold("b", "confirmed");
-		CompletableFuture<?> response = this.one.connection().delayNextTransaction();
+		CompletableFuture<?> response = this.one.connection().delayNextPutOrTransaction();
 		CompletableFuture<?> lookup = onEventLoop(() -> requireNonNull(this.one.cache().retrieve("a")));
 		assertThat(lookup).isNotDone();
 		response.complete(null);
@@ -45,7 +45,7 @@ class NonBlockingCallerTests {
 	@Test
 	void loadIsSharedAfterALateMiss() {
 		this.one.hold("b", "confirmed");
-		CompletableFuture<?> response = this.one.connection().delayNextTransaction();
+		CompletableFuture<?> response = this.one.connection().delayNextPutOrTransaction();
 		CompletableFuture<String> load = onEventLoop(
 				() -> this.one.cache().retrieve("a", () -> completedFuture("one")));
 		assertThat(load).isNotDone();
@@ -67,7 +67,7 @@ class NonBlockingCallerTests {
 		});
 		try {
 			this.one.hold("b", "confirmed");
-			CompletableFuture<?> response = this.one.connection().delayNextTransaction();
+			CompletableFuture<?> response = this.one.connection().delayNextPutOrTransaction();
 			CompletableFuture<String> load = onEventLoop(() -> {
 				tenant.set("acme");
 				return this.one.cache().retrieve("a", () -> completedFuture(tenant.get()));

@@ -45,7 +45,9 @@ class SharedAnswersTests {
 		for (Runnable eviction : List.<Runnable>of(() -> this.one.cache().evictIfPresent("a"),
 				this.one.cache()::invalidate)) {
 			this.one.cache().put("a", "old");
-			this.one.connection().delayNextTransaction().completeExceptionally(EtcdError.PERMISSION_DENIED.exception());
+			this.one.connection()
+				.delayNextPutOrTransaction()
+				.completeExceptionally(EtcdError.PERMISSION_DENIED.exception());
 			assertThatExceptionOfType(KvException.class).isThrownBy(eviction::run);
 			assertThat(this.one.cache().putIfAbsent("a", "new")).isNull();
 			assertThat(this.one.cache().get("a", String.class)).isEqualTo("new");

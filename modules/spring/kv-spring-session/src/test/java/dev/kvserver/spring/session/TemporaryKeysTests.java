@@ -34,7 +34,7 @@ class TemporaryKeysTests {
 		names.forEach((name) -> client.put(name, ""));
 		long before = client.put("new/first", "");
 
-		HeldCall held = this.server.kv().delay(KvMethod.TXN);
+		HeldCall held = this.server.kv().delay(KvMethod.DELETE_RANGE);
 		CompletableFuture<?> first = keys.delete("new/first");
 		held.awaitArrival();
 		List<CompletableFuture<?>> others = names.stream().<CompletableFuture<?>>map(keys::delete).toList();
@@ -55,7 +55,7 @@ class TemporaryKeysTests {
 		TemporaryKeys keys = new TemporaryKeys(ClientInternals.of(client).writer());
 		client.put("new/a", "");
 		client.put("new/b", "");
-		this.server.kv().failNext(KvMethod.TXN, EtcdError.TIMEOUT);
+		this.server.kv().failNext(KvMethod.DELETE_RANGE, EtcdError.TIMEOUT);
 		keys.delete("new/a").get();
 		keys.delete("new/b").get();
 		assertThat(client.getAll("new/")).extracting(KvEntry::keyText).containsExactly("new/a");
