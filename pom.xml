@@ -116,6 +116,7 @@
 		<!-- The last published version. It works with later versions of ShedLock. -->
 		<shedlock-test-support.version>6.6.1</shedlock-test-support.version>
 		<spring-javaformat.version>0.0.48</spring-javaformat.version>
+		<spring-modulith.version>2.1.1</spring-modulith.version>
 		<tink.version>1.24.0</tink.version>
 		<zstd.version>1.5.7-28</zstd.version>
 
@@ -630,6 +631,7 @@
 				<module>tests/performance/kv-comparison</module>
 				<module>tests/applications/kv-drop-in</module>
 				<module>tests/manual/kv-kotlin</module>
+				<module>tests/manual/kv-recipes</module>
 				<module>tests/consumers/kv-oldest-boot</module>
 				<module>tests/consumers/kv-oldest-client</module>
 				<module>tests/consumers/kv-oldest-cloud</module>
