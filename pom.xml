@@ -87,6 +87,8 @@
 		this goal is not marked as thread-safe, so .mvn/jvm.config turns that warning off.
 		-->
 		<spring-boot.run.skip>true</spring-boot.run.skip>
+		<!-- That goal first runs all phases up to test-compile. So the tests are compiled, and the format is checked, in the next one. -->
+		<checks.phase>process-test-classes</checks.phase>
 
 		<archunit.version>1.4.1</archunit.version>
 		<bucket4j.version>8.21.0</bucket4j.version>
@@ -330,19 +332,13 @@
 							<arg>--should-stop=ifError=FLOW</arg>
 							<arg>${error-prone}</arg>
 						</compilerArgs>
-						<annotationProcessorPaths>
-							<path>
-								<groupId>com.google.errorprone</groupId>
-								<artifactId>error_prone_core</artifactId>
-								<version>${errorprone.version}</version>
-							</path>
-							<path>
-								<groupId>com.uber.nullaway</groupId>
-								<artifactId>nullaway</artifactId>
-								<version>${nullaway.version}</version>
-							</path>
-						</annotationProcessorPaths>
 					</configuration>
+					<executions>
+						<execution>
+							<id>default-testCompile</id>
+							<phase>${checks.phase}</phase>
+						</execution>
+					</executions>
 				</plugin>
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
@@ -468,7 +464,7 @@
 				<artifactId>spring-javaformat-maven-plugin</artifactId>
 				<executions>
 					<execution>
-						<phase>validate</phase>
+						<phase>${checks.phase}</phase>
 						<goals>
 							<goal>validate</goal>
 						</goals>
@@ -665,7 +661,32 @@
 			<id>error-prone</id>
 			<properties>
 				<error-prone>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.kvserver -XepOpt:NullAway:HandleTestAssertionLibraries=true</error-prone>
+				<checks.phase>test-compile</checks.phase>
 			</properties>
+			<build>
+				<pluginManagement>
+					<plugins>
+						<plugin>
+							<groupId>org.apache.maven.plugins</groupId>
+							<artifactId>maven-compiler-plugin</artifactId>
+							<configuration>
+								<annotationProcessorPaths>
+									<path>
+										<groupId>com.google.errorprone</groupId>
+										<artifactId>error_prone_core</artifactId>
+										<version>${errorprone.version}</version>
+									</path>
+									<path>
+										<groupId>com.uber.nullaway</groupId>
+										<artifactId>nullaway</artifactId>
+										<version>${nullaway.version}</version>
+									</path>
+								</annotationProcessorPaths>
+							</configuration>
+						</plugin>
+					</plugins>
+				</pluginManagement>
+			</build>
 		</profile>
 		<profile>
 			<!-- On a build machine, the later stages of .ci/run start the command with its class archive. -->
