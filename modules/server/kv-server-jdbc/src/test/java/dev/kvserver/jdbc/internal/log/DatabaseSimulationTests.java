@@ -38,8 +38,12 @@ class DatabaseSimulationTests {
 		this.engine.setLevel(this.usual);
 	}
 
-	private static void simulate(Consumer<DatabaseSimulation> faults) {
-		Simulations.run(Share.FULL, 4, (seed) -> simulate(seed, faults));
+	Share share() {
+		return Share.SMALL;
+	}
+
+	private void simulate(Consumer<DatabaseSimulation> faults) {
+		Simulations.run(share(), 4, (seed) -> simulate(seed, faults));
 	}
 
 	/** Returns the number of statements. */

@@ -1,0 +1,16 @@
+package dev.kvserver.jdbc.internal.log;
+
+import org.junit.jupiter.api.Tag;
+
+import dev.kvserver.testing.Share;
+
+/** The same simulations with all seeds. */
+@Tag("integration")
+class DatabaseSimulationInFullTests extends DatabaseSimulationTests {
+
+	@Override
+	Share share() {
+		return Share.FULL;
+	}
+
+}
