@@ -37,6 +37,8 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 				"not together with dataDirectory");
 		Checks.require(database() == null || backup() == null, "backup", backup(),
 				"not together with database, whose own backups contain the data");
+		Checks.require(copyDirectory() == null || database() != null, "copyDirectory", copyDirectory(),
+				"only together with database");
 		Checks.notNegative(blockCacheBytes(), "blockCacheBytes");
 		Checks.require(discardedBranches().stream().allMatch(EpochHistory.BRANCH.asMatchPredicate()),
 				"discardedBranches", discardedBranches(), "names from the log, such as 5f3a9c01d2e4b687-29");
@@ -54,10 +56,22 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 
 	/**
 	 * The database that has the data, which all servers that use it share; {@code null},
-	 * the default, for none. Each of them keeps a copy of the data in memory.
+	 * the default, for none. Each of them keeps a copy of the data, in memory or in its
+	 * {@link #copyDirectory()}.
 	 */
 	public @Nullable KvDatabase database() {
 		return this.values.database;
+	}
+
+	/**
+	 * The directory in which a server on a {@link #database()} keeps its copy of the
+	 * values, so that only the keys take heap; {@code null}, the default, keeps them in
+	 * memory. It needs RocksDB. The copy is built anew at each start, and deleted at the
+	 * end. The start fails if the directory has other files, or if another server uses
+	 * it.
+	 */
+	public @Nullable Path copyDirectory() {
+		return this.values.copyDirectory;
 	}
 
 	/** The data directory; {@code null}, the default, keeps the data in memory. */
@@ -119,13 +133,15 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 	protected List<?> namesAndValues() {
 		return Arrays.asList("dataDirectory", dataDirectory(), "walDirectory", walDirectory(), "restore", restore(),
 				"quotaBytes", quotaBytes(), "blockCacheBytes", blockCacheBytes(), "backup", backup(),
-				"discardedBranches", discardedBranches(), "database", database());
+				"discardedBranches", discardedBranches(), "database", database(), "copyDirectory", copyDirectory());
 	}
 
 	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
 	public static final class Builder extends KvOptions.AbstractBuilder {
 
 		private @Nullable KvDatabase database;
+
+		private @Nullable Path copyDirectory;
 
 		private @Nullable Path dataDirectory;
 
@@ -147,6 +163,12 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 		/** Sets {@link StoreOptions#database()}. */
 		public Builder database(@Nullable KvDatabase value) {
 			this.database = value;
+			return this;
+		}
+
+		/** Sets {@link StoreOptions#copyDirectory()}. */
+		public Builder copyDirectory(@Nullable Path value) {
+			this.copyDirectory = value;
 			return this;
 		}
 

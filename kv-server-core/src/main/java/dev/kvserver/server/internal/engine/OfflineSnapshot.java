@@ -94,7 +94,7 @@ public final class OfflineSnapshot {
 			Storage storage = resources.closer()
 				.add(RocksStorage.open(directory.databaseDirectory(), RocksOptions.DEFAULTS));
 			// The index of the copy is neither read from a file nor saved.
-			OpenedData data = OpenedData.inMemory(storage, directory.identity(), Build.CURRENT);
+			OpenedData data = OpenedData.disposable(storage, directory.identity(), Build.CURRENT);
 			StateLoader loader = new StateLoader(options, data, resources);
 			MemberData.Kind kind = files.kind();
 			ReplicatedState state;

@@ -73,7 +73,7 @@ public enum OwnLog implements LogProvider {
 		}
 		storage.resume();
 		Log log = context.closer().add(MemoryLog.after(AppliedIndex.read(storage), AppliedIndex.readTerm(storage)));
-		return resume(context, OpenedData.inMemory(storage, MemberIdentity.of(context.options().cluster()), build),
+		return resume(context, OpenedData.disposable(storage, MemberIdentity.of(context.options().cluster()), build),
 				log);
 	}
 

@@ -38,7 +38,7 @@ public final class ListServerProvider implements ServerProvider {
 	private static OpenedLog open(LogContext context, ListDatabase database) {
 		MemoryStorage storage = context.closer().add(new MemoryStorage());
 		MemberIdentity identity = MemberIdentity.of(context.options().cluster());
-		OpenedData data = OpenedData.inMemory(storage, identity, context.disk().build());
+		OpenedData data = OpenedData.disposable(storage, identity, context.disk().build());
 		return OwnLog.resume(context, data, context.closer().add(new ListLog(database.entries)));
 	}
 

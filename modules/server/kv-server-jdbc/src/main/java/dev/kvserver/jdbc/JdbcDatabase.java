@@ -22,9 +22,9 @@ import dev.kvserver.server.options.KvDatabase;
 /**
  * A PostgreSQL, MySQL or MariaDB database as the store of any number of servers. Each of
  * them appends its writes to a log in the database, follows that log, and serves reads
- * from its own memory. Servers share a store if they have the same database and the same
- * table prefix. They must then also have the same {@link ClusterOptions#token()}, which
- * tells the stores of different applications apart.
+ * from its own copy of the data. Servers share a store if they have the same database and
+ * the same table prefix. They must then also have the same
+ * {@link ClusterOptions#token()}, which tells the stores of different applications apart.
  *
  * <pre>{@code
  * JdbcDatabase database = JdbcDatabase.builder(dataSource).build();

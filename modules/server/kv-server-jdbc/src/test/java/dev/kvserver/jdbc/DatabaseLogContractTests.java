@@ -5,12 +5,13 @@ import java.util.List;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.LogContract;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.testing.Postgres;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
-/** The log of two instances in PostgreSQL. */
+/** The log of two instances in PostgreSQL, of which one has a copy in a directory. */
 @Tag("database")
 @SuppressWarnings("NullAway.Init")
 class DatabaseLogContractTests extends LogContract {
@@ -28,8 +29,9 @@ class DatabaseLogContractTests extends LogContract {
 
 	@Override
 	protected List<KvServer> start(Path directory) {
-		return List.of(KvServer.open(this.database.instance().build()),
-				KvServer.open(this.database.instance().build()));
+		KvServerOptions.Builder copying = this.database.instance();
+		copying.store(copying.build().store().toBuilder().copyDirectory(directory.resolve("copy")).build());
+		return List.of(KvServer.open(copying.build()), KvServer.open(this.database.instance().build()));
 	}
 
 }

@@ -11,9 +11,14 @@ import org.junit.jupiter.api.Tag;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.extensionpb.SpaceLimit;
+import dev.kvserver.server.KvServer;
 import dev.kvserver.testing.Postgres;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** A database of its own for each test, on one server for each class. */
@@ -40,6 +45,21 @@ abstract class OnPostgres extends OnDatabase {
 	@AfterEach
 	void stopInstances() {
 		closeClusterAndDatabase();
+	}
+
+	void awaitSnapshot() {
+		this.database.execute("UPDATE kv_snapshot SET created = created - INTERVAL '1 hour'");
+		await("a snapshot").until(() -> this.database
+			.number("SELECT COUNT(*) FROM kv_snapshot WHERE part = 0 AND created > now() - INTERVAL '1 hour'") > 0);
+	}
+
+	/** Returns the limit from which clients derive their budgets. */
+	static SpaceLimit heap(KvServer instance) {
+		RangeRequest request = Requests.prefix(ByteString.copyFromUtf8("key"))
+			.setCountOnly(true)
+			.setReportSpace(true)
+			.build();
+		return join(instance.store().range(request)).getSpaceReport().getLimits(0);
 	}
 
 	static void assertFails(CompletableFuture<?> call, EtcdError error) {

@@ -1,5 +1,7 @@
 package dev.kvserver.jdbc;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -8,6 +10,7 @@ import java.util.stream.Stream;
 
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
+import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -191,6 +194,46 @@ abstract class SharedStoreContract extends OnDatabase {
 			ageSnapshots();
 			return this.database.number("SELECT SUM(LENGTH(payload)) FROM kv_snapshot") < 1 << 20;
 		});
+	}
+
+	@Test
+	void slowLoaderKeepsItsSnapshot() {
+		KvServer leader = startInstance();
+		CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+		this.database.useDataSources((config) -> pausingBeforeTheReplay(config, resumed));
+		CompletableFuture<KvServer> slow = CompletableFuture.supplyAsync(this::startInstance, this::inThread);
+		try {
+			await("the hold").until(() -> this.database.number("SELECT COUNT(*) FROM kv_snapshot WHERE part < 0") == 1);
+			IntStream.range(0, 9).forEach((i) -> put(leader, "key", i + LARGE));
+			// That is longer than the interval at which the leader deletes.
+			await("both snapshots").during(Duration.ofMillis(2_500)).until(() -> {
+				ageSnapshots();
+				return this.database.number("SELECT COUNT(*) FROM kv_snapshot WHERE part = 0") == 2;
+			});
+		}
+		finally {
+			resumed.complete(true);
+		}
+		assertThat(value(join(slow), "key")).isEqualTo(8 + LARGE);
+		// The hold of an instance that has died long ago.
+		this.database.execute("INSERT INTO kv_snapshot VALUES (7, -1, 1, 0, '2020-01-01 00:00:00', 0, '')");
+		awaitDeletedLog(2);
+	}
+
+	private static HikariDataSource pausingBeforeTheReplay(HikariConfig config, CompletableFuture<?> resumed) {
+		config.setMaximumPoolSize(2);
+		return new HikariDataSource(config) {
+
+			@Override
+			public Connection getConnection() throws SQLException {
+				if (Stream.of(Thread.currentThread().getStackTrace())
+					.anyMatch((frame) -> frame.toString().contains("DatabaseConsensus.replay("))) {
+					resumed.join();
+				}
+				return super.getConnection();
+			}
+
+		};
 	}
 
 	private void awaitDeletedLog(long seq) {

@@ -13,7 +13,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -251,17 +250,7 @@ class WeakInstanceTests extends OnPostgres {
 
 	/** Returns the size from which clients derive their budgets. */
 	private static long size(KvServer instance) {
-		RangeRequest request = Requests.prefix(ByteString.copyFromUtf8("key"))
-			.setCountOnly(true)
-			.setReportSpace(true)
-			.build();
-		return join(instance.store().range(request)).getSpaceReport().getLimits(0).getCapacityBytes();
-	}
-
-	private void awaitSnapshot() {
-		this.database.execute("UPDATE kv_snapshot SET created = created - INTERVAL '1 hour'");
-		await("a snapshot").until(() -> this.database
-			.number("SELECT COUNT(*) FROM kv_snapshot WHERE part = 0 AND created > now() - INTERVAL '1 hour'") > 0);
+		return heap(instance).getCapacityBytes();
 	}
 
 }

@@ -56,6 +56,7 @@ public final class ComparisonApplication {
 			case "supports" -> List.of(workloads.supports(Row.valueOf(words[1])) ? 1L : 0L);
 			case "prepare" -> List.of(workloads.prepare(Row.valueOf(words[1])));
 			case "run" -> workloads.run(Row.valueOf(words[1]), nanos).numbers();
+			case "visitors" -> List.of(context.getBean(Visitors.class).run(words[1]));
 			case "clean" -> List.of(workloads.clean());
 			case "total" -> List.of(workloads.total(Row.valueOf(words[1])));
 			case "evict" -> consistency.evict(nanos);

@@ -4,6 +4,7 @@ import com.zaxxer.hikari.HikariDataSource;
 
 import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import dev.kvserver.testing.DatabaseServer;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -23,13 +24,13 @@ class DatabaseStore implements AutoCloseable {
 	private final HikariDataSource pool = new HikariDataSource();
 
 	@Bean
-	StoreOptions storeOptions(@Value("${spring.datasource.url}") String url) {
+	StoreOptions storeOptions(@Value("${spring.datasource.url}") String url, KvServerProperties properties) {
 		this.pool.setJdbcUrl(url);
 		this.pool.setUsername(DatabaseServer.USER);
 		this.pool.setPassword(DatabaseServer.PASSWORD);
 		this.pool.setMaximumPoolSize(2);
 		JdbcDatabase database = JdbcDatabase.builder(this.pool).build();
-		return StoreOptions.builder().database(database).build();
+		return properties.getStore().options(database);
 	}
 
 	@Override

@@ -32,9 +32,9 @@ enum SetUp {
 
 	private static final String SYNCED = "appendonly yes\nappendfsync always\n";
 
-	private static final String NO_PORT = "kv.server.listen.enabled=false";
+	static final String NO_PORT = "kv.server.listen.enabled=false";
 
-	private static final String SECRET = "kv.encryption.secret=" + UUID.randomUUID();
+	static final String SECRET = "kv.encryption.secret=" + UUID.randomUUID();
 
 	/** The set-ups that are up at the same time. */
 	static List<List<SetUp>> tables() {

@@ -10,9 +10,9 @@ import dev.kvserver.server.internal.store.storage.Storage;
 /** The opened data of a server, on disk or in memory. */
 public sealed interface OpenedData {
 
-	/** Returns the data of a storage that has no files. */
-	static OpenedData inMemory(Storage storage, MemberIdentity identity, Build build) {
-		return new InMemory(storage, identity, new FormatLevel(storage, build));
+	/** Returns the data of a storage that no later start reads. */
+	static OpenedData disposable(Storage storage, MemberIdentity identity, Build build) {
+		return new Disposable(storage, identity, new FormatLevel(storage, build));
 	}
 
 	/** Returns the database. */
@@ -32,8 +32,8 @@ public sealed interface OpenedData {
 		return identity().memberId();
 	}
 
-	/** Data without files. */
-	record InMemory(Storage storage, MemberIdentity identity, FormatLevel format) implements OpenedData {
+	/** Data that is in memory, or in files that no later start reads. */
+	record Disposable(Storage storage, MemberIdentity identity, FormatLevel format) implements OpenedData {
 	}
 
 	/**

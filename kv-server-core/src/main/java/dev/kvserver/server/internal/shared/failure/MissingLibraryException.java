@@ -19,14 +19,15 @@ public final class MissingLibraryException extends StorageException {
 	/**
 	 * Checks that RocksDB is on the class path, without loading its native library.
 	 * Applications that keep their data in memory can exclude it.
+	 * @param user what needs it, for the message
 	 * @throws MissingLibraryException if it is missing
 	 */
-	public static void requireRocksDb() {
+	public static void requireRocksDb(String user) {
 		try {
 			Class.forName("org.rocksdb.RocksDB", false, MissingLibraryException.class.getClassLoader());
 		}
 		catch (ClassNotFoundException ex) {
-			throw new MissingLibraryException("a data directory needs RocksDB", "org.rocksdb:rocksdbjni");
+			throw new MissingLibraryException(user + " needs RocksDB", "org.rocksdb:rocksdbjni");
 		}
 	}
 

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.store.mvcc;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 
 /**
@@ -42,7 +43,7 @@ public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 	static final int ARRAY_BYTES = 16;
 
 	/** The size of an entry in the key set of a lease. */
-	private static final int LEASE_BYTES = 64;
+	static final int LEASE_BYTES = 64;
 
 	/**
 	 * Reserved for each live key, since one request can delete them all: for the
@@ -318,6 +319,15 @@ public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 		long bytes = latestStoredBytes();
 		for (int i = 0; i < olderCount(); i++) {
 			bytes += CHANGE_BYTES + this.key.length + valueBytes(older(2 * i + 1));
+		}
+		return bytes;
+	}
+
+	/** The heap that all changes take in a storage in memory. Visits each of them. */
+	long storedHeapBytes() {
+		long bytes = MemoryStorage.heapBytesOf((int) latestStoredBytes());
+		for (int i = 0; i < olderCount(); i++) {
+			bytes += MemoryStorage.heapBytesOf(CHANGE_BYTES + this.key.length + (int) valueBytes(older(2 * i + 1)));
 		}
 		return bytes;
 	}

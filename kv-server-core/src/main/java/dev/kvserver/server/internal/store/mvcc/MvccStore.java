@@ -36,9 +36,6 @@ public final class MvccStore implements AutoCloseable {
 
 	private static final int KEPT_BYTES_MAX = 3 << 20;
 
-	/** What a stored deletion has besides the key: the revision, a tag and a length. */
-	private static final int TOMBSTONE_BYTES = 24;
-
 	private final Storage storage;
 
 	private final MvccOptions options;
@@ -73,6 +70,8 @@ public final class MvccStore implements AutoCloseable {
 
 	private final long checkpointRevision;
 
+	private final SizeCounters sizes;
+
 	/** The batch as other components see it. */
 	private WriteBatch sharedBatch;
 
@@ -86,21 +85,12 @@ public final class MvccStore implements AutoCloseable {
 
 	private boolean indexChanged;
 
-	/** The memory use of the index, including changes since the last commit. */
-	private long indexBytes;
+	/** Whether the values count as a part of the heap. */
+	private volatile boolean countsValues;
 
 	private volatile long heapBytes;
 
-	/** The size of all changes that are not removed, including the staged ones. */
-	private long stagedHistoryBytes;
-
-	/** The parts of the index size and the history size that no compaction frees. */
-	private long liveIndexBytes;
-
-	private long liveStoredBytes;
-
-	/** The heap that the storage would need for the deletions of all live keys. */
-	private long reservedBytes;
+	private volatile Footprint footprint;
 
 	private int stagedChanges;
 
@@ -134,13 +124,9 @@ public final class MvccStore implements AutoCloseable {
 		this.compaction.resume(loaded.compactions().unfinished());
 		this.checkpoints = (checkpoint != null) ? new Checkpoints(checkpoint, storage, this.jobs, loaded) : null;
 		this.checkpointRevision = loaded.checkpointRevision();
-		this.indexBytes = loaded.index().sum(KeyIndex::heapBytes);
-		this.stagedHistoryBytes = loaded.index().sum(KeyIndex::storedBytes);
-		this.liveIndexBytes = loaded.index().sum(KeyIndex::liveHeapBytes);
-		this.liveStoredBytes = loaded.index().sum(KeyIndex::liveStoredBytes);
-		this.historySize = measureHistory();
-		this.reservedBytes = loaded.index().sum(this::storedDeletionBytes);
-		this.heapBytes = this.indexBytes + this.reservedBytes + storage.heapBytes();
+		this.sizes = new SizeCounters(loaded.index());
+		this.countsValues = storage.isInHeap();
+		measure();
 		this.view = newView(loaded.index(), AppliedIndex.read(storage), AppliedIndex.readTerm(storage));
 		this.compaction.published(this.view);
 	}
@@ -189,10 +175,22 @@ public final class MvccStore implements AutoCloseable {
 
 	/** Returns what a key with a lease costs, apart from its value. Any thread. */
 	public KeyCost keyCost(int keyLength) {
-		long stored = this.storage.entryHeapBytes(KeyIndex.CHANGE_BYTES);
-		return new KeyCost(
-				KeyIndex.leasedHeapBytes(keyLength) + stored + this.storage.entryHeapBytes(TOMBSTONE_BYTES + keyLength),
-				KeyIndex.CHANGE_BYTES, stored > 0);
+		return KeyCost.of(keyLength, this.countsValues);
+	}
+
+	/**
+	 * Sets whether values on a disk count as if they were in the heap, since another
+	 * server has them there. This changes {@link #heapBytes()}, {@link #keyCost} and
+	 * {@link #historySize()}. Apply thread; after {@link #commit}.
+	 */
+	public void countValues(boolean counted) {
+		this.countsValues = counted || this.storage.isInHeap();
+		measure();
+	}
+
+	/** The logical sizes after the last commit. Any thread. */
+	public Footprint footprint() {
+		return this.footprint;
 	}
 
 	/**
@@ -209,11 +207,12 @@ public final class MvccStore implements AutoCloseable {
 		return this.historySize;
 	}
 
-	private HistorySize measureHistory() {
-		long obsoleteBytes = this.stagedHistoryBytes - this.liveStoredBytes;
-		return new HistorySize(this.revision, this.compactRevision, this.compaction.isActive(), this.liveStoredBytes,
-				obsoleteBytes,
-				this.indexBytes - this.liveIndexBytes + Math.min(obsoleteBytes, this.storage.heapBytes()));
+	private void measure() {
+		this.heapBytes = this.sizes.heapBytes(this.storage, this.countsValues);
+		this.footprint = this.sizes.footprint(this.storage);
+		this.historySize = new HistorySize(this.revision, this.compactRevision, this.compaction.isActive(),
+				this.sizes.liveBytes(), this.sizes.obsoleteBytes(),
+				this.sizes.obsoleteHeapBytes(this.storage, this.countsValues));
 	}
 
 	/** The latest published view. Any thread. */
@@ -395,8 +394,7 @@ public final class MvccStore implements AutoCloseable {
 		int changes = this.stagedChanges;
 		this.staged.clear();
 		this.stagedChanges = 0;
-		this.heapBytes = this.indexBytes + this.reservedBytes + this.storage.heapBytes();
-		this.historySize = measureHistory();
+		measure();
 		this.cache.published(published, changes);
 		this.replaced.retire();
 		this.compaction.published(next);
@@ -407,8 +405,7 @@ public final class MvccStore implements AutoCloseable {
 	}
 
 	private void compacted(KeyIndex before, @Nullable KeyIndex left) {
-		this.indexBytes += ((left != null) ? left.heapBytes() : 0) - before.heapBytes();
-		this.stagedHistoryBytes += ((left != null) ? left.storedBytes() : 0) - before.storedBytes();
+		this.sizes.compacted(before, left);
 		this.replaced.add(before, left);
 	}
 
@@ -590,25 +587,13 @@ public final class MvccStore implements AutoCloseable {
 	private void stage(KeyIndex after, @Nullable KeyIndex before, byte[] stored, boolean tombstone) {
 		this.index.put(after);
 		this.indexChanged = true;
-		this.indexBytes += after.heapBytes();
-		this.stagedHistoryBytes += after.latestStoredBytes();
+		this.sizes.changed(before, after);
 		this.writtenBytes += after.latestStoredBytes();
 		this.stagedChanges++;
-		this.reservedBytes += storedDeletionBytes(after);
-		this.liveIndexBytes += after.liveHeapBytes();
-		this.liveStoredBytes += after.liveStoredBytes();
 		if (before != null) {
-			this.indexBytes -= before.heapBytes();
-			this.reservedBytes -= storedDeletionBytes(before);
-			this.liveIndexBytes -= before.liveHeapBytes();
-			this.liveStoredBytes -= before.liveStoredBytes();
 			this.replaced.add(before, null);
 		}
 		this.batch.put(Bucket.KEY, Revision.encode(after.modRevision(), after.sub(), tombstone), stored);
-	}
-
-	private long storedDeletionBytes(KeyIndex key) {
-		return key.isLive() ? this.storage.entryHeapBytes(TOMBSTONE_BYTES + key.key().length) : 0;
 	}
 
 	StoreEvent newEvent(KeyIndex current, byte @Nullable [] value, @Nullable KeyIndex previous) {

@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.store.mvcc;
 
 import java.util.Arrays;
-import java.util.function.ToLongFunction;
 
 import dev.kvserver.server.internal.store.mvcc.TreeNode.Branch;
 import dev.kvserver.server.internal.store.mvcc.TreeNode.Leaf;
@@ -148,16 +147,6 @@ final class TreeIndex {
 	/** Iterates over all keys from {@code from} on, including deleted ones. */
 	Cursor cursor(byte[] from) {
 		return new Cursor(this.root, from, false);
-	}
-
-	/** The sum of a size over all keys. Visits each key. */
-	long sum(ToLongFunction<KeyIndex> size) {
-		long bytes = 0;
-		Cursor cursor = cursor(new byte[0]);
-		for (KeyIndex key = cursor.next(); key != null; key = cursor.next()) {
-			bytes += size.applyAsLong(key);
-		}
-		return bytes;
 	}
 
 	/** Iterates over the live keys from {@code from} on. */

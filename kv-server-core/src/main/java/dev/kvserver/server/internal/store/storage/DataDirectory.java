@@ -189,6 +189,7 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	static Disk.Lock lock(Disk disk, Path directory, String name) {
+		CopyDirectory.requireOutside(disk, directory, name);
 		disk.createDirectories(directory);
 		Disk.Lock lock = disk.tryLock(DataFile.LOCK.in(directory));
 		if (lock == null) {

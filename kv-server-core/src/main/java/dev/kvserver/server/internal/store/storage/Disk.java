@@ -77,7 +77,7 @@ public interface Disk {
 
 	/**
 	 * Deletes a directory with all that it contains. Links are not followed.
-	 * @param directory an existing directory
+	 * @param directory the directory, which may be missing
 	 */
 	void deleteTree(Path directory);
 

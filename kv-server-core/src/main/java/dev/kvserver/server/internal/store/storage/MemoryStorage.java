@@ -25,7 +25,7 @@ import dev.kvserver.server.internal.support.memory.MemoryAccount;
 public final class MemoryStorage implements Storage {
 
 	/** An estimate of the size of map entry and array headers. */
-	private static final int OVERHEAD_BYTES = 96;
+	public static final int OVERHEAD_BYTES = 96;
 
 	private final Map<Bucket, ConcurrentNavigableMap<byte[], byte[]>> buckets = new EnumMap<>(Bucket.class);
 
@@ -154,7 +154,12 @@ public final class MemoryStorage implements Storage {
 	}
 
 	@Override
-	public long entryHeapBytes(int sizeBytes) {
+	public boolean isInHeap() {
+		return true;
+	}
+
+	/** Returns the heap for an entry whose key and value have so many bytes. */
+	public static long heapBytesOf(int sizeBytes) {
 		return OVERHEAD_BYTES + MemoryAccount.arrayBytes(sizeBytes);
 	}
 

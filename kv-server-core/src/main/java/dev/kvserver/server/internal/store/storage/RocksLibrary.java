@@ -41,7 +41,7 @@ public final class RocksLibrary {
 	 * the files
 	 */
 	public static void requireFor(Path database) {
-		MissingLibraryException.requireRocksDb();
+		MissingLibraryException.requireRocksDb("a data directory");
 		load();
 		Version writer = RocksVersion.writerOf(database);
 		if (writer != null && RocksVersion.running().compareTo(writer) < 0 && RocksFiles.hasUnknownFormat(database)) {

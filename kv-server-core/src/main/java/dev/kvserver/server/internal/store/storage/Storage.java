@@ -132,13 +132,9 @@ public interface Storage extends AutoCloseable {
 		return 0;
 	}
 
-	/**
-	 * What an entry adds to {@link #heapBytes()}.
-	 * @param sizeBytes the size of its key and value
-	 * @return bytes, an estimate; 0 if it is on a disk
-	 */
-	default long entryHeapBytes(int sizeBytes) {
-		return 0;
+	/** Whether the entries are in the heap, and not on a disk. */
+	default boolean isInHeap() {
+		return false;
 	}
 
 	@Override

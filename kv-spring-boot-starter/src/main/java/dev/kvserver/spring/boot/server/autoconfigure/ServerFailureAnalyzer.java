@@ -58,8 +58,8 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 				"Add the dependency '" + cause.library() + "', or remove its exclusion. Our test starter excludes "
 						+ "RocksDB, which Maven can apply to the whole application unless its own POM declares "
 						+ "'kv-spring-boot-starter'. Alternatively, remove the "
-						+ "property that requires it: 'kv.server.store.data-dir' to keep the data in memory, "
-						+ "'kv.cluster.members' to run a single server.",
+						+ "property that requires it: 'kv.server.store.data-dir' or 'kv.server.store.jdbc.copy-dir' "
+						+ "to keep the data in memory, 'kv.cluster.members' to run a single server.",
 				cause);
 	}
 
@@ -144,7 +144,8 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 						+ "is set) to another one. A directory must be readable and writable, can only be used by one "
 						+ "server at a time, and must be used together with its log. Use "
 						+ "'kv.server.store.restore-from' to import the data of an etcd. No directory is needed "
-						+ "with 'kv.server.store.type=memory'.",
+						+ "with 'kv.server.store.type=memory'. For a store in a database, the directory is "
+						+ "'kv.server.store.jdbc.copy-dir', whose disk needs room for the data and its history.",
 				cause);
 	}
 

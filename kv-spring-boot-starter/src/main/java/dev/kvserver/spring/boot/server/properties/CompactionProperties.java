@@ -2,10 +2,12 @@ package dev.kvserver.spring.boot.server.properties;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Objects;
 
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.convert.DurationUnit;
 
@@ -23,9 +25,10 @@ public class CompactionProperties {
 	 * History to keep (etcd: --auto-compaction-retention). A duration or a number of
 	 * hours in mode 'periodic', a number of revisions in mode 'revision'. Less is kept if
 	 * the quota or the heap runs short. Automatic compaction is disabled when 0, which is
-	 * the default of etcd.
+	 * the default of etcd. Defaults to 1h, and to 5m with
+	 * 'kv.server.store.jdbc.copy-dir'.
 	 */
-	private String retention = "1h";
+	private @Nullable String retention;
 
 	/**
 	 * Maximum number of revisions to remove in one batch (etcd:
@@ -48,11 +51,11 @@ public class CompactionProperties {
 		this.mode = mode;
 	}
 
-	public String getRetention() {
+	public @Nullable String getRetention() {
 		return this.retention;
 	}
 
-	public void setRetention(String retention) {
+	public void setRetention(@Nullable String retention) {
 		this.retention = retention;
 	}
 
@@ -73,8 +76,12 @@ public class CompactionProperties {
 	}
 
 	void applyTo(KvServerOptions.Builder server) {
+		// No heap limits the history of a copy, and each snapshot and start has all of
+		// it.
+		String byDefault = (server.build().store().copyDirectory() != null) ? "5m" : "1h";
 		OptionsMapper.of("kv.server.compaction", server)
-			.set("retention", this.retention, (options, value) -> options.compactionPolicy(policy(value)))
+			.set("retention", Objects.requireNonNullElse(this.retention, byDefault),
+					(options, value) -> options.compactionPolicy(policy(value)))
 			.set("batch-limit", this.batchLimit, KvServerOptions.Builder::compactionBatchLimit)
 			.set("sleep-interval", this.sleepInterval, KvServerOptions.Builder::compactionPause);
 		server.earlyCompaction(!(server.build().compactionPolicy() instanceof CompactionPolicy.None));

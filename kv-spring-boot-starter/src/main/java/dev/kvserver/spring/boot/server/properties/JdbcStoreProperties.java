@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.server.properties;
 
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.StringUtils;
 
 /**
  * Properties of a store in a relational database.
@@ -45,6 +46,13 @@ public class JdbcStoreProperties {
 	 * reached it.
 	 */
 	private long minRevision;
+
+	/**
+	 * Directory for a disposable copy of the values, which then take no heap. It must
+	 * have no other files, and only one instance can use it at a time. The copy is built
+	 * anew at each start. Requires 'org.rocksdb:rocksdbjni'.
+	 */
+	private @Nullable String copyDir;
 
 	public @Nullable String getUrl() {
 		return this.url;
@@ -92,6 +100,14 @@ public class JdbcStoreProperties {
 
 	public void setMinRevision(long minRevision) {
 		this.minRevision = minRevision;
+	}
+
+	public @Nullable String getCopyDir() {
+		return this.copyDir;
+	}
+
+	public void setCopyDir(@Nullable String copyDir) {
+		this.copyDir = StringUtils.hasText(copyDir) ? copyDir : null;
 	}
 
 	/** When the tables are created. */

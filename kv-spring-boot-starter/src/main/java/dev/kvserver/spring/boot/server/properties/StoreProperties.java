@@ -238,6 +238,8 @@ public class StoreProperties {
 		}
 		return mapper.set("data-dir", this.dataDir, (options, path) -> options.dataDirectory(Path.of(path)))
 			.set("wal-dir", this.walDir, (options, path) -> options.walDirectory(Path.of(path)))
+			.set("jdbc.copy-dir", (database != null) ? this.jdbc.getCopyDir() : null,
+					(options, path) -> options.copyDirectory(Path.of(path)))
 			.set("restore-from", this.restoreFrom, (options, path) -> options.restore(RestoreOptions.of(Path.of(path))))
 			.set("restore-bump-revision", this.restoreBumpRevision, this::bumpRevision)
 			.get()

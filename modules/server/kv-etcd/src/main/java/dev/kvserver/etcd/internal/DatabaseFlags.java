@@ -1,5 +1,6 @@
 package dev.kvserver.etcd.internal;
 
+import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
@@ -13,6 +14,7 @@ import dev.kvserver.jdbc.internal.pool.JdbcUrls;
 import dev.kvserver.jdbc.internal.pool.StorePool;
 import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.StoreOptions;
 import org.jspecify.annotations.Nullable;
 
 /** The flags of an instance whose data is in a database, which it shares with others. */
@@ -47,13 +49,19 @@ final class DatabaseFlags {
 
 	private static @Nullable String contradiction(String name) {
 		if (name.matches("(data|wal)-dir")) {
-			return "all data is in the database";
+			return "all data is in the database; --database-copy-dir keeps a copy of the values out of the heap";
 		}
 		if (name.matches("backup-.*|discard-history")) {
 			return "the backups of the database contain the data";
 		}
 		return name.matches(".*peer-.*|discovery-.*|initial-cluster|autopilot|voter|cluster-size|force-new-cluster")
 				? "instances only connect to the database, and form no cluster" : null;
+	}
+
+	/** Returns the place of the data, without connecting. */
+	static StoreOptions.Builder store(FlagValues values) throws FlagException {
+		String copy = values.text(EtcdFlag.DATABASE_COPY_DIR);
+		return StoreOptions.builder().database(database(values)).copyDirectory(copy.isEmpty() ? null : Path.of(copy));
 	}
 
 	/**

@@ -146,8 +146,7 @@ final class ServerOptions {
 		if (this.directories != null) {
 			return StoreOptions.builder().dataDirectory(this.directories.member()).walDirectory(this.directories.log());
 		}
-		return DatabaseFlags.isUsed(this.values) ? StoreOptions.builder().database(DatabaseFlags.database(this.values))
-				: StoreOptions.builder();
+		return DatabaseFlags.isUsed(this.values) ? DatabaseFlags.store(this.values) : StoreOptions.builder();
 	}
 
 	private ClusterOptions cluster(@Nullable RestoreOptions restore) throws FlagException {
@@ -245,6 +244,11 @@ final class ServerOptions {
 	}
 
 	private CompactionPolicy compactionPolicy() {
+		if (!this.values.isDefault(EtcdFlag.DATABASE_COPY_DIR)
+				&& !this.values.isSet(EtcdFlag.AUTO_COMPACTION_RETENTION)) {
+			// No heap limits the history, and each snapshot and start has all of it.
+			return CompactionPolicy.parse("5m", false, ServerOptions::period);
+		}
 		if (this.values.bool(EtcdFlag.ENABLE_V2) && !this.values.isSet(EtcdFlag.AUTO_COMPACTION_RETENTION)) {
 			// The clients of the v2 API request no compactions.
 			return CompactionPolicy.parse("1h", false, ServerOptions::period);

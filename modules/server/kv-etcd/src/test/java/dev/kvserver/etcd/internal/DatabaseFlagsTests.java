@@ -3,6 +3,7 @@ package dev.kvserver.etcd.internal;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +21,7 @@ import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.etcd.internal.log.LogOutputs;
 import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 
 import static java.util.Objects.requireNonNull;
@@ -59,9 +61,23 @@ class DatabaseFlagsTests {
 		assertThat(options.cluster()).isEqualTo(ClusterOptions.builder().token("shop").build());
 	}
 
+	@Test
+	void aCopyKeepsFiveMinutesOfHistoryByDefault() throws Exception {
+		FlagValues values = new FlagValues();
+		values.set(EtcdFlag.DATABASE_URL, URL);
+		values.set(EtcdFlag.DATABASE_COPY_DIR, "copy");
+		DatabaseFlags.check(values);
+		KvServerOptions options = ServerOptions.of(values, null, null);
+		assertThat(options.store().copyDirectory()).isEqualTo(Path.of("copy"));
+		assertThat(options.compactionPolicy()).isEqualTo(new CompactionPolicy.Periodic(Duration.ofMinutes(5)));
+		values.set(EtcdFlag.AUTO_COMPACTION_RETENTION, "0");
+		assertThat(ServerOptions.of(values, null, null).compactionPolicy()).isEqualTo(new CompactionPolicy.None());
+	}
+
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """
 			--database-user=a | --database-user requires --database-url
+			--database-copy-dir=a | --database-copy-dir requires --database-url
 			+ --data-dir=a | cannot be combined with --data-dir, since all data is in the database
 			+ --initial-cluster=a=http://a:1,b=http://b:1 | cannot be combined with --initial-cluster, since
 			+ --autopilot | cannot be combined with --autopilot, since

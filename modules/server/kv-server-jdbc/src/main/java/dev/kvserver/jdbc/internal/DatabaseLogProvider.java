@@ -1,8 +1,10 @@
 package dev.kvserver.jdbc.internal;
 
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.function.Supplier;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.format.Build;
@@ -11,6 +13,7 @@ import dev.kvserver.jdbc.internal.log.DatabaseConsensus;
 import dev.kvserver.jdbc.internal.log.DatabaseLog;
 import dev.kvserver.jdbc.internal.log.DatabaseMetrics;
 import dev.kvserver.jdbc.internal.log.LossCheck;
+import dev.kvserver.jdbc.internal.log.SnapshotHold;
 import dev.kvserver.jdbc.internal.sql.DatabaseConnection;
 import dev.kvserver.jdbc.internal.sql.LogTable;
 import dev.kvserver.jdbc.internal.sql.SnapshotTable;
@@ -22,9 +25,12 @@ import dev.kvserver.server.internal.engine.startup.ConsensusParts;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import dev.kvserver.server.internal.store.storage.CopyDirectory;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
+import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.options.StoreOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,13 +78,38 @@ final class DatabaseLogProvider implements LogProvider {
 	}
 
 	private OpenedLog load(LogContext context, DatabaseLog log) throws SQLException {
-		Build build = context.disk().build();
-		StoreLoader loader = new StoreLoader(context.options(), build, log.connection());
-		long clusterId = this.losses.hasServed() ? loader.reopen() : loader.open(context.start().restore());
+		Supplier<Storage> storages = storages(context);
+		StoreLoader loader = new StoreLoader(context.options(), context.disk().build(), log.connection());
+		long clusterId = this.losses.hasServed() ? loader.reopen() : loader.open(context.start().restore(), storages);
 		this.losses.beforeLoad(log);
-		MemoryStorage storage = context.closer().add(new MemoryStorage());
-		SnapshotTable.Snapshot snapshot = loader.load(storage);
-		OpenedData data = OpenedData.inMemory(storage, new MemberIdentity(clusterId, this.memberId), build);
+		Storage storage = context.closer().add(storages.get());
+		storage.onDamage((problem) -> {
+			logger.warn("The copy of the store is built anew, since {}", problem);
+			context.reopen("its copy of the store is damaged");
+		});
+		SnapshotTable.Snapshot snapshot = loader.newest();
+		try (SnapshotHold hold = new SnapshotHold(log, snapshot)) {
+			hold.start();
+			loader.load(snapshot, storage);
+			return join(context, log, clusterId, storage, snapshot);
+		}
+	}
+
+	/** Returns what creates empty storages, of which one may be open at a time. */
+	private static Supplier<Storage> storages(LogContext context) {
+		StoreOptions store = context.options().store();
+		Path path = store.copyDirectory();
+		if (path == null) {
+			return MemoryStorage::new;
+		}
+		CopyDirectory directory = context.closer().add(CopyDirectory.open(context.disk().disk(), path));
+		return () -> directory.newStorage(store.blockCacheBytes());
+	}
+
+	private OpenedLog join(LogContext context, DatabaseLog log, long clusterId, Storage storage,
+			SnapshotTable.Snapshot snapshot) throws SQLException {
+		Build build = context.disk().build();
+		OpenedData data = OpenedData.disposable(storage, new MemberIdentity(clusterId, this.memberId), build);
 		// The log lists the instances, so the store has none.
 		Membership members = Membership.load(storage, this.memberId, List.of(), context.options().version());
 		ConsensusParts parts = context.load(data, members);

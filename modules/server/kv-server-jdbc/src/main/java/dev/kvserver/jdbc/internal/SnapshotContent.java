@@ -9,12 +9,17 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import dev.kvserver.jdbc.internal.log.HeapCapacity;
+import dev.kvserver.proto.databasepb.CopySizes;
+import dev.kvserver.proto.databasepb.SnapshotHeader;
 import dev.kvserver.proto.databasepb.SnapshotPart;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.internal.shared.failure.DatabaseStoreException;
+import dev.kvserver.server.internal.store.key.Bytes;
+import dev.kvserver.server.internal.store.mvcc.KeyCost;
 import dev.kvserver.server.internal.store.mvcc.Revision;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
+import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 
 /**
@@ -27,18 +32,21 @@ final class SnapshotContent {
 	/** What a hash takes in the set. */
 	private static final long ENTRY_BYTES = 104;
 
-	private final MemoryStorage target;
+	private final Storage target;
 
 	private final boolean withHistory;
 
 	/** The hashes of the keys of which a change was seen, but not yet the creation. */
 	private final Set<HashCode> seen = new HashSet<>();
 
+	/** The index of the keys that were kept without their history. */
+	private long indexBytes;
+
 	private long deletionBytes;
 
 	private long lastRevision;
 
-	SnapshotContent(MemoryStorage target, boolean withHistory) {
+	SnapshotContent(Storage target, boolean withHistory) {
 		this.target = target;
 		this.withHistory = withHistory;
 	}
@@ -73,7 +81,34 @@ final class SnapshotContent {
 			this.deletionBytes += deletion ? (long) storedKey.length + change.getKey().size() : 0;
 			return true;
 		}
-		return newest && !deletion;
+		boolean live = newest && !deletion;
+		this.indexBytes += live ? KeyCost.unleasedIndexBytes(change.getKey().size()) : 0;
+		return live;
+	}
+
+	/**
+	 * Begins the header for a storage that has no index yet. Each change counts as a key.
+	 */
+	static SnapshotHeader.Builder measure(Storage.Pinned content) {
+		long sizeBytes = 0;
+		long heapBytes = 0;
+		long indexBytes = 0;
+		for (Bucket bucket : Bucket.values()) {
+			try (Storage.Scan scan = content.scan(bucket)) {
+				while (scan.next()) {
+					byte[] value = scan.value();
+					sizeBytes += (long) MemoryStorage.OVERHEAD_BYTES + scan.key().length + value.length;
+					heapBytes += scan.key().length + MemoryStorage.heapBytesOf(value.length);
+					if (bucket == Bucket.KEY) {
+						indexBytes += KeyCost.unleasedIndexBytes(parse(Bytes.wrap(value)).getKey().size());
+					}
+				}
+			}
+		}
+		return SnapshotHeader.newBuilder()
+			.setSizeBytes(sizeBytes)
+			.setHeapBytes(heapBytes)
+			.setCopy(CopySizes.newBuilder().setHeapBytes(indexBytes));
 	}
 
 	private static KeyValue parse(ByteString stored) {
@@ -85,9 +120,9 @@ final class SnapshotContent {
 		}
 	}
 
-	/** Returns the memory that loading takes so far. */
+	/** Returns the memory that loading takes so far, or that the index will take. */
 	long heapBytes() {
-		return this.target.heapBytes() + this.seen.size() * ENTRY_BYTES;
+		return Math.max(this.indexBytes, this.target.heapBytes() + this.seen.size() * ENTRY_BYTES);
 	}
 
 }

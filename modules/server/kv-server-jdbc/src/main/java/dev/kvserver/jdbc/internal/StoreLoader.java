@@ -2,6 +2,7 @@ package dev.kvserver.jdbc.internal;
 
 import java.security.SecureRandom;
 import java.sql.SQLException;
+import java.util.function.Supplier;
 
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
@@ -18,7 +19,6 @@ import dev.kvserver.proto.databasepb.SnapshotPart;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
-import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.options.KvServerOptions;
@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the newest snapshot of a database into memory. In empty tables, it first creates
- * the store: a snapshot without data or with that of a file, and the first row of the
- * log. All methods block.
+ * Loads the newest snapshot of a database into a storage. In empty tables, it first
+ * creates the store: a snapshot without data or with that of a file, and the first row of
+ * the log. All methods block.
  */
 final class StoreLoader {
 
@@ -51,8 +51,9 @@ final class StoreLoader {
 	/**
 	 * Returns the id of the store, which is created if the tables are empty.
 	 * @param restore the file for a new store, {@code null} for none
+	 * @param storages creates an empty storage, through which that file passes
 	 */
-	long open(@Nullable RestoreOptions restore) throws SQLException {
+	long open(@Nullable RestoreOptions restore, Supplier<Storage> storages) throws SQLException {
 		StoreTable store = new StoreTable(this.connection);
 		String token = this.options.cluster().token();
 		store.checkDurability();
@@ -67,7 +68,9 @@ final class StoreLoader {
 		// The log and its owner are only ever written together.
 		if (new LogTable(this.connection).last() == null) {
 			byte[] first = Batch.newBuilder().setNonce(new SecureRandom().nextLong()).build().toByteArray();
-			writeFirstSnapshot(restore, new LogPosition(1, LogPosition.idOf(first), 0));
+			try (Storage storage = storages.get()) {
+				writeFirstSnapshot(restore, storage, new LogPosition(1, LogPosition.idOf(first), 0));
+			}
 			if (store.create(new SecureRandom().nextLong(1, Long.MAX_VALUE), token, first)) {
 				logger.info("Created the store in {}", location());
 			}
@@ -91,8 +94,9 @@ final class StoreLoader {
 		return this.connection.database().location();
 	}
 
-	private void writeFirstSnapshot(@Nullable RestoreOptions restore, LogPosition position) throws SQLException {
-		try (MemoryStorage storage = new MemoryStorage(); WriteBatch level = storage.newBatch()) {
+	private void writeFirstSnapshot(@Nullable RestoreOptions restore, Storage storage, LogPosition position)
+			throws SQLException {
+		try (WriteBatch level = storage.newBatch()) {
 			if (restore != null) {
 				restore(restore, storage);
 			}
@@ -100,19 +104,18 @@ final class StoreLoader {
 				FormatLevel.put(level, this.build.defaultLevel());
 				storage.write(level);
 			}
-			SnapshotHeader header = SnapshotHeader.newBuilder()
+		}
+		try (Storage.Pinned content = storage.pin()) {
+			SnapshotHeader header = SnapshotContent.measure(content)
 				.setFormatLevel(FormatLevel.read(storage))
 				.setWriter(this.build.version())
-				.setSizeBytes(storage.sizeBytes())
-				.setHeapBytes(storage.heapBytes())
 				.build();
-			try (Storage.Pinned content = storage.pin()) {
-				new SnapshotTable(this.connection).write(content, position, header);
-			}
+			HeapCapacity.of(this.options).requireRestored(header);
+			new SnapshotTable(this.connection).write(content, position, header);
 		}
 	}
 
-	private void restore(RestoreOptions source, MemoryStorage target) {
+	private void restore(RestoreOptions source, Storage target) {
 		try (DatabaseImport restored = DatabaseImport.open(source.from(), source.bumpRevision(), this.build)) {
 			if (!restored.unsaved().isEmpty()) {
 				throw new RestoreException("Cannot restore: etcd's log has writes that are missing in its database. "
@@ -120,13 +123,11 @@ final class StoreLoader {
 			}
 			restored.into(target, false);
 		}
-		HeapCapacity.of(this.options).requireRestored(target.heapBytes());
 	}
 
-	/** Fills an empty storage, and returns the snapshot that it then contains. */
-	SnapshotTable.Snapshot load(MemoryStorage target) throws SQLException {
-		SnapshotTable table = new SnapshotTable(this.connection);
-		SnapshotTable.Snapshot snapshot = table.newest();
+	/** Returns the newest snapshot, if this build can read it. */
+	SnapshotTable.Snapshot newest() throws SQLException {
+		SnapshotTable.Snapshot snapshot = new SnapshotTable(this.connection).newest();
 		if (snapshot == null) {
 			throw StoreTable.damage(this.connection,
 					"The newest snapshot in the table kv_snapshot, or its row in the table kv_log, is missing");
@@ -136,13 +137,16 @@ final class StoreLoader {
 			throw new UnsupportedFormatException("The store in " + location(), header.getFormatLevel(),
 					header.getWriter(), this.build);
 		}
+		return snapshot;
+	}
+
+	/** Fills an empty storage with a snapshot. */
+	void load(SnapshotTable.Snapshot snapshot, Storage target) throws SQLException {
+		SnapshotTable table = new SnapshotTable(this.connection);
+		SnapshotHeader header = snapshot.header();
 		HeapCapacity capacity = HeapCapacity.of(this.options);
-		// A snapshot that was restored from a file has no size yet.
-		long sizeBytes = (header.getLimitBytes() != 0)
-				? HeapCapacity.ampleBytes(header.getDataBytes(), header.getLimitBytes()) : header.getHeapBytes();
-		boolean withHistory = capacity.holdsHistory(header);
-		capacity.require(Math.min(header.getDataBytes(), header.getHeapBytes()), sizeBytes);
-		SnapshotContent content = new SnapshotContent(target, withHistory);
+		capacity.requireSnapshot(header, 0);
+		SnapshotContent content = new SnapshotContent(target, capacity.holdsHistory(header));
 		for (int part = header.getParts(); part > 0; part--) {
 			SnapshotPart entries = table.read(snapshot, part);
 			if (entries == null) {
@@ -151,9 +155,8 @@ final class StoreLoader {
 						: table.damage(snapshot.position(), part, "is missing");
 			}
 			content.add(entries);
-			capacity.require(content.heapBytes(), sizeBytes);
+			capacity.requireSnapshot(header, content.heapBytes());
 		}
-		return snapshot;
 	}
 
 }

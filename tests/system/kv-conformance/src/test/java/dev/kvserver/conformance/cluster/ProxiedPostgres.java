@@ -44,11 +44,20 @@ public final class ProxiedPostgres implements AutoCloseable {
 
 	/** Prepares the next instance without starting it. */
 	public CommandProcess newInstance(int instance) {
+		return newInstance(instance, false);
+	}
+
+	/** The same, possibly with a copy of the values in its working directory. */
+	public CommandProcess newInstance(int instance, boolean withCopy) {
 		DatabaseProxy proxy = new DatabaseProxy((instance < this.pooled) ? this.pooler : this.postgres.port());
 		this.proxies.add(instance, proxy);
+		List<String> flags = new ArrayList<>(flags(this.postgres.url(this.database, proxy.port())));
+		if (withCopy) {
+			// The checks read the whole history.
+			flags.addAll(List.of("--database-copy-dir=copy", "--auto-compaction-retention=0"));
+		}
 		// With less heap, a watcher catches up in smaller steps than on etcd.
-		return new CommandProcess(this.network + (instance + 1), flags(this.postgres.url(this.database, proxy.port())))
-			.withHeap("2g");
+		return new CommandProcess(this.network + (instance + 1), flags).withHeap("2g");
 	}
 
 	/** Returns the flags for a database of the tests. */

@@ -105,6 +105,13 @@ public final class CommandProcess extends RestartableProcess {
 		}
 	}
 
+	/**
+	 * Makes the writes to its files fail beyond a size, as on a full disk. Needs Linux.
+	 */
+	public void limitFiles(long bytes) {
+		execute("prlimit", "--pid=" + process().pid(), "--fsize=" + bytes);
+	}
+
 	/** Kills the server, and deletes its data. */
 	public void lose() {
 		kill();

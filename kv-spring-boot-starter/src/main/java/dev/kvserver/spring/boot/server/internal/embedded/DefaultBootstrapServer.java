@@ -169,7 +169,8 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	private static KvServerOptions restoringIntoMemory(KvServerOptions options) {
 		RestoreOptions snapshot = Objects.requireNonNull(options.store().restore());
 		RestoreOptions restore = snapshot.toBuilder().backup(snapshot.from().toString()).build();
-		return options.toBuilder().store(options.store().toBuilder().database(null).restore(restore).build()).build();
+		StoreOptions store = options.store().toBuilder().database(null).copyDirectory(null).restore(restore).build();
+		return options.toBuilder().store(store).build();
 	}
 
 	private static boolean hasData(StoreOptions store) {

@@ -131,7 +131,8 @@ public final class StartupReport implements ApplicationListener<ContextRefreshed
 	private String store() {
 		KvDatabase database = this.options.store().database();
 		if (database != null) {
-			return database.location();
+			Path copy = this.options.store().copyDirectory();
+			return database.location() + ((copy != null) ? " with a copy in " + copy : "");
 		}
 		Path directory = this.options.store().dataDirectory();
 		return (directory != null) ? "rocksdb:" + directory : "memory";

@@ -100,6 +100,8 @@ public final class ServerOptionsMapper {
 				"kv.cluster.force-new-cluster", "it names another member, and there is no autopilot");
 		reportIf(properties.getStore().getRestoreFrom() != null && store.restore() == null,
 				"kv.server.store.restore-from", "the store is in memory");
+		reportIf(properties.getStore().getJdbc().getCopyDir() != null && store.copyDirectory() == null,
+				"kv.server.store.jdbc.copy-dir", "the store is not in a database, or a bean defines its options");
 		return server.cluster(options);
 	}
 

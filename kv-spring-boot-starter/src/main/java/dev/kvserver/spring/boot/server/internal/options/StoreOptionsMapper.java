@@ -26,6 +26,12 @@ public final class StoreOptionsMapper {
 					"The KV store is configured for a database, but the starter for that is not on the class path.",
 					"Add the dependency " + STARTER + ", or set 'kv.server.store.type' to 'auto'.");
 		}
+		if (type == null && properties.getJdbc().getCopyDir() != null) {
+			throw new InvalidPropertiesException(
+					"'kv.server.store.jdbc.copy-dir' is set, but the KV store is not in a database.",
+					"Add the dependency " + STARTER + ". To keep the data itself in a directory, set "
+							+ "'kv.server.store.data-dir' instead.");
+		}
 		return PodDefaults.current().store(properties);
 	}
 
@@ -43,7 +49,8 @@ public final class StoreOptionsMapper {
 					"Remove the property to keep the data in the database. To keep it in the directory, set "
 							+ "'kv.server.store.type=rocksdb' and add the dependency "
 							+ "'dev.kvserver:kv-spring-boot-starter'. To move it into the database, save a snapshot "
-							+ "and set 'kv.server.store.restore-from'.");
+							+ "and set 'kv.server.store.restore-from'. To keep only a copy of the values out of the "
+							+ "heap, set 'kv.server.store.jdbc.copy-dir' to another directory.");
 		}
 		if (database == null) {
 			// Neither a volume nor a snapshot that is meant for the database applies.

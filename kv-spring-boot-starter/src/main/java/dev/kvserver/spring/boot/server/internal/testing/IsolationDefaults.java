@@ -40,7 +40,7 @@ public final class IsolationDefaults {
 	/** The data is in memory, and has no backups. */
 	private static final Map<String, Object> STORE = Map.of(TYPE, "auto", "kv.server.store.data-dir", "",
 			"kv.server.store.wal-dir", "", "kv.server.store.restore-from", "", "kv.backup.location", "",
-			"kv.backup.restore", "never");
+			"kv.backup.restore", "never", "kv.server.store.jdbc.copy-dir", "");
 
 	/** The server listens on a free port of the loopback interface. */
 	private static final Map<String, Object> SERVER = Map.of("kv.server.listen.addresses", "127.0.0.1:0",

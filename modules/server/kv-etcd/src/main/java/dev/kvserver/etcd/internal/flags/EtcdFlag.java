@@ -201,6 +201,8 @@ public enum EtcdFlag {
 
 	DATABASE_MIN_REVISION(OWN, UINT64, "0",
 			"Revision to which a lower one is raised, after the database was restored while no instance ran."),
+	DATABASE_COPY_DIR(OWN, TEXT, "",
+			"Directory for a disposable copy of the values, which then take no heap. It must have no other files."),
 
 	RESTORE_FROM(OWN, TEXT, "", "With --autopilot or --database-url, a snapshot to restore if there is no data."),
 

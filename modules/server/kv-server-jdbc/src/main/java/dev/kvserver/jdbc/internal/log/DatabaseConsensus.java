@@ -93,7 +93,7 @@ public final class DatabaseConsensus implements Consensus {
 		this.presence = new Presence(describe(parts), this.state, this.leadership, contact);
 		this.loop = new DatabaseLoop(log, this.follower, this.presence, contact, this.outbox, this.questions,
 				this.reads);
-		this.snapshots = new SnapshotWriter(log, this.follower, parts.data().storage(), this.leadership);
+		this.snapshots = new SnapshotWriter(log, this.follower, this.leadership);
 		this.metrics = new ConsensusMetrics(this.outbox.pending().metrics(), this.loop.appends(),
 				new ClusterMetrics(log.memberId()));
 		this.thread = parts.scheduler().dedicated("kv-apply", this.loop);
@@ -109,6 +109,7 @@ public final class DatabaseConsensus implements Consensus {
 			.setBuild(parts.state().format().build().encode())
 			.setVersion(options.version())
 			.setCapacityBytes(HeapCapacity.of(options).bytes())
+			.setHasCopy(HeapCapacity.of(options).hasCopy())
 			.build();
 	}
 

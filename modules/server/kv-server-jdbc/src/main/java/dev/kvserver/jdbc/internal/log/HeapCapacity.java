@@ -2,12 +2,12 @@ package dev.kvserver.jdbc.internal.log;
 
 import java.util.function.LongUnaryOperator;
 
-import dev.kvserver.api.internal.BudgetBounds;
 import dev.kvserver.proto.databasepb.SnapshotHeader;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.shared.failure.DatabaseStoreException;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.shared.options.MemoryShare;
+import dev.kvserver.server.internal.store.storage.CopyDirectory;
 import dev.kvserver.server.options.KvServerOptions;
 
 /** The memory that this instance has for the data. Immutable. */
@@ -18,6 +18,8 @@ public final class HeapCapacity {
 
 	static final String JOB_ADVICE = "A job can instead use a running instance, with 'kv.server.mode=external' and "
 			+ "'kv.client.endpoints'";
+
+	private static final String COPY_ADVICE = "With " + CopyDirectory.SETTING + ", the values take no heap. ";
 
 	private static final long MEGABYTE = 1 << 20;
 
@@ -37,9 +39,9 @@ public final class HeapCapacity {
 		return new HeapCapacity(options);
 	}
 
-	/** Returns the lowest size at which data is as safe from eviction as it is now. */
-	public static long ampleBytes(long dataBytes, long sizeBytes) {
-		return Math.min(sizeBytes, BudgetBounds.AMPLE_FACTOR * dataBytes);
+	/** Whether the values are in a directory, so that only their index takes heap. */
+	boolean hasCopy() {
+		return this.options.store().copyDirectory() != null;
 	}
 
 	/** Returns the share of the heap for keys, leases and watchers. */
@@ -62,8 +64,28 @@ public final class HeapCapacity {
 
 	/** Whether a snapshot can be loaded with its history. */
 	public boolean holdsHistory(SnapshotHeader header) {
+		if (hasCopy()) {
+			return holds(heapBytes(header));
+		}
 		// In the regions of a much smaller heap, large values can take twice the room.
-		return holds(header.getHeapBytes() * ((header.getLimitBytes() > sizeMax()) ? 2 : 1));
+		long sizeBytes = KindSize.of(header, !KindSize.of(header, false).applies()).bytes();
+		return holds(heapBytes(header) * ((sizeBytes > sizeMax()) ? 2 : 1));
+	}
+
+	private long heapBytes(SnapshotHeader header) {
+		return hasCopy() ? header.getCopy().getHeapBytes() : header.getHeapBytes();
+	}
+
+	/**
+	 * Refuses a snapshot before it fills the heap.
+	 * @param loadedBytes the heap that loading it takes so far
+	 */
+	public void requireSnapshot(SnapshotHeader header, long loadedBytes) {
+		long dataBytes = hasCopy() ? header.getCopy().getDataBytes() : header.getDataBytes();
+		long neededBytes = KindSize.of(header, hasCopy()).neededBytes(dataBytes);
+		// A snapshot that was restored from a file has no size yet.
+		require(Math.max(loadedBytes, Math.min(dataBytes, heapBytes(header))),
+				(neededBytes != 0) ? neededBytes : heapBytes(header));
 	}
 
 	/**
@@ -71,14 +93,15 @@ public final class HeapCapacity {
 	 * @param usedBytes the heap that the data takes so far
 	 * @param sizeBytes the size that the data is known to need
 	 */
-	public void require(long usedBytes, long sizeBytes) {
+	void require(long usedBytes, long sizeBytes) {
 		if (!holds(usedBytes)) {
 			throw tooSmall(Math.max(usedBytes, sizeBytes), JOB_ADVICE);
 		}
 	}
 
 	/** Refuses the content of a file, for which the index is still to be built. */
-	public void requireRestored(long usedBytes) {
+	public void requireRestored(SnapshotHeader header) {
+		long usedBytes = heapBytes(header);
 		if (!holds(usedBytes)) {
 			throw tooSmall(2 * usedBytes, "The history in the restored file counts as data. To leave it out, run "
 					+ "'etcdctl compact --physical' with the current revision before 'etcdctl snapshot save'");
@@ -97,7 +120,7 @@ public final class HeapCapacity {
 				-Xmx%dm). If you set 'kv.server.memory' (the command: --memory-bytes), raise that to %dMB. %s\
 				""".formatted(this.bytes / MEGABYTE, sizeBytes / MEGABYTE,
 				heapFor(megabytes, MemoryPlan::inApplication), heapFor(megabytes, MemoryPlan::inOwnProcess), megabytes,
-				alternative), null);
+				hasCopy() ? alternative : COPY_ADVICE + alternative), null);
 	}
 
 	/** Returns the megabytes of the heap of which a server gets so many. */

@@ -240,13 +240,11 @@ final class LogFollower {
 		if (!this.consistent) {
 			throw new StorageException("This instance has failed to apply the log", null);
 		}
-		Storage storage = this.parts.data().storage();
 		FormatLevel format = this.parts.state().format();
-		return new PinnedLog(storage.pin(), this.position,
+		return new PinnedLog(this.parts.data().storage().pin(), this.position,
 				this.size.beginSnapshot()
 					.setFormatLevel(format.active())
 					.setWriter(format.build().version())
-					.setSizeBytes(storage.sizeBytes())
 					.setCheckpoint(this.log.checkpoint())
 					.build());
 	}

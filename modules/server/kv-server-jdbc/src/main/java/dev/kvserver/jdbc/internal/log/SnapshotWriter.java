@@ -22,7 +22,8 @@ import dev.kvserver.server.internal.support.metrics.Counter;
  * Keeps the tables bounded. The leader writes a snapshot when the log since the last one
  * is as large as that, so snapshots take a constant share of what is written. It deletes
  * what a snapshot replaces a little later, which leaves time to instances that are behind
- * or are just starting. It has its own thread and connection, so writes go on meanwhile.
+ * or are just starting, and not while one has a {@link SnapshotHold} on it. It has its
+ * own thread and connection, so writes go on meanwhile.
  */
 final class SnapshotWriter implements Agent {
 
@@ -51,8 +52,6 @@ final class SnapshotWriter implements Agent {
 
 	private final LogFollower follower;
 
-	private final Storage storage;
-
 	private final Leadership leadership;
 
 	private final Counter failures;
@@ -64,13 +63,12 @@ final class SnapshotWriter implements Agent {
 
 	private volatile boolean stopped;
 
-	SnapshotWriter(DatabaseLog log, LogFollower follower, Storage storage, Leadership leadership) {
+	SnapshotWriter(DatabaseLog log, LogFollower follower, Leadership leadership) {
 		this.connection = new DatabaseConnection(log.connection().database(), TIMEOUT_SECONDS,
 				log.metrics().statements());
 		this.memberId = log.memberId();
 		this.table = new SnapshotTable(this.connection);
 		this.follower = follower;
-		this.storage = storage;
 		this.leadership = leadership;
 		this.failures = log.metrics().snapshotFailures();
 	}
@@ -101,6 +99,9 @@ final class SnapshotWriter implements Agent {
 			return;
 		}
 		if (newest != null && newest.id() != this.keptId) {
+			if (this.table.isHeldBefore(newest)) {
+				return;
+			}
 			this.table.deleteBefore(newest);
 			this.keptId = newest.id();
 		}
@@ -128,12 +129,12 @@ final class SnapshotWriter implements Agent {
 		LogPosition from = newest.position();
 		LogPosition to = this.follower.position();
 		long logBytes = to.totalBytes() - from.totalBytes() + (to.seq() - from.seq()) * ROW_BYTES;
-		long dataBytes = this.storage.sizeBytes();
+		long dataBytes = this.follower.size().snapshotBytes();
 		long savedBytes = newest.header().getSizeBytes();
 		// A start can leave out history, but not keys that it sees deleted later.
 		long peakBytes = Math.max(newest.header().getDataBytes(), this.follower.size().peakBytes());
 		return logBytes > Math.max(LOG_BYTES_MIN, savedBytes) || savedBytes > LOG_BYTES_MIN + 2 * dataBytes
-				|| peakBytes > LOG_BYTES_MIN + 2 * this.follower.size().dataBytes();
+				|| peakBytes > LOG_BYTES_MIN + 2 * this.follower.size().dataBytes(false);
 	}
 
 	@Override

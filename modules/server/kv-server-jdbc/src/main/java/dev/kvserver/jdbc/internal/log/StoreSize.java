@@ -1,21 +1,27 @@
 package dev.kvserver.jdbc.internal.log;
 
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
+import com.google.common.primitives.Longs;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.internal.BudgetBounds;
 import dev.kvserver.proto.databasepb.Batch;
+import dev.kvserver.proto.databasepb.CopySizes;
 import dev.kvserver.proto.databasepb.Instance;
 import dev.kvserver.proto.databasepb.SnapshotHeader;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.startup.ConsensusParts;
 import dev.kvserver.server.internal.shared.failure.DatabaseStoreException;
+import dev.kvserver.server.internal.store.mvcc.Footprint;
+import dev.kvserver.server.internal.store.mvcc.KeyCost;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.storage.MemoryStorage;
 
 /**
  * The size of the store, which is the heap that its data may take on each instance.
@@ -30,6 +36,10 @@ import dev.kvserver.server.internal.store.mvcc.MvccStore;
  * A running instance that returns from a pause only has to hold the present data. It
  * lowers the size no further than any other, and fails if the data outgrows it.
  * <p>
+ * The data takes less heap on an instance with a copy in a directory, so each of the two
+ * kinds has its own {@link KindSize} by these rules. While an instance without a copy is
+ * listed, all count the values as it does.
+ * <p>
  * All instances derive the same size from the log, and it outlasts them. Used by the
  * thread of the log, or under the lock of the {@link LogFollower}.
  */
@@ -40,13 +50,22 @@ final class StoreSize {
 	/** The index does not add up the lengths of keys apart from those of their values. */
 	private static final int KEY_BYTES = 80;
 
+	/** What a lease takes in a storage in memory. */
+	private static final long STORED_LEASE_BYTES = MemoryStorage.heapBytesOf(24);
+
 	private final ConsensusParts parts;
 
 	private final MvccStore store;
 
 	private final HeapCapacity capacity;
 
-	private long sizeBytes;
+	private final boolean hasCopy;
+
+	private volatile KindSize inMemory;
+
+	private KindSize withCopy;
+
+	private String limitedBy = "";
 
 	private Map<Long, Instance> instances;
 
@@ -63,8 +82,16 @@ final class StoreSize {
 		this.parts = parts;
 		this.store = parts.state().store();
 		this.capacity = HeapCapacity.of(parts.options());
-		this.sizeBytes = loaded.getLimitBytes();
+		this.hasCopy = this.capacity.hasCopy();
+		this.inMemory = KindSize.of(loaded, false);
+		this.withCopy = KindSize.of(loaded, true);
 		this.instances = instances;
+		if (this.hasCopy) {
+			parts.heap().count(() -> this.inMemory.applies() ? STORED_LEASE_BYTES * parts.state().lessor().count() : 0);
+			// The size of the store can be that of a much larger heap.
+			this.store
+				.limitValues(() -> Longs.constrainToRange(this.capacity.bytes() - usedBytes(), 0, parts.heap().free()));
+		}
 		if (!this.capacity.holdsHistory(loaded)) {
 			discardHistory();
 			if (this.store.historySize().obsoleteBytes() >= HeapCapacity.DELETION_BYTES_MAX) {
@@ -85,26 +112,97 @@ final class StoreSize {
 
 	/** Follows a change of the instances. All earlier rows must have been applied. */
 	void list(Map<Long, Instance> listed) {
-		boolean joined = !this.instances.keySet().containsAll(listed.keySet());
+		boolean counted = this.inMemory.applies();
+		KindSize nextInMemory = next(false, listed);
+		this.withCopy = next(true, listed);
+		this.inMemory = nextInMemory;
 		this.instances = listed;
+		this.limitedBy = limitedBy();
+		// In this order, no client sees the values counted against a size without them.
+		this.store.countValues(counted && this.inMemory.applies());
+		limit();
+		this.store.countValues(this.inMemory.applies());
+	}
+
+	private KindSize next(boolean copy, Map<Long, Instance> listed) {
+		OptionalLong smallest = capacities(listed, copy).min();
+		if (smallest.isEmpty()) {
+			return listed.isEmpty() ? size(copy) : size(copy).left(dataBytes(copy));
+		}
 		// Only an instance that joins has seen to it that the history fits a lower size.
-		this.sizeBytes = Math.max(capacities().min().orElse(0), joined ? neededBytes() : this.sizeBytes);
-		this.parts.heap().limit(this.sizeBytes, limitedBy());
+		boolean joined = ofKind(listed, copy).anyMatch((each) -> !this.instances.containsKey(each.getMember().getID()));
+		return new KindSize(Math.max(smallest.getAsLong(), joined ? neededBytes(copy) : size(copy).bytes()), 0);
 	}
 
-	private LongStream capacities() {
-		return this.instances.values().stream().mapToLong(Instance::getCapacityBytes);
+	private void limit() {
+		long bytes = isMixed() ? mixedBytes(this.inMemory.bytes(), this.withCopy.bytes())
+				: size(!this.inMemory.applies()).bytes();
+		this.parts.heap().limit(bytes, this.limitedBy);
 	}
 
-	private long neededBytes() {
-		return HeapCapacity.ampleBytes(dataBytes(), this.sizeBytes);
+	/** With both kinds, the one that is fuller with the present data sets the limit. */
+	private long mixedBytes(long inMemoryBytes, long withCopyBytes) {
+		Footprint keys = this.store.footprint();
+		double others = leasesAndUsersBytes() + 1.0;
+		double ratio = (keys.liveMemoryHeapBytes() + others) / (keys.liveIndexBytes() + others);
+		return Math.min(inMemoryBytes, (long) (ratio * withCopyBytes));
 	}
 
-	/** Estimates the current data, whatever the history and the JVM are. Any thread. */
-	long dataBytes() {
-		return this.store.historySize().liveBytes() + this.parts.state().lessor().heapBytes()
-				+ this.parts.state().auth().heapBytes()
-				+ this.store.view().keyCount() * this.store.keyCost(KEY_BYTES).heapBytes();
+	private boolean isMixed() {
+		return this.inMemory.applies() && this.withCopy.applies() && this.withCopy.bytes() != 0;
+	}
+
+	private KindSize size(boolean copy) {
+		return copy ? this.withCopy : this.inMemory;
+	}
+
+	private static Stream<Instance> ofKind(Map<Long, Instance> listed, boolean copy) {
+		return listed.values().stream().filter((instance) -> instance.getHasCopy() == copy);
+	}
+
+	private static LongStream capacities(Map<Long, Instance> listed, boolean copy) {
+		return ofKind(listed, copy).mapToLong(Instance::getCapacityBytes);
+	}
+
+	private long neededBytes(boolean copy) {
+		return Math.min(size(copy).neededBytes(dataBytes(copy)), boundBytes(copy));
+	}
+
+	/** Returns the heap within which the present instances keep the data of a kind. */
+	private long boundBytes(boolean copy) {
+		if (size(copy).applies()) {
+			return size(copy).bytes();
+		}
+		return copy ? this.inMemory.bytes() : Long.MAX_VALUE;
+	}
+
+	/**
+	 * Estimates the heap of the current data on a kind of instance, whatever the history
+	 * is. Any thread.
+	 */
+	long dataBytes(boolean copy) {
+		return leasesAndUsersBytes()
+				+ (copy ? this.store.footprint().liveIndexBytes() : this.store.historySize().liveBytes()
+						+ this.store.view().keyCount() * KeyCost.of(KEY_BYTES, true).heapBytes());
+	}
+
+	private long leasesAndUsersBytes() {
+		return this.parts.state().lessor().heapBytes() + this.parts.state().auth().heapBytes();
+	}
+
+	/** Returns the heap of the keys and their history on a kind of instance. */
+	private long heapBytes(boolean copy) {
+		return copy ? this.store.footprint().indexBytes() : this.store.footprint().memoryHeapBytes();
+	}
+
+	/** Returns the heap that the store really takes on this instance. */
+	private long usedBytes() {
+		return this.hasCopy ? heapBytes(true) + leasesAndUsersBytes() : this.parts.heap().bytes();
+	}
+
+	/** Estimates the size of a snapshot, alike on all instances. Any thread. */
+	long snapshotBytes() {
+		return this.store.footprint().sizeBytes() + leasesAndUsersBytes();
 	}
 
 	/** Returns the most data that a start has to hold during its replay. Any thread. */
@@ -113,25 +211,31 @@ final class StoreSize {
 	}
 
 	private String limitedBy() {
-		long largest = capacities().max().orElse(0);
-		if (largest >> 20 <= this.sizeBytes >> 20) {
+		boolean copy = !this.inMemory.applies();
+		long megabytes = size(copy).bytes() >> 20;
+		long largest = capacities(this.instances, copy).max().orElse(0) >> 20;
+		if (largest <= megabytes && !isMixed()) {
 			return "";
 		}
-		Instance smallest = Collections.min(this.instances.values(),
-				Comparator.comparingLong(Instance::getCapacityBytes));
-		return "%s (member %x) limits the store to %d MB, while another instance could hold %d MB".formatted(
-				smallest.getMember().getName(), smallest.getMember().getID(), this.sizeBytes >> 20, largest >> 20);
+		String other = isMixed() ? "keeps the values in a directory" : "could hold " + largest + " MB";
+		return ofKind(this.instances, copy).min(Comparator.comparingLong(Instance::getCapacityBytes))
+			.map((smallest) -> "%s (member %x) limits the store to %d MB, while another instance %s"
+				.formatted(smallest.getMember().getName(), smallest.getMember().getID(), megabytes, other))
+			.orElse("");
 	}
 
 	/** Keeps the data within the heap. Called after each page of the log. */
 	void applied() {
-		this.peakBytes = Math.max(this.peakBytes, dataBytes());
-		if (this.loading && !this.capacity.holds(this.parts.heap().bytes())) {
+		this.peakBytes = Math.max(this.peakBytes, dataBytes(false));
+		if (isMixed()) {
+			limit();
+		}
+		if (this.loading && !this.capacity.holds(usedBytes())) {
 			discardHistory();
 		}
 		// Otherwise the others keep within a size that this instance can hold.
-		if (!isListed() || this.sizeBytes > this.capacity.sizeMax()) {
-			this.capacity.require(this.parts.heap().bytes(), neededBytes());
+		if (!isListed() || this.parts.heap().bytesMax() > this.capacity.sizeMax()) {
+			this.capacity.require(usedBytes(), neededBytes(this.hasCopy));
 		}
 	}
 
@@ -158,16 +262,22 @@ final class StoreSize {
 		}
 		boolean compacting = lacksHistory();
 		if (!isListed()) {
-			long bytes = Math.max(capacities().reduce(this.capacity.bytes(), Math::min), neededBytes());
+			long needed = neededBytes(this.hasCopy);
+			long bytes = Math.max(capacities(this.instances, this.hasCopy).reduce(this.capacity.bytes(), Math::min),
+					needed);
 			if (bytes > this.capacity.sizeMax()) {
-				StorageException tooSmall = this.capacity.tooSmall(neededBytes(), HeapCapacity.JOB_ADVICE);
+				StorageException tooSmall = this.capacity.tooSmall(needed, HeapCapacity.JOB_ADVICE);
 				if (this.loading) {
 					throw tooSmall;
 				}
 				logger.warn("The store has become larger while this instance was silent. It continues until the data "
 						+ "and its history exceed its heap. {}", tooSmall.getMessage());
 			}
-			compacting |= bytes < this.sizeBytes && this.store.heapBytes() - dataBytes() > bytes / 8;
+			compacting |= hasTooMuchHistory(this.hasCopy, bytes);
+			if (capacities(this.instances, !this.hasCopy).findAny().isPresent()) {
+				compacting |= hasTooMuchHistory(false, this.hasCopy ? mixedBytes(this.inMemory.bytes(), bytes)
+						: mixedBytes(bytes, this.withCopy.bytes()));
+			}
 		}
 		if (compacting && this.loading) {
 			// The rows that arrive before this one need room, too.
@@ -177,6 +287,10 @@ final class StoreSize {
 		return compacting ? row.toBuilder().setCompactRevision(this.store.revision()).build() : row;
 	}
 
+	private boolean hasTooMuchHistory(boolean copy, long nextBytes) {
+		return nextBytes < boundBytes(copy) && heapBytes(copy) - dataBytes(copy) > nextBytes / 8;
+	}
+
 	/** Whether clients could ask for revisions that this engine has discarded. */
 	boolean lacksHistory() {
 		return this.store.compactRevision() < this.discardedRevision;
@@ -184,11 +298,18 @@ final class StoreSize {
 
 	/** Begins the header of a snapshot of the current state. */
 	SnapshotHeader.Builder beginSnapshot() {
-		this.peakBytes = dataBytes();
+		this.peakBytes = dataBytes(false);
 		return SnapshotHeader.newBuilder()
-			.setLimitBytes(this.sizeBytes)
-			.setDataBytes(dataBytes())
-			.setHeapBytes(this.store.heapBytes());
+			.setSizeBytes(snapshotBytes())
+			.setLimitBytes(this.inMemory.bytes())
+			.setLeftDataBytes(this.inMemory.leftDataBytes())
+			.setDataBytes(dataBytes(false))
+			.setHeapBytes(heapBytes(false))
+			.setCopy(CopySizes.newBuilder()
+				.setLimitBytes(this.withCopy.bytes())
+				.setLeftDataBytes(this.withCopy.leftDataBytes())
+				.setDataBytes(dataBytes(true))
+				.setHeapBytes(heapBytes(true)));
 	}
 
 }

@@ -31,6 +31,14 @@ public final class SnapshotTable {
 
 	private static final int DELETED_ROWS_MAX = 10_000;
 
+	/**
+	 * The number of a part without content, whose writer loads the snapshot of its row.
+	 */
+	private static final int HOLD = -1;
+
+	/** How long a hold counts after its last renewal. */
+	private static final Duration HOLD_TIME = Duration.ofMinutes(1);
+
 	private final DatabaseConnection connection;
 
 	public SnapshotTable(DatabaseConnection connection) {
@@ -56,9 +64,9 @@ public final class SnapshotTable {
 			}
 			requireParts(id, parts);
 		}
-		catch (SQLException ex) {
+		catch (SQLException | StorageException ex) {
 			// Otherwise repeated attempts could fill the database.
-			this.connection.execute("DELETE FROM kv_snapshot WHERE id = ?", id);
+			delete(id);
 			throw ex;
 		}
 		insert(id, 0, position, header.toBuilder().setParts(parts).build());
@@ -108,9 +116,35 @@ public final class SnapshotTable {
 	private Snapshot snapshot(ResultSet row) throws SQLException {
 		LogPosition position = new LogPosition(row.getLong(2), row.getLong(3), row.getLong(4));
 		SnapshotHeader header = parse(SnapshotHeader.parser(), position, 0, row.getLong(5), row.getBytes(6));
-		Duration age = Duration.between(row.getTimestamp(7).toInstant(), row.getTimestamp(8).toInstant());
+		return new Snapshot(row.getLong(1), position, header, age(row, 7));
+	}
+
+	/** Returns the time between a column and the next one, which has the present time. */
+	private static Duration age(ResultSet row, int column) throws SQLException {
 		// The age is negative if the clock of the database was set back.
-		return new Snapshot(row.getLong(1), position, header, age.abs());
+		return Duration.between(row.getTimestamp(column).toInstant(), row.getTimestamp(column + 1).toInstant()).abs();
+	}
+
+	/** Creates or renews the hold with an id on a snapshot and the rows after it. */
+	public void hold(long id, Snapshot held) throws SQLException {
+		if (this.connection.execute(
+				"UPDATE kv_snapshot SET created = " + this.connection.dialect().now() + " WHERE id = ?", id) == 0) {
+			insert(id, HOLD, held.position(), SnapshotPart.getDefaultInstance());
+		}
+	}
+
+	/** Deletes the hold or the snapshot with an id. */
+	public void delete(long id) throws SQLException {
+		this.connection.execute("DELETE FROM kv_snapshot WHERE id = ?", id);
+	}
+
+	/** Whether an instance is still loading an earlier snapshot than this one. */
+	public boolean isHeldBefore(Snapshot newer) throws SQLException {
+		String query = "SELECT created, " + this.connection.dialect().now()
+				+ " FROM kv_snapshot WHERE part = ? AND seq < ?";
+		return this.connection.query(query, (row) -> age(row, 1), HOLD, newer.position().seq())
+			.stream()
+			.anyMatch((age) -> age.compareTo(HOLD_TIME) < 0);
 	}
 
 	/**

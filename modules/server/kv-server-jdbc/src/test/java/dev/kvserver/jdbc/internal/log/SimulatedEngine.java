@@ -47,7 +47,7 @@ final class SimulatedEngine {
 		KvServerOptions options = KvServerOptions.builder().clock(log.clock()).build();
 		MemoryStorage storage = new MemoryStorage();
 		HeapQuota heap = new HeapQuota(1 << 26);
-		OpenedData data = OpenedData.inMemory(storage, new MemberIdentity(1, log.memberId()), Build.CURRENT);
+		OpenedData data = OpenedData.disposable(storage, new MemberIdentity(1, log.memberId()), Build.CURRENT);
 		this.state = ReplicatedState.load(storage, data.format(),
 				MvccStore.open(storage, new MvccOptions(heap.bytesMax(), 1_000), Runnable::run, null),
 				new Lessor(2, true), Membership.load(storage, log.memberId(), List.of(), options.version()),

@@ -1,8 +1,10 @@
 package dev.kvserver.spring.boot.jdbc;
 
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -12,18 +14,23 @@ import com.google.common.base.Throwables;
 import com.zaxxer.hikari.HikariDataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.jdbc.JdbcDatabase;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
+import dev.kvserver.spring.boot.server.internal.options.StoreOptionsMapper;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+import dev.kvserver.spring.boot.server.properties.StoreProperties;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -166,6 +173,31 @@ class DatabaseChoiceTests {
 			""")
 	void whatCannotWorkIsRefused(String property, String message) {
 		assertRefused(this.withoutSql.withPropertyValues(property), message);
+	}
+
+	@Test
+	void copyKeepsLessHistoryAndNamesTheMissingDependency(@TempDir Path directory) {
+		ApplicationContextRunner runner = this.withoutSql
+			.withPropertyValues("kv.server.store.jdbc.copy-dir=" + directory);
+		runner.run((context) -> {
+			KvServerOptions options = options(context);
+			assertThat(options.compactionPolicy()).isEqualTo(new CompactionPolicy.Periodic(Duration.ofMinutes(5)));
+			assertThatThrownBy(() -> KvServer.open(options)).hasMessageContainingAll("copy-dir",
+					"org.rocksdb:rocksdbjni");
+			assertThat(directory).isEmptyDirectory();
+		});
+		runner.withPropertyValues("kv.server.compaction.retention=1h")
+			.run((context) -> assertThat(options(context).compactionPolicy())
+				.isEqualTo(new CompactionPolicy.Periodic(Duration.ofHours(1))));
+		runner.withPropertyValues("spring.datasource.url=jdbc:h2:mem:shop")
+			.run((context) -> assertThat(options(context).store().copyDirectory()).isNull());
+	}
+
+	@Test
+	void copyWithoutThisStarterIsRefused() {
+		StoreProperties properties = new StoreProperties();
+		properties.getJdbc().setCopyDir("copy");
+		assertThatThrownBy(() -> StoreOptionsMapper.options(properties)).hasMessageContaining("copy-dir");
 	}
 
 	@Test

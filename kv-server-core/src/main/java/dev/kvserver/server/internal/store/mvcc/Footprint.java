@@ -1,0 +1,15 @@
+package dev.kvserver.server.internal.store.mvcc;
+
+/**
+ * The logical sizes of a store. They are estimates from its index, and do not depend on
+ * where this server keeps the values.
+ *
+ * @param sizeBytes the size of a storage in memory with all keys and their history
+ * @param memoryHeapBytes the heap that the store takes with such a storage
+ * @param liveMemoryHeapBytes the part of that which no compaction frees
+ * @param indexBytes the heap that it takes with a storage on a disk
+ * @param liveIndexBytes the part of that which no compaction frees
+ */
+public record Footprint(long sizeBytes, long memoryHeapBytes, long liveMemoryHeapBytes, long indexBytes,
+		long liveIndexBytes) {
+}

@@ -1,0 +1,258 @@
+package dev.kvserver.jdbc;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.RestoreOptions;
+import dev.kvserver.server.options.StoreOptions;
+
+import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+/** Instances that keep the values in a directory, alone and beside others. */
+class CopyDirectoryTests extends OnPostgres {
+
+	/** The megabytes of a server that has 23 MB for the data. */
+	private static final long SMALL = 64;
+
+	private static final long LARGE = 400;
+
+	private static final String QUARTER_MEGABYTE = "x".repeat(1 << 18);
+
+	@TempDir
+	private Path directory;
+
+	@Test
+	void holdsMoreThanItsHeapAndLoadsItFromASnapshotAndTheLog() {
+		try (KvServer first = withCopy("a")) {
+			fill(first, 50);
+			awaitSnapshot();
+			put(first, "last", "in the log");
+			assertThat(heap(first).getHoldsValues()).isFalse();
+			assertThat(heap(first).getRangeBytes()).isLessThan(1 << 20);
+		}
+		assertThat(this.directory.resolve("a").toFile().list()).containsExactly("disposable-copy.lock");
+		KvServer second = withCopy("a");
+		second.admin().defragment(second.options().name());
+		assertThat(value(second, "key199")).isEqualTo(QUARTER_MEGABYTE);
+		assertThat(value(second, "last")).isEqualTo("in the log");
+		Throwable refusal = catchThrowable(() -> inMemory(SMALL));
+		assertThat(refusal).hasMessageContainingAll("too small", "copy-dir");
+		long advised = Long.parseLong(refusal.toString().replaceFirst(".*raise that to (\\d+)MB.*", "$1"));
+		assertThat(inMemory(advised).status().keys()).isEqualTo(201);
+	}
+
+	@Test
+	void instanceWithoutACopyLimitsTheOthersUntilItLeaves() {
+		KvServer old = inMemory(SMALL);
+		fill(old, 15);
+		addSmallKeys(old, 2_000);
+		KvServer next = withCopy("a");
+		assertThat(heap(next).getUsedBytes()).isCloseTo(heap(old).getUsedBytes(), withinPercentage(1));
+		assertThat(heap(next).toBuilder().clearUsedBytes().build())
+			.isEqualTo(heap(old).toBuilder().clearUsedBytes().build());
+		assertThat(next.status().space().limitedBy()).contains(old.options().name(), "23 MB", "directory");
+		assertThatThrownBy(() -> fill(next, 40)).hasMessageContaining("database space exceeded");
+		assertThat(heap(old).getUsedBytes()).isLessThan(24 << 20);
+		old.close();
+		assertThat(heap(next).getHoldsValues()).isFalse();
+		fill(next, 40);
+		assertThat(next.status().space().limitedBy()).isEmpty();
+	}
+
+	@Test
+	void rollbackNeedsNoLargerHeapUnlessTheDataHasGrown() {
+		KvServer old = inMemory(SMALL);
+		fill(old, 14);
+		long size = heap(old).getCapacityBytes();
+		KvServer next = withCopy("a");
+		old.close();
+		assertThat(heap(next).getHoldsValues()).isFalse();
+		IntStream.range(0, 4).forEach((round) -> fill(next, 14));
+		awaitSnapshot();
+		try (KvServer back = inMemory(SMALL)) {
+			put(back, "still", "accepted");
+			assertThat(heap(next).getHoldsValues()).isTrue();
+			assertThat(heap(next).getCapacityBytes()).isEqualTo(size);
+		}
+		assertThat(heap(next).getHoldsValues()).isFalse();
+		fill(next, 20);
+		assertThatThrownBy(() -> inMemory(SMALL)).hasMessageContaining("too small");
+	}
+
+	@Test
+	void smallHeapWithACopyJoinsALargeOneWithoutLoweringTheSize() {
+		KvServer old = inMemory(LARGE);
+		long size = heap(old).getCapacityBytes();
+		fill(old, 50);
+		KvServer next = withCopy("a");
+		assertThat(heap(old).getCapacityBytes()).isEqualTo(heap(next).getCapacityBytes()).isEqualTo(size);
+		old.close();
+		assertThat(heap(next).getCapacityBytes() >> 20).isEqualTo(23);
+	}
+
+	@Test
+	void keysStillTakeHeapAlsoBesideALargerInstanceWithoutACopy() {
+		KvServer large = inMemory(LARGE);
+		KvServer small = withCopy("a");
+		assertThatThrownBy(() -> addSmallKeys(large, 250_000)).hasMessageContaining("database space exceeded");
+		large.close();
+		assertThat(heap(small).getUsedBytes()).isBetween(20L << 20, 25L << 20);
+		assertThat(small.health().reason()).doesNotContain("too small");
+	}
+
+	@Test
+	void indexThatDoesNotFitIsRefused() {
+		try (KvServer large = start(LARGE, (store) -> store.copyDirectory(this.directory.resolve("a")))) {
+			IntStream.range(0, 180).forEach((i) -> put(large, i + QUARTER_MEGABYTE, ""));
+			awaitSnapshot();
+		}
+		assertThatThrownBy(() -> withCopy("a")).hasMessageContaining("too small").hasMessageNotContaining("copy-dir");
+	}
+
+	@Test
+	void quotaCountsNoSpaceThatACompactionHasFreed() {
+		KvServer instance = start(SMALL, (store) -> store.copyDirectory(this.directory).quotaBytes(5 << 20));
+		for (int round = 0; round < 5; round++) {
+			fill(instance, 2);
+			instance.admin().compact();
+		}
+		assertThatThrownBy(() -> fill(instance, 4)).hasMessageContaining("database space exceeded");
+	}
+
+	@Test
+	void fileThatExceedsTheHeapIsSavedAndRestored() throws IOException {
+		Path file = this.directory.resolve("snapshot.db");
+		try (KvServer source = withCopy("a")) {
+			fill(source, 45);
+			source.saveSnapshot(file);
+		}
+		this.database.execute("TRUNCATE kv_store, kv_log, kv_snapshot");
+		KvServer restored = start(SMALL,
+				(store) -> store.copyDirectory(this.directory.resolve("a")).restore(RestoreOptions.of(file)));
+		assertThat(value(restored, "key179")).isEqualTo(QUARTER_MEGABYTE);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "notes.txt", "member/snap/db", "disposable-copy/000001.sst" })
+	void directoryWithOtherFilesIsRefusedAndNotChanged(String name) throws IOException {
+		Path file = createFile("a/" + name);
+		assertThatThrownBy(() -> withCopy("a")).hasMessageContainingAll("no part of a copy", "copy-dir");
+		assertThat(file).exists();
+		assertThat(this.directory.resolve("a").toFile().list()).hasSize(1);
+	}
+
+	@Test
+	void dataDirectoryAndCopyAreNeverTakenForEachOther() {
+		try (KvServer single = withDataDirectory("data")) {
+			put(single, "key", "durable");
+		}
+		assertThatThrownBy(() -> withCopy("data")).hasMessageContaining("no part of a copy");
+		assertThatThrownBy(() -> withCopy("data/db")).hasMessageContaining("no part of a copy");
+		try (KvServer single = withDataDirectory("data")) {
+			assertThat(value(single, "key")).isEqualTo("durable");
+		}
+		withCopy("a").close();
+		assertThatThrownBy(() -> withDataDirectory("a")).hasMessageContaining("disposable copy");
+		assertThatThrownBy(() -> withDataDirectory("a/disposable-copy")).hasMessageContaining("disposable copy");
+		withCopy("a");
+	}
+
+	@Test
+	void directoryOfARunningInstanceIsRefusedAlsoThroughALink() throws IOException {
+		KvServer first = withCopy("a");
+		Files.createSymbolicLink(this.directory.resolve("link"), this.directory.resolve("a"));
+		assertThatThrownBy(() -> withCopy("link")).hasMessageContainingAll("in use", "copy-dir");
+		assertThat(this.directory.resolve("a/disposable-copy/CURRENT")).exists();
+		first.close();
+		withCopy("link");
+	}
+
+	@Test
+	void remainsOfACrashAreDeletedWithoutFollowingLinks() throws IOException {
+		Path lost = createFile("a/lost+found/1");
+		try (KvServer first = withCopy("a")) {
+			put(first, "key", "value");
+		}
+		Path foreign = createFile("elsewhere/file");
+		Files.createSymbolicLink(createFile("a/disposable-copy/CURRENT").resolveSibling("link"),
+				this.directory.resolve("elsewhere"));
+		assertThat(value(withCopy("a"), "key")).isEqualTo("value");
+		assertThat(List.of(lost, foreign)).allMatch(Files::exists);
+	}
+
+	@Test
+	void directoryThatCannotBeCreatedNamesTheProperty() throws IOException {
+		createFile("file");
+		assertThatThrownBy(() -> withCopy("file/a")).hasMessageContainingAll("writable", "copy-dir");
+	}
+
+	@Test
+	void damagedCopyIsBuiltAnew() throws IOException {
+		KvServer instance = withCopy("a");
+		fill(instance, 2);
+		instance.admin().defragment(instance.options().name());
+		try (Stream<Path> files = Files.list(this.directory.resolve("a/disposable-copy"))) {
+			for (Path table : files.filter((file) -> file.toString().endsWith(".sst")).toList()) {
+				Files.write(table, new byte[1 << 20], StandardOpenOption.WRITE);
+			}
+		}
+		assertThatThrownBy(() -> value(instance, "key1")).isInstanceOf(RuntimeException.class);
+		await().ignoreExceptions().until(() -> value(instance, "key1").equals(QUARTER_MEGABYTE));
+	}
+
+	private Path createFile(String name) throws IOException {
+		Path file = this.directory.resolve(name);
+		Files.createDirectories(requireNonNull(file.getParent()));
+		return Files.writeString(file, "content");
+	}
+
+	private KvServer withDataDirectory(String name) {
+		return KvServer.open(KvServerOptions.builder().dataDirectory(this.directory.resolve(name)).build());
+	}
+
+	private KvServer withCopy(String name) {
+		return start(SMALL, (store) -> store.copyDirectory(this.directory.resolve(name)));
+	}
+
+	private KvServer inMemory(long megabytes) {
+		return start(megabytes, UnaryOperator.identity());
+	}
+
+	private KvServer start(long megabytes, UnaryOperator<StoreOptions.Builder> store) {
+		return startInstance((database, options) -> options.memoryBytes(megabytes << 20)
+			.store(store.apply(options.build().store().toBuilder()).build()));
+	}
+
+	private static void fill(KvServer instance, int megabytes) {
+		IntStream.range(0, 4 * megabytes).forEach((i) -> put(instance, "key" + i, QUARTER_MEGABYTE));
+	}
+
+	private static void addSmallKeys(KvServer instance, int count) {
+		for (int first = 0; first < count; first += 125) {
+			TxnRequest.Builder puts = TxnRequest.newBuilder();
+			IntStream.range(first, first + 125)
+				.forEach((i) -> puts.addSuccessBuilder().setRequestPut(putOf("small" + i, "")));
+			join(instance.store().txn(puts.build()));
+		}
+	}
+
+}
