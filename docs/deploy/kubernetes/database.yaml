@@ -58,6 +58,11 @@ spec:
             secretKeyRef: {name: app-database, key: encryption}
         - name: JAVA_TOOL_OPTIONS # each pod has all data of the store in its heap
           value: -XX:MaxRAMPercentage=50
+        # For 100,000 sessions, add org.rocksdb:rocksdbjni to the application, and keep the values on the node's disk.
+        # Add the volume "copy" below, and request "ephemeral-storage: 2Gi". See docs/operate/database-size.md.
+        # - {name: KV_SERVER_STORE_JDBC_COPYDIR, value: /var/cache/kv}
+        # - {name: KV_SERVER_MEMORY, value: 320MB}
+        # - {name: MALLOC_ARENA_MAX, value: "2"}
         lifecycle:
           preStop: # serves until the Service sends no more requests; Spring Boot then finishes the active ones
             sleep: {seconds: 10}
@@ -76,9 +81,11 @@ spec:
           capabilities: {drop: [ALL]}
         volumeMounts:
         - {name: temporary, mountPath: /tmp}
+        # - {name: copy, mountPath: /var/cache/kv}
       volumes:
       - name: temporary
         emptyDir: {}
+      # - {name: copy, emptyDir: {}}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

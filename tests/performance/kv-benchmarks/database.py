@@ -174,6 +174,18 @@ def start(database, given):
     yield further('100 MB, 40 s later')
 
 
+def copy(database, given):
+    """Until the first read | CPU | Memory"""
+    flag = f'--database-copy-dir={database.directory}/copy'
+    server = database.instance(flag)
+    load(server, 'fill', value=4096, keys=250_000, calls=4)
+    server.stop()
+    begin = time.monotonic()
+    server = database.instance(flag)
+    yield (f'1 GB | {time.monotonic() - begin:.1f} s | {cpu_seconds(server.process):.1f} s | '
+           f'{megabytes(server.process)} MB')
+
+
 def transaction(database, given):
     """Puts, one at a time | p99 | CPU"""
     def measure():
@@ -199,7 +211,7 @@ def hour(database, given):
                                                  for table in ('kv_log', 'kv_snapshot'))
 
 
-TABLES = {table.__name__: table for table in (kine, instances, watch, idle, start, transaction, hour)}
+TABLES = {table.__name__: table for table in (kine, instances, watch, idle, start, copy, transaction, hour)}
 
 
 def add_options(options):

@@ -12,6 +12,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
+import com.google.protobuf.ByteString;
+
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.server.KvServer;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.session.FindByIndexNameSessionRepository;
@@ -33,6 +38,9 @@ class Visitors {
 	private static final int KEYS_OF_A_LOGIN = 3;
 
 	private static final int STEP = 1_000;
+
+	/** Nine tenths of the budget, which is three quarters of the store. */
+	private static final double EVICTED_FROM = 0.9 * 0.75;
 
 	private final SessionRepository<Session> sessions;
 
@@ -63,7 +71,10 @@ class Visitors {
 		};
 	}
 
-	/** Returns the most sessions that the store has had before it evicted one. */
+	/**
+	 * Adds sessions until some are evicted. A burst exceeds the number at which that
+	 * begins, which is returned.
+	 */
 	private long fill() throws Exception {
 		ExecutorService threads = Executors.newFixedThreadPool(Workloads.THREADS);
 		long created = 0;
@@ -74,7 +85,18 @@ class Visitors {
 			created += STEP;
 		}
 		threads.shutdown();
-		return created - STEP;
+		RangeRequest request = Requests.prefix(ByteString.copyFromUtf8("sessions/comparison/"))
+			.setCountOnly(true)
+			.setReportSpace(true)
+			.build();
+		RangeResponse found = this.server.getObject().store().range(request).get();
+		double fill = found.getSpaceReport()
+			.getLimitsList()
+			.stream()
+			.mapToDouble((limit) -> (double) limit.getRangeBytes() / limit.getCapacityBytes())
+			.max()
+			.orElseThrow();
+		return (long) (EVICTED_FROM / fill * found.getCount() / KEYS_OF_A_LOGIN);
 	}
 
 	private long count() {

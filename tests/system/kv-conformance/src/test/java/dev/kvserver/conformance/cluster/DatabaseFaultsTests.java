@@ -3,6 +3,7 @@ package dev.kvserver.conformance.cluster;
 import java.nio.file.Path;
 import java.util.List;
 
+import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,6 +14,7 @@ import org.slf4j.LoggerFactory;
 
 import dev.kvserver.conformance.history.Dice;
 import dev.kvserver.conformance.process.CommandProcess;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -46,13 +48,17 @@ class DatabaseFaultsTests {
 
 	@Test
 	void copyThatCannotBeWrittenOnlyStopsItsInstance() {
+		PutRequest large = PutRequest.newBuilder()
+			.setKey(ByteString.copyFromUtf8("large"))
+			.setValue(ByteString.copyFrom(new byte[1 << 20]))
+			.build();
 		try (ProxiedPostgres database = new ProxiedPostgres(0);
 				ProcessCluster<CommandProcess> cluster = new ProcessCluster<>(2,
 						(instance) -> database.newInstance(instance, true))) {
 			cluster.startAll();
 			cluster.member(0).limitFiles(1 << 20);
 			await("the end of the instance").until(() -> {
-				assertThat(cluster.write(1, 1 << 20)).isTrue();
+				assertThat(cluster.succeeds(1, (channel) -> ProcessCluster.kv(channel).put(large))).isTrue();
 				return String.join("\n", cluster.member(0).output()).contains("The process exits with code 1");
 			});
 			assertThat(cluster.write(1, 1 << 20)).isTrue();
