@@ -103,7 +103,10 @@ public final class LogContext {
 		apply.compactAt(new CompactionThrottle(this.options.compactionPause(), this.options.clock()));
 		HeapQuota heap = this.resources.heap();
 		// Writes that were admitted together can exceed the limit a little.
-		apply.compactFirstWhile(() -> heap.bytes() - heap.bytesMax() > heap.bytesMax() / 16);
+		apply.compactFirstWhile(() -> {
+			HeapQuota.Limit limit = heap.fullest();
+			return heap.bytes(limit) - limit.bytesMax() > limit.bytesMax() / 16;
+		});
 		return new ConsensusParts(this.options, data, state, apply, heap, this.resources.scheduler(),
 				loadTimes(this.options, data, state.store()), journal);
 	}

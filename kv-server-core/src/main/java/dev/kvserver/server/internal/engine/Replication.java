@@ -171,8 +171,8 @@ public final class Replication {
 		MvccStore store = this.state.store();
 		HeapQuota heap = this.resources.heap();
 		EarlyCompactor compactor = new EarlyCompactor(store::historySize,
-				new EarlyCompactor.Limits(space.quota().bytesMax(), heap.bytesMax(), heap::free),
-				this.consensus.proposer(), this.consensus.leadership()::isLeading, this.options.clock());
+				new EarlyCompactor.Limits(space.quota().bytesMax(), heap), this.consensus.proposer(),
+				this.consensus.leadership()::isLeading, this.options.clock());
 		AgentRunner runner = this.resources.scheduler()
 			.shared(new CompositeAgent(compactor, new SpaceRecovery(store, this.log.parts().data().storage(), space,
 					this.resources.workers().maintenance())));

@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.engine;
 
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 
@@ -17,6 +18,7 @@ import dev.kvserver.server.internal.store.mvcc.MvccOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.support.loop.Closer;
 import dev.kvserver.server.internal.support.loop.WorkerPool;
+import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.options.KvServerOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,8 +64,12 @@ final class StateLoader {
 				store.close();
 			}
 		});
-		this.resources.heap().count(new StoreHeapUsage(store, this.resources.heap().bytesMax()));
-		store.limitValues(this.resources.heap()::free);
+		HeapQuota heap = this.resources.heap();
+		heap.limit(List.of(new HeapQuota.Limit(heap.bytesMax(), this.data.storage().isInHeap(), "")));
+		StoreHeapUsage withValues = new StoreHeapUsage(store, true);
+		StoreHeapUsage index = new StoreHeapUsage(store, false);
+		heap.countPerLimit((limit) -> (limit.holdsValues() ? withValues : index).bytes(limit.bytesMax()));
+		store.limitValues(heap::free);
 		store.metrics().slowReads().limit(this.options.slowApply());
 		return store;
 	}

@@ -99,7 +99,7 @@ public final class StatusReader {
 
 	private static KvServerStatus.Space space(Engine engine) {
 		return new Reports.Space(engine.data().storage().sizeBytes(), engine.store().sizeInUseBytes(),
-				engine.quota().bytesMax(), engine.heap().limitedBy());
+				engine.quota().bytesMax(), engine.heap().fullest().limitedBy());
 	}
 
 	/** Returns the number of revisions that the watch thread has not processed yet. */

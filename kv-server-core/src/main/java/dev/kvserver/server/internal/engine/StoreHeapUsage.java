@@ -1,7 +1,5 @@
 package dev.kvserver.server.internal.engine;
 
-import java.util.function.LongSupplier;
-
 import dev.kvserver.server.internal.store.mvcc.HistorySize;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
@@ -13,32 +11,32 @@ import dev.kvserver.server.internal.support.memory.HeapQuota;
  * current revision and they fill the quota, another write is needed before a compaction
  * can remove them. So enough of them are exempted to let such writes pass. Any thread.
  */
-final class StoreHeapUsage implements LongSupplier {
+final class StoreHeapUsage {
 
 	private final MvccStore store;
 
-	private final long bytesMax;
+	private final boolean withValues;
 
 	private volatile Allowance allowance = new Allowance(-1, 0);
 
-	StoreHeapUsage(MvccStore store, long bytesMax) {
+	StoreHeapUsage(MvccStore store, boolean withValues) {
 		this.store = store;
-		this.bytesMax = bytesMax;
+		this.withValues = withValues;
 	}
 
-	@Override
-	public long getAsLong() {
+	/** Returns what counts against a limit of so many bytes. */
+	long bytes(long bytesMax) {
 		HistorySize history = this.store.historySize();
-		long bytes = this.store.heapBytes();
+		long bytes = this.store.footprint().heapBytes(this.withValues);
+		long obsolete = history.obsoleteHeapBytes(this.withValues);
 		Allowance current = this.allowance;
 		if (current.compactRevision != history.compactRevision() && !history.removing()) {
 			boolean kept = history.revision() == history.compactRevision();
-			long wanted = this.bytesMax / 8 + Math.max(0, bytes - this.bytesMax);
-			current = new Allowance(history.compactRevision(),
-					kept ? Math.min(wanted, history.obsoleteHeapBytes()) : 0);
+			long wanted = bytesMax / 8 + Math.max(0, bytes - bytesMax);
+			current = new Allowance(history.compactRevision(), kept ? Math.min(wanted, obsolete) : 0);
 			this.allowance = current;
 		}
-		return bytes - Math.min(current.bytes, history.obsoleteHeapBytes());
+		return bytes - Math.min(current.bytes, obsolete);
 	}
 
 	/** Bytes that are exempt from the quota until the next compaction has finished. */

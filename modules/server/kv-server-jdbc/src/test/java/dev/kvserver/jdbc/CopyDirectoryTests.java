@@ -9,12 +9,15 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.extensionpb.SpaceLimit;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
@@ -117,6 +120,63 @@ class CopyDirectoryTests extends OnPostgres {
 		large.close();
 		assertThat(heap(small).getUsedBytes()).isBetween(20L << 20, 25L << 20);
 		assertThat(small.health().reason()).doesNotContain("too small");
+	}
+
+	@Test
+	void largeInstanceWithoutACopyTakesNoRoomFromABudget() {
+		KvServer small = withCopy("a");
+		addSmallKeys(small, 10_000);
+		fill(small, 1);
+		SpaceLimit index = heap(small);
+		KvServer large = inMemory(LARGE);
+		List<SpaceLimit> together = limits(large);
+		assertThat(limits(small)).contains(index);
+		small.close();
+		assertThat(together).contains(index);
+		assertThat(together.get(0).getCapacityBytes()).isEqualTo(heap(large).getCapacityBytes());
+	}
+
+	@Test
+	void indexOfTheHistoryIsLimitedBesideALargerInstanceWithoutACopy() {
+		KvServer large = inMemory(LARGE);
+		KvServer small = withCopy("a");
+		fill(large, 4);
+		assertThatThrownBy(() -> addDeletedKeys(large, 30)).hasMessageContaining("database space exceeded");
+		large.admin().compact();
+		await().ignoreExceptions().untilAsserted(() -> put(small, "accepted", "again"));
+	}
+
+	@Test
+	void indexOfTheHistoryIsCompactedEarlyByAnInstanceWithoutACopy() {
+		KvServer large = startInstance(
+				(database, options) -> options.memoryBytes((2 * LARGE) << 20).earlyCompaction(true));
+		KvServer small = withCopy("a");
+		fill(large, 4);
+		addDeletedKeys(large, 20);
+		await().untilAsserted(() -> assertThat(limits(small)).filteredOn((limit) -> !limit.getHoldsValues())
+			.anyMatch((index) -> index.getUsedBytes() < 16 << 20));
+	}
+
+	@Test
+	void deletingLargeValuesDoesNotFillTheStore() {
+		KvServer large = inMemory(LARGE);
+		KvServer small = withCopy("a");
+		fill(large, 70);
+		addSmallKeys(large, 125);
+		deletePrefix(large, "key");
+		assertThat(heap(small).getRangeBytes()).isZero();
+		put(large, "still", "accepted");
+		put(small, "also", "accepted");
+	}
+
+	@Test
+	void instanceWithTheFullerHeapIsNamed() {
+		KvServer large = inMemory(LARGE);
+		KvServer small = withCopy("a");
+		addSmallKeys(large, 2_000);
+		assertThat(large.status().space().limitedBy()).startsWith(small.options().name()).contains("23 MB");
+		fill(large, 5);
+		assertThat(large.status().space().limitedBy()).startsWith(large.options().name());
 	}
 
 	@Test
@@ -244,6 +304,21 @@ class CopyDirectoryTests extends OnPostgres {
 
 	private static void fill(KvServer instance, int megabytes) {
 		IntStream.range(0, 4 * megabytes).forEach((i) -> put(instance, "key" + i, QUARTER_MEGABYTE));
+	}
+
+	private static void addDeletedKeys(KvServer instance, int megabytes) {
+		for (int i = 0; i < 4 * megabytes; i++) {
+			put(instance, "deleted" + i + QUARTER_MEGABYTE, "");
+			deletePrefix(instance, "deleted");
+		}
+	}
+
+	private static void deletePrefix(KvServer instance, String prefix) {
+		join(instance.store()
+			.deleteRange(DeleteRangeRequest.newBuilder()
+				.setKey(ByteString.copyFromUtf8(prefix))
+				.setRangeEnd(ByteString.copyFromUtf8(prefix + "~"))
+				.build()));
 	}
 
 	private static void addSmallKeys(KvServer instance, int count) {

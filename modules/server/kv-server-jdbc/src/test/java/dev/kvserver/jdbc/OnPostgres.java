@@ -1,5 +1,6 @@
 package dev.kvserver.jdbc;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
@@ -55,11 +56,15 @@ abstract class OnPostgres extends OnDatabase {
 
 	/** Returns the limit from which clients derive their budgets. */
 	static SpaceLimit heap(KvServer instance) {
+		return limits(instance).get(0);
+	}
+
+	static List<SpaceLimit> limits(KvServer instance) {
 		RangeRequest request = Requests.prefix(ByteString.copyFromUtf8("key"))
 			.setCountOnly(true)
 			.setReportSpace(true)
 			.build();
-		return join(instance.store().range(request)).getSpaceReport().getLimits(0);
+		return join(instance.store().range(request)).getSpaceReport().getLimitsList();
 	}
 
 	static void assertFails(CompletableFuture<?> call, EtcdError error) {

@@ -170,7 +170,9 @@ public final class SpaceQuota {
 	 */
 	public boolean hasReserveFor(long bytes) {
 		return bytes <= RESERVED_REQUEST_BYTES_MAX && this.diskHasReserve
-				&& isWithinReserve(this.memory.bytes(), this.memory.bytesMax())
+				&& this.memory.limits()
+					.stream()
+					.allMatch((limit) -> isWithinReserve(this.memory.bytes(limit), limit.bytesMax()))
 				&& isWithinReserve(sizeBytes(), this.bytesMax);
 	}
 

@@ -14,6 +14,7 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.store.mvcc.HistorySize;
 import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.internal.support.memory.HeapQuota;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -119,7 +120,7 @@ public final class EarlyCompactor implements Agent {
 	}
 
 	private double pressure(HistorySize now) {
-		return Math.max(quotaPressure(now), heapPressure(now));
+		return Math.max(quotaPressure(now), heapPressure(now, pressedHeap(now)));
 	}
 
 	private double quotaPressure(HistorySize now) {
@@ -127,8 +128,12 @@ public final class EarlyCompactor implements Agent {
 		return pressure(now.obsoleteBytes(), quota - now.liveBytes() - now.obsoleteBytes(), quota);
 	}
 
-	private double heapPressure(HistorySize now) {
-		return pressure(now.obsoleteHeapBytes(), this.limits.freeHeapBytes().getAsLong(), this.limits.heapBytes());
+	private HeapQuota.Limit pressedHeap(HistorySize now) {
+		return this.limits.heap().highest((limit) -> heapPressure(now, limit));
+	}
+
+	private double heapPressure(HistorySize now, HeapQuota.Limit limit) {
+		return pressure(now.obsoleteHeapBytes(limit.holdsValues()), this.limits.heap().free(limit), limit.bytesMax());
 	}
 
 	private static double pressure(long history, long free, long limit) {
@@ -165,13 +170,14 @@ public final class EarlyCompactor implements Agent {
 			return;
 		}
 		this.nextWarningNanos = nanos + WARNING_NANOS;
-		boolean heap = heapPressure(now) > quotaPressure(now);
+		HeapQuota.Limit limit = pressedHeap(now);
+		boolean heap = heapPressure(now, limit) > quotaPressure(now);
 		logger.warn(
 				"History is compacted before its retention has passed, since it needs {} KB of the {} KB that {}. "
 						+ "Watchers that are far behind have to read their keys again. To keep more history, "
 						+ "increase {}. If less is enough, lower 'kv.server.compaction.retention'",
-				(heap ? now.obsoleteHeapBytes() : now.obsoleteBytes()) >> 10,
-				(heap ? this.limits.heapBytes() : this.limits.quotaBytes()) >> 10,
+				(heap ? now.obsoleteHeapBytes(limit.holdsValues()) : now.obsoleteBytes()) >> 10,
+				(heap ? limit.bytesMax() : this.limits.quotaBytes()) >> 10,
 				heap ? "the store can use on the heap" : "the quota allows",
 				heap ? "the heap (-Xmx) or 'kv.server.memory'" : "'kv.server.store.quota'");
 	}
@@ -202,10 +208,9 @@ public final class EarlyCompactor implements Agent {
 	 * The limits of a member.
 	 *
 	 * @param quotaBytes the quota, {@code Long.MAX_VALUE} for none
-	 * @param heapBytes the heap that keys, leases and watchers can use
-	 * @param freeHeapBytes returns how much of that is left; called by any thread
+	 * @param heap the heap that keys, leases and watchers can use
 	 */
-	public record Limits(long quotaBytes, long heapBytes, LongSupplier freeHeapBytes) {
+	public record Limits(long quotaBytes, HeapQuota heap) {
 	}
 
 }

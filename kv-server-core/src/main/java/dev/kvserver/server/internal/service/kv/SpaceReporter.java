@@ -57,20 +57,25 @@ final class SpaceReporter {
 		StoreView view = this.store.view();
 		long keys = view.count(range);
 		long bytes = (keys > 0) ? view.dataBytes(range) : 0;
-		KeyCost cost = this.store.keyCost(request.getKey().size() + BYTES_AFTER_PREFIX);
+		int keyLength = request.getKey().size() + BYTES_AFTER_PREFIX;
 		HistorySize history = this.store.historySize();
 		HeapQuota heap = this.quota.heap();
 		SpaceReport.Builder report = SpaceReport.newBuilder();
-		report.addLimitsBuilder()
-			.setResource(SpaceLimit.Resource.HEAP)
-			.setCapacityBytes(heap.bytesMax())
-			.setUsedBytes(heap.bytes() - (this.compactsEarly ? history.obsoleteHeapBytes() : 0))
-			.setRangeBytes(keys * cost.heapBytes() + (cost.storedInHeap() ? bytes : 0))
-			.setBytesPerKey((int) cost.heapBytes())
-			.setHoldsValues(cost.storedInHeap());
+		for (HeapQuota.Limit limit : heap.limits()) {
+			KeyCost cost = KeyCost.of(keyLength, limit.holdsValues());
+			report.addLimitsBuilder()
+				.setResource(SpaceLimit.Resource.HEAP)
+				.setCapacityBytes(limit.bytesMax())
+				.setUsedBytes(
+						heap.bytes(limit) - (this.compactsEarly ? history.obsoleteHeapBytes(limit.holdsValues()) : 0))
+				.setRangeBytes(keys * cost.heapBytes() + (cost.storedInHeap() ? bytes : 0))
+				.setBytesPerKey((int) cost.heapBytes())
+				.setHoldsValues(cost.storedInHeap());
+		}
+		long storedPerKey = this.store.keyCost(keyLength).storedBytes();
 		SpaceLimit.Builder stored = SpaceLimit.newBuilder()
-			.setRangeBytes(keys * cost.storedBytes() + bytes)
-			.setBytesPerKey((int) cost.storedBytes())
+			.setRangeBytes(keys * storedPerKey + bytes)
+			.setBytesPerKey((int) storedPerKey)
 			.setHoldsValues(true);
 		if (this.quota.bytesMax() != Long.MAX_VALUE) {
 			report.addLimits(stored.setResource(SpaceLimit.Resource.QUOTA)

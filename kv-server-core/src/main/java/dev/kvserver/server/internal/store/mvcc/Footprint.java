@@ -6,10 +6,14 @@ package dev.kvserver.server.internal.store.mvcc;
  *
  * @param sizeBytes the size of a storage in memory with all keys and their history
  * @param memoryHeapBytes the heap that the store takes with such a storage
- * @param liveMemoryHeapBytes the part of that which no compaction frees
  * @param indexBytes the heap that it takes with a storage on a disk
  * @param liveIndexBytes the part of that which no compaction frees
  */
-public record Footprint(long sizeBytes, long memoryHeapBytes, long liveMemoryHeapBytes, long indexBytes,
-		long liveIndexBytes) {
+public record Footprint(long sizeBytes, long memoryHeapBytes, long indexBytes, long liveIndexBytes) {
+
+	/** Returns the heap of the store, with the values in memory or on a disk. */
+	public long heapBytes(boolean withValues) {
+		return withValues ? this.memoryHeapBytes : this.indexBytes;
+	}
+
 }

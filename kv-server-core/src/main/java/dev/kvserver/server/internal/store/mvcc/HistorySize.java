@@ -10,8 +10,15 @@ package dev.kvserver.server.internal.store.mvcc;
  * history until then
  * @param liveBytes the stored size of the existing keys with their current values
  * @param obsoleteBytes the stored size of earlier values and of deletions
- * @param obsoleteHeapBytes the heap that earlier values and deleted keys need
+ * @param obsoleteIndexBytes the heap that earlier values and deleted keys need in the
+ * index
  */
 public record HistorySize(long revision, long compactRevision, boolean removing, long liveBytes, long obsoleteBytes,
-		long obsoleteHeapBytes) {
+		long obsoleteIndexBytes) {
+
+	/** Returns the heap of the history, with the values in memory or on a disk. */
+	public long obsoleteHeapBytes(boolean withValues) {
+		return this.obsoleteIndexBytes + (withValues ? this.obsoleteBytes : 0);
+	}
+
 }

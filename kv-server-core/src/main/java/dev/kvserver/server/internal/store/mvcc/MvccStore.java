@@ -85,11 +85,6 @@ public final class MvccStore implements AutoCloseable {
 
 	private boolean indexChanged;
 
-	/** Whether the values count as a part of the heap. */
-	private volatile boolean countsValues;
-
-	private volatile long heapBytes;
-
 	private volatile Footprint footprint;
 
 	private int stagedChanges;
@@ -125,7 +120,6 @@ public final class MvccStore implements AutoCloseable {
 		this.checkpoints = (checkpoint != null) ? new Checkpoints(checkpoint, storage, this.jobs, loaded) : null;
 		this.checkpointRevision = loaded.checkpointRevision();
 		this.sizes = new SizeCounters(loaded.index());
-		this.countsValues = storage.isInHeap();
 		measure();
 		this.view = newView(loaded.index(), AppliedIndex.read(storage), AppliedIndex.readTerm(storage));
 		this.compaction.published(this.view);
@@ -170,22 +164,12 @@ public final class MvccStore implements AutoCloseable {
 	 * @return the estimated number of bytes
 	 */
 	public long heapBytes() {
-		return this.heapBytes;
+		return this.footprint.heapBytes(this.storage.isInHeap());
 	}
 
 	/** Returns what a key with a lease costs, apart from its value. Any thread. */
 	public KeyCost keyCost(int keyLength) {
-		return KeyCost.of(keyLength, this.countsValues);
-	}
-
-	/**
-	 * Sets whether values on a disk count as if they were in the heap, since another
-	 * server has them there. This changes {@link #heapBytes()}, {@link #keyCost} and
-	 * {@link #historySize()}. Apply thread; after {@link #commit}.
-	 */
-	public void countValues(boolean counted) {
-		this.countsValues = counted || this.storage.isInHeap();
-		measure();
+		return KeyCost.of(keyLength, this.storage.isInHeap());
 	}
 
 	/** The logical sizes after the last commit. Any thread. */
@@ -208,11 +192,9 @@ public final class MvccStore implements AutoCloseable {
 	}
 
 	private void measure() {
-		this.heapBytes = this.sizes.heapBytes(this.storage, this.countsValues);
 		this.footprint = this.sizes.footprint(this.storage);
 		this.historySize = new HistorySize(this.revision, this.compactRevision, this.compaction.isActive(),
-				this.sizes.liveBytes(), this.sizes.obsoleteBytes(),
-				this.sizes.obsoleteHeapBytes(this.storage, this.countsValues));
+				this.sizes.liveBytes(), this.sizes.obsoleteBytes(), this.sizes.obsoleteIndexBytes());
 	}
 
 	/** The latest published view. Any thread. */

@@ -21,10 +21,8 @@ final class SizeCounters {
 
 	private long liveStoredBytes;
 
-	/** The heap that a storage in memory takes for all changes, and for the live ones. */
+	/** The heap that a storage in memory takes for all changes. */
 	private long storedHeapBytes;
-
-	private long liveStoredHeapBytes;
 
 	/** The heap that it would need for the deletions of all live keys. */
 	private long reservedBytes;
@@ -61,7 +59,6 @@ final class SizeCounters {
 		if (key.isLive()) {
 			this.liveIndexBytes += sign * key.liveHeapBytes();
 			this.liveStoredBytes += sign * key.liveStoredBytes();
-			this.liveStoredHeapBytes += sign * (MemoryStorage.OVERHEAD_BYTES + key.liveStoredBytes());
 			this.reservedBytes += sign * KeyCost.deletionBytes(key.key().length);
 		}
 	}
@@ -72,11 +69,7 @@ final class SizeCounters {
 		this.storedHeapBytes += sign * key.storedHeapBytes();
 	}
 
-	/** Returns the heap of the store. Only a storage in memory knows its exact part. */
-	long heapBytes(Storage storage, boolean withValues) {
-		return this.indexBytes + (withValues ? this.reservedBytes + storedHeapBytes(storage) : 0);
-	}
-
+	/** Only a storage in memory knows its exact heap. */
 	private long storedHeapBytes(Storage storage) {
 		return storage.isInHeap() ? storage.heapBytes() : this.storedHeapBytes;
 	}
@@ -89,15 +82,13 @@ final class SizeCounters {
 		return this.storedBytes - this.liveStoredBytes;
 	}
 
-	long obsoleteHeapBytes(Storage storage, boolean withValues) {
-		return this.indexBytes - this.liveIndexBytes
-				+ (withValues ? Math.min(obsoleteBytes(), storedHeapBytes(storage)) : 0);
+	long obsoleteIndexBytes() {
+		return this.indexBytes - this.liveIndexBytes;
 	}
 
 	Footprint footprint(Storage storage) {
-		return new Footprint(this.storedBytes + this.changes * MemoryStorage.OVERHEAD_BYTES, heapBytes(storage, true),
-				this.liveIndexBytes + this.liveStoredHeapBytes + this.reservedBytes, this.indexBytes,
-				this.liveIndexBytes);
+		return new Footprint(this.storedBytes + this.changes * MemoryStorage.OVERHEAD_BYTES,
+				this.indexBytes + this.reservedBytes + storedHeapBytes(storage), this.indexBytes, this.liveIndexBytes);
 	}
 
 }

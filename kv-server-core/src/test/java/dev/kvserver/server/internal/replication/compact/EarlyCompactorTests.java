@@ -11,6 +11,7 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.store.mvcc.HistorySize;
 import dev.kvserver.server.internal.support.loop.ManualClock;
+import dev.kvserver.server.internal.support.memory.HeapQuota;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -109,11 +110,11 @@ class EarlyCompactorTests implements Proposer {
 	}
 
 	private EarlyCompactor compactor(long quota, long heap) {
+		HeapQuota memory = new HeapQuota(heap);
+		memory.count(() -> this.live + history());
 		return new EarlyCompactor(
-				() -> new HistorySize(this.revision, this.compactRevision, this.removing, this.live, history(),
-						history()),
-				new EarlyCompactor.Limits(quota, heap, () -> Math.max(0, heap - this.live - history())), this,
-				() -> this.leading, this.clock);
+				() -> new HistorySize(this.revision, this.compactRevision, this.removing, this.live, history(), 0),
+				new EarlyCompactor.Limits(quota, memory), this, () -> this.leading, this.clock);
 	}
 
 	private long history() {

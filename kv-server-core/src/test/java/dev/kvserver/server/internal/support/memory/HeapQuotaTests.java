@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.support.memory;
 
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 import org.junit.jupiter.api.Test;
@@ -18,11 +19,11 @@ class HeapQuotaTests {
 	void watchesCountAgainstTheOwnShareAndKeysAgainstTheLimit() {
 		this.memory.count(this.keys::get);
 		this.memory.countLocal(this.watches::get);
-		this.memory.limit(40, "another server");
+		this.memory.limit(List.of(new HeapQuota.Limit(40, true, "another server")));
 		this.keys.set(10);
 		this.watches.set(120);
 		assertThat(this.memory.isFull()).isFalse();
-		assertThat(this.memory.bytes()).isEqualTo(10);
+		assertThat(this.memory.bytes(this.memory.fullest())).isEqualTo(10);
 		assertThat(this.memory.totalBytes()).isEqualTo(130);
 
 		this.watches.set(150);

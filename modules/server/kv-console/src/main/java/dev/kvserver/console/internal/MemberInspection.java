@@ -30,6 +30,7 @@ import dev.kvserver.server.internal.store.auth.DeclarationMetadata;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.metrics.OperationMetrics;
 import dev.kvserver.server.internal.support.metrics.SlowRequests;
 import dev.kvserver.server.options.KeepaliveOptions;
@@ -147,13 +148,14 @@ final class MemberInspection {
 	private Resources resources(KvServerStatus status) {
 		KvServerStatus.Space space = status.space();
 		Runtime runtime = Runtime.getRuntime();
+		HeapQuota.Limit limit = this.engine.heap().fullest();
 		return Resources.newBuilder()
 			.setDatabaseBytes(space.size())
 			.setInUseBytes(space.inUse())
 			.setHistoryBytes(this.engine.store().historySize().obsoleteBytes())
 			.setQuotaBytes((space.quota() == Long.MAX_VALUE) ? 0 : space.quota())
-			.setStoreHeapBytes(this.engine.heap().bytes())
-			.setStoreHeapMaxBytes(this.engine.heap().bytesMax())
+			.setStoreHeapBytes(this.engine.heap().bytes(limit))
+			.setStoreHeapMaxBytes(limit.bytesMax())
 			.setHeapBytes(runtime.totalMemory() - runtime.freeMemory())
 			.setHeapMaxBytes(MemoryPlan.heapBytes())
 			.setLeaseCount(status.leases())

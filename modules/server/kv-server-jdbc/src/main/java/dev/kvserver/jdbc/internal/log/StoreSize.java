@@ -1,6 +1,7 @@
 package dev.kvserver.jdbc.internal.log;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
@@ -18,10 +19,10 @@ import dev.kvserver.proto.databasepb.SnapshotHeader;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.startup.ConsensusParts;
 import dev.kvserver.server.internal.shared.failure.DatabaseStoreException;
-import dev.kvserver.server.internal.store.mvcc.Footprint;
 import dev.kvserver.server.internal.store.mvcc.KeyCost;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
+import dev.kvserver.server.internal.support.memory.HeapQuota;
 
 /**
  * The size of the store, which is the heap that its data may take on each instance.
@@ -37,8 +38,8 @@ import dev.kvserver.server.internal.store.storage.MemoryStorage;
  * lowers the size no further than any other, and fails if the data outgrows it.
  * <p>
  * The data takes less heap on an instance with a copy in a directory, so each of the two
- * kinds has its own {@link KindSize} by these rules. While an instance without a copy is
- * listed, all count the values as it does.
+ * kinds has its own {@link KindSize} by these rules. All instances keep the data within
+ * the size of each kind that is listed.
  * <p>
  * All instances derive the same size from the log, and it outlasts them. Used by the
  * thread of the log, or under the lock of the {@link LogFollower}.
@@ -61,11 +62,9 @@ final class StoreSize {
 
 	private final boolean hasCopy;
 
-	private volatile KindSize inMemory;
+	private KindSize inMemory;
 
 	private KindSize withCopy;
-
-	private String limitedBy = "";
 
 	private Map<Long, Instance> instances;
 
@@ -87,7 +86,9 @@ final class StoreSize {
 		this.withCopy = KindSize.of(loaded, true);
 		this.instances = instances;
 		if (this.hasCopy) {
-			parts.heap().count(() -> this.inMemory.applies() ? STORED_LEASE_BYTES * parts.state().lessor().count() : 0);
+			parts.heap()
+				.countPerLimit(
+						(limit) -> limit.holdsValues() ? STORED_LEASE_BYTES * parts.state().lessor().count() : 0);
 			// The size of the store can be that of a much larger heap.
 			this.store
 				.limitValues(() -> Longs.constrainToRange(this.capacity.bytes() - usedBytes(), 0, parts.heap().free()));
@@ -112,16 +113,12 @@ final class StoreSize {
 
 	/** Follows a change of the instances. All earlier rows must have been applied. */
 	void list(Map<Long, Instance> listed) {
-		boolean counted = this.inMemory.applies();
 		KindSize nextInMemory = next(false, listed);
 		this.withCopy = next(true, listed);
 		this.inMemory = nextInMemory;
 		this.instances = listed;
-		this.limitedBy = limitedBy();
-		// In this order, no client sees the values counted against a size without them.
-		this.store.countValues(counted && this.inMemory.applies());
-		limit();
-		this.store.countValues(this.inMemory.applies());
+		this.parts.heap()
+			.limit(isMixed() ? List.of(limit(false), limit(true)) : List.of(limit(!this.inMemory.applies())));
 	}
 
 	private KindSize next(boolean copy, Map<Long, Instance> listed) {
@@ -134,18 +131,8 @@ final class StoreSize {
 		return new KindSize(Math.max(smallest.getAsLong(), joined ? neededBytes(copy) : size(copy).bytes()), 0);
 	}
 
-	private void limit() {
-		long bytes = isMixed() ? mixedBytes(this.inMemory.bytes(), this.withCopy.bytes())
-				: size(!this.inMemory.applies()).bytes();
-		this.parts.heap().limit(bytes, this.limitedBy);
-	}
-
-	/** With both kinds, the one that is fuller with the present data sets the limit. */
-	private long mixedBytes(long inMemoryBytes, long withCopyBytes) {
-		Footprint keys = this.store.footprint();
-		double others = leasesAndUsersBytes() + 1.0;
-		double ratio = (keys.liveMemoryHeapBytes() + others) / (keys.liveIndexBytes() + others);
-		return Math.min(inMemoryBytes, (long) (ratio * withCopyBytes));
+	private HeapQuota.Limit limit(boolean copy) {
+		return new HeapQuota.Limit(size(copy).bytes(), !copy, limitedBy(copy));
 	}
 
 	private boolean isMixed() {
@@ -192,12 +179,13 @@ final class StoreSize {
 
 	/** Returns the heap of the keys and their history on a kind of instance. */
 	private long heapBytes(boolean copy) {
-		return copy ? this.store.footprint().indexBytes() : this.store.footprint().memoryHeapBytes();
+		return this.store.footprint().heapBytes(!copy);
 	}
 
 	/** Returns the heap that the store really takes on this instance. */
 	private long usedBytes() {
-		return this.hasCopy ? heapBytes(true) + leasesAndUsersBytes() : this.parts.heap().bytes();
+		return this.hasCopy ? heapBytes(true) + leasesAndUsersBytes()
+				: this.parts.heap().bytes(new HeapQuota.Limit(this.inMemory.bytes(), true, ""));
 	}
 
 	/** Estimates the size of a snapshot, alike on all instances. Any thread. */
@@ -210,31 +198,29 @@ final class StoreSize {
 		return this.peakBytes;
 	}
 
-	private String limitedBy() {
-		boolean copy = !this.inMemory.applies();
+	private String limitedBy(boolean copy) {
 		long megabytes = size(copy).bytes() >> 20;
 		long largest = capacities(this.instances, copy).max().orElse(0) >> 20;
 		if (largest <= megabytes && !isMixed()) {
 			return "";
 		}
-		String other = isMixed() ? "keeps the values in a directory" : "could hold " + largest + " MB";
+		String place = copy ? "its heap" : "a directory";
+		String other = isMixed() ? "keeps the values in " + place : "could hold " + largest + " MB";
 		return ofKind(this.instances, copy).min(Comparator.comparingLong(Instance::getCapacityBytes))
-			.map((smallest) -> "%s (member %x) limits the store to %d MB, while another instance %s"
-				.formatted(smallest.getMember().getName(), smallest.getMember().getID(), megabytes, other))
+			.map((smallest) -> "%s (member %x) limits the %s to %d MB, while another instance %s".formatted(
+					smallest.getMember().getName(), smallest.getMember().getID(), copy ? "keys" : "store", megabytes,
+					other))
 			.orElse("");
 	}
 
 	/** Keeps the data within the heap. Called after each page of the log. */
 	void applied() {
 		this.peakBytes = Math.max(this.peakBytes, dataBytes(false));
-		if (isMixed()) {
-			limit();
-		}
 		if (this.loading && !this.capacity.holds(usedBytes())) {
 			discardHistory();
 		}
 		// Otherwise the others keep within a size that this instance can hold.
-		if (!isListed() || this.parts.heap().bytesMax() > this.capacity.sizeMax()) {
+		if (!isListed() || size(this.hasCopy).bytes() > this.capacity.sizeMax()) {
 			this.capacity.require(usedBytes(), neededBytes(this.hasCopy));
 		}
 	}
@@ -273,11 +259,7 @@ final class StoreSize {
 				logger.warn("The store has become larger while this instance was silent. It continues until the data "
 						+ "and its history exceed its heap. {}", tooSmall.getMessage());
 			}
-			compacting |= hasTooMuchHistory(this.hasCopy, bytes);
-			if (capacities(this.instances, !this.hasCopy).findAny().isPresent()) {
-				compacting |= hasTooMuchHistory(false, this.hasCopy ? mixedBytes(this.inMemory.bytes(), bytes)
-						: mixedBytes(bytes, this.withCopy.bytes()));
-			}
+			compacting |= hasTooMuchHistory(bytes);
 		}
 		if (compacting && this.loading) {
 			// The rows that arrive before this one need room, too.
@@ -287,8 +269,9 @@ final class StoreSize {
 		return compacting ? row.toBuilder().setCompactRevision(this.store.revision()).build() : row;
 	}
 
-	private boolean hasTooMuchHistory(boolean copy, long nextBytes) {
-		return nextBytes < boundBytes(copy) && heapBytes(copy) - dataBytes(copy) > nextBytes / 8;
+	private boolean hasTooMuchHistory(long nextBytes) {
+		return nextBytes < boundBytes(this.hasCopy)
+				&& heapBytes(this.hasCopy) - dataBytes(this.hasCopy) > nextBytes / 8;
 	}
 
 	/** Whether clients could ask for revisions that this engine has discarded. */
