@@ -24,7 +24,7 @@ public final class MemoryUse {
 			@Nullable KvPort peerPort) {
 		KvPort.Usage clients = (port != null) ? port.usage() : new KvPort.Usage(0, 0, 0);
 		Map<MemoryShare, Long> used = new EnumMap<>(MemoryShare.class);
-		used.put(MemoryShare.DATA, (engine != null) ? engine.heap().totalBytes() : 0);
+		used.put(MemoryShare.DATA, (engine != null) ? engine.heap().totalBytes(engine.data().storage().isInHeap()) : 0);
 		used.put(MemoryShare.RESPONSES, (engine != null) ? engine.memory().bytes() : clients.responseBytes());
 		used.put(MemoryShare.REQUESTS, clients.requestBytes());
 		used.put(MemoryShare.OPEN, clients.openBytes());

@@ -94,9 +94,13 @@ public final class HeapQuota {
 		return replicatedBytes(limit) + Math.max(0, this.local.getAsLong() - spare);
 	}
 
-	/** Returns the approximate bytes in use, as the first limit counts the data. */
-	public long totalBytes() {
-		return replicatedBytes(this.limits.get(0)) + this.local.getAsLong();
+	/**
+	 * Returns the approximate bytes in use on this server.
+	 * @param holdsValues whether it keeps the values in its heap
+	 */
+	public long totalBytes(boolean holdsValues) {
+		Limit own = highest((limit) -> (limit.holdsValues() == holdsValues) ? 1 : 0);
+		return replicatedBytes(own) + this.local.getAsLong();
 	}
 
 	private long replicatedBytes(Limit limit) {

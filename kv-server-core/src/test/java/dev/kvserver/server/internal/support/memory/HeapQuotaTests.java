@@ -24,7 +24,7 @@ class HeapQuotaTests {
 		this.watches.set(120);
 		assertThat(this.memory.isFull()).isFalse();
 		assertThat(this.memory.bytes(this.memory.fullest())).isEqualTo(10);
-		assertThat(this.memory.totalBytes()).isEqualTo(130);
+		assertThat(this.memory.totalBytes(true)).isEqualTo(130);
 
 		this.watches.set(150);
 		assertThat(this.memory.isFull()).isTrue();
@@ -32,6 +32,14 @@ class HeapQuotaTests {
 		this.watches.set(0);
 		this.keys.set(40);
 		assertThat(this.memory.isFull()).isTrue();
+	}
+
+	@Test
+	void serverReportsTheUseOfItsOwnKind() {
+		this.memory.countPerLimit((limit) -> limit.holdsValues() ? 900 : 30);
+		this.memory.limit(List.of(new HeapQuota.Limit(1000, true, ""), new HeapQuota.Limit(160, false, "")));
+		assertThat(this.memory.totalBytes(true)).isEqualTo(900);
+		assertThat(this.memory.totalBytes(false)).isEqualTo(30);
 	}
 
 	@Test

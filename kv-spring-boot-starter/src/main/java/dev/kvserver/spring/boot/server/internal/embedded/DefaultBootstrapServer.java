@@ -305,6 +305,13 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 					"Set 'kv.server.store.data-dir' to the final directory, beside 'spring.config.import' or in an "
 							+ "environment variable. The files of profiles and a StoreOptions bean come too late.");
 		}
+		// The import would load all values into the heap, and fail once they have grown.
+		if (this.declared.copyDirectory() == null && next.store().copyDirectory() != null) {
+			throw new InvalidPropertiesException(
+					"The directory of the copy was set after the KV server was opened to import configuration.",
+					"Set 'kv.server.store.jdbc.copy-dir' beside 'spring.config.import' or in an environment variable. "
+							+ "The files of profiles and a StoreOptions bean come too late.");
+		}
 		if (!Objects.equals(this.declared.backup(), next.store().backup())) {
 			throw new InvalidPropertiesException(
 					"The settings of the backups have changed after the KV server was opened to import configuration.",

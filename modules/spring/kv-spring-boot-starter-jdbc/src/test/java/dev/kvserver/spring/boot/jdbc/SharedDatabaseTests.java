@@ -12,14 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-import io.micrometer.core.instrument.MeterRegistry;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
-
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
@@ -33,6 +25,13 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.testing.DatabaseProxy;
 import dev.kvserver.testing.Postgres;
+import io.micrometer.core.instrument.MeterRegistry;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -204,6 +203,16 @@ class SharedDatabaseTests {
 			.registerSingleton("details", new Login(postgres.url("postgres"), Postgres.USER, Postgres.PASSWORD))),
 				"spring.config.import=kv:"))
 			.withStackTraceContaining("The database has changed");
+	}
+
+	@Test
+	void importRefusesACopyThatOnlyAProfileNames(@TempDir Path directory) throws IOException {
+		Files.writeString(directory.resolve("application-prod.properties"),
+				"kv.server.store.jdbc.copy-dir=target/copy");
+		assertThatException()
+			.isThrownBy(() -> start("spring.config.import=kv:", "spring.profiles.active=prod",
+					"spring.config.additional-location=" + directory.toUri()))
+			.withStackTraceContaining("The directory of the copy was set after");
 	}
 
 	@Test
