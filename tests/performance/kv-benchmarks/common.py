@@ -10,7 +10,7 @@ import sys
 import tempfile
 import time
 import urllib.request
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -21,8 +21,8 @@ TARGET = ROOT / 'tests' / 'performance' / 'kv-benchmarks' / 'target'
 
 
 def build_etcd():
-    """Builds etcd, and its benchmark."""
-    subprocess.run(['go', 'build', '-o', 'bin/', './...', 'tool'], cwd=GO, check=True)
+    """Builds etcd, and the load generator."""
+    subprocess.run(['go', 'build', '-o', 'bin/', './...'], cwd=GO, check=True)
     TARGET.mkdir(exist_ok=True)
 
 
@@ -73,13 +73,6 @@ def running(command):
             process.kill()
 
 
-def pin(process, processors):
-    """Restricts all threads of a process, and those that they start, to some processors."""
-    for thread in os.listdir(f'/proc/{process.pid}/task'):
-        with suppress(ProcessLookupError):
-            os.sched_setaffinity(int(thread), processors)
-
-
 def output(command):
     done = subprocess.run([str(word) for word in command], capture_output=True, text=True)
     if done.returncode:
@@ -98,15 +91,6 @@ def timed(row):
 def medians(rounds):
     """The median of each figure."""
     return [statistics.median(figure) for figure in zip(*rounds)]
-
-
-def calls_table(rows):
-    """Yields the lines of a table. A row is a name, and the rate, p99 and CPU time of etcd and of this server."""
-    yield '| Operation | etcd | KV Server | Ratio | p99, etcd | p99, KV Server | CPU, etcd | CPU, KV Server |'
-    yield '|---|' + '---:|' * 7
-    for name, etcd, ours in rows:
-        yield (f'| {name} | {etcd[0]:,.0f}/s | {ours[0]:,.0f}/s | {ours[0] / etcd[0]:,.1f} | {etcd[1]:,.1f} ms '
-               f'| {ours[1]:,.1f} ms | {etcd[2]:,.0f} µs | {ours[2]:,.0f} µs |')
 
 
 def print_lines(lines):
@@ -140,24 +124,15 @@ class H2load:
     def __init__(self, path, body, *arguments):
         self.path, self.body, self.arguments = path, body, arguments
 
-    def run(self, server, scale):
+    def run(self, server, seconds):
         """Returns how many requests were sent, requests a second, and their 99th percentile in ms."""
-        with self.command(server, max(1, round(10 * scale))) as command, tempfile.NamedTemporaryFile('r') as log:
+        with self.command(server, seconds) as command, tempfile.NamedTemporaryFile('r') as log:
             report = output([*command, f'--log-file={log.name}'])
             times = sorted(int(line.split()[2]) for line in log)  # in microseconds
         if int(re.search(r'(\d+) failed', report).group(1)) or not times:
             sys.exit(f'{server.name}: {report}')
         rate = float(re.search(r'([\d.]+) req/s', report).group(1))
         return len(times), rate, times[len(times) * 99 // 100] / 1000
-
-    @contextmanager
-    def running(self, server):
-        """Provides a process that sends requests until the end of the block, but for 10 minutes at most."""
-        with self.command(server, 600) as command, subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
-            try:
-                yield process
-            finally:
-                process.kill()
 
     @contextmanager
     def command(self, server, seconds):
@@ -180,6 +155,6 @@ def field(number, content):
     return bytes([number << 3 | 2]) + size + content
 
 
-KEY = b'\x02' + 63 * b'\0'  # one of those that the benchmark writes
+KEY = b'load/' + 59 * b'0'  # the first one that the program load writes
 ONE_KEY = field(1, KEY)
 PUT = ONE_KEY + field(2, 256 * b'v')

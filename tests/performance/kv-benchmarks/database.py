@@ -98,20 +98,6 @@ def cells(rate, p99, micros):
     return f'{rate:,.0f}/s | {p99:,.1f} ms | {micros:,.0f} µs'
 
 
-def kine(database, given):
-    """kine | p99 | CPU | KV Server | p99 | CPU | Ratio"""
-    servers = database.kine(), database.instance()
-    for server in servers:
-        load(server, 'create', **KILOBYTE)
-    for name, operation, calls in (('update, 256 at once', 'update', 256), ('update, one at a time', 'update', 1),
-                                   ('list of 500 keys, 32 at once', 'list', 32)):
-        load(servers[1], operation, **KILOBYTE, calls=calls, seconds=given.warm_up)
-        rounds = [[database.measure([server], operation, calls=calls, seconds=given.seconds) for server in servers]
-                  for _ in range(given.rounds)]
-        theirs, ours = map(medians, zip(*rounds))
-        yield f'{name} | {cells(*theirs)} | {cells(*ours)} | {ours[0] / theirs[0]:,.1f}'
-
-
 def instances(database, given):
     """Puts | p99 | CPU"""
     servers = []
@@ -211,11 +197,11 @@ def hour(database, given):
                                                  for table in ('kv_log', 'kv_snapshot'))
 
 
-TABLES = {table.__name__: table for table in (kine, instances, watch, idle, start, copy, transaction, hour)}
+TABLES = {table.__name__: table for table in (instances, watch, idle, start, copy, transaction, hour)}
 
 
 def add_options(options):
-    options.add_argument('--only', choices=TABLES, action='append', help='a table; the first needs kine on the PATH')
+    options.add_argument('--only', choices=TABLES, action='append', help='only this table; repeatable')
     options.add_argument('--seconds', type=int, default=3, help='how long each round takes (3)')
     options.add_argument('--rounds', type=int, default=3, help='how often a rate is measured (3)')
     options.add_argument('--warm-up', type=int, default=15, help='seconds of the same calls before (15)')

@@ -10,7 +10,6 @@ import time
 
 from common import TARGET, cpu_seconds, free_port, post
 
-ALL_PROCESSORS = sorted(os.sched_getaffinity(0))
 ENTRY = {'key': 'a2V5', 'value': 'dmFsdWU='}
 PRCTL = ctypes.CDLL(None).prctl
 PR_SET_PTRACER, ANY_PROCESS = 0x59616d61, ctypes.c_ulong(-1)
@@ -27,9 +26,8 @@ class Member:
         self.scheme = 'http'
         self.process = None
 
-    def start(self, processors=ALL_PROCESSORS):
+    def start(self):
         def prepare():
-            os.sched_setaffinity(0, processors)
             PRCTL(PR_SET_PTRACER, ANY_PROCESS)  # allows strace without root
 
         store = self.cluster.database or [
@@ -54,9 +52,6 @@ class Member:
 
     def status(self):
         return post(self.address, '/v3/maintenance/status', {}, 5)
-
-    def h2load_target(self, path):
-        return [f'http://{self.address}{path}']
 
     def await_read(self):
         """Waits for a linearizable read, so until the member has all writes that were acknowledged before."""

@@ -3,14 +3,13 @@ import base64
 import itertools
 import re
 import signal
-import statistics
 import subprocess
 import sys
 import threading
 import time
 from contextlib import ExitStack, closing, suppress
 
-from common import post
+from common import add_servers, medians, post, servers
 from members import ENTRY, Cluster
 from network import Network
 
@@ -219,13 +218,21 @@ def measure(name, program, members, steps):
         return trial.measure(steps(trial))
 
 
-def report(programs, given):
-    """Prints a row for each fault: the medians of several rounds, in which the servers take turns."""
-    print('\n| Seconds without a put if |', ' | '.join(programs), '|\n|' + '---|' * (len(programs) + 1))
-    for what, (members, steps) in FAULTS.items():
+def compare(programs, what, rounds):
+    """The median for each program, of several rounds in which they take turns."""
+    return medians([measure(name, program, *FAULTS[what]) for name, program in programs.items()] for _ in range(rounds))
+
+
+def add_options(options):
+    add_servers(options)
+    options.add_argument('--rounds', type=int, default=3, help='how often each fault is measured (3)')
+    options.add_argument('--fault', default='', help='only the faults that match this expression')
+
+
+def run(given):
+    programs = dict(servers(given))
+    print('| Seconds without a put if |', ' | '.join(programs), '|\n|' + '---|' * (len(programs) + 1))
+    for what in FAULTS:
         if re.search(given.fault, what):
-            rounds = [[measure(name, program, members, steps) for name, program in programs.items()]
-                      for _ in range(given.rounds)]
-            medians = map(statistics.median, zip(*rounds))
             print(f'| {what} |', ' | '.join(f'{seconds:.2f}' if seconds < LIMIT else f'more than {LIMIT}'
-                                            for seconds in medians), '|', flush=True)
+                                            for seconds in compare(programs, what, given.rounds)), '|', flush=True)

@@ -1,4 +1,4 @@
-"""Up to ten million keys of 1 KB on one member, with a heap of 8 GB. Prints lines of JSON for plot.py."""
+"""Up to ten million keys of 1 KB on one member, with a heap of 8 GB. Prints lines of JSON."""
 import json
 import os
 import shutil

@@ -1,7 +1,7 @@
 // Command load sends requests with random keys and values that cannot be compressed, and prints its figures as JSON.
 // It fails at the first error or wrong response. SIGTERM ends the measurement.
 //
-//	load [FLAG...] fill|put|create|update|get|list ENDPOINT
+//	load [FLAG...] fill|put|create|update|get|list|mix ENDPOINT
 package main
 
 import (
@@ -15,6 +15,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"os/signal"
+	"runtime/debug"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -22,9 +23,13 @@ import (
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"google.golang.org/protobuf/proto"
 )
 
 const fillKeys, listKeys = 100, 500
+
+// The numbers of RangeResponse.kvs, WatchResponse.events, Event.kv, KeyValue.key and KeyValue.value.
+const kvsField, eventsField, kvField, keyField, valueField = 2, 11, 2, 1, 5
 
 var (
 	keys       = flag.Int64("keys", 10_000, "the number of keys, a multiple of 100")
@@ -34,6 +39,7 @@ var (
 	rate       = flag.Float64("rate", 0, "calls a second, whose latency counts from when they were due; 0 for no limit")
 	seconds    = flag.Float64("seconds", 1e6, "the time after which it ends")
 	total      = flag.Int64("total", math.MaxInt64, "the number of calls after which it ends")
+	watchers   = flag.Int("watchers", 0, "watchers of all keys during put, update or mix, a multiple of 10")
 )
 
 // The last known revision of each key, for updates.
@@ -41,12 +47,13 @@ var revisions []atomic.Int64
 
 func main() {
 	flag.Parse()
+	debug.SetGCPercent(400)
 	switch flag.Arg(0) {
 	case "fill":
 		*total = (*keys - *first) / fillKeys
 	case "create":
 		*total = *keys
-	case "update":
+	case "update", "mix":
 		readRevisions(dial(flag.Arg(1)))
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
@@ -54,6 +61,7 @@ func main() {
 	for i := range connections {
 		connections[i] = dial(flag.Arg(1))
 	}
+	watches := watch(flag.Arg(1))
 	begin := time.Now()
 	time.AfterFunc(time.Duration(*seconds*1e9), stop)
 	latencies := make([][]float64, *calls)
@@ -73,48 +81,64 @@ func main() {
 				if ctx.Err() != nil {
 					return
 				}
-				send(connections[i%len(connections)], number)
+				send(connections[i%len(connections)], flag.Arg(0), number)
 				latencies[i] = append(latencies[i], time.Since(due).Seconds()*1000)
 			}
 		})
 	}
 	callers.Wait()
+	delays := awaitEvents(watches)
 	passed, all := time.Since(begin).Seconds(), slices.Concat(latencies...)
-	slices.Sort(all)
-	check(json.NewEncoder(os.Stdout).Encode(map[string]any{"count": len(all), "seconds": passed,
-		"rate": float64(len(all)) / passed, "p50": all[len(all)/2], "p99": all[len(all)*99/100], "max": all[len(all)-1]}))
+	figures := percentiles(all)
+	figures["seconds"], figures["rate"] = passed, float64(len(all))/passed
+	if len(delays) > 0 {
+		figures["events"] = percentiles(delays)
+	}
+	check(json.NewEncoder(os.Stdout).Encode(figures))
 }
 
-func send(c *connection, number int64) {
-	switch flag.Arg(0) {
+func percentiles(all []float64) map[string]any {
+	slices.Sort(all)
+	return map[string]any{"count": len(all), "p50": all[len(all)/2], "p99": all[len(all)*99/100], "max": all[len(all)-1]}
+}
+
+// Each 25 calls of the mix have a list, three gets and 21 updates.
+var mix = append([]string{"list", "get", "get", "get"}, slices.Repeat([]string{"update"}, 21)...)
+
+func send(c *connection, operation string, number int64) {
+	switch operation {
+	case "mix":
+		send(c, mix[number%int64(len(mix))], number)
 	case "fill":
 		txn := &pb.TxnRequest{}
 		for i := range int64(fillKeys) {
 			request := &pb.RequestOp_RequestPut{RequestPut: put(*first + number*fillKeys + i)}
 			txn.Success = append(txn.Success, &pb.RequestOp{Request: request})
 		}
-		c.call("Txn", txn, &pb.TxnResponse{})
+		c.call("Txn", txn)
 	case "put":
-		c.call("Put", put(rand.Int64N(*keys)), &pb.PutResponse{})
+		c.call("Put", put(rand.Int64N(*keys)))
+		changes.Add(1)
 	case "create":
 		if !putIfUnchanged(c, number, 0).Succeeded {
 			log.Fatalf("%s exists", key(number))
 		}
 	case "update":
 		update(c, number%*keys)
+		changes.Add(1)
 	case "get":
 		read(c, &pb.RangeRequest{Key: key(rand.Int64N(*keys))}, 1)
 	case "list":
 		from := rand.Int64N(*keys - listKeys)
 		read(c, &pb.RangeRequest{Key: key(from), RangeEnd: key(from + listKeys)}, listKeys)
 	default:
-		log.Fatal("unknown operation ", flag.Arg(0))
+		log.Fatal("unknown operation ", operation)
 	}
 }
 
 func readRevisions(c *connection) {
 	response := &pb.RangeResponse{}
-	c.call("Range", &pb.RangeRequest{Key: key(0), RangeEnd: key(*keys), KeysOnly: true}, response)
+	check(proto.Unmarshal(c.call("Range", &pb.RangeRequest{Key: key(0), RangeEnd: key(*keys), KeysOnly: true}), response))
 	revisions = make([]atomic.Int64, *keys)
 	for i := range revisions {
 		revisions[i].Store(response.Kvs[i].ModRevision)
@@ -140,21 +164,28 @@ func putIfUnchanged(c *connection, number, revision int64) *pb.TxnResponse {
 		txn.Failure = []*pb.RequestOp{{Request: get}}
 	}
 	response := &pb.TxnResponse{}
-	c.call("Txn", txn, response)
+	check(proto.Unmarshal(c.call("Txn", txn), response))
 	return response
 }
 
 func read(c *connection, request *pb.RangeRequest, count int) {
-	response := &pb.RangeResponse{}
-	c.call("Range", request, response)
-	if len(response.Kvs) != count || !slices.Equal(response.Kvs[0].Key, request.Key) ||
-		len(response.Kvs[0].Value) != *valueBytes {
-		log.Fatalf("wrong response with %d keys for %s", len(response.Kvs), request.Key)
+	right := false
+	<-c.open("KV/Range", func(response []byte) {
+		kvs := slices.Collect(fields(response, kvsField))
+		right = len(kvs) == count && slices.Equal(field(kvs[0], keyField), request.Key) &&
+			len(field(kvs[0], valueField)) == *valueBytes
+	}, encode(request), true).done
+	if !right {
+		log.Fatalf("wrong response for %s", request.Key)
 	}
 }
 
+// With watchers, a value begins with the time at which it is sent.
 func put(number int64) *pb.PutRequest {
 	value := make([]byte, 0, *valueBytes)
+	if *watchers > 0 {
+		value = binary.LittleEndian.AppendUint64(value, uint64(time.Since(started)))
+	}
 	for len(value) < *valueBytes {
 		value = binary.LittleEndian.AppendUint64(value, rand.Uint64())
 	}

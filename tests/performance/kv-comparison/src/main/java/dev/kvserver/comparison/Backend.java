@@ -1,7 +1,6 @@
 package dev.kvserver.comparison;
 
 import java.io.Serializable;
-import java.util.List;
 import java.util.function.UnaryOperator;
 
 import io.github.bucket4j.Bucket;
@@ -13,9 +12,6 @@ interface Backend {
 
 	/** The cache that has a copy in the application. */
 	String NEAR = "near";
-
-	/** The cache that the product has by default. */
-	String PLAIN = "plain";
 
 	@Nullable String get(String key);
 
@@ -39,14 +35,6 @@ interface Backend {
 
 	/** Whether the leader of the store is in this process. */
 	boolean isLeader();
-
-	/**
-	 * Returns a number that changes when the log is counted anew, and then its bytes, its
-	 * entries and the revisions of the store, as far as the product tells them.
-	 */
-	default List<Long> log() {
-		return List.of(0L);
-	}
 
 	/** Serializable, so that Hazelcast can run it where the value is. */
 	interface Update extends UnaryOperator<String>, Serializable {

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.function.ToLongFunction;
-import java.util.stream.IntStream;
 
 /** The warm-up and the runs of one row in one column. */
 final class Cell {
@@ -62,8 +61,8 @@ final class Cell {
 			long rate = this.warmUps.get(last).rate();
 			long compilerPercent = compilerPercent();
 			this.warmedUp = rate <= 1.1 * best && compilerPercent <= COMPILER_PERCENT_MAX;
-			System.err.printf("%s/%s, warm-up %d: %d/s, compilers %d %%%n", this.column.name(),
-					Options.nameOf(this.row), last + 1, rate, compilerPercent);
+			System.err.printf("%s/%s, warm-up %d: %d/s, compilers %d %%%n", this.column.setUp(), this.row.name(),
+					last + 1, rate, compilerPercent);
 		});
 	}
 
@@ -77,32 +76,17 @@ final class Cell {
 	private Run run() throws Exception {
 		Processes processes = this.column.processes();
 		this.column.run("prepare " + this.row, Duration.ZERO);
-		long[] logBefore = processes.firstApplication().ask("log");
 		this.compilerNanosBeforeRun = processes.compilerNanos();
 		long cpuBefore = processes.cpuNanos() - this.compilerNanosBeforeRun;
 		List<long[]> results = (this.row == Row.VISITOR)
 				? List.of(Instance.await(this.column.instances().get(0).send("run " + this.row, this.time)))
 				: this.column.run("run " + this.row, this.time);
 		long cpuNanos = processes.cpuNanos() - processes.compilerNanos() - cpuBefore;
-		LongSummaryStatistics operations = field(results, 0);
-		long divisor = Math.max(1, operations.getSum());
-		Run run = new Run(Math.round(operations.getSum() * 1e9 / field(results, 1).getMax()),
-				field(results, 2).getMax(), cpuNanos / divisor, Math.round(100.0 * operations.getMin() / divisor),
-				compilerPercent(), growth(logBefore, processes.firstApplication().ask("log"), divisor));
-		this.acknowledged += operations.getSum();
+		long operations = field(results, 0).getSum();
+		this.acknowledged += operations;
 		this.failures += field(results, 3).getSum();
-		this.column.run("clean", Duration.ZERO);
-		return run;
-	}
-
-	/**
-	 * How the numbers of {@link Backend#log} have grown in 1,000 operations, if known.
-	 */
-	private static List<Long> growth(long[] before, long[] after, long operations) {
-		return (before[0] != after[0]) ? List.of()
-				: IntStream.range(1, after.length)
-					.mapToObj((i) -> Math.round(1_000.0 * (after[i] - before[i]) / operations))
-					.toList();
+		return new Run(Math.round(operations * 1e9 / field(results, 1).getMax()), field(results, 2).getMax(),
+				cpuNanos / Math.max(1, operations), compilerPercent());
 	}
 
 	/** A field of {@link Load.Result} in all instances. */
@@ -126,14 +110,7 @@ final class Cell {
 			writeRuns("p99_nanos", Run::p99Nanos);
 			writeRuns("cpu_nanos", Run::cpuNanos);
 			writeRuns("compiler_percent", Run::compilerPercent);
-			if (this.column.instances().size() > 1 && this.row != Row.VISITOR) {
-				writeRuns("slowest_percent", Run::slowestPercent);
-			}
-			writeGrowth("bytes_per_1000", 0);
-			writeGrowth("entries_per_1000", 1);
-			writeGrowth("revisions_per_1000", 2);
 			write("failures", this.failures);
-			write("warm_ups", this.warmUps.size());
 			write("warm", isCold() ? 0 : 1);
 		});
 	}
@@ -145,33 +122,21 @@ final class Cell {
 			throw new IllegalStateException("The total of " + this.row + " is " + total + " after " + this.acknowledged
 					+ " acknowledged and " + this.failures + " failed operations");
 		}
-		write("checked_total", total);
 	}
 
-	private void writeRuns(String metric, ToLongFunction<Run> value) throws IOException {
+	private void writeRuns(String metric, ToLongFunction<Run> value) {
 		write(metric, this.runs.stream().mapToLong(value).toArray());
 	}
 
-	private void writeGrowth(String metric, int index) throws IOException {
-		long[] values = this.runs.stream()
-			.flatMap((run) -> run.growth().stream().skip(index).limit(1))
-			.mapToLong(Long::longValue)
-			.toArray();
-		if (values.length > 0) {
-			write(metric, values);
-		}
-	}
-
-	private void write(String metric, long... values) throws IOException {
-		this.column.write(Options.nameOf(this.row), metric, values);
+	private void write(String metric, long... values) {
+		this.column.write(this.row.name(), metric, values);
 	}
 
 	private void attempt(Column.Step step) throws IOException {
-		this.column.attempt(Options.nameOf(this.row), step);
+		this.column.attempt(this.row.name(), step);
 	}
 
-	private record Run(long rate, long p99Nanos, long cpuNanos, long slowestPercent, long compilerPercent,
-			List<Long> growth) {
+	private record Run(long rate, long p99Nanos, long cpuNanos, long compilerPercent) {
 	}
 
 }

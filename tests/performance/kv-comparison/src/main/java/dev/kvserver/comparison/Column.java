@@ -1,27 +1,18 @@
 package dev.kvserver.comparison;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-
-import static java.nio.file.StandardOpenOption.APPEND;
+import java.util.stream.LongStream;
 
 /** A running set-up. If a step fails, it ends, and the other columns go on. */
 final class Column {
 
-	static final String CSV_HEADER = "set_up,row,metric,run_1,run_2,run_3\n";
-
-	private final String name;
-
 	private final SetUp setUp;
-
-	private final Path csv;
 
 	private final Processes processes;
 
@@ -29,19 +20,13 @@ final class Column {
 
 	private boolean failed;
 
-	Column(String name, SetUp setUp, boolean base, Options options) throws IOException {
-		this.name = name;
+	Column(SetUp setUp) throws IOException {
 		this.setUp = setUp;
-		this.csv = Path.of(options.get("csv"));
-		this.processes = new Processes(Path.of("target", "runs", name), options.classPath(base), options.get("jvm"));
+		this.processes = new Processes(Path.of("target", "runs", setUp.name()));
 	}
 
 	void start() throws IOException {
-		attempt("start", () -> this.instances = this.setUp.start(this.processes));
-	}
-
-	String name() {
-		return this.name;
+		attempt("the start", () -> this.instances = this.setUp.start(this.processes));
 	}
 
 	SetUp setUp() {
@@ -68,8 +53,7 @@ final class Column {
 		}
 		catch (Exception ex) {
 			this.failed = true;
-			System.err.println(this.name + " has failed, see target/runs: " + ex);
-			write(row, "error", 1);
+			System.err.println(this.setUp + " has failed in " + row + ", see target/runs: " + ex);
 			this.processes.close();
 		}
 	}
@@ -87,13 +71,11 @@ final class Column {
 		return results;
 	}
 
-	/** Appends a line to the results, with one value or one for each run. */
-	void write(String row, String metric, long... values) throws IOException {
-		String line = IntStream.range(0, Cell.RUNS)
-			.mapToObj((run) -> (run < values.length) ? Long.toString(values[run]) : "")
-			.collect(Collectors.joining(",", this.name + "," + row + "," + metric + ",", "\n"));
-		Files.writeString(this.csv, line, APPEND);
-		System.out.print(line);
+	/** Prints a line of the results, with one value or one for each run. */
+	void write(String row, String metric, long... values) {
+		System.out.println(LongStream.of(values)
+			.mapToObj(Long::toString)
+			.collect(Collectors.joining(" ", "= " + this.setUp + "/" + row + " " + metric + " ", "")));
 	}
 
 	interface Step {

@@ -1,124 +1,96 @@
 package dev.kvserver.comparison;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Future;
 
 /**
- * Measures the tables of docs/reference/comparison.md, and appends the results to a CSV
- * file. All set-ups of a table are up at the same time, and take turns in each row.
+ * The driver, which the script {@code run} starts. All set-ups are up at the same time,
+ * and take turns in each row. It prints a line for each metric of a cell.
  */
 public final class Comparison {
 
 	private static final long IDLE_NANOS = Duration.ofMillis(125).toNanos();
 
-	private static final Duration INVALIDATION = Duration.ofSeconds(2);
-
 	private static final Duration BEFORE_KILL = Duration.ofSeconds(2);
 
 	private static final Duration KILL = BEFORE_KILL.plusSeconds(8);
 
-	private final Options options;
-
 	private final Duration runTime;
 
-	private final List<Column> columns = new ArrayList<>();
+	private final Map<SetUp, Column> columns = new EnumMap<>(SetUp.class);
 
-	private final List<Column> invalidating = new ArrayList<>();
+	private final Map<Row, List<Cell>> rows = new EnumMap<>(Row.class);
 
 	private final List<Column> killed = new ArrayList<>();
 
-	private Comparison(Options options) {
-		this.options = options;
-		this.runTime = options.time("run-seconds");
+	private Comparison(Duration runTime) {
+		this.runTime = runTime;
 	}
 
+	/**
+	 * Measures some cells.
+	 * @param args the milliseconds of a run, the seconds after which no more warm-ups
+	 * begin, and cells such as {@code KV/CHANGE} or {@code THREE_KV/KILL}
+	 */
 	public static void main(String[] args) throws IOException {
-		Options options = new Options(args);
-		Path csv = Path.of(options.get("csv"));
-		if (!Files.exists(csv)) {
-			Files.writeString(csv, Column.CSV_HEADER);
-		}
-		boolean failed = false;
-		for (List<SetUp> table : SetUp.tables()) {
-			Comparison comparison = new Comparison(options);
-			try {
-				comparison.start(table);
-				comparison.measure();
+		Comparison comparison = new Comparison(Duration.ofMillis(Long.parseLong(args[0])));
+		long end = System.nanoTime() + Duration.ofSeconds(Long.parseLong(args[1])).toNanos();
+		try {
+			for (String cell : List.of(args).subList(2, args.length)) {
+				String[] names = cell.split("/", 2);
+				comparison.add(SetUp.valueOf(names[0]), names[1]);
 			}
-			finally {
-				for (Column column : comparison.columns) {
-					failed |= column.hasFailed();
-					column.processes().close();
-				}
+			comparison.measure(end);
+		}
+		finally {
+			for (Column column : comparison.columns.values()) {
+				column.processes().close();
 			}
 		}
-		System.exit(failed ? 1 : 0);
+		System.exit(comparison.columns.values().stream().anyMatch(Column::hasFailed) ? 1 : 0);
 	}
 
-	private void start(List<SetUp> table) throws IOException {
-		for (SetUp setUp : table) {
-			start(setUp, false);
-			if (setUp.isKvServer() && !this.options.get("base").isEmpty()) {
-				start(setUp, true);
-			}
+	private void add(SetUp setUp, String rowName) throws IOException {
+		Column column = this.columns.get(setUp);
+		if (column == null) {
+			column = new Column(setUp);
+			this.columns.put(setUp, column);
+			column.start();
 		}
-		for (Column column : this.columns) {
-			column.attempt("start", () -> column.run("start", Duration.ZERO));
-		}
-	}
-
-	private void start(SetUp setUp, boolean base) throws IOException {
-		String name = Options.nameOf(setUp) + (base ? "_base" : "");
-		if (!name.matches(this.options.get("set-ups"))) {
-			return;
-		}
-		Column column = new Column(name, setUp, base, this.options);
-		this.columns.add(column);
-		column.start();
-		if (setUp.isCluster() && this.options.selects(name, "invalidation")) {
-			this.invalidating.add(column);
-		}
-		if (setUp.isCluster() && this.options.selects(name, "kill")) {
+		if (rowName.equals("KILL")) {
 			this.killed.add(column);
 		}
+		else {
+			Row row = Row.valueOf(rowName);
+			this.rows.computeIfAbsent(row, (any) -> new ArrayList<>()).add(new Cell(column, row, this.runTime));
+		}
 	}
 
-	private void measure() throws IOException {
-		for (Row row : Row.values()) {
-			List<Cell> cells = cells(row);
-			long deadline = System.nanoTime() + this.options.time("warm-up-seconds").toNanos();
+	private void measure(long end) throws IOException {
+		for (Column column : this.columns.values()) {
+			column.attempt("the start", () -> column.run("start", Duration.ZERO));
+		}
+		int rowsLeft = this.rows.size();
+		for (List<Cell> cells : this.rows.values()) {
+			// A row also warms up the later ones, so it gets four times their share.
+			long now = System.nanoTime();
+			long deadline = now + 4 * (end - now) / (rowsLeft + 3);
+			rowsLeft--;
 			warmUp(cells, deadline);
 			takeTurns(cells, deadline);
 			for (Cell cell : cells) {
 				cell.finish();
 			}
 		}
-		for (Column column : this.invalidating) {
-			column.attempt("invalidation", () -> invalidation(column));
-		}
 		for (Column column : this.killed) {
-			column.attempt("kill", () -> kill(column));
+			column.attempt("KILL", () -> kill(column));
 			column.processes().close();
 		}
-	}
-
-	private List<Cell> cells(Row row) throws IOException {
-		String name = Options.nameOf(row);
-		List<Cell> cells = new ArrayList<>();
-		for (Column column : this.columns) {
-			column.attempt(name, () -> {
-				if (this.options.selects(column.name(), name) && column.setUp().measures(row)
-						&& column.instances().get(0).ask("supports " + row)[0] == 1) {
-					cells.add(new Cell(column, row, this.runTime));
-				}
-			});
-		}
-		return cells;
 	}
 
 	/** Each round ends with a pause, in which the compilers of all JVMs catch up. */
@@ -156,7 +128,8 @@ public final class Comparison {
 		do {
 			long before = cpuNanos();
 			Load.pause(IDLE_NANOS);
-			busy = cpuNanos() - before > IDLE_NANOS / 4 || this.columns.stream()
+			busy = cpuNanos() - before > IDLE_NANOS / 4 || this.columns.values()
+				.stream()
 				.map(Column::processes)
 				.anyMatch((processes) -> processes.isCompiling() || processes.isRedisSaving());
 		}
@@ -164,23 +137,7 @@ public final class Comparison {
 	}
 
 	private long cpuNanos() {
-		return this.columns.stream().mapToLong((column) -> column.processes().cpuNanos()).sum();
-	}
-
-	/** The first round is the warm-up. */
-	private void invalidation(Column column) throws Exception {
-		invalidate(column.instances());
-		awaitIdle(System.nanoTime() + INVALIDATION.toNanos());
-		long[] delays = invalidate(column.instances());
-		column.write("invalidation", "median_nanos", delays[0]);
-		column.write("invalidation", "p99_nanos", delays[1]);
-	}
-
-	private static long[] invalidate(List<Instance> instances) throws Exception {
-		Future<long[]> evictions = instances.get(0).send("evict", INVALIDATION);
-		long[] delays = Instance.await(instances.get(1).send("observe", INVALIDATION));
-		Instance.await(evictions);
-		return delays;
+		return this.columns.values().stream().mapToLong((column) -> column.processes().cpuNanos()).sum();
 	}
 
 	/** One survivor writes and evicts, and the other reads through its cache. */
@@ -200,11 +157,11 @@ public final class Comparison {
 		Load.pause(BEFORE_KILL.toNanos());
 		((leader != null) ? leader : column.processes().redisPrimary()).destroyForcibly();
 		long[] writes = Instance.await(writer);
-		column.write("kill", "writes", writes[0]);
-		column.write("kill", "lost_writes", writes[1]);
-		column.write("kill", "stale_reads", writes[2]);
-		column.write("kill", "outage_nanos", writes[3]);
-		column.write("kill", "evicted_nanos", Instance.await(reader)[2]);
+		column.write("KILL", "writes", writes[0]);
+		column.write("KILL", "lost_writes", writes[1]);
+		column.write("KILL", "stale_reads", writes[2]);
+		column.write("KILL", "outage_nanos", writes[3]);
+		column.write("KILL", "evicted_nanos", Instance.await(reader)[0]);
 	}
 
 }

@@ -51,15 +51,11 @@ public final class ComparisonApplication {
 		String[] words = command.split(" ", 2);
 		return switch (words[0]) {
 			case "leads" -> List.of(context.getBean(Backend.class).isLeader() ? 1L : 0L);
-			case "log" -> context.getBean(Backend.class).log();
 			case "start" -> workloads.start();
-			case "supports" -> List.of(workloads.supports(Row.valueOf(words[1])) ? 1L : 0L);
 			case "prepare" -> List.of(workloads.prepare(Row.valueOf(words[1])));
 			case "run" -> workloads.run(Row.valueOf(words[1]), nanos).numbers();
 			case "visitors" -> List.of(context.getBean(Visitors.class).run(words[1]));
-			case "clean" -> List.of(workloads.clean());
 			case "total" -> List.of(workloads.total(Row.valueOf(words[1])));
-			case "evict" -> consistency.evict(nanos);
 			case "observe" -> consistency.observe(nanos);
 			case "write-and-evict" -> {
 				Future<List<Long>> evictions = Load.start(() -> consistency.evict(nanos));

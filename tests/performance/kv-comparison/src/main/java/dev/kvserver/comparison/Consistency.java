@@ -14,7 +14,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-import org.HdrHistogram.Histogram;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
@@ -37,7 +36,6 @@ class Consistency {
 
 	private static final VarHandle LONGS = MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
-	/** Enough for each member of Hazelcast to own some. */
 	private static final int ROWS = 16;
 
 	private static final int ROW_BYTES = 2 * Long.BYTES;
@@ -78,31 +76,24 @@ class Consistency {
 	}
 
 	/**
-	 * Reads all rows through the cache, again and again. Returns the median and the 99th
-	 * percentile of the time from a change until it is seen, and the longest time for
+	 * Reads all rows through the cache, again and again. Returns the longest time for
 	 * which a value was returned after its eviction.
 	 */
 	List<Long> observe(long nanos) {
 		long begin = System.nanoTime();
-		Histogram delays = new Histogram(2);
 		AtomicLong staleNanos = new AtomicLong();
-		long[] seen = new long[ROWS];
 		while (System.nanoTime() - begin < nanos) {
 			Load.succeeds(() -> {
 				for (int row = 0; row < ROWS; row++) {
-					long value = read(row, staleNanos);
-					if (value > Math.max(begin, seen[row])) {
-						seen[row] = value;
-						delays.recordValue(System.nanoTime() - value);
-					}
+					read(row, staleNanos);
 				}
 			});
 			Load.pause(MILLISECOND / 10);
 		}
-		return List.of(delays.getValueAtPercentile(50), delays.getValueAtPercentile(99), staleNanos.get());
+		return List.of(staleNanos.get());
 	}
 
-	private long read(int row, AtomicLong staleNanos) {
+	private void read(int row, AtomicLong staleNanos) {
 		long changed = field(row, 0);
 		long evicted = field(row, 1);
 		long now = System.nanoTime();
@@ -111,7 +102,6 @@ class Consistency {
 		if (value < changed && evicted > changed) {
 			staleNanos.accumulateAndGet(now - evicted, Math::max);
 		}
-		return value;
 	}
 
 	private long field(int row, int field) {

@@ -3,7 +3,6 @@ package dev.kvserver.comparison;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -44,7 +43,7 @@ public final class DatabaseSessions {
 
 	private static void wal(String profile) throws Exception {
 		try (Processes processes = processes("512m")) {
-			String url = processes.postgres(Duration.ZERO);
+			String url = processes.postgres();
 			JdbcBackend.createTables(url);
 			Instance instance = start(processes, profile, url, List.of());
 			for (String action : List.of("login", "click", "change")) {
@@ -63,7 +62,7 @@ public final class DatabaseSessions {
 
 	private static void capacity(List<String> row) throws Exception {
 		try (Processes processes = processes(row.get(0))) {
-			String url = processes.postgres(Duration.ZERO);
+			String url = processes.postgres();
 			List<String> properties = new ArrayList<>(row.subList(2, row.size()));
 			if (row.get(1).equals("copy")) {
 				properties.add("kv.server.store.jdbc.copy-dir=" + processes.newDirectory());
@@ -88,8 +87,7 @@ public final class DatabaseSessions {
 	}
 
 	private static Processes processes(String heap) throws IOException {
-		return new Processes(Path.of("target/sessions"), System.getProperty("java.class.path"),
-				"-Xms%1$s -Xmx%1$s -XX:+ExitOnOutOfMemoryError".formatted(heap));
+		return new Processes(Path.of("target/sessions"), "-Xms" + heap, "-Xmx" + heap, "-XX:+ExitOnOutOfMemoryError");
 	}
 
 	/**

@@ -1,10 +1,7 @@
 package dev.kvserver.comparison;
 
-import java.util.List;
-
 import com.hazelcast.config.Config;
 import com.hazelcast.config.InMemoryFormat;
-import com.hazelcast.config.JoinConfig;
 import com.hazelcast.config.NearCacheConfig;
 import com.hazelcast.config.SerializerConfig;
 import com.hazelcast.core.Hazelcast;
@@ -22,7 +19,7 @@ import org.springframework.session.MapSession;
 import org.springframework.session.hazelcast.HazelcastIndexedSessionRepository;
 import org.springframework.session.hazelcast.HazelcastSessionSerializer;
 
-/** An embedded member of Hazelcast, with its default of one synchronous backup. */
+/** A single embedded member of Hazelcast. */
 @Configuration(proxyBeanMethods = false)
 @Profile("hazelcast")
 class HazelcastBackend implements Backend {
@@ -33,17 +30,12 @@ class HazelcastBackend implements Backend {
 
 	private final IMap<String, Long> counters;
 
-	HazelcastBackend(@Value("${hazelcast.port}") int port, @Value("${hazelcast.members}") List<String> members) {
+	HazelcastBackend(@Value("${hazelcast.port}") int port) {
 		Config config = new Config().setProperty("hazelcast.phone.home.enabled", "false")
 			.setProperty("hazelcast.logging.type", "slf4j")
-			.setProperty("hazelcast.socket.bind.any", "false")
-			.setProperty("hazelcast.initial.min.cluster.size", Integer.toString(members.size()))
-			// Otherwise invalidations wait for up to ten seconds.
-			.setProperty("hazelcast.map.invalidation.batch.enabled", "false");
+			.setProperty("hazelcast.socket.bind.any", "false");
 		config.getNetworkConfig().setPort(port).getInterfaces().setEnabled(true).addInterface(Processes.HOST);
-		JoinConfig join = config.getNetworkConfig().getJoin();
-		join.getAutoDetectionConfig().setEnabled(false);
-		join.getTcpIpConfig().setEnabled(members.size() > 1).setMembers(members);
+		config.getNetworkConfig().getJoin().getAutoDetectionConfig().setEnabled(false);
 		config.getMapConfig(NEAR)
 			.setNearCacheConfig(new NearCacheConfig().setInMemoryFormat(InMemoryFormat.OBJECT)
 				.setCacheLocalEntries(true)
@@ -103,10 +95,9 @@ class HazelcastBackend implements Backend {
 		throw new UnsupportedOperationException("Rate limits are only compared with Redis");
 	}
 
-	/** The oldest member assigns the partitions. */
 	@Override
 	public boolean isLeader() {
-		return this.member.getCluster().getMembers().iterator().next().localMember();
+		return true;
 	}
 
 }

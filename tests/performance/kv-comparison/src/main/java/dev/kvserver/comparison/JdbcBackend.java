@@ -6,8 +6,6 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.kvserver.testing.DatabaseServer;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
-import net.javacrumbs.shedlock.core.LockProvider;
-import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.cache.CacheManager;
@@ -28,8 +26,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static java.util.Objects.requireNonNull;
 
 /**
- * PostgreSQL without KV Server: Spring Session JDBC, ShedLock's provider, and a row for
- * each value. The pool has Spring Boot's default of ten connections.
+ * PostgreSQL without KV Server: Spring Session JDBC, and a row for each value. The pool
+ * has Spring Boot's default of ten connections.
  */
 @Configuration(proxyBeanMethods = false)
 @Profile("jdbc")
@@ -54,8 +52,6 @@ class JdbcBackend implements Backend {
 		new ResourceDatabasePopulator(new ClassPathResource("org/springframework/session/jdbc/schema-postgresql.sql"))
 			.execute(database);
 		new JdbcTemplate(database).execute("""
-				CREATE TABLE shedlock (name VARCHAR(64) PRIMARY KEY, lock_until TIMESTAMP NOT NULL,
-					locked_at TIMESTAMP NOT NULL, locked_by VARCHAR(255) NOT NULL);
 				CREATE TABLE entry (name TEXT PRIMARY KEY, value TEXT NOT NULL);
 				CREATE TABLE counter (name TEXT PRIMARY KEY, value BIGINT NOT NULL)""");
 	}
@@ -65,12 +61,6 @@ class JdbcBackend implements Backend {
 		JdbcIndexedSessionRepository sessions = new JdbcIndexedSessionRepository(this.jdbc, this.transactions);
 		new PostgreSqlJdbcIndexedSessionRepositoryCustomizer().customize(sessions);
 		return sessions;
-	}
-
-	@Bean
-	LockProvider lockProvider() {
-		return new JdbcTemplateLockProvider(
-				JdbcTemplateLockProvider.Configuration.builder().withJdbcTemplate(this.jdbc).usingDbTime().build());
 	}
 
 	@Bean

@@ -1,14 +1,10 @@
 package dev.kvserver.comparison;
 
-import java.util.List;
-
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.internal.access.ServerInternals;
-import dev.kvserver.server.internal.shared.report.MetricFamily;
 import dev.kvserver.server.report.KvServerStatus;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
@@ -80,22 +76,6 @@ class KvBackend implements Backend {
 	public boolean isLeader() {
 		KvServerStatus status = this.server.getObject().status();
 		return status.leaderId() == status.memberId();
-	}
-
-	@Override
-	public List<Long> log() {
-		MetricFamily bytes = metric("etcd_disk_wal_write_bytes_total");
-		return List.of(bytes.since().toEpochMilli(), value(bytes),
-				value(metric("etcd_server_proposals_committed_total")),
-				value(metric("etcd_debugging_mvcc_current_revision")));
-	}
-
-	private MetricFamily metric(String name) {
-		return requireNonNull(ServerInternals.of(this.server.getObject()).metric(name), name);
-	}
-
-	private static long value(MetricFamily metric) {
-		return (long) metric.samples().get(0).value();
 	}
 
 }

@@ -12,9 +12,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-import dev.kvserver.testing.DatabaseProxy;
 import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Postgres;
+
 import org.springframework.util.FileSystemUtils;
 
 /** The processes of one set-up, with their logs and data in one directory. */
@@ -24,11 +24,13 @@ final class Processes implements AutoCloseable {
 
 	/**
 	 * The heap is resident from the start. Compiler threads never end, so that their time
-	 * is known, and keep their queues during a pause. Hazelcast asks for the packages.
+	 * is known, and keep their queues during a pause. Less inlining shortens the warm-up.
+	 * Hazelcast asks for the packages.
 	 */
 	private static final String JVM_OPTIONS = """
 			-Xms1g -Xmx1g -XX:+AlwaysPreTouch -XX:+UseG1GC -XX:-UseDynamicNumberOfCompilerThreads
 			-XX:TieredCompileTaskTimeout=600000 -XX:+UseTransparentHugePages
+			-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000
 			--add-modules java.se --add-exports java.base/jdk.internal.ref=ALL-UNNAMED
 			--add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED
 			--add-opens java.management/sun.management=ALL-UNNAMED
@@ -51,13 +53,10 @@ final class Processes implements AutoCloseable {
 
 	private final List<Runnable> cleanUps = new CopyOnWriteArrayList<>();
 
-	private final String classPath;
+	private final List<String> jvmOptions;
 
-	private final String jvmOptions;
-
-	Processes(Path directory, String classPath, String jvmOptions) throws IOException {
-		this.classPath = classPath;
-		this.jvmOptions = JVM_OPTIONS + " " + jvmOptions;
+	Processes(Path directory, String... jvmOptions) throws IOException {
+		this.jvmOptions = List.of(jvmOptions);
 		FileSystemUtils.deleteRecursively(directory);
 		this.directory = directory.toAbsolutePath();
 		this.data = Files.createDirectories(this.directory.resolve("data"));
@@ -76,8 +75,9 @@ final class Processes implements AutoCloseable {
 		Path log = this.directory.resolve("application-" + this.all.size() + ".log");
 		List<String> command = new ArrayList<>();
 		command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-		command.addAll(List.of(this.jvmOptions.split("\\s+")));
-		command.addAll(List.of("-cp", this.classPath, ComparisonApplication.class.getName(),
+		command.addAll(List.of(JVM_OPTIONS.split("\\s+")));
+		command.addAll(this.jvmOptions);
+		command.addAll(List.of("-cp", System.getProperty("java.class.path"), ComparisonApplication.class.getName(),
 				"--spring.profiles.active=" + profile, "--logging.file.name=" + log,
 				"--comparison.database=" + this.data.resolve("database").toUri()));
 		for (String property : properties) {
@@ -114,20 +114,13 @@ final class Processes implements AutoCloseable {
 
 	/**
 	 * Starts PostgreSQL with its defaults, and returns the JDBC URL of an empty database.
-	 * @param roundTrip the time that a proxy in the driver adds; zero for no proxy
 	 */
-	String postgres(Duration roundTrip) {
+	String postgres() {
 		List<ProcessHandle> others = ProcessHandle.current().children().toList();
 		Postgres server = Postgres.create();
 		this.cleanUps.add(server::close);
 		ProcessHandle.current().children().filter((child) -> !others.contains(child)).forEach(this.databases::add);
-		if (roundTrip.isZero()) {
-			return server.url(server.createDatabase());
-		}
-		DatabaseProxy proxy = new DatabaseProxy(server.port());
-		this.cleanUps.add(proxy::close);
-		proxy.delay(roundTrip);
-		return server.url(server.createDatabase(), proxy.port());
+		return server.url(server.createDatabase());
 	}
 
 	private static boolean listens(int port) {
@@ -137,13 +130,6 @@ final class Processes implements AutoCloseable {
 		catch (IOException ex) {
 			return false;
 		}
-	}
-
-	/**
-	 * The application that was started first, which is the server if that is external.
-	 */
-	Instance firstApplication() {
-		return new Instance(this.jvms.get(0));
 	}
 
 	/** The number of JVMs, including an external KV Server. */

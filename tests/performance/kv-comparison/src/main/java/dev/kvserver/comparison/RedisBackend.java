@@ -4,13 +4,11 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
 
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
@@ -46,7 +44,6 @@ import org.springframework.data.redis.cache.RedisCacheManager;
 import org.springframework.data.redis.cache.RedisCacheWriter;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
-import org.springframework.data.redis.connection.lettuce.LettuceConverters;
 import org.springframework.data.redis.core.RedisTemplate;
 import org.springframework.data.redis.serializer.RedisSerializer;
 import org.springframework.session.data.redis.RedisSessionRepository;
@@ -119,8 +116,7 @@ class RedisBackend implements Backend {
 			.cacheDefaults(RedisCacheConfiguration.defaultCacheConfig().entryTtl(Workloads.TIME_TO_LIVE))
 			.build();
 		SimpleCacheManager manager = new SimpleCacheManager();
-		manager.setCaches(List.of(requireNonNull(redis.getCache(PLAIN)),
-				new TrackedCache(requireNonNull(redis.getCache(NEAR)), this.client.connect())));
+		manager.setCaches(List.of(new TrackedCache(requireNonNull(redis.getCache(NEAR)), this.client.connect())));
 		return manager;
 	}
 
@@ -223,16 +219,6 @@ class RedisBackend implements Backend {
 	@Override
 	public boolean isLeader() {
 		return false;
-	}
-
-	/** A rewrite of the append-only file changes its size when it ends. */
-	@Override
-	public List<Long> log() {
-		Properties info = requireNonNull(LettuceConverters.toProperties(this.shared.sync().info("persistence")));
-		ToLongFunction<String> field = (name) -> Long.parseLong(info.getProperty(name));
-		return (field.applyAsLong("aof_enabled") == 0) ? Backend.super.log()
-				: List.of(field.applyAsLong("aof_rewrites") - field.applyAsLong("aof_rewrite_in_progress"),
-						field.applyAsLong("aof_current_size"));
 	}
 
 	private record Batch(Update update, Thread writer, CompletableFuture<Boolean> written) {

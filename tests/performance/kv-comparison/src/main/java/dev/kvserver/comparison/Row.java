@@ -4,10 +4,7 @@ package dev.kvserver.comparison;
 enum Row {
 
 	/** Sessions. */
-	CREATE, CHANGE, CLICK, READ, VISITOR,
-
-	/** ShedLock. */
-	LOCK,
+	CHANGE, CLICK, VISITOR,
 
 	/**
 	 * Operations whose sum can be read afterwards. The fast ones come first, since they
@@ -16,7 +13,7 @@ enum Row {
 	COUNT, LIMITS, LIMIT, COMBINED, UPDATE,
 
 	/** Cache hits. */
-	PLAIN, NEAR, CAFFEINE;
+	NEAR;
 
 	/** Whether its sum is checked. */
 	boolean hasTotal() {

@@ -6,29 +6,20 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
-import net.javacrumbs.shedlock.core.LockConfiguration;
-import net.javacrumbs.shedlock.core.LockProvider;
-import org.springframework.beans.factory.NoSuchBeanDefinitionException;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
-import org.springframework.cache.caffeine.CaffeineCache;
 import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.Session;
 import org.springframework.session.SessionRepository;
@@ -46,7 +37,7 @@ class Workloads {
 
 	static final String VALUE = "v".repeat(1_000);
 
-	private static final int SESSIONS = 10_000;
+	private static final int SESSIONS = 5_000;
 
 	private static final String LARGE_VALUE = VALUE.repeat(4);
 
@@ -76,8 +67,6 @@ class Workloads {
 
 	private final SessionRepository<Session> sessions;
 
-	private final ObjectProvider<LockProvider> locks;
-
 	/** The sessions of the current row. */
 	private final AtomicReferenceArray<String> ids = new AtomicReferenceArray<>(SESSIONS);
 
@@ -88,16 +77,10 @@ class Workloads {
 
 	private volatile Instant firstClick = Instant.EPOCH;
 
-	private final Queue<String> created = new ConcurrentLinkedQueue<>();
-
 	private final Map<String, Bucket> buckets = new ConcurrentHashMap<>();
 
-	private final Cache caffeine = new CaffeineCache("caffeine",
-			Caffeine.newBuilder().maximumSize(CACHE_ENTRIES_MAX).expireAfterWrite(TIME_TO_LIVE).build());
-
 	@SuppressWarnings("unchecked") // only saves the repository's own sessions
-	Workloads(Backend backend, CacheManager caches, SessionRepository<?> sessions, ObjectProvider<LockProvider> locks) {
-		this.locks = locks;
+	Workloads(Backend backend, CacheManager caches, SessionRepository<?> sessions) {
 		this.backend = backend;
 		this.caches = caches;
 		this.sessions = (SessionRepository<Session>) sessions;
@@ -113,56 +96,30 @@ class Workloads {
 		}).numbers();
 	}
 
-	/** Another product or an earlier build may lack what a row needs. */
-	boolean supports(Row row) {
-		try {
-			return switch (row) {
-				case COMBINED -> {
-					this.backend.updateCombined(contended(row, 0), (value) -> value);
-					yield true;
-				}
-				case LIMIT, LIMITS -> taken("limit") == 0;
-				default -> true;
-			};
-		}
-		catch (NoSuchMethodError | NoSuchBeanDefinitionException | UnsupportedOperationException ex) {
-			return false;
-		}
-	}
-
 	/** Creates the entries or sessions that a run needs, and returns their number. */
 	long prepare(Row row) throws Exception {
 		return switch (row) {
-			case CAFFEINE, NEAR, PLAIN -> forEach(KEYS.length, (i) -> cache(row).get(KEYS[i], () -> VALUE));
-			case READ, CLICK, CHANGE, VISITOR -> this.rowsWithSessions.add(row) ? createSessions(row) : SESSIONS;
+			case NEAR -> forEach(KEYS.length, (i) -> cache().get(KEYS[i], () -> VALUE));
+			case CLICK, CHANGE, VISITOR -> this.rowsWithSessions.add(row) ? createSessions(row) : 0;
 			default -> 0;
 		};
 	}
 
-	/** A session's second request can differ from the later ones, so it is made here. */
 	private long createSessions(Row row) throws Exception {
 		this.firstClick = Instant.now();
-		return forEach(SESSIONS, (i) -> {
-			this.ids.set(i, (row == Row.CLICK) ? logIn(i) : newSession());
-			if (row == Row.READ) {
-				read(this.ids.get(i));
-			}
-		});
+		return forEach((row == Row.VISITOR) ? 1 : SESSIONS,
+				(i) -> this.ids.set(i, (row == Row.CLICK) ? logIn(i) : newSession()));
 	}
 
 	Load.Result run(Row row, long nanos) throws Exception {
 		return switch (row) {
-			case CAFFEINE, NEAR -> hits(cache(row), 1, 64, nanos);
-			case PLAIN -> hits(cache(row), THREADS, 8, nanos);
-			case CREATE -> repeat(nanos, (random) -> this.created.add(newSession()));
-			case READ -> repeat(nanos, (random) -> read(anyId(random)));
+			case NEAR -> hits(cache(), nanos);
 			case CLICK -> repeat(nanos, (random) -> click(this.clicks.getAndIncrement()));
 			case CHANGE -> repeat(nanos, (random) -> change(anyId(random)));
 			case VISITOR -> Load.run(1, 1, nanos, (random) -> {
 				change(this.ids.get(0));
 				return true;
 			});
-			case LOCK -> repeat(nanos, (random) -> lockAndUnlock());
 			case UPDATE -> repeat(nanos,
 					(random) -> this.backend.update(contended(row, random.nextInt(CONTENDED_KEYS)), Workloads::addOne));
 			case COMBINED -> repeat(nanos, (random) -> this.backend
@@ -171,13 +128,6 @@ class Workloads {
 			case LIMIT -> repeat(nanos, (random) -> take("limit"));
 			case LIMITS -> repeat(nanos, (random) -> take(CLIENTS[random.nextInt(CLIENTS.length)]));
 		};
-	}
-
-	/** Deletes the new sessions of a run, and returns their number. */
-	long clean() throws Exception {
-		List<String> all = List.copyOf(this.created);
-		this.created.clear();
-		return forEach(all.size(), (i) -> this.sessions.deleteById(all.get(i)));
 	}
 
 	/** Reads from the store how many operations of a row it has applied. */
@@ -220,14 +170,12 @@ class Workloads {
 		});
 	}
 
-	private static Load.Result hits(Cache cache, int threads, int batch, long nanos) throws Exception {
-		return Load.run(threads, batch, nanos,
-				(random) -> cache.get(KEYS[skewed(random, KEYS.length)], () -> VALUE) != null);
+	private static Load.Result hits(Cache cache, long nanos) throws Exception {
+		return Load.run(1, 64, nanos, (random) -> cache.get(KEYS[skewed(random, KEYS.length)], () -> VALUE) != null);
 	}
 
-	private Cache cache(Row row) {
-		return (row == Row.CAFFEINE) ? this.caffeine
-				: requireNonNull(this.caches.getCache((row == Row.NEAR) ? Backend.NEAR : Backend.PLAIN));
+	private Cache cache() {
+		return requireNonNull(this.caches.getCache(Backend.NEAR));
 	}
 
 	private Bucket bucket(String key) {
@@ -242,15 +190,6 @@ class Workloads {
 
 	private long taken(String key) {
 		return TOKENS - bucket(key).getAvailableTokens();
-	}
-
-	/** Each thread has a lock of its own. */
-	private void lockAndUnlock() {
-		String name = ProcessHandle.current().pid() + "-" + Thread.currentThread().getName();
-		this.locks.getObject()
-			.lock(new LockConfiguration(Instant.now(), name, Duration.ofMinutes(1), Duration.ZERO))
-			.orElseThrow()
-			.unlock();
 	}
 
 	private String newSession() {
@@ -278,14 +217,9 @@ class Workloads {
 		return session.getId();
 	}
 
-	/** No time has passed since the previous request of the session. */
-	private void read(String id) {
-		request(id, Session::getLastAccessedTime, false);
-	}
-
 	/** The users take turns, so a minute has passed since the previous request. */
 	private void click(long number) {
-		request(this.ids.get((int) (number % SESSIONS)), (session) -> timeOfClick(number), false);
+		request(this.ids.get((int) (number % SESSIONS)), timeOfClick(number), false);
 	}
 
 	/** This clock advances with the requests, however fast they are. */
@@ -294,13 +228,13 @@ class Workloads {
 	}
 
 	private void change(String id) {
-		request(id, (session) -> Instant.now(), true);
+		request(id, Instant.now(), true);
 	}
 
 	/** Makes the calls that Spring Session's filter makes for a request. */
-	private void request(String id, Function<Session, Instant> time, boolean changing) {
+	private void request(String id, Instant time, boolean changing) {
 		Session session = requireNonNull(this.sessions.findById(id));
-		session.setLastAccessedTime(time.apply(session));
+		session.setLastAccessedTime(time);
 		String profile = session.getRequiredAttribute("profile");
 		if (changing) {
 			session.setAttribute("visits", profile.length() + session.<Integer>getRequiredAttribute("visits"));
