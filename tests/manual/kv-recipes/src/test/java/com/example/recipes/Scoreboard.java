@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.spring.boot.listener.KvListener;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.http.MediaType;
@@ -21,6 +22,12 @@ class Scoreboard {
 	private final Map<String, String> scores = new ConcurrentHashMap<>();
 
 	private final Sinks.Many<Boolean> changes = Sinks.many().replay().latestOrDefault(true);
+
+	private final ApplicationContext context;
+
+	Scoreboard(ApplicationContext context) {
+		this.context = context;
+	}
 
 	@KvListener(prefix = "scores/", initialValues = true)
 	void changed(String score, KvEvent event) {
@@ -43,9 +50,11 @@ class Scoreboard {
 		this.changes.tryEmitNext(true);
 	}
 
-	@EventListener(ContextClosedEvent.class)
-	synchronized void endStreams() {
-		this.changes.tryEmitComplete();
+	@EventListener
+	synchronized void endStreams(ContextClosedEvent event) {
+		if (event.getApplicationContext().equals(this.context)) { // not a child context
+			this.changes.tryEmitComplete();
+		}
 	}
 
 	int browsers() {

@@ -22,6 +22,7 @@ import dev.kvserver.spring.boot.test.TestKvExtension;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -38,6 +39,9 @@ class ScoreboardTests {
 		this.server.kv().put("scores/a", "0:0");
 		try (ConfigurableApplicationContext staying = start("1h")) {
 			Iterator<String> first = connect(staying);
+			try (GenericApplicationContext child = new GenericApplicationContext(staying)) {
+				child.refresh();
+			}
 			Iterator<String> second;
 			try (ConfigurableApplicationContext leaving = start("1h")) {
 				second = connect(leaving);

@@ -13,6 +13,7 @@ import org.springframework.modulith.events.ApplicationModuleListener;
 import org.springframework.modulith.events.IncompleteEventPublications;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
 @Component
@@ -44,7 +45,7 @@ class Shop {
 		this.events.publishEvent(new OrderPlaced(id, customer));
 	}
 
-	@ApplicationModuleListener(id = "confirmations")
+	@ApplicationModuleListener(id = "confirmations", propagation = Propagation.NOT_SUPPORTED)
 	public void committed(OrderPlaced event) {
 		this.confirmations.add(event);
 	}
