@@ -100,9 +100,10 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 	}
 
 	/**
-	 * Calls that a connection can reset within 30 seconds before it gets no further
-	 * calls; 0 for no limit. Default 10,000: clients reset that many when all their
-	 * deadlines pass at once, and an attack is above that within a moment.
+	 * Unanswered calls that a connection can reset within 30 seconds before it gets no
+	 * further calls; 0 for no limit. A stream that has had a response, such as a watch,
+	 * does not count. Default 10,000: clients reset that many when all their deadlines
+	 * pass at once, and an attack is above that within a moment.
 	 */
 	public int maxResets() {
 		return this.values.maxResets;

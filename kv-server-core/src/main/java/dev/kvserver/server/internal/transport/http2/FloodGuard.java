@@ -40,7 +40,10 @@ final class FloodGuard {
 		this.ofMembers = limits.ofMembers();
 	}
 
-	/** Counts a stream that the client has reset, or has forced the server to reset. */
+	/**
+	 * Counts a stream that the client has reset before its first response, or has forced
+	 * the server to reset.
+	 */
 	void reset() {
 		// A replica resets a forwarded call whenever one of its clients cancels.
 		if (this.resetsMax == 0 || (this.ofMembers && this.connection.account().isLoggedIn())) {

@@ -8,8 +8,8 @@ package dev.kvserver.server.internal.transport.http2;
  * @param headerBytesMax the maximum size of a header list
  * @param streamsMax the maximum number of concurrent streams of a connection, 0 for no
  * limit
- * @param resetsMax how many streams of a connection may be reset within 30 seconds, 0 for
- * no limit
+ * @param resetsMax how many unanswered streams of a connection may be reset within 30
+ * seconds, 0 for no limit
  * @param ofMembers whether connections with a login are those of other replicas
  * @param pingNanosMin the minimum time between two pings of a client
  * @param pingsWithoutStream whether clients may also send pings while no stream is open

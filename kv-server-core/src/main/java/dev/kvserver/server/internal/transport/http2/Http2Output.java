@@ -177,6 +177,7 @@ final class Http2Output {
 		this.window -= bytes;
 		stream.sendWindow -= bytes;
 		this.bodyBytes += bytes;
+		stream.hasSent = true;
 		stream.sentBytes = (int) Math.min(Integer.MAX_VALUE, (long) stream.sentBytes + bytes);
 		stream.account().touch(this.connection.readNanos());
 		this.connection.pings().clear();

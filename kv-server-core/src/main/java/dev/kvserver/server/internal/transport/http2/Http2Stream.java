@@ -47,6 +47,9 @@ public abstract class Http2Stream extends EventLoopTask implements MemoryAccount
 	/** Bytes of the response that were sent since the last check. */
 	int sentBytes;
 
+	/** Whether a part of the response's body was sent. */
+	boolean hasSent;
+
 	/** The memory of the body that has arrived and waits to be processed. */
 	private long unreadBytes;
 

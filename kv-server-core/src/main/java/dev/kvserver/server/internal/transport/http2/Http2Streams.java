@@ -308,7 +308,10 @@ final class Http2Streams {
 		cancel(stream);
 		// Proxies written in Go send a ping with a reset.
 		this.connection.pings().clear();
-		this.connection.guard().reset();
+		// A reset after a response is the ordinary end of a watch or a keep-alive.
+		if (!stream.hasSent) {
+			this.connection.guard().reset();
+		}
 	}
 
 	void addWindow(int id, int bytes) {

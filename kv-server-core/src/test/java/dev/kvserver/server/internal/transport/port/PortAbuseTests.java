@@ -403,6 +403,20 @@ class PortAbuseTests {
 		}
 	}
 
+	/** A proxy fails calls of its other clients if they begin during a GOAWAY. */
+	@Test
+	void cancelingAnsweredWatchesKeepsTheConnection() throws IOException {
+		restart((options) -> options.maxResets(10));
+		try (RawHttp2 client = new RawHttp2(this.server.port.port())) {
+			for (int stream = 1; stream < 100; stream += 2) {
+				client.call(stream, WATCH).message(stream, new byte[] { 1 }, false).await(RawHttp2.DATA);
+				client.frame(RawHttp2.RST_STREAM, 0, stream, CANCEL);
+			}
+			client.call(101, ECHO).message(101, new byte[0], true);
+			assertThat(client.await(RawHttp2.DATA).stream()).isEqualTo(101);
+		}
+	}
+
 	/** The open call may be that of another client of a proxy. */
 	@Test
 	void tooManyResetsLetOpenCallsFinish() throws IOException {

@@ -10,6 +10,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.PortTransport;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
+
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.unit.DataSize;
 
@@ -43,8 +44,8 @@ public class GrpcProperties {
 	private int maxTxnOps = 128;
 
 	/**
-	 * Maximum number of calls that a client may reset on one connection within 30 seconds
-	 * before it has to use a new connection. Unlimited when 0.
+	 * Maximum number of unanswered calls that a client may reset on one connection within
+	 * 30 seconds before it has to use a new connection. Unlimited when 0.
 	 */
 	private int maxResets = 10000;
 

@@ -147,7 +147,7 @@ class ProxyTests {
 		}
 	}
 
-	/** More than the server allows a connection that does nothing else. */
+	/** More than {@code max-resets}, beyond which the proxy would get a GOAWAY. */
 	@Test
 	void canceledCallsDoNotEndThoseOfOthers() throws Exception {
 		Connection connection = connect();
@@ -160,7 +160,7 @@ class ProxyTests {
 				calls.add(new Unread<>(connection, WatchGrpc.getWatchMethod(), watch));
 			}
 			for (Unread<WatchRequest, WatchResponse> call : calls) {
-				call.begun.get(60, TimeUnit.SECONDS);
+				assertThat(call.begun.get(60, TimeUnit.SECONDS)).isEqualTo(Status.OK);
 				call.call.cancel("Not needed", null);
 			}
 		}
@@ -230,8 +230,8 @@ class ProxyTests {
 
 		private final ClientCall<Q, A> call;
 
-		/** Completes with the headers of the response, or at the end of the call. */
-		private final CompletableFuture<Metadata> begun = new CompletableFuture<>();
+		/** Completes with OK when the response begins, or with the status of the call. */
+		private final CompletableFuture<Status> begun = new CompletableFuture<>();
 
 		Unread(Connection connection, MethodDescriptor<Q, A> method, Q request) {
 			this.call = connection.channel().newCall(method, CallOptions.DEFAULT);
@@ -244,12 +244,12 @@ class ProxyTests {
 
 		@Override
 		public void onHeaders(Metadata headers) {
-			this.begun.complete(headers);
+			this.begun.complete(Status.OK);
 		}
 
 		@Override
 		public void onClose(Status status, Metadata trailers) {
-			this.begun.complete(trailers);
+			this.begun.complete(status);
 		}
 
 	}
