@@ -54,8 +54,8 @@ def take_turns(sides, given):
     def is_warm():
         return all(statistics.mean(run[3] for run in runs) <= WARM for runs in zip(*rounds))
 
-    deadline = time.monotonic() + given.warm_up
     for side in sides:
+        deadline = time.monotonic() + given.warm_up
         quiet_runs = 0
         while quiet_runs < (2 if side.compiler_seconds() else 1) and time.monotonic() < deadline:
             quiet_runs = quiet_runs + 1 if side.run(given.seconds)[3] <= QUIET else 0
@@ -68,4 +68,4 @@ def take_turns(sides, given):
 def add_options(options):
     options.add_argument('--seconds', type=int, default=2, help='how long each run takes (2)')
     options.add_argument('--rounds', type=int, default=3, help='how often everything is measured (3)')
-    options.add_argument('--warm-up', type=int, default=60, help='the most seconds that a row waits to be warm (60)')
+    options.add_argument('--warm-up', type=int, default=60, help='the most seconds that a side waits to be warm (60)')

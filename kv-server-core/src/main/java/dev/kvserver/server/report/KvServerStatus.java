@@ -102,7 +102,7 @@ public interface KvServerStatus {
 
 		/**
 		 * The allocated size, to which the quota applies unless history is compacted
-		 * early.
+		 * early or the files are only a copy of a store in a database.
 		 */
 		long size();
 
