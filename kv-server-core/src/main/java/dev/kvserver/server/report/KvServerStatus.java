@@ -102,7 +102,8 @@ public interface KvServerStatus {
 
 		/**
 		 * The allocated size, to which the quota applies unless history is compacted
-		 * early or the files are only a copy of a store in a database.
+		 * early. For a store in a database, it is the size of the data and its history,
+		 * wherever the instance keeps its copy.
 		 */
 		long size();
 

@@ -176,10 +176,10 @@ public final class EngineMetrics {
 				() -> (quotaBytes < 0) ? quotaBytes : this.engine.quota().reportedBytes());
 		this.registry.gauge("etcd_mvcc_db_total_size_in_bytes",
 				"Total size of the underlying database physically allocated in bytes.",
-				() -> this.engine.data().storage().sizeBytes());
+				() -> this.engine.data().sizeBytes(this.engine.store()));
 		this.registry.gauge("etcd_mvcc_db_total_size_in_use_in_bytes",
 				"Total size of the underlying database logically in use in bytes.",
-				() -> this.engine.store().sizeInUseBytes());
+				() -> this.engine.data().sizeInUseBytes(this.engine.store()));
 		this.registry.gauge("etcd_debugging_mvcc_keys_total", "Total number of keys.",
 				() -> this.engine.store().view().keyCount());
 		this.registry.gauge("etcd_debugging_mvcc_current_revision", "The current revision of store.",

@@ -32,11 +32,7 @@ record SpaceLimits(SpaceQuota quota, QuotaAlarm alarm, @Nullable DiskAlarm diskA
 		boolean early = options.earlyCompaction();
 		AlarmStore alarms = state.alarms();
 		QuotaAlarm alarm = new QuotaAlarm(alarms, consensus.proposer(), data.memberId(), early);
-		// The files of a copy differ between the instances, which have to agree on the
-		// limit.
-		LongSupplier withHistory = (options.store().copyDirectory() != null)
-				? () -> state.store().footprint().sizeBytes() : data.storage()::sizeBytes;
-		LongSupplier size = early ? () -> state.store().historySize().liveBytes() : withHistory;
+		LongSupplier size = early ? () -> state.store().historySize().liveBytes() : () -> data.sizeBytes(state.store());
 		boolean byLeader = authority == SpaceAuthority.LEADER;
 		Runnable noAlarm = () -> {
 		};

@@ -98,7 +98,7 @@ public final class StatusReader {
 	}
 
 	private static KvServerStatus.Space space(Engine engine) {
-		return new Reports.Space(engine.data().storage().sizeBytes(), engine.store().sizeInUseBytes(),
+		return new Reports.Space(engine.data().sizeBytes(engine.store()), engine.data().sizeInUseBytes(engine.store()),
 				engine.quota().bytesMax(), engine.heap().fullest().limitedBy());
 	}
 

@@ -10,11 +10,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.extensionpb.SpaceLimit;
@@ -22,6 +17,10 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -195,20 +194,32 @@ class CopyDirectoryTests extends OnPostgres {
 			fill(instance, 2);
 			instance.admin().compact();
 		}
+		await().untilAsserted(() -> assertThat(instance.status().space().size()).isBetween(2L << 20, 3L << 20));
 		assertThatThrownBy(() -> fill(instance, 4)).hasMessageContaining("database space exceeded");
 	}
 
 	@Test
 	void fileThatExceedsTheHeapIsSavedAndRestored() throws IOException {
-		Path file = this.directory.resolve("snapshot.db");
-		try (KvServer source = withCopy("a")) {
-			fill(source, 45);
-			source.saveSnapshot(file);
+		KvServer source = withCopy("a");
+		fill(source, 45);
+		assertThat(value(restoreOnASmallHeap(source), "key179")).isEqualTo(QUARTER_MEGABYTE);
+	}
+
+	@Test
+	void restoreCountsAKeyOnceForAllItsChanges() throws IOException {
+		KvServer source = withCopy("a");
+		for (int i = 0; i < 90; i++) {
+			deletePrefix(source, "x");
+			put(source, QUARTER_MEGABYTE, "value" + i);
 		}
-		this.database.execute("TRUNCATE kv_store, kv_log, kv_snapshot");
-		KvServer restored = start(SMALL,
-				(store) -> store.copyDirectory(this.directory.resolve("a")).restore(RestoreOptions.of(file)));
-		assertThat(value(restored, "key179")).isEqualTo(QUARTER_MEGABYTE);
+		assertThat(value(restoreOnASmallHeap(source), QUARTER_MEGABYTE)).isEqualTo("value89");
+	}
+
+	@Test
+	void restoreOfAnIndexThatDoesNotFitIsRefused() {
+		KvServer source = start(LARGE, (store) -> store.copyDirectory(this.directory.resolve("a")));
+		IntStream.range(0, 180).forEach((i) -> put(source, i + QUARTER_MEGABYTE, ""));
+		assertThatThrownBy(() -> restoreOnASmallHeap(source)).hasMessageContainingAll("too small", "restored file");
 	}
 
 	@ParameterizedTest
@@ -277,6 +288,16 @@ class CopyDirectoryTests extends OnPostgres {
 		}
 		assertThatThrownBy(() -> value(instance, "key1")).isInstanceOf(RuntimeException.class);
 		await().ignoreExceptions().until(() -> value(instance, "key1").equals(QUARTER_MEGABYTE));
+	}
+
+	/** Saves and closes the source, and restores its snapshot into empty tables. */
+	private KvServer restoreOnASmallHeap(KvServer source) throws IOException {
+		Path file = this.directory.resolve("snapshot.db");
+		source.saveSnapshot(file);
+		source.close();
+		this.database.execute("TRUNCATE kv_store, kv_log, kv_snapshot");
+		return start(SMALL,
+				(store) -> store.copyDirectory(this.directory.resolve("a")).restore(RestoreOptions.of(file)));
 	}
 
 	private Path createFile(String name) throws IOException {

@@ -11,6 +11,9 @@ import dev.kvserver.server.internal.store.storage.MemoryStorage;
  */
 public record KeyCost(long heapBytes, long storedBytes, boolean storedInHeap) {
 
+	/** The heap of an earlier change in the index: two longs, and some spare room. */
+	public static final int OLDER_CHANGE_BYTES = 20;
+
 	/** What a stored deletion has besides the key: the revision, a tag and a length. */
 	private static final int TOMBSTONE_BYTES = 24;
 

@@ -7,7 +7,6 @@ import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-
 import dev.kvserver.jdbc.internal.log.HeapCapacity;
 import dev.kvserver.proto.databasepb.CopySizes;
 import dev.kvserver.proto.databasepb.SnapshotHeader;
@@ -70,7 +69,7 @@ final class SnapshotContent {
 	private boolean keeps(byte[] storedKey, KeyValue change) {
 		long revision = Revision.decode(storedKey).main();
 		this.lastRevision = Math.max(this.lastRevision, revision);
-		HashCode key = Hashing.sha256().hashBytes(change.getKey().asReadOnlyByteBuffer());
+		HashCode key = hash(change.getKey());
 		boolean newest = this.seen.add(key);
 		if (change.getVersion() == 1) {
 			// Only a deletion can precede it.
@@ -86,10 +85,9 @@ final class SnapshotContent {
 		return live;
 	}
 
-	/**
-	 * Begins the header for a storage that has no index yet. Each change counts as a key.
-	 */
-	static SnapshotHeader.Builder measure(Storage.Pinned content) {
+	/** Begins the header for a storage that has no index yet. */
+	static SnapshotHeader.Builder measure(Storage.Pinned content, HeapCapacity capacity) {
+		Set<Long> keyHashes = new HashSet<>();
 		long sizeBytes = 0;
 		long heapBytes = 0;
 		long indexBytes = 0;
@@ -100,7 +98,14 @@ final class SnapshotContent {
 					sizeBytes += (long) MemoryStorage.OVERHEAD_BYTES + scan.key().length + value.length;
 					heapBytes += scan.key().length + MemoryStorage.heapBytesOf(value.length);
 					if (bucket == Bucket.KEY) {
-						indexBytes += KeyCost.unleasedIndexBytes(parse(Bytes.wrap(value)).getKey().size());
+						ByteString key = parse(Bytes.wrap(value)).getKey();
+						long hash = hash(key).asLong();
+						indexBytes += keyHashes.contains(hash) ? KeyCost.OLDER_CHANGE_BYTES
+								: KeyCost.unleasedIndexBytes(key.size());
+						// Content that will be refused must not fill the heap first.
+						if (capacity.holds(indexBytes)) {
+							keyHashes.add(hash);
+						}
 					}
 				}
 			}
@@ -109,6 +114,10 @@ final class SnapshotContent {
 			.setSizeBytes(sizeBytes)
 			.setHeapBytes(heapBytes)
 			.setCopy(CopySizes.newBuilder().setHeapBytes(indexBytes));
+	}
+
+	private static HashCode hash(ByteString key) {
+		return Hashing.sha256().hashBytes(key.asReadOnlyByteBuffer());
 	}
 
 	private static KeyValue parse(ByteString stored) {

@@ -106,11 +106,12 @@ final class StoreLoader {
 			}
 		}
 		try (Storage.Pinned content = storage.pin()) {
-			SnapshotHeader header = SnapshotContent.measure(content)
+			HeapCapacity capacity = HeapCapacity.of(this.options);
+			SnapshotHeader header = SnapshotContent.measure(content, capacity)
 				.setFormatLevel(FormatLevel.read(storage))
 				.setWriter(this.build.version())
 				.build();
-			HeapCapacity.of(this.options).requireRestored(header);
+			capacity.requireRestored(header);
 			new SnapshotTable(this.connection).write(content, position, header);
 		}
 	}

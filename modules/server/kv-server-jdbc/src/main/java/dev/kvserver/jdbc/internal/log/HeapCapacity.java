@@ -58,7 +58,7 @@ public final class HeapCapacity {
 	}
 
 	/** Whether the heap can take so many bytes: the largest store with its reserve. */
-	boolean holds(long usedBytes) {
+	public boolean holds(long usedBytes) {
 		return usedBytes <= sizeMax() + sizeMax() / 16 + EXCESS_BYTES;
 	}
 
