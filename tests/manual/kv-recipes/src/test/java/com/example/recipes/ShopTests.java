@@ -4,6 +4,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 
+import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.HikariPoolMXBean;
+import dev.kvserver.client.queue.KvQueue;
+import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.spring.boot.data.KvTemplate;
+import dev.kvserver.spring.boot.test.HeldCall;
+import dev.kvserver.spring.boot.test.KvMethod;
+import dev.kvserver.spring.boot.test.TestKv;
+import dev.kvserver.spring.boot.test.TestKvExtension;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -11,11 +20,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import dev.kvserver.client.queue.KvQueue;
-import dev.kvserver.client.queue.KvQueues;
-import dev.kvserver.spring.boot.data.KvTemplate;
-import dev.kvserver.spring.boot.test.TestKv;
-import dev.kvserver.spring.boot.test.TestKvExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -87,6 +91,20 @@ class ShopTests {
 		sql("INSERT INTO event_publication SELECT * FROM before_completion").update();
 		agePublications();
 		assertThat(awaitItems()).hasSizeGreaterThan(1).containsOnly(onlyOrder("ann"));
+	}
+
+	@Test
+	void listenerHoldsNoConnectionWhileItWaitsForTheStore() {
+		// After a resubmission, the election sends no further transaction.
+		refusedItemIsAddedWithoutARestart();
+		HeldCall add = this.server.kv().delay(KvMethod.TXN);
+		order("bob");
+		add.awaitArrival();
+		HikariPoolMXBean pool = this.instance.getBean(HikariDataSource.class).getHikariPoolMXBean();
+		await("an idle pool").until(() -> pool.getActiveConnections() == 0);
+		assertThat(publications()).containsExactly("PROCESSING");
+		add.release();
+		assertThat(awaitItems()).extracting(Shop.OrderPlaced::customer).contains("bob");
 	}
 
 	private void orderWhileTheStoreIsFull() {
