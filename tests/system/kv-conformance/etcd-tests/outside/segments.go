@@ -9,8 +9,6 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/types/known/anypb"
-	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/raft/v3/raftpb"
@@ -73,29 +71,33 @@ func applySingle(entries []*raftpb.Entry, next record) ([]*raftpb.Entry, error) 
 	return append(before(entries, next.index), entry), nil
 }
 
-// applyMember changes the entries of a member as its next record says.
+// applyMember changes the entries of a member as its next record says, which is a RaftLogChange with one field.
 func applyMember(entries []*raftpb.Entry, next record) ([]*raftpb.Entry, error) {
-	var change anypb.Any
-	if err := proto.Unmarshal(next.content, &change); err != nil {
-		return nil, err
+	const entryField, votersEntryField, cutAfterField, resetToField, ownerField = 1, 2, 3, 4, 5
+	field, _, length := protowire.ConsumeField(next.content)
+	if length < 0 {
+		return nil, protowire.ParseError(length)
 	}
-	var mark wrapperspb.UInt64Value
-	switch change.TypeUrl {
-	case "", "voters":
-		entry, err := parseRaftEntry(change.Value[raftEntryHeadBytes:])
+	value := next.content[protowire.SizeTag(field):length]
+	switch field {
+	case entryField, votersEntryField:
+		encoded, _ := protowire.ConsumeBytes(value)
+		entry, err := parseRaftEntry(encoded[raftEntryHeadBytes:])
 		if err != nil {
 			return nil, err
 		}
 		return applySingle(entries, entry)
-	case "cut":
-		err := proto.Unmarshal(change.Value, &mark)
-		return before(entries, mark.Value+1), err
-	case "reset":
+	case cutAfterField:
+		lastKept, _ := protowire.ConsumeVarint(value)
+		return before(entries, lastKept+1), nil
+	case resetToField:
 		// The member has received a snapshot. Its earlier entries remain a part of the history.
-		err := proto.Unmarshal(change.Value, &mark)
-		return before(entries, mark.Value), err
+		nextIndex, _ := protowire.ConsumeVarint(value)
+		return before(entries, nextIndex), nil
+	case ownerField:
+		return entries, nil
 	}
-	return entries, nil
+	return nil, fmt.Errorf("record %d has the unknown field %d", next.index, field)
 }
 
 // parseRaftEntry reads SOFAJRaft's message PBLogEntry, which only has numbers and bytes.
