@@ -39,10 +39,9 @@ import static java.util.Objects.requireNonNull;
  * An HTTP/1 connection, confined to its event loop. Passes each request to an
  * {@link Exchange}, and decides when the connection is closed.
  * <p>
- * Requests are processed one at a time, in their order. Nothing is read meanwhile, so
- * further requests wait in the socket. What was decoded together with the current request
- * waits in a queue, which holds at most the content of one read. Only a handler that
- * reads the body itself receives input while it runs.
+ * Requests are processed one at a time, in their order. Further requests wait in a queue,
+ * which holds at most the content of one read, and then in the socket. Only a handler
+ * that reads the body itself receives input while it runs.
  * <p>
  * If a response is sent before the body of its request was read, the connection is closed
  * (see {@link LingeringClose}).
@@ -252,17 +251,17 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 		if (isReading() && this.inputEnded) {
 			context.close();
 		}
-		else if (isReading() || (isStreamed() && this.queue.isEmpty())) {
+		else if (isReading() || readsAhead()) {
 			context.read();
 		}
 	}
 
 	/**
-	 * Whether the handler reads the body itself. The connection then has to read on, to
-	 * notice when the client disconnects.
+	 * Whether to read although a handler runs. That gets the next part of a streamed
+	 * body, and only epoll reports without a read that the client has disconnected.
 	 */
-	private boolean isStreamed() {
-		return this.exchange != null && this.exchange.isBodyStreamed();
+	private boolean readsAhead() {
+		return this.exchange != null && this.exchange.isRunning() && this.queue.isEmpty() && !this.inputEnded;
 	}
 
 	/** Whether the next message in the queue can be processed. */
@@ -412,10 +411,6 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 			this.keepAlive &= head.protocolVersion().minorVersion() > 0;
 			prepare(head);
 			this.context.writeAndFlush(head);
-			if (HttpConnection.this.queue.isEmpty() && !HttpConnection.this.inputEnded) {
-				// Only epoll reports without a read that the client has disconnected.
-				this.context.read();
-			}
 			return this;
 		}
 

@@ -91,6 +91,21 @@ final class GatewayServer implements AutoCloseable {
 		return new Open(socket);
 	}
 
+	/** The same, but the body is only sent when the server has read the head. */
+	Open openInTwoSteps(String path, String body) throws IOException {
+		Socket socket = new Socket(InetAddress.getLoopbackAddress(), this.server.port());
+		socket.setSoTimeout(60_000);
+		byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
+		String head = "POST %s HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: %d\r\n\r\n"
+			.formatted(path, bytes.length);
+		socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
+		Open response = new Open(socket);
+		assertThat(response.line()).contains("100 Continue");
+		assertThat(response.line()).isEmpty();
+		socket.getOutputStream().write(bytes);
+		return response;
+	}
+
 	/** Waits until the store has a number of keys. */
 	void awaitKeys(long count) {
 		await().until(this::keys, (keys) -> keys == count);

@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.transport.gateway;
 
+import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,10 @@ import com.google.gson.JsonParser;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.v3electionpb.CampaignRequest;
+import dev.kvserver.proto.v3lockpb.LockRequest;
+import dev.kvserver.server.options.PortTransport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,11 +26,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.proto.v3electionpb.CampaignRequest;
-import dev.kvserver.proto.v3lockpb.LockRequest;
-import dev.kvserver.server.options.PortTransport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -220,13 +220,22 @@ class GatewayTests {
 	@EnumSource(names = { "AUTO", "NIO" })
 	void aDisconnectCancelsTheCall(PortTransport transport) throws Exception {
 		try (GatewayServer own = new GatewayServer(transport)) {
-			own.post("/v3/lock/lock", "{\"name\":\"bA==\"}");
-			try (GatewayServer.Open waiting = own.open("/v3/lock/lock", "{\"name\":\"bA==\"}")) {
-				own.awaitKeys(2);
-				assertThat(waiting).isNotNull();
-			}
-			own.awaitKeys(1);
+			// The leases outlast the test, so only a cancellation can delete a key.
+			own.post("/v3/lease/grant", "{\"ID\":1,\"TTL\":3600}");
+			own.post("/v3/lease/grant", "{\"ID\":2,\"TTL\":3600}");
+			own.post("/v3/lock/lock", "{\"name\":\"bA==\",\"lease\":1}");
+			String waiter = "{\"name\":\"bA==\",\"lease\":2}";
+			assertThatClosingRemovesTheWaiter(own, own.open("/v3/lock/lock", waiter));
+			assertThatClosingRemovesTheWaiter(own, own.openInTwoSteps("/v3/lock/lock", waiter));
 		}
+	}
+
+	private static void assertThatClosingRemovesTheWaiter(GatewayServer server, GatewayServer.Open waiter)
+			throws IOException {
+		try (waiter) {
+			server.awaitKeys(2);
+		}
+		server.awaitKeys(1);
 	}
 
 	@Test
