@@ -335,4 +335,4 @@ groups:
           severity: warning
         annotations:
           summary: Users of {{ $labels.job }} were logged out, since the sessions have reached their limit.
-          description: Raise kv.client.limits.sessions, shorten the timeout of sessions, or keep less in them.
+          description: Raise kv.client.budgets.sessions, shorten the timeout of sessions, or keep less in them.

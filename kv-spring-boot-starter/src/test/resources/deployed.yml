@@ -1,11 +1,11 @@
 spring.config.import: "kv:"
 kv:
   server:
+    name: ${POD_NAME}
     store:
       data-dir: target/of-the-application
       restore-from: missing.db
       restore-bump-revision: 1000
-      restore-mark-compacted: true
     grpc.services: orders
     interceptors:
       order: tenants
@@ -15,7 +15,6 @@ kv:
     previous-secrets:
     - ${OLD_SESSION_SECRET}
   cluster:
-    name: ${POD_NAME}
     secret: ${CLUSTER_SECRET}
     peer-urls: http://${POD_NAME}:2380
     members: a=http://a.example.com:2380,b=http://b.example.com:2380

@@ -3,7 +3,7 @@ kv:
   server:
     grpc:
       keepalive:
-        min-time: 10s                 # clients that ping more often are disconnected
+        permit.time: 10s              # clients that ping more often are disconnected
         interval: 1m                  # the server pings silent clients, and closes dead connections
     interceptors:
       order: [audit, rate-limit]      # the others follow

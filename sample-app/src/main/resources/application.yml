@@ -56,7 +56,7 @@ kv:
       services: identityService       # the client port also serves this @GrpcService bean
   leader:
     # The name of this instance on the page. Unlike the default with the process ID, it is the same after a restart.
-    identity: ${spring.application.name}@${kv.cluster.name:${HOSTNAME:localhost}}:${server.port:8080}
+    identity: ${spring.application.name}@${kv.server.name:${HOSTNAME:localhost}}:${server.port:8080}
   registration:
     enabled: ${sample.coordination.enabled}   # registers the web and the gRPC server in the store
 

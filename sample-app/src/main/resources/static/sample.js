@@ -269,16 +269,16 @@ async function showSettings() {
 	const { store, interceptors, keepalive } = await read('actuator/kv') || {};
 	byId('settings').hidden = !store;
 	if (store) {
-		const { minTime, permitWithoutStream, interval, timeout } = keepalive;
+		const { permitTime, permitWithoutCalls, time, timeout } = keepalive;
 		setting('store', { memory: 'Memory', rocksdb: 'RocksDB', jdbc: 'Database' }[store.type],
 			store.dataDirectory ?? store.database
 				?? 'The data ends with this process. A data directory or a database would keep it.');
 		setting('interceptors', interceptors.join(' → ') || 'None', 'Each call of an etcd client passes this chain.'
 			+ (interceptors.includes('audit') ? " Look for its writes in the application's log." : ''));
-		setting('keepalive', `Clients may ping ${minTime === 'PT0S' ? 'at any rate' : `every ${duration(minTime)}`}`,
-			(permitWithoutStream ? '' : 'They must have an active call. ')
-			+ (interval === 'PT0S' ? 'The server sends no pings.'
-				: `The server pings after ${duration(interval)} of silence, `
+		setting('keepalive', `Clients may ping ${permitTime === 'PT0S' ? 'at any rate' : `every ${duration(permitTime)}`}`,
+			(permitWithoutCalls ? '' : 'They must have an active call. ')
+			+ (time === 'PT0S' ? 'The server sends no pings.'
+				: `The server pings after ${duration(time)} of silence, `
 					+ `and waits ${duration(timeout)} for the response.`));
 	}
 }

@@ -45,8 +45,11 @@ final class AuthServer implements AutoCloseable {
 	}
 
 	static AuthServer open() {
-		return open(
-				AuthOptions.builder().token("simple").tokenTtl(AuthOptions.DEFAULTS.tokenTtl()).bcryptCost(4).build());
+		return open(AuthOptions.builder()
+			.token("simple")
+			.tokenTimeToLive(AuthOptions.DEFAULTS.tokenTimeToLive())
+			.bcryptCost(4)
+			.build());
 	}
 
 	static AuthServer open(AuthOptions auth) {
@@ -58,9 +61,11 @@ final class AuthServer implements AutoCloseable {
 	}
 
 	static AuthServer open(KvServerExtensions added) {
-		return new AuthServer(options(
-				AuthOptions.builder().token("simple").tokenTtl(AuthOptions.DEFAULTS.tokenTtl()).bcryptCost(4).build()),
-				added);
+		return new AuthServer(options(AuthOptions.builder()
+			.token("simple")
+			.tokenTimeToLive(AuthOptions.DEFAULTS.tokenTimeToLive())
+			.bcryptCost(4)
+			.build()), added);
 	}
 
 	private static KvServerOptions options(AuthOptions auth) {

@@ -180,7 +180,7 @@ class AuthServerTests {
 	@Tag("integration")
 	void unusedTokenExpires() throws Exception {
 		try (AuthServer server = AuthServer
-			.open(AuthOptions.builder().token("simple").tokenTtl(Duration.ofSeconds(1)).bcryptCost(4).build())) {
+			.open(AuthOptions.builder().token("simple").tokenTimeToLive(Duration.ofSeconds(1)).bcryptCost(4).build())) {
 			server.enable();
 			Deque<String> tokens = new ArrayDeque<>();
 			for (int i = 0; i < 300; i++) {
@@ -320,7 +320,7 @@ class AuthServerTests {
 		return KvServerOptions.builder()
 			.dataDirectory(directory)
 			.port(Loopback.PORT)
-			.auth(AuthOptions.builder().token("simple").tokenTtl(Duration.ofMinutes(5)).bcryptCost(4).build());
+			.auth(AuthOptions.builder().token("simple").tokenTimeToLive(Duration.ofMinutes(5)).bcryptCost(4).build());
 	}
 
 	@Test
@@ -328,7 +328,7 @@ class AuthServerTests {
 		Path secret = Files.writeString(directory.resolve("secret"), "secret");
 		String option = "jwt,sign-method=HS256,priv-key=" + secret;
 		try (AuthServer server = AuthServer
-			.open(AuthOptions.builder().token(option).tokenTtl(Duration.ofMinutes(5)).bcryptCost(4).build())) {
+			.open(AuthOptions.builder().token(option).tokenTimeToLive(Duration.ofMinutes(5)).bcryptCost(4).build())) {
 			server.addUser("alice");
 			server.grant("alice", Permission.Type.READ, "k", "");
 			server.enable();
@@ -349,7 +349,7 @@ class AuthServerTests {
 		Path secret = Files.writeString(directory.resolve("secret"), "secret");
 		String option = "jwt,sign-method=HS256,priv-key=" + secret;
 		try (AuthServer server = AuthServer
-			.open(AuthOptions.builder().token(option).tokenTtl(Duration.ofMinutes(5)).bcryptCost(4).build())) {
+			.open(AuthOptions.builder().token(option).tokenTimeToLive(Duration.ofMinutes(5)).bcryptCost(4).build())) {
 			server.enable();
 			Channel old = server.login("root");
 			AuthGrpc.newBlockingStub(old)

@@ -62,7 +62,11 @@ class CertificateIdentityTests {
 
 	/** Users are added over a connection without TLS. */
 	private final AuthServer server = AuthServer.open(KvServerOptions.builder()
-		.auth(AuthOptions.builder().token("simple").tokenTtl(AuthOptions.DEFAULTS.tokenTtl()).bcryptCost(4).build())
+		.auth(AuthOptions.builder()
+			.token("simple")
+			.tokenTimeToLive(AuthOptions.DEFAULTS.tokenTimeToLive())
+			.bcryptCost(4)
+			.build())
 		.port(Loopback.port()
 			.tls(CERTIFICATES.options().clientAuth(ClientAuthentication.OPTIONAL).plaintextToo(true).build())
 			.build())

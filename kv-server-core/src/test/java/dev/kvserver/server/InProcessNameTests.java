@@ -70,7 +70,11 @@ class InProcessNameTests {
 		return KvServerOptions.builder()
 			.port(port.build())
 			.inProcessName(NAME)
-			.auth(AuthOptions.builder().token("simple").tokenTtl(AuthOptions.DEFAULTS.tokenTtl()).bcryptCost(4).build())
+			.auth(AuthOptions.builder()
+				.token("simple")
+				.tokenTimeToLive(AuthOptions.DEFAULTS.tokenTimeToLive())
+				.bcryptCost(4)
+				.build())
 			.build();
 	}
 

@@ -58,7 +58,11 @@ class OperationOptionsTests {
 
 	private static KvServerOptions.Builder options() {
 		return KvServerOptions.builder()
-			.auth(AuthOptions.builder().token("simple").tokenTtl(AuthOptions.DEFAULTS.tokenTtl()).bcryptCost(4).build())
+			.auth(AuthOptions.builder()
+				.token("simple")
+				.tokenTimeToLive(AuthOptions.DEFAULTS.tokenTimeToLive())
+				.bcryptCost(4)
+				.build())
 			.port(Loopback.PORT);
 	}
 

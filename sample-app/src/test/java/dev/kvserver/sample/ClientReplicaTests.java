@@ -164,7 +164,7 @@ class ClientReplicaTests {
 	@Test
 	void forwardedCallsAreMeasured() throws Exception {
 		startMember();
-		ConfigurableApplicationContext client = start("b", "--kv.server.http.metrics=extensive");
+		ConfigurableApplicationContext client = start("b", "--kv.server.http.metrics-level=extensive");
 		client.getBean(KvClient.class).put(KEY, "hello");
 		URI range = URI.create("http://127.0.0.1:" + client.getBean(KvServer.class).port() + "/v3/kv/range");
 		HttpRequest request = HttpRequest.newBuilder(range)
@@ -190,7 +190,7 @@ class ClientReplicaTests {
 		}
 		Files.writeString(this.directory.resolve("application.properties"), "spring.config.import=kv:");
 		Files.writeString(this.directory.resolve("application-prod.properties"), """
-				kv.cluster.name=a
+				kv.server.name=a
 				kv.cluster.members=a=http://%1$s:2380,b=http://%1$s:2381
 				""".formatted(this.address));
 		Path data = this.directory.resolve("data");
@@ -236,7 +236,7 @@ class ClientReplicaTests {
 
 	private ConfigurableApplicationContext start(String name, String... more) {
 		List<String> arguments = new ArrayList<>(List.of("--spring.config.name=none", "--kv.server.store.type=auto",
-				"--kv.cluster.name=" + name, "--kv.cluster.members=a=http://" + this.address + ":2380",
+				"--kv.server.name=" + name, "--kv.cluster.members=a=http://" + this.address + ":2380",
 				"--kv.cluster.size=1", "--kv.server.listen.addresses=127.0.0.1:0",
 				"--management.endpoints.web.exposure.include=*", "--management.endpoint.kvsnapshot.access=read-only"));
 		arguments.addAll(List.of(more));

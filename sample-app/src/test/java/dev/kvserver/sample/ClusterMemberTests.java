@@ -52,7 +52,7 @@ class ClusterMemberTests {
 		new ApplicationContextRunner().withPropertyValues("kv.server.store.type=auto")
 			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
 					KvServerHealthContributorAutoConfiguration.class, KvServerEndpointAutoConfiguration.class))
-			.withPropertyValues("kv.cluster.name=a", MEMBERS, PORT, "kv.server.store.data-dir=" + directory,
+			.withPropertyValues("kv.server.name=a", MEMBERS, PORT, "kv.server.store.data-dir=" + directory,
 					"management.endpoints.web.exposure.include=kv")
 			.run((context) -> {
 				assertThat(context.getBean(KvServerEndpoint.class).kv().status().up()).isFalse();
@@ -70,7 +70,7 @@ class ClusterMemberTests {
 	void replicaGeneratesNoSecret(String name, @TempDir Path directory) {
 		new ApplicationContextRunner().withPropertyValues("kv.server.store.type=auto")
 			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientAutoConfiguration.class))
-			.withPropertyValues("kv.cluster.name=" + name, "kv.cluster.size=2", MEMBERS, PORT,
+			.withPropertyValues("kv.server.name=" + name, "kv.cluster.size=2", MEMBERS, PORT,
 					"kv.server.store.data-dir=" + directory)
 			.run((context) -> assertThatException()
 				.isThrownBy(KvValues.of(context.getBean(KvClient.class), "", KvCodec.text())::encrypted)
@@ -84,7 +84,7 @@ class ClusterMemberTests {
 					KvServerHealthContributorAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class,
 					AvailabilityHealthContributorAutoConfiguration.class, AvailabilityProbesAutoConfiguration.class,
 					HealthContributorRegistryAutoConfiguration.class, HealthEndpointAutoConfiguration.class))
-			.withPropertyValues("kv.cluster.name=a", MEMBERS, PORT, "kv.server.store.data-dir=" + directory,
+			.withPropertyValues("kv.server.name=a", MEMBERS, PORT, "kv.server.store.data-dir=" + directory,
 					"management.endpoint.health.probes.enabled=true",
 					"management.endpoint.health.group.readiness.include=readinessState,kv")
 			.run((context) -> {
@@ -100,7 +100,7 @@ class ClusterMemberTests {
 	@ExtendWith(OutputCaptureExtension.class)
 	void requiredConfigurationNeedsAMajority(@TempDir Path directory, CapturedOutput output) {
 		String[] arguments = { "--spring.config.import=kv:", "--kv.client.request-timeout=200ms",
-				"--kv.cluster.start-timeout=200ms", "--kv.cluster.name=a", "--" + MEMBERS, "--" + PORT,
+				"--kv.cluster.start-timeout=200ms", "--kv.server.name=a", "--" + MEMBERS, "--" + PORT,
 				"--kv.server.store.data-dir=" + directory };
 		assertThatException().isThrownBy(() -> SampleApplication.main(arguments));
 		assertThat(output).contains("The embedded KV server does not respond")
@@ -114,8 +114,8 @@ class ClusterMemberTests {
 		try (ConfigurableApplicationContext context = SpringApplication.run(SampleApplication.class,
 				"--spring.config.import=kv:", "--kv.config.enabled=false",
 				"--kv.encryption.secret=0123456789abcdef0123456789abcdef", "--server.port=0",
-				"--kv.server.listen.addresses=127.0.0.1:0", "--sample.coordination.enabled=false",
-				"--kv.cluster.name=a", "--" + MEMBERS, "--" + PORT, "--kv.server.store.data-dir=" + directory)) {
+				"--kv.server.listen.addresses=127.0.0.1:0", "--sample.coordination.enabled=false", "--kv.server.name=a",
+				"--" + MEMBERS, "--" + PORT, "--kv.server.store.data-dir=" + directory)) {
 			assertThat(context.getBean(KvServer.class).port()).isPositive();
 		}
 	}

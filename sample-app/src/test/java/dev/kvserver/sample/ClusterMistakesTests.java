@@ -67,7 +67,7 @@ class ClusterMistakesTests {
 	/** Starts a member on one of several machines, which are numbered from 1. */
 	private ConfigurableApplicationContext startAt(int machine, String name, String... more) {
 		List<String> arguments = new ArrayList<>(
-				List.of("--spring.config.name=none", "--kv.server.store.type=auto", "--kv.cluster.name=" + name,
+				List.of("--spring.config.name=none", "--kv.server.store.type=auto", "--kv.server.name=" + name,
 						"--kv.cluster.members=a=http://%1$s1:2380,b=http://%1$s2:2380".formatted(this.network),
 						"--kv.cluster.listen-addresses=" + this.network + machine + ":2380",
 						"--kv.server.listen.addresses=127.0.0.1:0", "--kv.server.store.data-dir=" + data(machine)));
@@ -100,12 +100,12 @@ class ClusterMistakesTests {
 	void membersOfANewClusterWithDifferentTokensReportTheProperty(CapturedOutput output) {
 		ConfigurableApplicationContext a = start("a");
 		awaitReason(a, "Waiting for b at http://" + this.network + "2:2380");
-		ConfigurableApplicationContext b = start("b", "--kv.cluster.token=other");
-		awaitReason(a, "'kv.cluster.token'");
-		awaitReason(b, "'kv.cluster.token'");
+		ConfigurableApplicationContext b = start("b", "--kv.server.store.name=other");
+		awaitReason(a, "'kv.server.store.name'");
+		awaitReason(b, "'kv.server.store.name'");
 		await().until(() -> output.getOut()
 			.contains("Waiting for b at http://" + this.network
-					+ "2:2380 (cluster ID mismatch: set the same 'kv.cluster.token'"));
+					+ "2:2380 (cluster ID mismatch: set the same 'kv.server.store.name'"));
 		b.close();
 		b = start("b");
 		awaitUp(a);
@@ -125,9 +125,9 @@ class ClusterMistakesTests {
 			.allMatch((member) -> member.getClientURLsCount() > 0));
 		b.close();
 		FileSystemUtils.deleteRecursively(data(2));
-		assertThatException().isThrownBy(() -> start("b", "--kv.cluster.token=other"));
+		assertThatException().isThrownBy(() -> start("b", "--kv.server.store.name=other"));
 		assertThat(output).contains("APPLICATION FAILED TO START")
-			.contains("'kv.cluster.token' (etcd: --initial-cluster-token) is 'other'")
+			.contains("'kv.server.store.name' (etcd: --initial-cluster-token) is 'other'")
 			.contains("Set the token of the other members")
 			.doesNotContain("\tat ");
 	}
@@ -138,7 +138,7 @@ class ClusterMistakesTests {
 		assertThatException().isThrownBy(() -> startAt(3, "a"));
 		assertThat(output).contains("APPLICATION FAILED TO START")
 			.contains("another process already runs as member 'a' at http://" + this.network + "1:2380")
-			.contains("Set 'kv.cluster.name'")
+			.contains("Set 'kv.server.name'")
 			.doesNotContain("\tat ");
 	}
 
@@ -148,7 +148,7 @@ class ClusterMistakesTests {
 		assertThatException().isThrownBy(() -> start("a"));
 		assertThat(output).contains("APPLICATION FAILED TO START")
 			.contains("Member 'a' cannot listen for other members")
-			.contains("set 'kv.cluster.name'")
+			.contains("set 'kv.server.name'")
 			.doesNotContain("\tat ");
 	}
 
@@ -170,7 +170,7 @@ class ClusterMistakesTests {
 		assertThatException().isThrownBy(wrong::join);
 		assertThat(output).contains("APPLICATION FAILED TO START")
 			.contains("another process already runs as member 'a'")
-			.contains("Set 'kv.cluster.name'");
+			.contains("Set 'kv.server.name'");
 	}
 
 	@Test

@@ -89,7 +89,7 @@ class GrowthWithASecretTests {
 
 	private ConfigurableApplicationContext start(String name, String... more) {
 		List<String> arguments = new ArrayList<>(List.of("--spring.config.name=none", "--kv.server.store.type=auto",
-				"--kv.cluster.name=" + name, "--kv.server.listen.addresses=127.0.0.1:0",
+				"--kv.server.name=" + name, "--kv.server.listen.addresses=127.0.0.1:0",
 				"--kv.client.request-timeout=1m", "--kv.server.store.data-dir=" + this.directory.resolve(name)));
 		arguments.addAll(List.of(more));
 		ConfigurableApplicationContext started = new SpringApplicationBuilder(Application.class)

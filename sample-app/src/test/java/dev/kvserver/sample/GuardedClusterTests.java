@@ -59,7 +59,7 @@ class GuardedClusterTests {
 			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
 					KvServerTransportAutoConfiguration.class, KvClientAutoConfiguration.class))
 			.withBean(RefusingAll.class, () -> this.interceptor)
-			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0", "kv.cluster.name=" + name,
+			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0", "kv.server.name=" + name,
 					"kv.cluster.members=a=http://" + this.network + "1:2380,b=http://" + this.network + "2:2380",
 					"kv.server.store.data-dir=" + directory.resolve(name));
 	}

@@ -152,7 +152,7 @@ class HeadlessServiceTests {
 				"correct horse", "kv.server.auth.bcrypt-cost", 4));
 		properties.put("kv.server.store.type", "auto");
 		if (pod > 0) {
-			properties.putAll(Map.of("kv.cluster.name", "app-" + pod, "kv.cluster.service", SERVICE));
+			properties.putAll(Map.of("kv.server.name", "app-" + pod, "kv.cluster.service", SERVICE));
 		}
 		return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
 			.registerShutdownHook(false)

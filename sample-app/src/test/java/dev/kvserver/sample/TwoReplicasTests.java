@@ -117,7 +117,7 @@ class TwoReplicasTests {
 		Optional.ofNullable(this.replicas.remove(replica)).ifPresent(ConfigurableApplicationContext::close);
 		String host = this.network + replica;
 		String[] arguments = { "--spring.config.name=none", "--kv.server.store.type=auto",
-				"--kv.cluster.name=app-" + replica, "--kv.cluster.members=" + members, "--kv.cluster.secret=" + SECRET,
+				"--kv.server.name=app-" + replica, "--kv.cluster.members=" + members, "--kv.cluster.secret=" + SECRET,
 				"--kv.server.store.data-dir=" + this.directory.resolve("app-" + replica),
 				"--kv.server.listen.addresses=" + host + ":2379",
 				"--kv.server.listen.metrics-addresses=" + host + ":2381", "--kv.server.auth.enabled=true",

@@ -20,8 +20,8 @@ public final class AuthOptions extends KvOptions<AuthOptions.Builder> {
 		super(builder);
 		String type = token().split(",", -1)[0];
 		Checks.require(type.equals("jwt") || token().equals("simple"), "auth.token", type, "simple or jwt,...");
-		Checks.require(tokenTtl().toSeconds() >= 1 && tokenTtl().toSeconds() <= Integer.MAX_VALUE / 2, "auth.tokenTtl",
-				tokenTtl(), "a second or more");
+		Checks.require(tokenTimeToLive().toSeconds() >= 1 && tokenTimeToLive().toSeconds() <= Integer.MAX_VALUE / 2,
+				"auth.tokenTimeToLive", tokenTimeToLive(), "a second or more");
 		Checks.require(bcryptCost() >= 4 && bcryptCost() <= 31, "auth.bcryptCost", bcryptCost(), "4 to 31");
 	}
 
@@ -40,8 +40,8 @@ public final class AuthOptions extends KvOptions<AuthOptions.Builder> {
 	}
 
 	/** The time after which an unused simple token expires; at least a second. */
-	public Duration tokenTtl() {
-		return this.values.tokenTtl;
+	public Duration tokenTimeToLive() {
+		return this.values.tokenTimeToLive;
 	}
 
 	/** The cost of hashing passwords, 4 to 31. */
@@ -64,8 +64,8 @@ public final class AuthOptions extends KvOptions<AuthOptions.Builder> {
 
 	@Override
 	protected List<?> namesAndValues() {
-		return Arrays.asList("token", token(), "tokenTtl", tokenTtl(), "bcryptCost", bcryptCost(), "declaration",
-				declaration());
+		return Arrays.asList("token", token(), "tokenTimeToLive", tokenTimeToLive(), "bcryptCost", bcryptCost(),
+				"declaration", declaration());
 	}
 
 	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
@@ -73,7 +73,7 @@ public final class AuthOptions extends KvOptions<AuthOptions.Builder> {
 
 		private String token = "simple";
 
-		private Duration tokenTtl = Duration.ofMinutes(5);
+		private Duration tokenTimeToLive = Duration.ofMinutes(5);
 
 		private int bcryptCost = 10;
 
@@ -88,9 +88,9 @@ public final class AuthOptions extends KvOptions<AuthOptions.Builder> {
 			return this;
 		}
 
-		/** Sets {@link AuthOptions#tokenTtl()}. */
-		public Builder tokenTtl(Duration value) {
-			this.tokenTtl = value;
+		/** Sets {@link AuthOptions#tokenTimeToLive()}. */
+		public Builder tokenTimeToLive(Duration value) {
+			this.tokenTimeToLive = value;
 			return this;
 		}
 

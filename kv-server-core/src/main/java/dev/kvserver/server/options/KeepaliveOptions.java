@@ -9,7 +9,7 @@ import dev.kvserver.api.KvOptions;
 /**
  * Pings on HTTP/2 connections, in both directions. Times are at most 100 years.
  * <pre>{@code
- * KeepaliveOptions.builder().minTime(Duration.ofSeconds(1)).build();
+ * KeepaliveOptions.builder().permitTime(Duration.ofSeconds(1)).build();
  * }</pre>
  */
 public final class KeepaliveOptions extends KvOptions<KeepaliveOptions.Builder> {
@@ -22,8 +22,8 @@ public final class KeepaliveOptions extends KvOptions<KeepaliveOptions.Builder> 
 
 	private KeepaliveOptions(Builder builder) {
 		super(builder);
-		OptionValues.notNegative(minTime(), "keepalive.minTime");
-		OptionValues.notNegative(interval(), "keepalive.interval");
+		OptionValues.notNegative(permitTime(), "keepalive.permitTime");
+		OptionValues.notNegative(time(), "keepalive.time");
 		OptionValues.positive(timeout(), "keepalive.timeout");
 	}
 
@@ -36,21 +36,21 @@ public final class KeepaliveOptions extends KvOptions<KeepaliveOptions.Builder> 
 	 * The shortest time between pings of a client. A client that sends them more often is
 	 * disconnected; 0 allows any number.
 	 */
-	public Duration minTime() {
-		return this.values.minTime;
+	public Duration permitTime() {
+		return this.values.permitTime;
 	}
 
 	/** Whether clients may send pings while they have no call. */
-	public boolean permitWithoutStream() {
-		return this.values.permitWithoutStream;
+	public boolean permitWithoutCalls() {
+		return this.values.permitWithoutCalls;
 	}
 
 	/**
 	 * How long a connection is idle before the server sends a ping; 0 disables these
 	 * pings.
 	 */
-	public Duration interval() {
-		return this.values.interval;
+	public Duration time() {
+		return this.values.time;
 	}
 
 	/**
@@ -63,39 +63,39 @@ public final class KeepaliveOptions extends KvOptions<KeepaliveOptions.Builder> 
 
 	@Override
 	protected List<?> namesAndValues() {
-		return Arrays.asList("minTime", minTime(), "permitWithoutStream", permitWithoutStream(), "interval", interval(),
+		return Arrays.asList("permitTime", permitTime(), "permitWithoutCalls", permitWithoutCalls(), "time", time(),
 				"timeout", timeout());
 	}
 
 	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
 	public static final class Builder extends KvOptions.AbstractBuilder {
 
-		private Duration minTime = Duration.ofSeconds(5);
+		private Duration permitTime = Duration.ofSeconds(5);
 
-		private boolean permitWithoutStream = true;
+		private boolean permitWithoutCalls = true;
 
-		private Duration interval = Duration.ofHours(2);
+		private Duration time = Duration.ofHours(2);
 
 		private Duration timeout = Duration.ofSeconds(20);
 
 		private Builder() {
 		}
 
-		/** Sets {@link KeepaliveOptions#minTime()}. */
-		public Builder minTime(Duration value) {
-			this.minTime = value;
+		/** Sets {@link KeepaliveOptions#permitTime()}. */
+		public Builder permitTime(Duration value) {
+			this.permitTime = value;
 			return this;
 		}
 
-		/** Sets {@link KeepaliveOptions#permitWithoutStream()}. */
-		public Builder permitWithoutStream(boolean value) {
-			this.permitWithoutStream = value;
+		/** Sets {@link KeepaliveOptions#permitWithoutCalls()}. */
+		public Builder permitWithoutCalls(boolean value) {
+			this.permitWithoutCalls = value;
 			return this;
 		}
 
-		/** Sets {@link KeepaliveOptions#interval()}. */
-		public Builder interval(Duration value) {
-			this.interval = value;
+		/** Sets {@link KeepaliveOptions#time()}. */
+		public Builder time(Duration value) {
+			this.time = value;
 			return this;
 		}
 

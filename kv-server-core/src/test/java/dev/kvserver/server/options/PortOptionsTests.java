@@ -26,9 +26,9 @@ class PortOptionsTests {
 		assertThat(options.addresses().get(0).getPort()).isEqualTo(2379);
 		assertThat(options.maxMessageBytes()).isEqualTo(2_097_152);
 		assertThat(options.maxConcurrentStreams()).isZero();
-		assertThat(options.keepalive().minTime()).isEqualTo(Duration.ofSeconds(5));
-		assertThat(options.keepalive().permitWithoutStream()).isTrue();
-		assertThat(options.keepalive().interval()).isEqualTo(Duration.ofHours(2));
+		assertThat(options.keepalive().permitTime()).isEqualTo(Duration.ofSeconds(5));
+		assertThat(options.keepalive().permitWithoutCalls()).isTrue();
+		assertThat(options.keepalive().time()).isEqualTo(Duration.ofHours(2));
 		assertThat(options.keepalive().timeout()).isEqualTo(Duration.ofSeconds(20));
 		assertThat(options.httpIdleTimeout()).isEqualTo(Duration.ofMinutes(5));
 	}
@@ -49,25 +49,25 @@ class PortOptionsTests {
 				refused("maxResets", () -> PortOptions.builder().maxResets(-1).build()),
 				refused("maxBufferedBytes", () -> PortOptions.builder().maxBufferedBytes(-1).build()),
 				refused("windowBytes", () -> PortOptions.builder().windowBytes(65_534).build()),
-				refused("keepalive.minTime",
+				refused("keepalive.permitTime",
 						() -> KeepaliveOptions.builder()
-							.minTime(Duration.ofNanos(-1))
-							.permitWithoutStream(true)
-							.interval(Duration.ZERO)
+							.permitTime(Duration.ofNanos(-1))
+							.permitWithoutCalls(true)
+							.time(Duration.ZERO)
 							.timeout(second)
 							.build()),
-				refused("keepalive.interval",
+				refused("keepalive.time",
 						() -> KeepaliveOptions.builder()
-							.minTime(second)
-							.permitWithoutStream(true)
-							.interval(Duration.ofNanos(-1))
+							.permitTime(second)
+							.permitWithoutCalls(true)
+							.time(Duration.ofNanos(-1))
 							.timeout(second)
 							.build()),
 				refused("keepalive.timeout",
 						() -> KeepaliveOptions.builder()
-							.minTime(second)
-							.permitWithoutStream(true)
-							.interval(second)
+							.permitTime(second)
+							.permitWithoutCalls(true)
+							.time(second)
 							.timeout(Duration.ZERO)
 							.build()),
 				refused("handshakeTimeout", () -> PortOptions.builder().handshakeTimeout(Duration.ZERO).build()),

@@ -113,7 +113,7 @@ public final class KvClientBuilder {
 	 * default, a fixed share of the store
 	 * @return this builder
 	 */
-	public KvClientBuilder maxSessionBytes(long bytes) {
+	public KvClientBuilder sessionBudgetBytes(long bytes) {
 		return limit(BudgetKind.SESSIONS, bytes);
 	}
 
@@ -124,7 +124,7 @@ public final class KvClientBuilder {
 	 * default, a fixed share of the store
 	 * @return this builder
 	 */
-	public KvClientBuilder maxCacheBytes(long bytes) {
+	public KvClientBuilder cacheBudgetBytes(long bytes) {
 		return limit(BudgetKind.CACHES, bytes);
 	}
 
@@ -135,7 +135,7 @@ public final class KvClientBuilder {
 	 * default, a fixed share of the store
 	 * @return this builder
 	 */
-	public KvClientBuilder maxRateLimitBytes(long bytes) {
+	public KvClientBuilder rateLimitBudgetBytes(long bytes) {
 		return limit(BudgetKind.RATE_LIMITS, bytes);
 	}
 
@@ -146,7 +146,7 @@ public final class KvClientBuilder {
 	 * default, a fixed share of the store
 	 * @return this builder
 	 */
-	public KvClientBuilder maxQueueBytes(long bytes) {
+	public KvClientBuilder queueBudgetBytes(long bytes) {
 		return limit(BudgetKind.QUEUES, bytes);
 	}
 

@@ -275,7 +275,7 @@ abstract class SharedStoreContract extends OnDatabase {
 
 		assertThatExceptionOfType(StorageException.class)
 			.isThrownBy(() -> startInstance((database, options) -> options.cluster(named("billing"))))
-			.withMessageContainingAll("belongs to the application 'shop'", "table-prefix", "kv.cluster.token");
+			.withMessageContainingAll("belongs to the application 'shop'", "table-prefix", "kv.server.store.name");
 
 		assertThat(value(startInstance((database, options) -> {
 			database.tablePrefix("billing_kv_");

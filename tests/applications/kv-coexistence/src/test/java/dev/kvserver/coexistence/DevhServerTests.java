@@ -79,7 +79,7 @@ class DevhServerTests {
 
 	@Test
 	void keepalivePolicySuppliesTheDefaults() throws IOException {
-		String lenient = "kv.server.grpc.keepalive.min-time=0";
+		String lenient = "kv.server.grpc.keepalive.permit.time=0";
 		assertThat(answerToPings(lenient)).isEqualTo("all are acknowledged");
 		assertThat(answerToPings(lenient, "grpc.server.permitKeepAliveTime=5m")).endsWith("too_many_pings");
 	}

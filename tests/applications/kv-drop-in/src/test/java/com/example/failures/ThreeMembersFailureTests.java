@@ -34,7 +34,7 @@ class ThreeMembersFailureTests extends FailureContract {
 			.collect(Collectors.joining(","));
 		List<CompletableFuture<ConfigurableApplicationContext>> starts = IntStream.range(0, 3)
 			.mapToObj((i) -> CompletableFuture.supplyAsync(
-					() -> Kiosk.start("kv.cluster.name=m" + i, "kv.cluster.members=" + peers,
+					() -> Kiosk.start("kv.server.name=m" + i, "kv.cluster.members=" + peers,
 							"kv.cluster.secret=a secret that only the three members know",
 							"kv.server.store.data-dir=" + directory.resolve("m" + i)),
 					(task) -> new Thread(task).start()))

@@ -31,7 +31,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The time and the space of sessions. The control is a Redis without a limit. */
-@SpringBootTest(properties = { "kv.server.listen.enabled=false", "kv.client.limits.sessions=3300KB",
+@SpringBootTest(properties = { "kv.server.listen.enabled=false", "kv.client.budgets.sessions=3300KB",
 		"spring.session.timeout=30d", "spring.session.data.redis.namespace=control" })
 class SessionsControlTests {
 

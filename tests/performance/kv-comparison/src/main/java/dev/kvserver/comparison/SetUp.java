@@ -74,7 +74,7 @@ enum SetUp {
 		List<Instance> instances = new ArrayList<>();
 		for (int port : ports) {
 			instances.add(processes.application("kv", NO_PORT, SECRET, dataDirectory(processes),
-					"kv.cluster.name=m" + port, "kv.cluster.members=" + String.join(",", members)));
+					"kv.server.name=m" + port, "kv.cluster.members=" + String.join(",", members)));
 		}
 		return instances;
 	}

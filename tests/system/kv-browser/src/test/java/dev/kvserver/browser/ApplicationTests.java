@@ -161,8 +161,8 @@ class ApplicationTests {
 		expect(defaults).containsText("The server pings after 2 h of silence, and waits 20 s for the response.");
 		try (ConfigurableApplicationContext shop = start("kv.server.store.data-dir=" + directory,
 				"kv.server.interceptors.audit=true", "kv.server.interceptors.read-only=true",
-				"kv.server.grpc.keepalive.min-time=500ms", "kv.server.grpc.keepalive.interval=0",
-				"kv.server.grpc.keepalive.permit-without-stream=false"); Tab other = open(shop)) {
+				"kv.server.grpc.keepalive.permit.time=500ms", "kv.server.grpc.keepalive.time=0",
+				"kv.server.grpc.keepalive.permit.without-calls=false"); Tab other = open(shop)) {
 			Locator settings = other.logIn("alice").find(".settings dd");
 			expect(settings.nth(0)).hasText("RocksDB" + directory);
 			expect(settings.nth(1)).hasText(Pattern.compile("^audit → .+ → read-only$"));

@@ -87,7 +87,7 @@ class FloodTests {
 	void onThreeMembers(@TempDir Path directory) throws Exception {
 		String members = "m1=http://%1$s1:23800,m2=http://%1$s2:23800,m3=http://%1$s3:23800".formatted(this.network);
 		for (int member = 1; member <= 3; member++) {
-			start("member-" + member, member, "--kv.cluster.name=m" + member, "--kv.cluster.members=" + members,
+			start("member-" + member, member, "--kv.server.name=m" + member, "--kv.cluster.members=" + members,
 					"--kv.server.listen.addresses=" + this.network + member + ":23790",
 					"--kv.server.store.data-dir=" + directory.resolve("m" + member),
 					"--kv.server.store.quota=" + (SHORT ? "48MB" : "96MB"));
@@ -124,8 +124,8 @@ class FloodTests {
 		try {
 			for (int host = 1; host <= 2; host++) {
 				start("etcd-client-" + host, host, "--kv.server.mode=external", "--kv.client.endpoints=" + url,
-						"--kv.client.limits.sessions=9MB", "--kv.client.limits.caches=9MB",
-						"--kv.client.limits.queues=9MB");
+						"--kv.client.budgets.sessions=9MB", "--kv.client.budgets.caches=9MB",
+						"--kv.client.budgets.queues=9MB");
 			}
 			flood("etcd-client-2-restarted");
 		}

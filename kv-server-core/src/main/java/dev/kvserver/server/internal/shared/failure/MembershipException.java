@@ -100,7 +100,7 @@ public final class MembershipException extends RuntimeException {
 	public static MembershipException ofDuplicate(String name, Collection<String> peerUrls) {
 		return new MembershipException(
 				"another process already runs as member '%s' at %s".formatted(name, String.join(", ", peerUrls)),
-				"Set 'kv.cluster.name' (etcd: --name) of each member to its own name in the list of members. If the "
+				"Set 'kv.server.name' (etcd: --name) of each member to its own name in the list of members. If the "
 						+ "data directory was copied from the other member, use an empty one");
 	}
 

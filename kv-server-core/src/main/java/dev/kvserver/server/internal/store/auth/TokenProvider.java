@@ -23,7 +23,7 @@ public sealed interface TokenProvider permits SimpleTokens, JwtTokens {
 	 */
 	static TokenProvider of(AuthOptions options, long bytesMax, LongSupplier epochSeconds) {
 		if (options.token().equals("simple")) {
-			return new SimpleTokens((int) options.tokenTtl().toSeconds(),
+			return new SimpleTokens((int) options.tokenTimeToLive().toSeconds(),
 					(int) Math.max(1, bytesMax / SimpleTokens.TOKEN_BYTES));
 		}
 		List<String> parts = List.of(options.token().split(",", -1));

@@ -79,7 +79,7 @@ final class AccessCheck {
 		}
 		return KvHttpResponse.error(421, """
 				Refused: a web page could have made this request by DNS rebinding. If '%1$s' is a name of this server,
-				set 'kv.server.http.host-whitelist' (etcd: --host-whitelist) to '*,%1$s', or use TLS.\
+				set 'kv.server.http.allowed-hosts' (etcd: --host-whitelist) to '*,%1$s', or use TLS.\
 				""".formatted(host));
 	}
 
@@ -108,7 +108,7 @@ final class AccessCheck {
 		return KvHttpResponse.error(403, """
 				Refused: the request was made by a web page of another origin%s.
 
-				To allow this origin, add it to 'kv.server.http.cors' (etcd: --cors).\
+				To allow this origin, add it to 'kv.server.http.allowed-origins' (etcd: --cors).\
 				""".formatted((origin != null) ? ", " + origin : ""));
 	}
 

@@ -19,7 +19,7 @@ final class PublicCommandLine {
 	 */
 	private static final Pattern PUBLIC = Pattern
 		.compile("-X(ms|mx|mn|ss)\\d+[kKmMgGtT]?|-XX:[+-]\\w+|-XX:\\w+=\\d+(\\.\\d+)?[kKmMgGtT]?"
-				+ "|--kv\\.(cluster\\.name|server\\.(name|version|listen\\.addresses))=[\\w.:*,/\\[\\]-]*");
+				+ "|--kv\\.server\\.(name|version|listen\\.addresses)=[\\w.:*,/\\[\\]-]*");
 
 	private PublicCommandLine() {
 	}

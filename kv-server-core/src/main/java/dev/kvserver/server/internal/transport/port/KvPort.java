@@ -212,9 +212,9 @@ public final class KvPort implements AutoCloseable {
 	private Http2Limits limits() {
 		PortOptions set = this.options;
 		return new Http2Limits(set.windowBytes(), set.maxMetadataBytes(), set.maxConcurrentStreams(), set.maxResets(),
-				this.use == PortRole.PEERS, set.keepalive().minTime().toNanos(), set.keepalive().permitWithoutStream(),
-				set.keepalive().interval().toNanos(), set.keepalive().timeout().toNanos(),
-				set.handshakeTimeout().toNanos(), this.memory);
+				this.use == PortRole.PEERS, set.keepalive().permitTime().toNanos(),
+				set.keepalive().permitWithoutCalls(), set.keepalive().time().toNanos(),
+				set.keepalive().timeout().toNanos(), set.handshakeTimeout().toNanos(), this.memory);
 	}
 
 	private @Nullable PortTls tls() {

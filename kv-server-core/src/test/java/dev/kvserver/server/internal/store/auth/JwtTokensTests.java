@@ -159,7 +159,7 @@ class JwtTokensTests {
 	private static AuthOptions options(String... parts) {
 		return AuthOptions.builder()
 			.token("jwt," + String.join(",", parts))
-			.tokenTtl(Duration.ofMinutes(5))
+			.tokenTimeToLive(Duration.ofMinutes(5))
 			.bcryptCost(10)
 			.build();
 	}

@@ -120,7 +120,7 @@ class HttpAccessTests {
 		assertThat(bodyOf(get("bar", "Origin: http://c\r\n"))).isEqualTo("""
 				Refused: the request was made by a web page of another origin, http://c.
 
-				To allow this origin, add it to 'kv.server.http.cors' (etcd: --cors).
+				To allow this origin, add it to 'kv.server.http.allowed-origins' (etcd: --cors).
 				""");
 	}
 

@@ -126,9 +126,9 @@ class GrpcProtocolTests {
 	/** The server does not limit pings. */
 	private static KeepaliveOptions pings(boolean withoutStream, Duration interval, Duration timeout) {
 		return KeepaliveOptions.builder()
-			.minTime(Duration.ZERO)
-			.permitWithoutStream(withoutStream)
-			.interval(interval)
+			.permitTime(Duration.ZERO)
+			.permitWithoutCalls(withoutStream)
+			.time(interval)
 			.timeout(timeout)
 			.build();
 	}

@@ -313,9 +313,9 @@ class PortAbuseTests {
 	@Test
 	void aClientThatReadsNoAcknowledgementsIsDisconnected() throws IOException {
 		restart((options) -> options.keepalive(KeepaliveOptions.builder()
-			.minTime(Duration.ofSeconds(5))
-			.permitWithoutStream(true)
-			.interval(Duration.ofHours(2))
+			.permitTime(Duration.ofSeconds(5))
+			.permitWithoutCalls(true)
+			.time(Duration.ofHours(2))
 			.timeout(Duration.ofMillis(500))
 			.build()));
 		byte[][] frames = new byte[20_000][];

@@ -99,7 +99,7 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 	}
 
 	private static String actionForMembers() {
-		return "If another member on this machine uses the port, set 'kv.cluster.name' to the name of a member that is "
+		return "If another member on this machine uses the port, set 'kv.server.name' to the name of a member that is "
 				+ "not running. Each member has its own name and port in 'kv.cluster.members'. Otherwise set "
 				+ "'kv.cluster.listen-addresses' to an address of this machine with a free port.";
 	}

@@ -51,7 +51,7 @@ public class AuthProperties {
 	 * Time after which an unused simple token expires (etcd: --auth-token-ttl).
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
-	private Duration tokenTtl = Duration.ofMinutes(5);
+	private Duration tokenTimeToLive = Duration.ofMinutes(5);
 
 	/**
 	 * Cost of the bcrypt algorithm that hashes passwords, from 4 to 31 (etcd:
@@ -106,12 +106,12 @@ public class AuthProperties {
 		this.token = token;
 	}
 
-	public Duration getTokenTtl() {
-		return this.tokenTtl;
+	public Duration getTokenTimeToLive() {
+		return this.tokenTimeToLive;
 	}
 
-	public void setTokenTtl(Duration tokenTtl) {
-		this.tokenTtl = tokenTtl;
+	public void setTokenTimeToLive(Duration tokenTimeToLive) {
+		this.tokenTimeToLive = tokenTimeToLive;
 	}
 
 	public int getBcryptCost() {
@@ -134,7 +134,7 @@ public class AuthProperties {
 	AuthOptions options() {
 		return OptionsMapper.of("kv.server.auth", AuthOptions.builder())
 			.set("token", this.token, (options, value) -> verified(options.token(value)))
-			.set("token-ttl", this.tokenTtl, AuthOptions.Builder::tokenTtl)
+			.set("token-time-to-live", this.tokenTimeToLive, AuthOptions.Builder::tokenTimeToLive)
 			.set("bcrypt-cost", this.bcryptCost, AuthOptions.Builder::bcryptCost)
 			.get()
 			.declaration(declaration())

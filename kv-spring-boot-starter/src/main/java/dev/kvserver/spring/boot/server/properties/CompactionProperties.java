@@ -1,7 +1,5 @@
 package dev.kvserver.spring.boot.server.properties;
 
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 
 import dev.kvserver.server.options.CompactionPolicy;
@@ -9,7 +7,6 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationStyle;
-import org.springframework.boot.convert.DurationUnit;
 
 /**
  * Compaction properties of the embedded server.
@@ -30,19 +27,6 @@ public class CompactionProperties {
 	 */
 	private @Nullable String retention;
 
-	/**
-	 * Maximum number of revisions to remove in one batch (etcd:
-	 * --compaction-batch-limit). Writes are processed between batches.
-	 */
-	private int batchLimit = 1000;
-
-	/**
-	 * Time to pause between two batches (etcd: --compaction-sleep-interval, with a
-	 * default of 10ms).
-	 */
-	@DurationUnit(ChronoUnit.MILLIS)
-	private Duration sleepInterval = Duration.ofMillis(0);
-
 	public CompactionMode getMode() {
 		return this.mode;
 	}
@@ -59,31 +43,13 @@ public class CompactionProperties {
 		this.retention = retention;
 	}
 
-	public int getBatchLimit() {
-		return this.batchLimit;
-	}
-
-	public void setBatchLimit(int batchLimit) {
-		this.batchLimit = batchLimit;
-	}
-
-	public Duration getSleepInterval() {
-		return this.sleepInterval;
-	}
-
-	public void setSleepInterval(Duration sleepInterval) {
-		this.sleepInterval = sleepInterval;
-	}
-
 	void applyTo(KvServerOptions.Builder server) {
 		// No heap limits the history of a copy, and each snapshot and start has all of
 		// it.
 		String byDefault = (server.build().store().copyDirectory() != null) ? "5m" : "1h";
 		OptionsMapper.of("kv.server.compaction", server)
 			.set("retention", Objects.requireNonNullElse(this.retention, byDefault),
-					(options, value) -> options.compactionPolicy(policy(value)))
-			.set("batch-limit", this.batchLimit, KvServerOptions.Builder::compactionBatchLimit)
-			.set("sleep-interval", this.sleepInterval, KvServerOptions.Builder::compactionPause);
+					(options, value) -> options.compactionPolicy(policy(value)));
 		server.earlyCompaction(!(server.build().compactionPolicy() instanceof CompactionPolicy.None));
 	}
 

@@ -219,24 +219,11 @@ public class GrpcProperties {
 	public static class Keepalive {
 
 		/**
-		 * Minimum interval between pings of a client (etcd: --grpc-keepalive-min-time).
-		 * Connections with more frequent pings are closed.
-		 */
-		@DurationUnit(ChronoUnit.SECONDS)
-		private Duration minTime = Duration.ofSeconds(5);
-
-		/**
-		 * Whether clients may ping while they have no active calls. etcd does not permit
-		 * this.
-		 */
-		private boolean permitWithoutStream = true;
-
-		/**
 		 * Time without traffic after which the server pings a client (etcd:
 		 * --grpc-keepalive-interval). Disabled when 0.
 		 */
 		@DurationUnit(ChronoUnit.SECONDS)
-		private Duration interval = Duration.ofHours(2);
+		private Duration time = Duration.ofHours(2);
 
 		/**
 		 * Time to wait for the response to a ping before the connection is closed (etcd:
@@ -245,28 +232,18 @@ public class GrpcProperties {
 		@DurationUnit(ChronoUnit.SECONDS)
 		private Duration timeout = Duration.ofSeconds(20);
 
-		public Duration getMinTime() {
-			return this.minTime;
+		private final Permit permit = new Permit();
+
+		public Permit getPermit() {
+			return this.permit;
 		}
 
-		public void setMinTime(Duration minTime) {
-			this.minTime = minTime;
+		public Duration getTime() {
+			return this.time;
 		}
 
-		public boolean isPermitWithoutStream() {
-			return this.permitWithoutStream;
-		}
-
-		public void setPermitWithoutStream(boolean permitWithoutStream) {
-			this.permitWithoutStream = permitWithoutStream;
-		}
-
-		public Duration getInterval() {
-			return this.interval;
-		}
-
-		public void setInterval(Duration interval) {
-			this.interval = interval;
+		public void setTime(Duration time) {
+			this.time = time;
 		}
 
 		public Duration getTimeout() {
@@ -279,12 +256,48 @@ public class GrpcProperties {
 
 		public KeepaliveOptions options() {
 			return OptionsMapper.of(PREFIX + ".keepalive", KeepaliveOptions.builder())
-				.set("min-time", this.minTime, KeepaliveOptions.Builder::minTime)
-				.set("permit-without-stream", this.permitWithoutStream, KeepaliveOptions.Builder::permitWithoutStream)
-				.set("interval", this.interval, KeepaliveOptions.Builder::interval)
+				.set("permit.time", this.permit.time, KeepaliveOptions.Builder::permitTime)
+				.set("permit.without-calls", this.permit.withoutCalls, KeepaliveOptions.Builder::permitWithoutCalls)
+				.set("time", this.time, KeepaliveOptions.Builder::time)
 				.set("timeout", this.timeout, KeepaliveOptions.Builder::timeout)
 				.get()
 				.build();
+		}
+
+		/**
+		 * The pings that clients may send.
+		 */
+		public static class Permit {
+
+			/**
+			 * Minimum time between pings of a client (etcd: --grpc-keepalive-min-time).
+			 * Connections with more frequent pings are closed.
+			 */
+			@DurationUnit(ChronoUnit.SECONDS)
+			private Duration time = Duration.ofSeconds(5);
+
+			/**
+			 * Whether clients may ping while they have no active calls. etcd does not
+			 * permit this.
+			 */
+			private boolean withoutCalls = true;
+
+			public Duration getTime() {
+				return this.time;
+			}
+
+			public void setTime(Duration time) {
+				this.time = time;
+			}
+
+			public boolean isWithoutCalls() {
+				return this.withoutCalls;
+			}
+
+			public void setWithoutCalls(boolean withoutCalls) {
+				this.withoutCalls = withoutCalls;
+			}
+
 		}
 
 	}

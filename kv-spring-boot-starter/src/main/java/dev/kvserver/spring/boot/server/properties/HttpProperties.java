@@ -12,8 +12,6 @@ import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import org.springframework.boot.convert.DurationUnit;
-import org.springframework.boot.logging.LogLevel;
-import org.springframework.boot.logging.LoggingSystem;
 
 /**
  * HTTP/1 properties of the embedded server.
@@ -50,7 +48,7 @@ public class HttpProperties {
 	 * Level of detail of the metrics (etcd: --metrics). The level 'extensive' adds
 	 * histograms of the duration of calls.
 	 */
-	private MetricsLevel metrics = MetricsLevel.BASIC;
+	private MetricsLevel metricsLevel = MetricsLevel.BASIC;
 
 	/**
 	 * Whether '/metrics' supports the OpenMetrics format, for clients that request it.
@@ -70,23 +68,17 @@ public class HttpProperties {
 	private boolean pprof;
 
 	/**
-	 * Whether a PUT request to '/config/local/log' changes the log level, as in etcd 3.4
-	 * and earlier.
-	 */
-	private boolean logEndpoint;
-
-	/**
 	 * Allowed origins of cross-origin requests from browsers; '*' allows all (etcd:
 	 * --cors, with a default of '*'). Requests from other origins are rejected, except
 	 * those from pages that the server itself served.
 	 */
-	private List<String> cors = new ArrayList<>();
+	private List<String> allowedOrigins = new ArrayList<>();
 
 	/**
 	 * Allowed host names, without port, in the 'Host' header of HTTP requests without
 	 * TLS; '*' allows all (etcd: --host-whitelist).
 	 */
-	private List<String> hostWhitelist = List.of("*");
+	private List<String> allowedHosts = List.of("*");
 
 	/**
 	 * Time after which an idle HTTP/1.1 connection is closed.
@@ -134,12 +126,12 @@ public class HttpProperties {
 		this.metricsEndpoint = metricsEndpoint;
 	}
 
-	public MetricsLevel getMetrics() {
-		return this.metrics;
+	public MetricsLevel getMetricsLevel() {
+		return this.metricsLevel;
 	}
 
-	public void setMetrics(MetricsLevel metrics) {
-		this.metrics = metrics;
+	public void setMetricsLevel(MetricsLevel metricsLevel) {
+		this.metricsLevel = metricsLevel;
 	}
 
 	public boolean isOpenMetrics() {
@@ -166,28 +158,20 @@ public class HttpProperties {
 		this.pprof = pprof;
 	}
 
-	public boolean isLogEndpoint() {
-		return this.logEndpoint;
+	public List<String> getAllowedOrigins() {
+		return this.allowedOrigins;
 	}
 
-	public void setLogEndpoint(boolean logEndpoint) {
-		this.logEndpoint = logEndpoint;
+	public void setAllowedOrigins(List<String> allowedOrigins) {
+		this.allowedOrigins = allowedOrigins;
 	}
 
-	public List<String> getCors() {
-		return this.cors;
+	public List<String> getAllowedHosts() {
+		return this.allowedHosts;
 	}
 
-	public void setCors(List<String> cors) {
-		this.cors = cors;
-	}
-
-	public List<String> getHostWhitelist() {
-		return this.hostWhitelist;
-	}
-
-	public void setHostWhitelist(List<String> hostWhitelist) {
-		this.hostWhitelist = hostWhitelist;
+	public void setAllowedHosts(List<String> allowedHosts) {
+		this.allowedHosts = allowedHosts;
 	}
 
 	public Duration getIdleTimeout() {
@@ -201,25 +185,19 @@ public class HttpProperties {
 	void applyTo(KvServerOptions.Builder server, PortOptions.Builder port) {
 		OptionsMapper.of("kv.server.http", port)
 			.set("enabled", this.enabled, PortOptions.Builder::http)
-			.set("cors", this.cors,
-					(options, origins) -> options.httpAccess(HttpAccess.of(origins, this.hostWhitelist)))
+			.set("allowed-origins", this.allowedOrigins,
+					(options, origins) -> options.httpAccess(HttpAccess.of(origins, this.allowedHosts)))
 			.set("idle-timeout", this.idleTimeout, PortOptions.Builder::httpIdleTimeout);
 		server.endpoints(HttpEndpoints.builder()
 			.gateway(this.gateway)
 			.version(this.versionEndpoint)
 			.health(this.healthEndpoint)
 			.metrics(this.metricsEndpoint)
-			.metricsLevel(this.metrics)
+			.metricsLevel(this.metricsLevel)
 			.openMetrics(this.openMetrics)
 			.debugVars(this.debugVars)
 			.pprof(this.pprof)
-			.logLevels(this.logEndpoint ? HttpProperties::setRootLevel : null)
 			.build());
-	}
-
-	/** Sets the level of the root logger. Loggers with a level of their own keep it. */
-	private static void setRootLevel(String level) {
-		LoggingSystem.get(HttpProperties.class.getClassLoader()).setLogLevel(null, LogLevel.valueOf(level));
 	}
 
 }

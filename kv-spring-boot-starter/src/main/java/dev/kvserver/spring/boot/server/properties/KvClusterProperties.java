@@ -26,17 +26,10 @@ import org.springframework.util.StringUtils;
 public class KvClusterProperties implements KvPropertyGroup {
 
 	/**
-	 * Name of this member in the cluster (etcd: --name). Defaults to 'kv.server.name', or
-	 * to the name of the pod if that is not set and the members are those of
-	 * 'kv.cluster.service'.
-	 */
-	private @Nullable String name;
-
-	/**
 	 * Members of a new cluster, including this one, each as 'name=URL' (etcd:
-	 * --initial-cluster). The name is the 'kv.cluster.name' of the member. Several
-	 * members require the dependency 'kv-server-raft' and a data directory. When empty,
-	 * the server is not part of a cluster.
+	 * --initial-cluster). The name is the 'kv.server.name' of the member. Several members
+	 * require the dependency 'kv-server-raft' and a data directory. When empty, the
+	 * server is not part of a cluster.
 	 */
 	private List<String> members = new ArrayList<>();
 
@@ -116,17 +109,6 @@ public class KvClusterProperties implements KvPropertyGroup {
 	private Duration startTimeout = Duration.ofMinutes(10);
 
 	/**
-	 * Whether to reject membership changes that would cause a loss of quorum (etcd:
-	 * --strict-reconfig-check).
-	 */
-	private boolean strictReconfigCheck = true;
-
-	/**
-	 * Maximum number of learners in the cluster (etcd: --max-learners).
-	 */
-	private int maxLearners = 1;
-
-	/**
 	 * Number of log entries to keep for a member that is behind (etcd:
 	 * --snapshot-catchup-entries). A member that needs older entries receives all data.
 	 */
@@ -168,16 +150,6 @@ public class KvClusterProperties implements KvPropertyGroup {
 	 * an added member starts.
 	 */
 	private List<String> listenAddresses = new ArrayList<>();
-
-	/**
-	 * Token that makes the IDs of the cluster unique among clusters with the same URLs
-	 * (etcd: --initial-cluster-token). With a store in a database, it names the
-	 * application that owns the tables, and defaults to 'spring.application.name'.
-	 */
-	private String token = "etcd-cluster";
-
-	/** Whether the token was set, possibly to its default. */
-	private boolean tokenSet;
 
 	/**
 	 * Secret that all members share, at least 32 random characters, for example from
@@ -223,14 +195,6 @@ public class KvClusterProperties implements KvPropertyGroup {
 	/** Resolves the listen addresses, for a port with or without TLS. */
 	public List<PortAddress> portAddresses(boolean encrypted) {
 		return ListenUrl.ofPeers(getListenAddresses(), encrypted);
-	}
-
-	public @Nullable String getName() {
-		return this.name;
-	}
-
-	public void setName(@Nullable String name) {
-		this.name = StringUtils.hasText(name) ? name : null;
 	}
 
 	public List<String> getMembers() {
@@ -321,22 +285,6 @@ public class KvClusterProperties implements KvPropertyGroup {
 		this.startWithMajority = startWithMajority;
 	}
 
-	public boolean isStrictReconfigCheck() {
-		return this.strictReconfigCheck;
-	}
-
-	public void setStrictReconfigCheck(boolean strictReconfigCheck) {
-		this.strictReconfigCheck = strictReconfigCheck;
-	}
-
-	public int getMaxLearners() {
-		return this.maxLearners;
-	}
-
-	public void setMaxLearners(int maxLearners) {
-		this.maxLearners = maxLearners;
-	}
-
 	public int getCatchUpEntries() {
 		return this.catchUpEntries;
 	}
@@ -386,19 +334,6 @@ public class KvClusterProperties implements KvPropertyGroup {
 		this.listenAddresses = listenAddresses;
 	}
 
-	public String getToken() {
-		return this.token;
-	}
-
-	public void setToken(String token) {
-		this.token = token;
-		this.tokenSet = true;
-	}
-
-	public boolean hasOwnToken() {
-		return this.tokenSet;
-	}
-
 	public @Nullable String getSecret() {
 		return this.secret;
 	}
@@ -444,7 +379,6 @@ public class KvClusterProperties implements KvPropertyGroup {
 				Assert.isTrue(!value.isNegative(), "It must not be negative");
 				return options;
 			})
-			.set("strict-reconfig-check", this.strictReconfigCheck, PeerOptions.Builder::strictReconfigCheck)
 			.set("corrupt-check-interval", this.corruptCheckInterval, PeerOptions.Builder::corruptCheckInterval)
 			.set("initial-corrupt-check", this.initialCorruptCheck, PeerOptions.Builder::initialCorruptCheck)
 			.set("catch-up-entries", this.catchUpEntries, PeerOptions.Builder::catchUpEntries)

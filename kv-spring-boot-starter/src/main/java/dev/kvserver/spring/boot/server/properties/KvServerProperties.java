@@ -26,8 +26,9 @@ public class KvServerProperties implements KvPropertyGroup {
 	private static final String PREFIX = "kv.server";
 
 	/**
-	 * Name of the member (etcd: --name). Defaults to 'spring.application.name', or
-	 * 'default' if that is not set. 'kv.cluster.name' has precedence.
+	 * Name of this server in the list of members (etcd: --name). Defaults to the name of
+	 * the pod with 'kv.cluster.service' or a store in a database, and otherwise to
+	 * 'spring.application.name', or 'default' if that is not set.
 	 */
 	private @Nullable String name;
 
@@ -237,10 +238,7 @@ public class KvServerProperties implements KvPropertyGroup {
 			.set("watch.progress-notify-interval", this.watch.progressNotifyInterval,
 					KvServerOptions.Builder::watchProgressNotifyInterval)
 			.set("snapshot.count", this.snapshot.count, KvServerOptions.Builder::logEntriesMax)
-			.set("snapshot.max-wals", this.snapshot.maxWals, KvServerOptions.Builder::logFilesMax)
 			.set("lease.checkpoint", this.lease.checkpoint, KvServerOptions.Builder::leaseCheckpoint)
-			.set("lease.checkpoint-persist", this.lease.checkpointPersist,
-					KvServerOptions.Builder::leaseCheckpointPersist)
 			.set("warnings.apply-duration", this.warnings.applyDuration, KvServerOptions.Builder::slowApply)
 			.set("warnings.request-duration", this.warnings.requestDuration, KvServerOptions.Builder::slowCall);
 		if (!this.http.isEnabled() && !this.listen.getHttpAddresses().isEmpty()) {
@@ -306,26 +304,12 @@ public class KvServerProperties implements KvPropertyGroup {
 		 */
 		private int count;
 
-		/**
-		 * Maximum number of log files, of up to 64MB each, before the database is flushed
-		 * to disk and old files are deleted (etcd: --max-wals). Unlimited when 0.
-		 */
-		private int maxWals = 5;
-
 		public int getCount() {
 			return this.count;
 		}
 
 		public void setCount(int count) {
 			this.count = count;
-		}
-
-		public int getMaxWals() {
-			return this.maxWals;
-		}
-
-		public void setMaxWals(int maxWals) {
-			this.maxWals = maxWals;
 		}
 
 	}
@@ -364,28 +348,12 @@ public class KvServerProperties implements KvPropertyGroup {
 		 */
 		private boolean checkpoint = true;
 
-		/**
-		 * Whether to persist the remaining time of leases when 'kv.server.version' is
-		 * below 3.6; later versions always do (etcd:
-		 * --feature-gates=LeaseCheckpointPersist=true). Requires
-		 * 'kv.server.lease.checkpoint'.
-		 */
-		private boolean checkpointPersist;
-
 		public boolean isCheckpoint() {
 			return this.checkpoint;
 		}
 
 		public void setCheckpoint(boolean checkpoint) {
 			this.checkpoint = checkpoint;
-		}
-
-		public boolean isCheckpointPersist() {
-			return this.checkpointPersist;
-		}
-
-		public void setCheckpointPersist(boolean checkpointPersist) {
-			this.checkpointPersist = checkpointPersist;
 		}
 
 	}

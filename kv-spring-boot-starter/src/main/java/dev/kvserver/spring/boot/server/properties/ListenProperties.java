@@ -51,16 +51,6 @@ public class ListenProperties {
 	private List<String> metricsAddresses = new ArrayList<>();
 
 	/**
-	 * Whether to set SO_REUSEPORT on listening sockets (etcd: --socket-reuse-port).
-	 */
-	private boolean reusePort;
-
-	/**
-	 * Whether to set SO_REUSEADDR on listening sockets (etcd: --socket-reuse-address).
-	 */
-	private boolean reuseAddress = true;
-
-	/**
 	 * Maximum number of open connections. A further connection displaces one without a
 	 * login, or is closed if there is none. Unlimited when 0. When not set, half of the
 	 * process's limit of open files, but at most 16384.
@@ -107,22 +97,6 @@ public class ListenProperties {
 		this.metricsAddresses = metricsAddresses;
 	}
 
-	public boolean isReusePort() {
-		return this.reusePort;
-	}
-
-	public void setReusePort(boolean reusePort) {
-		this.reusePort = reusePort;
-	}
-
-	public boolean isReuseAddress() {
-		return this.reuseAddress;
-	}
-
-	public void setReuseAddress(boolean reuseAddress) {
-		this.reuseAddress = reuseAddress;
-	}
-
 	public @Nullable Integer getMaxConnections() {
 		return this.maxConnections;
 	}
@@ -146,8 +120,7 @@ public class ListenProperties {
 			.set("advertise", this.advertise, KvServerOptions.Builder::advertisedUrls)
 			.get()
 			.build();
-		OptionsMapper.of(PREFIX, port.reusePort(this.reusePort).reuseAddress(this.reuseAddress))
-			.set("max-connections", this.maxConnections, PortOptions.Builder::maxConnections);
+		OptionsMapper.of(PREFIX, port).set("max-connections", this.maxConnections, PortOptions.Builder::maxConnections);
 		if (!this.enabled && known.inProcessName() != null) {
 			port.listenAddresses(List.of());
 		}

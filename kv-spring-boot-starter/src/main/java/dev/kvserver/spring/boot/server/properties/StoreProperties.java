@@ -24,12 +24,23 @@ import org.springframework.util.unit.DataSize;
  */
 public class StoreProperties {
 
+	/** The default of etcd's --backend-batch-limit. */
+	private static final int UNSYNCED_WRITES_MAX = 10_000;
+
 	/**
 	 * Type of the store. Defaults to 'jdbc' with 'kv-spring-boot-starter-jdbc', and to
 	 * 'auto' without it. The type 'auto' is 'rocksdb' if a data directory is set, and
 	 * 'memory' otherwise.
 	 */
 	private @Nullable StoreType type;
+
+	/**
+	 * Name of the store, the same for all instances that share it (etcd:
+	 * --initial-cluster-token). Members, tables and backups of a store with another name
+	 * are refused. Defaults to 'spring.application.name' for a store in a database, and
+	 * to 'etcd-cluster' otherwise.
+	 */
+	private @Nullable String name;
 
 	/**
 	 * Data directory (etcd: --data-dir). Created if it does not exist. Only one server
@@ -56,16 +67,10 @@ public class StoreProperties {
 
 	/**
 	 * Number to add to the revision of restored data, so that it exceeds every revision
-	 * that clients have seen (etcdutl: --bump-revision). Requires
-	 * 'kv.server.store.restore-mark-compacted'.
+	 * that clients have seen (etcdutl: --bump-revision). All earlier revisions then count
+	 * as compacted, so that clients restart their watches (etcdutl: --mark-compacted).
 	 */
 	private long restoreBumpRevision;
-
-	/**
-	 * Whether to mark all revisions before the raised one as compacted, so that clients
-	 * restart their watches (etcdutl: --mark-compacted).
-	 */
-	private boolean restoreMarkCompacted;
 
 	/**
 	 * Writes to give up where two copies have diverged, by the names in the log. A name
@@ -95,13 +100,7 @@ public class StoreProperties {
 	 * 'kv.server.store.fsync' is 'interval' (etcd: --backend-batch-interval).
 	 */
 	@DurationUnit(ChronoUnit.MILLIS)
-	private Duration batchInterval = Duration.ofMillis(100);
-
-	/**
-	 * Maximum number of acknowledged writes that are not yet synced to disk when
-	 * 'kv.server.store.fsync' is 'interval' (etcd: --backend-batch-limit).
-	 */
-	private int batchLimit = 10000;
+	private Duration fsyncInterval = Duration.ofMillis(100);
 
 	@NestedConfigurationProperty
 	private final JdbcStoreProperties jdbc = new JdbcStoreProperties();
@@ -112,6 +111,14 @@ public class StoreProperties {
 
 	public void setType(@Nullable StoreType type) {
 		this.type = type;
+	}
+
+	public @Nullable String getName() {
+		return this.name;
+	}
+
+	public void setName(@Nullable String name) {
+		this.name = name;
 	}
 
 	public @Nullable String getDataDir() {
@@ -165,14 +172,6 @@ public class StoreProperties {
 		this.discardHistory = discardHistory;
 	}
 
-	public boolean isRestoreMarkCompacted() {
-		return this.restoreMarkCompacted;
-	}
-
-	public void setRestoreMarkCompacted(boolean restoreMarkCompacted) {
-		this.restoreMarkCompacted = restoreMarkCompacted;
-	}
-
 	public DataSize getBlockCacheSize() {
 		return this.blockCacheSize;
 	}
@@ -197,20 +196,12 @@ public class StoreProperties {
 		this.fsync = fsync;
 	}
 
-	public Duration getBatchInterval() {
-		return this.batchInterval;
+	public Duration getFsyncInterval() {
+		return this.fsyncInterval;
 	}
 
-	public void setBatchInterval(Duration batchInterval) {
-		this.batchInterval = batchInterval;
-	}
-
-	public int getBatchLimit() {
-		return this.batchLimit;
-	}
-
-	public void setBatchLimit(int batchLimit) {
-		this.batchLimit = batchLimit;
+	public void setFsyncInterval(Duration fsyncInterval) {
+		this.fsyncInterval = fsyncInterval;
 	}
 
 	public JdbcStoreProperties getJdbc() {
@@ -247,20 +238,14 @@ public class StoreProperties {
 	}
 
 	private StoreOptions.Builder bumpRevision(StoreOptions.Builder options, long amount) {
-		if (this.restoreMarkCompacted != amount > 0) {
-			throw new IllegalArgumentException(
-					"'kv.server.store.restore-mark-compacted' must be true if it is above 0, and false otherwise");
-		}
 		RestoreOptions restore = options.build().restore();
 		return (restore != null) ? options.restore(restore.toBuilder().bumpRevision(amount).build()) : options;
 	}
 
 	/** Interval and limit are checked even if they are not used. */
 	SyncPolicy syncPolicy() {
-		OptionsMapper.convert("kv.server.store.batch-interval", this.batchInterval,
-				() -> new SyncPolicy.Interval(this.batchInterval, 1));
-		SyncPolicy batches = OptionsMapper.convert("kv.server.store.batch-limit", this.batchLimit,
-				() -> new SyncPolicy.Interval(this.batchInterval, this.batchLimit));
+		SyncPolicy batches = OptionsMapper.convert("kv.server.store.fsync-interval", this.fsyncInterval,
+				() -> new SyncPolicy.Interval(this.fsyncInterval, UNSYNCED_WRITES_MAX));
 		return switch (this.fsync) {
 			case ALWAYS -> SyncPolicy.ALWAYS;
 			case INTERVAL -> batches;

@@ -40,7 +40,7 @@ public class TlsProperties {
 	/**
 	 * Allowed common names of client certificates. Any name is allowed when empty.
 	 */
-	private List<String> allowedCn = new ArrayList<>();
+	private List<String> allowedCommonNames = new ArrayList<>();
 
 	/**
 	 * Allowed host names and IP addresses of client certificates (etcd:
@@ -114,12 +114,12 @@ public class TlsProperties {
 		this.clientAuth = clientAuth;
 	}
 
-	public List<String> getAllowedCn() {
-		return this.allowedCn;
+	public List<String> getAllowedCommonNames() {
+		return this.allowedCommonNames;
 	}
 
-	public void setAllowedCn(List<String> allowedCn) {
-		this.allowedCn = allowedCn;
+	public void setAllowedCommonNames(List<String> allowedCommonNames) {
+		this.allowedCommonNames = allowedCommonNames;
 	}
 
 	public List<String> getAllowedHostnames() {

@@ -165,8 +165,9 @@ class KvServerTlsTests {
 	@Test
 	void everyPropertyActsOnItsOption(@TempDir Path directory) throws Exception {
 		Path crl = Files.createFile(directory.resolve("list.crl"));
-		this.withBundle.withPropertyValues("kv.server.tls.client-auth=optional", "kv.server.tls.allowed-cn=a,b",
-				"kv.server.tls.plaintext-on-same-port=true", "kv.server.tls.max-version=TLS1.2",
+		this.withBundle.withPropertyValues("kv.server.tls.client-auth=optional",
+				"kv.server.tls.allowed-common-names=a,b", "kv.server.tls.plaintext-on-same-port=true",
+				"kv.server.tls.max-version=TLS1.2",
 				"kv.server.tls.ciphers=TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305,TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256")
 			.run((context) -> {
 				TlsOptions tls = requireNonNull(context.getBean(KvServerOptions.class).port().tls());
@@ -194,8 +195,8 @@ class KvServerTlsTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "bundle, unknown", "bundle, keyless", "enabled, true", "allowed-cn, a", "allowed-hostnames, a",
-			"crl, nowhere.crl", "ciphers, TLS_ROT13", "provider, openssl" })
+	@CsvSource({ "bundle, unknown", "bundle, keyless", "enabled, true", "allowed-common-names, a",
+			"allowed-hostnames, a", "crl, nowhere.crl", "ciphers, TLS_ROT13", "provider, openssl" })
 	void invalidValueIsReportedWithItsProperty(String property, String value) {
 		String bundle = property.equals("enabled") ? "" : "kv.server.tls.bundle=kv";
 		this.contextRunner.withPropertyValues(bundle, "kv.server.tls." + property + "=" + value)
@@ -205,7 +206,7 @@ class KvServerTlsTests {
 	@ParameterizedTest
 	@CsvSource(delimiter = '|',
 			value = { "max-version | kv.server.tls.min-version=TLS1.3 | kv.server.tls.max-version=TLS1.2",
-					"allowed-hostnames | kv.server.tls.allowed-cn=a | kv.server.tls.allowed-hostnames=b",
+					"allowed-hostnames | kv.server.tls.allowed-common-names=a | kv.server.tls.allowed-hostnames=b",
 					"ciphers | kv.server.tls.min-version=TLS1.3 | kv.server.tls.ciphers=TLS_AES_128_GCM_SHA256",
 					"crl | kv.server.tls.client-auth=require | kv.server.tls.crl=nowhere.crl",
 					"client-auth | kv.server.tls.bundle=trustless | kv.server.tls.min-version=TLS1.2",

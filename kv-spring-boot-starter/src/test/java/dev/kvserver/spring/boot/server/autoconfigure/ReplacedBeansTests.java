@@ -63,10 +63,10 @@ class ReplacedBeansTests {
 	@Test
 	void beansHaveTheValuesOfTheProperties(@TempDir Path directory, CapturedOutput output) {
 		ApplicationContextRunner configured = this.runner.withPropertyValues("kv.server.store.data-dir=" + directory,
-				"kv.server.grpc.keepalive.interval=7m");
+				"kv.server.grpc.keepalive.time=7m");
 		configured.run((context) -> {
 			assertThat(context.getBean(StoreOptions.class).dataDirectory()).isEqualTo(directory);
-			assertThat(context.getBean(KeepaliveOptions.class).interval()).hasMinutes(7);
+			assertThat(context.getBean(KeepaliveOptions.class).time()).hasMinutes(7);
 		});
 		configured.withPropertyValues("kv.server.store.type=memory")
 			.run((context) -> assertThat(context.getBean(StoreOptions.class).dataDirectory()).isNull());
@@ -131,7 +131,7 @@ class ReplacedBeansTests {
 		assertRefused((options) -> options.store(StoreOptions.builder().dataDirectory(directory).build()),
 				"StoreOptions");
 		assertThat(directory).isEmptyDirectory();
-		KeepaliveOptions other = KeepaliveOptions.builder().minTime(Duration.ZERO).build();
+		KeepaliveOptions other = KeepaliveOptions.builder().permitTime(Duration.ZERO).build();
 		assertRefused((options) -> options.port(PortOptions.builder().keepalive(other).build()), "KeepaliveOptions");
 	}
 
@@ -156,9 +156,10 @@ class ReplacedBeansTests {
 
 	@Test
 	void replacedKeepalivePolicyHoldsOnAConnection() {
-		ApplicationContextRunner lenient = this.runner.withPropertyValues("kv.server.grpc.keepalive.min-time=0");
+		ApplicationContextRunner lenient = this.runner.withPropertyValues("kv.server.grpc.keepalive.permit.time=0");
 		lenient.run((context) -> assertThat(answerToPings(context)).isEqualTo("all are acknowledged"));
-		lenient.withBean(KeepaliveOptions.class, () -> KeepaliveOptions.builder().minTime(Duration.ofHours(1)).build())
+		lenient
+			.withBean(KeepaliveOptions.class, () -> KeepaliveOptions.builder().permitTime(Duration.ofHours(1)).build())
 			.run((context) -> assertThat(answerToPings(context)).endsWith("too_many_pings"));
 	}
 

@@ -62,7 +62,7 @@ class QueueMarkerTests {
 			this.client.put("queues/task" + i + "/format", "format-level=1");
 		}
 		this.client.put("queues/other/format", "of a stranger");
-		KvClient limited = this.instances.client(this.instances.store, (builder) -> builder.maxQueueBytes(1 << 20));
+		KvClient limited = this.instances.client(this.instances.store, (builder) -> builder.queueBudgetBytes(1 << 20));
 		KvQueue<String> mail = new KvQueues(limited).queue("mail", KvCodec.text());
 		await().ignoreExceptionsInstanceOf(KvException.class).until(() -> {
 			mail.queued().delete(mail.add("x"));

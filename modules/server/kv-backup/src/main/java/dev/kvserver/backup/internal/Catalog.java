@@ -170,7 +170,7 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 		Manifest head = head();
 		if (head != null && newOwner != null && !head.isBlank() && !head.writer().isConfiguredAs(newOwner)) {
 			throw refusal(("The backups at %s belong to the cluster %x, which has other peer URLs, another name or "
-					+ "another " + "'kv.cluster.token' (etcd: --initial-cluster-token). To start with a copy, set "
+					+ "another " + "'kv.server.store.name' (etcd: --initial-cluster-token). To start with a copy, set "
 					+ "'kv.backup.restore=read-only' (etcd: --backup-restore). To take its place, restore by hand")
 				.formatted(this.location, head.writer().clusterId()));
 		}

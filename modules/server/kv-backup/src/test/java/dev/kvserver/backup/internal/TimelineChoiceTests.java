@@ -105,7 +105,7 @@ class TimelineChoiceTests extends BackupFixture {
 		assertThatException().isThrownBy(() -> startAt("b", usual, null)).withMessageContaining("other peer URLs");
 		write(startAt("a", "orders", "data"), "second");
 		assertThatException().isThrownBy(() -> startAt("a", "staging", null))
-			.withMessageContaining("'kv.cluster.token'");
+			.withMessageContaining("'kv.server.store.name'");
 		write(startAt("b", "orders", null), "third");
 		assertThat(get(startAt("a", "orders", null), "k")).isEqualTo("third");
 	}

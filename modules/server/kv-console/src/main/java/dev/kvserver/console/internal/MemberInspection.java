@@ -168,9 +168,9 @@ final class MemberInspection {
 		KeepaliveOptions keepalive = this.options.port().keepalive();
 		return Settings.newBuilder()
 			.setDataDirectory((directory != null) ? directory.toAbsolutePath().toString() : "")
-			.setKeepaliveMinTimeMillis(keepalive.minTime().toMillis())
-			.setKeepalivePermitWithoutStream(keepalive.permitWithoutStream())
-			.setKeepaliveIntervalMillis(keepalive.interval().toMillis())
+			.setKeepaliveMinTimeMillis(keepalive.permitTime().toMillis())
+			.setKeepalivePermitWithoutStream(keepalive.permitWithoutCalls())
+			.setKeepaliveIntervalMillis(keepalive.time().toMillis())
 			.setKeepaliveTimeoutMillis(keepalive.timeout().toMillis())
 			.build();
 	}

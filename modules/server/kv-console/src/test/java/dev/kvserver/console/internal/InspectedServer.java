@@ -46,7 +46,11 @@ final class InspectedServer implements AutoCloseable {
 
 	InspectedServer(KvServerOptions.Builder builder, ServerInterceptor... added) {
 		KvServerOptions options = builder
-			.auth(AuthOptions.builder().token("simple").tokenTtl(AuthOptions.DEFAULTS.tokenTtl()).bcryptCost(4).build())
+			.auth(AuthOptions.builder()
+				.token("simple")
+				.tokenTimeToLive(AuthOptions.DEFAULTS.tokenTimeToLive())
+				.bcryptCost(4)
+				.build())
 			.build();
 		this.engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT), OwnLog.INSTANCE, () -> {
 		});

@@ -280,11 +280,11 @@ final class ServerOptions {
 			cost = defaultCost;
 		}
 		long seconds = this.values.number(EtcdFlag.AUTH_TOKEN_TTL);
-		Duration ttl = (seconds > 0) ? Duration.ofSeconds(seconds) : AuthOptions.DEFAULTS.tokenTtl();
+		Duration ttl = (seconds > 0) ? Duration.ofSeconds(seconds) : AuthOptions.DEFAULTS.tokenTimeToLive();
 		try {
 			return AuthOptions.builder()
 				.token(this.values.text(EtcdFlag.AUTH_TOKEN))
-				.tokenTtl(ttl)
+				.tokenTimeToLive(ttl)
 				.bcryptCost((int) cost)
 				.build();
 		}
@@ -307,8 +307,8 @@ final class ServerOptions {
 					this.values.number(EtcdFlag.MAX_REQUEST_BYTES)))
 			.maxConcurrentStreams((streams > STREAMS_MAX) ? 0 : (int) streams)
 			.keepalive(KeepaliveOptions.builder()
-				.minTime(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_MIN_TIME))
-				.interval(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_INTERVAL))
+				.permitTime(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_MIN_TIME))
+				.time(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_INTERVAL))
 				.timeout(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_TIMEOUT))
 				.build())
 			.httpAccess(HttpAccess.of(origins, this.values.texts(EtcdFlag.HOST_WHITELIST)))

@@ -222,7 +222,7 @@ final class ServerProcess {
 			}
 		}
 		boolean ofTokens = reason instanceof InvalidOptionException invalid
-				&& Set.of("auth.token", "auth.tokenTtl").contains(invalid.option());
+				&& Set.of("auth.token", "auth.tokenTimeToLive").contains(invalid.option());
 		return new FatalException(otherwise, "error",
 				ofTokens ? "auth: invalid auth options" : String.valueOf(reason.getMessage()));
 	}

@@ -148,7 +148,7 @@ class ClusterSafetyTests {
 		this.cluster.launch(2);
 		customize("test");
 		this.cluster.launch(0);
-		awaitLog(IdentityCheck.class.getName(), "'kv.cluster.token' (etcd: --initial-cluster-token)",
+		awaitLog(IdentityCheck.class.getName(), "'kv.server.store.name' (etcd: --initial-cluster-token)",
 				() -> this.cluster.launch(1));
 		put(0);
 		this.cluster.stop(2);

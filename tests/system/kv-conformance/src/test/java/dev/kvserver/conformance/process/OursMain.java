@@ -64,7 +64,7 @@ final class OursMain {
 			.watchProgressNotifyInterval(Duration.ofMillis(Long.parseLong(args[1])))
 			.auth(AuthOptions.builder()
 				.token(args[2])
-				.tokenTtl(AuthOptions.DEFAULTS.tokenTtl())
+				.tokenTimeToLive(AuthOptions.DEFAULTS.tokenTimeToLive())
 				.bcryptCost(BCRYPT_COST)
 				.build());
 		options.endpoints(HttpEndpoints.builder().pprof(true).build());

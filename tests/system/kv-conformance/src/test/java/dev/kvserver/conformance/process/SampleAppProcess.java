@@ -60,10 +60,11 @@ public final class SampleAppProcess extends RestartableProcess {
 
 	@Override
 	public void start() {
-		List<String> command = new ArrayList<>(List.of(
-				Path.of(System.getProperty("java.home"), "bin", "java").toString(), "--server.port=0",
-				"--kv.server.listen.addresses=127.0.0.1:0", "--kv.server.http.cors=*", "--kv.server.auth.bcrypt-cost=4",
-				"--sample.coordination.enabled=false", "--kv.server.interceptors.audit=false"));
+		List<String> command = new ArrayList<>(
+				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "--server.port=0",
+						"--kv.server.listen.addresses=127.0.0.1:0", "--kv.server.http.allowed-origins=*",
+						"--kv.server.auth.bcrypt-cost=4", "--sample.coordination.enabled=false",
+						"--kv.server.interceptors.audit=false"));
 		command.addAll(1, classes());
 		command.addAll(this.arguments);
 		run(command, READY, START_TIMEOUT);

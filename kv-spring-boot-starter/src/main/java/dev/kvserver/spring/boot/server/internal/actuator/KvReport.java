@@ -133,11 +133,10 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 	}
 
 	/** The values of {@link KeepaliveOptions}, in a form that can be written as JSON. */
-	public record Keepalive(Duration minTime, boolean permitWithoutStream, Duration interval, Duration timeout) {
+	public record Keepalive(Duration permitTime, boolean permitWithoutCalls, Duration time, Duration timeout) {
 
 		static Keepalive of(KeepaliveOptions options) {
-			return new Keepalive(options.minTime(), options.permitWithoutStream(), options.interval(),
-					options.timeout());
+			return new Keepalive(options.permitTime(), options.permitWithoutCalls(), options.time(), options.timeout());
 		}
 
 	}

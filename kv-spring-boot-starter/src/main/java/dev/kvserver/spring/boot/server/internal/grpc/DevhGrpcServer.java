@@ -122,10 +122,10 @@ public final class DevhGrpcServer implements ApplicationServer {
 		Environment environment = this.context.getEnvironment();
 		GrpcServerProperties properties = this.context.getBean(GrpcServerProperties.class);
 		if (!environment.containsProperty("grpc.server.permit-keep-alive-time")) {
-			properties.setPermitKeepAliveTime(policy.minTime());
+			properties.setPermitKeepAliveTime(policy.permitTime());
 		}
 		if (!environment.containsProperty("grpc.server.permit-keep-alive-without-calls")) {
-			properties.setPermitKeepAliveWithoutCalls(policy.permitWithoutStream());
+			properties.setPermitKeepAliveWithoutCalls(policy.permitWithoutCalls());
 		}
 	}
 

@@ -92,10 +92,10 @@ public final class SpringGrpcServer implements ApplicationServer {
 		Environment environment = this.context.getEnvironment();
 		GrpcServerProperties.Keepalive.Permit permit = properties().getKeepalive().getPermit();
 		if (!environment.containsProperty(PERMIT + "time")) {
-			permit.setTime(policy.minTime());
+			permit.setTime(policy.permitTime());
 		}
 		if (!environment.containsProperty(PERMIT + "without-calls")) {
-			permit.setWithoutCalls(policy.permitWithoutStream());
+			permit.setWithoutCalls(policy.permitWithoutCalls());
 		}
 	}
 

@@ -219,7 +219,7 @@ enum KvMeter {
 			"Started gRPC calls, including those of the JSON gateway."),
 	CALLS_HANDLED(COUNTER, "kv.grpc.calls.handled", "grpc_server_handled_total", "Completed gRPC calls by status."),
 	CALLS_DURATION(TIMER, "kv.grpc.calls.duration", "grpc_server_handling_seconds",
-			"Completed gRPC calls. Only with kv.server.http.metrics=extensive."),
+			"Completed gRPC calls. Only with kv.server.http.metrics-level=extensive."),
 	CLIENT_CALLS(COUNTER, "kv.grpc.clients.calls", "etcd_server_client_requests_total",
 			"Calls by the version of the client."),
 	MESSAGES_RECEIVED(COUNTER, "kv.grpc.messages.received", "grpc_server_msg_received_total", "Messages from clients."),

@@ -35,6 +35,8 @@ final class ClusterOptionsMapper {
 
 	private final String name;
 
+	private final String storeName;
+
 	private final StoreOptions store;
 
 	/** After how many entries the log is truncated, 0 for the default. */
@@ -43,15 +45,15 @@ final class ClusterOptionsMapper {
 	ClusterOptionsMapper(KvClusterProperties properties, KvServerOptions known) {
 		this.properties = properties;
 		this.name = known.name();
+		this.storeName = known.cluster().token();
 		this.store = known.store();
 		this.snapshotEntries = known.logEntriesMax();
 	}
 
 	/**
 	 * Creates the options of an instance with a database, which has no peers.
-	 * @param application the name of the application, which owns the tables by default
 	 */
-	static ClusterOptions ofDatabase(KvClusterProperties properties, String application) {
+	static ClusterOptions ofDatabase(KvClusterProperties properties, String storeName) {
 		Map<String, Boolean> ofMembers = new TreeMap<>(Map.of("members", !properties.getMembers().isEmpty(), "service",
 				StringUtils.hasText(properties.getService()), "discovery-srv",
 				StringUtils.hasText(properties.getDiscoverySrv()), "listen-addresses",
@@ -66,7 +68,7 @@ final class ClusterOptionsMapper {
 								+ "'dev.kvserver:kv-spring-boot-starter' and 'dev.kvserver:kv-server-raft'.");
 			}
 		});
-		return ClusterOptions.builder().token(properties.hasOwnToken() ? properties.getToken() : application).build();
+		return ClusterOptions.builder().token(storeName).build();
 	}
 
 	private Map<String, List<String>> self() {
@@ -116,11 +118,10 @@ final class ClusterOptionsMapper {
 		PortOptions port = security.port(addresses);
 		return ClusterOptions.builder()
 			.peerUrls(urls)
-			.token(this.properties.getToken())
+			.token(this.storeName)
 			.port(port)
 			.peers(peers)
 			.authAllowed(this.properties.isInsecure() || !port.acceptsClientsWithoutCertificate())
-			.maxLearners(this.properties.getMaxLearners())
 			.growth(growing ? peers(Map.of(this.name, urls)).existing(true).build() : null)
 			.build();
 	}

@@ -109,7 +109,7 @@ final class InitialMembers {
 		if (!all.isEmpty() && !allowed) {
 			throw new IllegalArgumentException(spares.containsKey(name)
 					? "'" + name + "' is beyond 'kv.cluster.size', which requires 'kv.cluster.autopilot'"
-					: "They do not contain this member: 'kv.cluster.name' is '" + name
+					: "They do not contain this member: 'kv.server.name' is '" + name
 							+ "'. If it is only a client of them, set 'kv.cluster.size'");
 		}
 		return new Replicas(voters, spares, all.get(name));

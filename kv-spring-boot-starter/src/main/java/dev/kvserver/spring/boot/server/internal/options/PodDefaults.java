@@ -98,8 +98,8 @@ public final class PodDefaults {
 		if (store.database() != null) {
 			// Names need not differ, but operators look for the pod in the list of
 			// instances.
-			if (this.kubernetes && cluster.getName() == null && server.getName() == null) {
-				cluster.setName(this.host.get().replaceFirst("\\..*", ""));
+			if (this.kubernetes && server.getName() == null) {
+				server.setName(this.host.get().replaceFirst("\\..*", ""));
 			}
 			return;
 		}
@@ -107,8 +107,8 @@ public final class PodDefaults {
 			logger.info("The pods of the Service '" + cluster.getService() + "' form a cluster");
 		}
 		if (StringUtils.hasText(cluster.getService())) {
-			if (cluster.getName() == null && server.getName() == null) {
-				name(cluster);
+			if (server.getName() == null) {
+				name(server, cluster);
 			}
 			if (server.getListen().getMetricsAddresses().isEmpty()) {
 				server.getListen().setMetricsAddresses(List.of(PROBES));
@@ -116,11 +116,11 @@ public final class PodDefaults {
 		}
 	}
 
-	private void name(KvClusterProperties cluster) {
+	private void name(KvServerProperties server, KvClusterProperties cluster) {
 		String qualified = this.host.get();
 		String name = qualified.replaceFirst("\\..*", "");
 		Matcher own = HOST.matcher(qualified);
-		cluster.setName(name);
+		server.setName(name);
 		// The Service can be named without the domains that the resolver adds.
 		boolean ofOtherService = own.matches() && !(own.group("service") + ".").startsWith(cluster.getService() + ".");
 		if (this.kubernetes && (ofOtherService || !InitialMembers.POD.matcher(name).matches())) {

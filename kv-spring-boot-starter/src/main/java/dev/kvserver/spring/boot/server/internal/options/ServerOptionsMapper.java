@@ -61,8 +61,8 @@ public final class ServerOptionsMapper {
 
 	/**
 	 * Creates the options without backups.
-	 * @param defaultName the name of the member, and of the owner of a database's tables,
-	 * if the properties have none
+	 * @param defaultName the name of the member, and of a store in a database, if the
+	 * properties have none
 	 * @param bundles the application's SSL bundles, {@code null} if it has none
 	 * @param store where the data is kept, which also decides the paths of generated
 	 * files
@@ -76,11 +76,12 @@ public final class ServerOptionsMapper {
 		KvServerOptions.Builder server = KvServerOptions.builder().store(store);
 		PortOptions.Builder port = PortOptions.builder().keepalive(keepalive);
 		properties.applyTo(server, port, defaultName);
+		String storeName = Objects.requireNonNullElse(properties.getStore().getName(),
+				(store.database() != null) ? defaultName : ClusterOptions.builder().build().token());
 		KvServerOptions known = OptionsMapper.of("kv.cluster", server.port(port.build()))
-			.set("name", cluster.getName(), KvServerOptions.Builder::name)
 			.set("peer-urls", cluster.getPeerUrls(),
 					(options, urls) -> options
-						.cluster(ClusterOptions.builder().peerUrls(urls).token(cluster.getToken()).build()))
+						.cluster(ClusterOptions.builder().peerUrls(urls).token(storeName).build()))
 			.get()
 			.build();
 		if (known.advertisedUrls().isEmpty() && properties.getListen().isEnabled()) {
@@ -89,7 +90,7 @@ public final class ServerOptionsMapper {
 		TlsOptions tls = TlsOptionsMapper.ofClients(properties.getTls(), bundles, known.store().dataDirectory(),
 				known.port(), known.advertisedUrls());
 		known = server.port(port.tls(tls).build()).build();
-		ClusterOptions options = (store.database() != null) ? ClusterOptionsMapper.ofDatabase(cluster, defaultName)
+		ClusterOptions options = (store.database() != null) ? ClusterOptionsMapper.ofDatabase(cluster, storeName)
 				: cluster(cluster, known, bundles);
 		PeerOptions peers = options.peers();
 		reportIf(peers == null && Objects.requireNonNullElse(cluster.getSize(), 1) > 1, "kv.cluster.size",

@@ -126,7 +126,7 @@ final class TlsOptionsMapper {
 		if (this.properties instanceof PeerTlsProperties peers) {
 			verifyMembers(peers);
 		}
-		set("allowed-cn", this.properties.getAllowedCn(), this.options::allowedCommonNames);
+		set("allowed-common-names", this.properties.getAllowedCommonNames(), this.options::allowedCommonNames);
 		set("allowed-hostnames", this.properties.getAllowedHostnames(), this.options::allowedHostnames);
 		set("crl", this.properties.getCrl(), (file) -> this.options.revocationList(Path.of(file)));
 		set("plaintext-on-same-port", this.properties.isPlaintextOnSamePort(), this.options::plaintextToo);

@@ -127,7 +127,7 @@ public final class ProtectionCheck {
 			return null;
 		}
 		if (!demanded.allowedCommonNames().isEmpty()) {
-			return "kv.server.tls.allowed-cn";
+			return "kv.server.tls.allowed-common-names";
 		}
 		if (!demanded.allowedHostnames().isEmpty()) {
 			return "kv.server.tls.allowed-hostnames";

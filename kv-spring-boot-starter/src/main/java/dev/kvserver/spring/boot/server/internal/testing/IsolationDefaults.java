@@ -48,13 +48,12 @@ public final class IsolationDefaults {
 			"kv.server.listen.advertise", "", ServerMode.PROPERTY, "standalone");
 
 	/** The server is not a member of the application's cluster. */
-	private static final Map<String, Object> CLUSTER = Map.ofEntries(entry("kv.cluster.name", ""),
-			entry("kv.cluster.members", ""), entry("kv.cluster.discovery-srv", ""), entry("kv.cluster.service", ""),
-			entry("kv.cluster.size", ""), entry("kv.cluster.autopilot", "true"),
-			entry("kv.cluster.start-timeout", "1m"), entry("kv.cluster.state", "new"),
-			entry("kv.cluster.force-new-cluster", ""), entry("kv.cluster.listen-addresses", ""),
-			entry("kv.cluster.peer-urls", "http://localhost:2380"), entry("kv.cluster.secret", ""),
-			entry("kv.cluster.previous-secret", ""));
+	private static final Map<String, Object> CLUSTER = Map.ofEntries(entry("kv.cluster.members", ""),
+			entry("kv.cluster.discovery-srv", ""), entry("kv.cluster.service", ""), entry("kv.cluster.size", ""),
+			entry("kv.cluster.autopilot", "true"), entry("kv.cluster.start-timeout", "1m"),
+			entry("kv.cluster.state", "new"), entry("kv.cluster.force-new-cluster", ""),
+			entry("kv.cluster.listen-addresses", ""), entry("kv.cluster.peer-urls", "http://localhost:2380"),
+			entry("kv.cluster.secret", ""), entry("kv.cluster.previous-secret", ""));
 
 	/** Clients use that server and do not log in. */
 	private static final Map<String, Object> CLIENT = Map.of("kv.client.endpoints", "", "kv.client.username", "",

@@ -74,7 +74,7 @@ class KvServerEndpointAutoConfigurationTests {
 	void reportHasTheStoreAndTheKeepalivePolicyInForce(@TempDir Path directory) {
 		this.contextRunner.withPropertyValues("management.endpoints.web.exposure.include=kv")
 			.withBean(StoreOptions.class, () -> StoreOptions.builder().dataDirectory(directory).build())
-			.withBean(KeepaliveOptions.class, () -> KeepaliveOptions.builder().interval(Duration.ofMinutes(7)).build())
+			.withBean(KeepaliveOptions.class, () -> KeepaliveOptions.builder().time(Duration.ofMinutes(7)).build())
 			.run((context) -> {
 				KvReport report = context.getBean(KvServerEndpoint.class).kv();
 				assertThat(report.store()).isEqualTo(new KvReport.Store("rocksdb", directory.toString(), null));
@@ -124,7 +124,8 @@ class KvServerEndpointAutoConfigurationTests {
 			.withPropertyValues("key=of-backups", "kv.backup.encryption-keys=${key},none", "aws=of-the-bucket",
 					"kv.backup.s3.secret-key=${aws}", "kv.backup.s3.access-key=of-the-account")
 			.withPropertyValues("variable=" + secret, "kv.cluster.secret=${variable}",
-					"kv.cluster.previous-secret=" + previous, "command=app --secret=" + secret, "kv.cluster.token=blue")
+					"kv.cluster.previous-secret=" + previous, "command=app --secret=" + secret,
+					"kv.server.store.name=blue")
 			.run((context) -> {
 				List<SanitizingFunction> functions = context.getBeanProvider(SanitizingFunction.class)
 					.stream()

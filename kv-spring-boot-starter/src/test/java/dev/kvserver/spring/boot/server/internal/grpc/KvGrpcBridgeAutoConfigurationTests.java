@@ -194,7 +194,7 @@ class KvGrpcBridgeAutoConfigurationTests {
 
 	private ApplicationContextRunner permittingAllPings() {
 		return this.contextRunner.withBean(KeepaliveOptions.class,
-				() -> KeepaliveOptions.builder().minTime(Duration.ZERO).build());
+				() -> KeepaliveOptions.builder().permitTime(Duration.ZERO).build());
 	}
 
 	@Test

@@ -74,7 +74,7 @@ class KvServerMetricsAutoConfigurationTests {
 
 	@Test
 	void everyMeterHasAMetricOfItsType() {
-		this.contextRunner.withPropertyValues("kv.server.http.metrics=extensive").run((context) -> {
+		this.contextRunner.withPropertyValues("kv.server.http.metrics-level=extensive").run((context) -> {
 			KvServer server = context.getBean(KvServer.class);
 			for (KvMeter meter : OF_SINGLE_SERVER) {
 				MetricFamily family = requireNonNull(ServerInternals.of(server).metric(meter.family()), meter.family());
@@ -97,7 +97,7 @@ class KvServerMetricsAutoConfigurationTests {
 	void eachSeriesOfAUsedServerHasAMeterWithItsValue() {
 		this.contextRunner.withConfiguration(AutoConfigurations.of(KvServerTransportAutoConfiguration.class))
 			.withBean(SimpleMeterRegistry.class)
-			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0", "kv.server.http.metrics=extensive")
+			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0", "kv.server.http.metrics-level=extensive")
 			.run((context) -> {
 				MeterRegistry registry = context.getBean(MeterRegistry.class);
 				KvServer server = context.getBean(KvServer.class);

@@ -53,7 +53,7 @@ class MetersPageTests {
 						KvClientMetricsAutoConfiguration.class, MetricsAutoConfiguration.class,
 						JvmMetricsAutoConfiguration.class, SystemMetricsAutoConfiguration.class))
 		.withBean(SimpleMeterRegistry.class)
-		.withPropertyValues("kv.server.http.metrics=extensive");
+		.withPropertyValues("kv.server.http.metrics-level=extensive");
 
 	@Test
 	@EnabledOnOs(OS.LINUX)

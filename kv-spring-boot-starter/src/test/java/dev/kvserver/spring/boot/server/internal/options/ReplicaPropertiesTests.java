@@ -41,7 +41,7 @@ class ReplicaPropertiesTests {
 
 	@Test
 	void firstOfTheListVoteAndOthersNeedNoDataDirectory() {
-		KvServerOptions options = options("machine", LIST, "cluster.size=2", "cluster.name=b");
+		KvServerOptions options = options("machine", LIST, "cluster.size=2", "server.name=b");
 		assertThat(peers(options).initialMembers()).containsOnlyKeys("c", "a");
 		assertThat(autopilot(options).spares()).containsOnlyKeys("b");
 		assertThat(options.cluster().port().addresses()).hasSize(1);
@@ -50,9 +50,9 @@ class ReplicaPropertiesTests {
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
 	void propertiesThatDoNotReachTheServerAreReported(CapturedOutput output) {
-		options("machine", LIST, DATA, "cluster.name=a", "cluster.size=3", "cluster.force-new-cluster=b");
+		options("machine", LIST, DATA, "server.name=a", "cluster.size=3", "cluster.force-new-cluster=b");
 		assertThat(output).doesNotContain("has no effect");
-		options("machine", LIST, DATA, "cluster.name=a", "cluster.autopilot=false", "cluster.force-new-cluster=b");
+		options("machine", LIST, DATA, "server.name=a", "cluster.autopilot=false", "cluster.force-new-cluster=b");
 		options("machine", "cluster.size=3", "server.store.type=memory", "server.store.restore-from=a.db");
 		assertThat(output).contains("force-new-cluster' has no effect now, since it names another member",
 				"size' has no effect now, since this server forms no cluster",
@@ -61,7 +61,7 @@ class ReplicaPropertiesTests {
 
 	@Test
 	void replicaThatIsNotListedIsAClientWithoutAPeerPort() {
-		KvServerOptions options = options("machine", LIST, "cluster.size=3", "cluster.name=other");
+		KvServerOptions options = options("machine", LIST, "cluster.size=3", "server.name=other");
 		assertThat(peers(options).initialMembers()).containsOnlyKeys("a", "b", "c");
 		assertThat(autopilot(options).spares()).isEmpty();
 		assertThat(options.cluster().port().addresses()).isEmpty();
@@ -72,7 +72,7 @@ class ReplicaPropertiesTests {
 		String data = "server.store.data-dir=" + this.directory.resolve("data");
 		KvServer.open(options("machine", data)).close();
 		assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
-			.isThrownBy(() -> options("machine", LIST, data, "cluster.size=3", "cluster.name=aa"))
+			.isThrownBy(() -> options("machine", LIST, data, "cluster.size=3", "server.name=aa"))
 			.withMessageContaining("They do not contain 'aa', which has data");
 	}
 
@@ -110,7 +110,7 @@ class ReplicaPropertiesTests {
 	void onlyTheNamedMemberIsForcedWithoutAutopilot(String name, String forced, boolean expected) {
 		String data = "server.store.data-dir=" + this.directory.resolve("data");
 		KvServer.open(options("machine", data)).close();
-		assertThat(peers(options("machine", LIST, data, "cluster.autopilot=false", "cluster.name=" + name,
+		assertThat(peers(options("machine", LIST, data, "cluster.autopilot=false", "server.name=" + name,
 				"cluster.force-new-cluster=" + forced))
 			.forceNewCluster()).isEqualTo(expected);
 	}
@@ -130,7 +130,6 @@ class ReplicaPropertiesTests {
 			app-0 | force-new-cluster=ap-1      | force-new-cluster | the name of the one member
 			app-0 | start-timeout=-1s           | start-timeout     | negative
 			app-3 | autopilot=false             | service           | 'kv.cluster.autopilot'
-			app-0 | name=app                    | service           | such as 'app-0'
 			""")
 	void mistakeInThePodsIsReported(String pod, String mistake, String property, String reason) {
 		assertInvalid(property, reason, pod + "." + SERVICE, DATA, "cluster." + mistake);
@@ -145,7 +144,12 @@ class ReplicaPropertiesTests {
 			aa | autopilot=true         | members           | do not contain this member
 			""")
 	void mistakeInAListIsReported(String name, String mistake, String property, String reason) {
-		assertInvalid(property, reason, "machine", LIST, DATA, "cluster.name=" + name, "cluster." + mistake);
+		assertInvalid(property, reason, "machine", LIST, DATA, "server.name=" + name, "cluster." + mistake);
+	}
+
+	@Test
+	void nameThatNoPodHasIsReported() {
+		assertInvalid("service", "such as 'app-0'", "app-0." + SERVICE, DATA, "server.name=app");
 	}
 
 	@Test
@@ -155,7 +159,7 @@ class ReplicaPropertiesTests {
 
 	@Test
 	void majorityDoesNotFormAClusterForTheAutopilot() {
-		assertInvalid("start-with-majority", "'kv.cluster.autopilot=false'", "machine", LIST, DATA, "cluster.name=a",
+		assertInvalid("start-with-majority", "'kv.cluster.autopilot=false'", "machine", LIST, DATA, "server.name=a",
 				"cluster.start-with-majority=true");
 	}
 

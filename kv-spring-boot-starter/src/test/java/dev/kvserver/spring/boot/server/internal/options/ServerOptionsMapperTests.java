@@ -56,7 +56,7 @@ class ServerOptionsMapperTests {
 			"management.endpoint.kvadmin.cache.time-to-live", "management.info.kv.enabled", "kv.server.store.type",
 			"kv.server.lifecycle.phase", "kv.server.lifecycle.drain-phase", "management.health.kv.enabled",
 			"kv.server.tls.enabled", "kv.server.tls.bundle", "kv.server.tls.provider", "kv.server.tls.client-auth",
-			"kv.server.tls.allowed-cn", "kv.server.tls.allowed-hostnames", "kv.server.tls.crl",
+			"kv.server.tls.allowed-common-names", "kv.server.tls.allowed-hostnames", "kv.server.tls.crl",
 			"kv.server.tls.plaintext-on-same-port", "kv.server.tls.min-version", "kv.server.tls.max-version",
 			"kv.server.tls.ciphers", "kv.cluster.start-timeout", "kv.cluster.discovery-srv",
 			"kv.cluster.discovery-srv-name", "kv.cluster.secret", "kv.cluster.previous-secret", "kv.cluster.insecure",
@@ -81,11 +81,10 @@ class ServerOptionsMapperTests {
 						Map.of("app-0", List.of("http://app-0.app:2380"), "app-1", List.of("http://app-1.app:2380"),
 								"app-2", List.of("http://app-2.app:2380")),
 						peers(PeerOptions::initialMembers),
-						Map.of("cluster.name", "app-1", "store.data-dir", "d", "cluster.insecure", "true")),
-				new Case("cluster.name", "b", "b", KvServerOptions::name, Map.of("name", "a")),
+						Map.of("name", "app-1", "store.data-dir", "d", "cluster.insecure", "true")),
 				new Case("cluster.size", "2", 2, peers((peers) -> peers.initialMembers().size()),
-						Map.of("cluster.service", "app", "cluster.name", "app-1", "store.data-dir", "d",
-								"cluster.insecure", "true")),
+						Map.of("cluster.service", "app", "name", "app-1", "store.data-dir", "d", "cluster.insecure",
+								"true")),
 				new Case("cluster.state", "existing", true, peers(PeerOptions::existing), others),
 				new Case("cluster.election-timeout", "2s", Duration.ofSeconds(2), peers(PeerOptions::electionTimeout),
 						others),
@@ -94,11 +93,8 @@ class ServerOptionsMapperTests {
 				new Case("cluster.start-with-majority", "true", true, peers(PeerOptions::startWithMajority),
 						Map.of("name", "a", "store.data-dir", "d", "cluster.members",
 								"a=http://127.0.0.1:1,b=http://b:1", "cluster.autopilot", "false")),
-				new Case("cluster.strict-reconfig-check", "false", false, peers(PeerOptions::strictReconfigCheck),
-						others),
 				new Case("cluster.corrupt-check-interval", "1m", Duration.ofMinutes(1),
 						peers(PeerOptions::corruptCheckInterval), others),
-				new Case("cluster.max-learners", "2", 2, (options) -> options.cluster().maxLearners()),
 				new Case("cluster.catch-up-entries", "5000", 5_000, peers(PeerOptions::catchUpEntries), others),
 				new Case("cluster.initial-corrupt-check", "true", true, peers(PeerOptions::initialCorruptCheck),
 						others),
@@ -128,7 +124,7 @@ class ServerOptionsMapperTests {
 						(options) -> options.cluster().peerUrls()),
 				new Case("cluster.listen-addresses", "127.0.0.1:2380", List.of(loopback(2380)),
 						(options) -> options.cluster().port().addresses()),
-				new Case("cluster.token", "blue", "blue", (options) -> options.cluster().token()),
+				new Case("store.name", "blue", "blue", (options) -> options.cluster().token()),
 				new Case("listen.addresses", "127.0.0.1:1,*:2", List.of(loopback(1), new InetSocketAddress(2)),
 						port(PortOptions::addresses)),
 				new Case("listen.advertise", "http://kv:1", List.of("http://kv:1"), KvServerOptions::advertisedUrls),
@@ -139,8 +135,6 @@ class ServerOptionsMapperTests {
 				new Case("in-process.enabled", "true", "kv", KvServerOptions::inProcessName),
 				new Case("in-process.name", "flags", "flags", KvServerOptions::inProcessName,
 						Map.of("in-process.enabled", "true")),
-				new Case("listen.reuse-port", "true", true, port((port) -> port.reusePort())),
-				new Case("listen.reuse-address", "false", false, port((port) -> port.reuseAddress())),
 				new Case("grpc.max-request-size", "2MB", 2_097_152, port((port) -> port.maxRequestBytes())),
 				new Case("grpc.max-metadata-size", "8KB", 8_192, port((port) -> port.maxMetadataBytes())),
 				new Case("grpc.max-concurrent-streams", "7", 7, port((port) -> port.maxConcurrentStreams())),
@@ -153,12 +147,11 @@ class ServerOptionsMapperTests {
 				new Case("grpc.transport", "nio", PortTransport.NIO, port((port) -> port.transport())),
 				new Case("grpc.event-loop-threads", "3", 3, port((port) -> port.eventLoopThreads())),
 				new Case("grpc.reflection", "true", true, port(PortOptions::reflection)),
-				new Case("grpc.keepalive.min-time", "1", Duration.ofSeconds(1),
-						port((port) -> port.keepalive().minTime())),
-				new Case("grpc.keepalive.permit-without-stream", "false", false,
-						port((port) -> port.keepalive().permitWithoutStream())),
-				new Case("grpc.keepalive.interval", "60", Duration.ofMinutes(1),
-						port((port) -> port.keepalive().interval())),
+				new Case("grpc.keepalive.permit.time", "1", Duration.ofSeconds(1),
+						port((port) -> port.keepalive().permitTime())),
+				new Case("grpc.keepalive.permit.without-calls", "false", false,
+						port((port) -> port.keepalive().permitWithoutCalls())),
+				new Case("grpc.keepalive.time", "60", Duration.ofMinutes(1), port((port) -> port.keepalive().time())),
 				new Case("grpc.keepalive.timeout", "9", Duration.ofSeconds(9),
 						port((port) -> port.keepalive().timeout())));
 	}
@@ -169,15 +162,14 @@ class ServerOptionsMapperTests {
 				new Case("http.version-endpoint", "false", false, (options) -> options.endpoints().version()),
 				new Case("http.health-endpoint", "false", false, (options) -> options.endpoints().health()),
 				new Case("http.metrics-endpoint", "false", false, (options) -> options.endpoints().metrics()),
-				new Case("http.metrics", "extensive", MetricsLevel.EXTENSIVE,
+				new Case("http.metrics-level", "extensive", MetricsLevel.EXTENSIVE,
 						(options) -> options.endpoints().metricsLevel()),
 				new Case("http.open-metrics", "true", true, (options) -> options.endpoints().openMetrics()),
 				new Case("http.debug-vars", "false", false, (options) -> options.endpoints().debugVars()),
 				new Case("http.pprof", "true", true, (options) -> options.endpoints().pprof()),
-				new Case("http.log-endpoint", "true", true, (options) -> options.endpoints().logLevels() != null),
-				new Case("http.cors", "http://a:1,http://b:2", Set.of("http://a:1", "http://b:2"),
+				new Case("http.allowed-origins", "http://a:1,http://b:2", Set.of("http://a:1", "http://b:2"),
 						port((options) -> options.httpAccess().origins())),
-				new Case("http.host-whitelist", "kv,localhost", Set.of("kv", "localhost"),
+				new Case("http.allowed-hosts", "kv,localhost", Set.of("kv", "localhost"),
 						port((options) -> options.httpAccess().hosts())),
 				new Case("http.idle-timeout", "30", Duration.ofSeconds(30), port(PortOptions::httpIdleTimeout)));
 	}
@@ -186,7 +178,8 @@ class ServerOptionsMapperTests {
 		return List.of(new Case("tls.auto", "true", true, (options) -> options.port().tls() != null),
 				new Case("auth.token", "jwt,sign-method=HS256,priv-key=pom.xml",
 						"jwt,sign-method=HS256,priv-key=pom.xml", (options) -> options.auth().token()),
-				new Case("auth.token-ttl", "30", Duration.ofSeconds(30), (options) -> options.auth().tokenTtl()),
+				new Case("auth.token-time-to-live", "30", Duration.ofSeconds(30),
+						(options) -> options.auth().tokenTimeToLive()),
 				new Case("auth.bcrypt-cost", "12", 12, (options) -> options.auth().bcryptCost()),
 				new Case("store.data-dir", "d", Path.of("d"), (options) -> options.store().dataDirectory()),
 				new Case("store.wal-dir", "w", Path.of("w"), (options) -> options.store().walDirectory(),
@@ -196,36 +189,23 @@ class ServerOptionsMapperTests {
 				new Case("store.restore-bump-revision", "9",
 						RestoreOptions.builder(Path.of("f")).bumpRevision(9).build(),
 						(options) -> options.store().restore(),
-						Map.of("store.data-dir", "d", "store.restore-from", "f", "store.restore-mark-compacted",
-								"true")),
-				new Case("store.restore-mark-compacted", "true",
-						RestoreOptions.builder(Path.of("f")).bumpRevision(8).build(),
-						(options) -> options.store().restore(),
-						Map.of("store.data-dir", "d", "store.restore-from", "f", "store.restore-bump-revision", "8")),
+						Map.of("store.data-dir", "d", "store.restore-from", "f")),
 				new Case("memory", "100MB", 104_857_600L, KvServerOptions::memoryBytes),
 				new Case("store.block-cache-size", "6MB", 6_291_456L, (options) -> options.store().blockCacheBytes()),
 				new Case("store.discard-history", "5f3a9c01d2e4b687-29", List.of("5f3a9c01d2e4b687-29"),
 						(options) -> options.store().discardedBranches()),
 				new Case("store.quota", "7MB", 7_340_032L, (options) -> options.store().quotaBytes()),
 				new Case("snapshot.count", "100", 100, KvServerOptions::logEntriesMax),
-				new Case("snapshot.max-wals", "1", 1, KvServerOptions::logFilesMax),
 				new Case("compaction.mode", "revision", new CompactionPolicy.Revisions(30),
 						(options) -> options.compactionPolicy(), Map.of("compaction.retention", "30")),
 				new Case("compaction.retention", "30m", new CompactionPolicy.Periodic(Duration.ofMinutes(30)),
 						(options) -> options.compactionPolicy()),
-				new Case("compaction.batch-limit", "17", 17, (options) -> options.compactionBatchLimit()),
 				new Case("watch.progress-notify-interval", "2", Duration.ofSeconds(2),
 						KvServerOptions::watchProgressNotifyInterval),
 				new Case("store.fsync", "never", SyncPolicy.NEVER, (options) -> options.sync()),
-				new Case("store.batch-interval", "7", new SyncPolicy.Interval(Duration.ofMillis(7), 10_000),
+				new Case("store.fsync-interval", "7", new SyncPolicy.Interval(Duration.ofMillis(7), 10_000),
 						(options) -> options.sync(), Map.of("store.fsync", "interval")),
-				new Case("store.batch-limit", "8", new SyncPolicy.Interval(Duration.ofMillis(100), 8),
-						(options) -> options.sync(), Map.of("store.fsync", "interval")),
-				new Case("compaction.sleep-interval", "9", Duration.ofMillis(9),
-						(options) -> options.compactionPause()),
 				new Case("lease.checkpoint", "false", false, KvServerOptions::leaseCheckpoint),
-				new Case("lease.checkpoint-persist", "true", true, KvServerOptions::leaseCheckpointPersist,
-						Map.of("lease.checkpoint", "true")),
 				new Case("grpc.health", "false", false, (options) -> options.healthService()),
 				new Case("election.enabled", "false", false, (options) -> options.electionService()),
 				new Case("lock.enabled", "false", false, (options) -> options.lockService()),
@@ -259,13 +239,6 @@ class ServerOptionsMapperTests {
 	}
 
 	@Test
-	void persistentCheckpointsRequireCheckpoints() {
-		assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
-			.isThrownBy(() -> options(Map.of("lease.checkpoint", "false", "lease.checkpoint-persist", "true")))
-			.satisfies((ex) -> assertThat(ex.getName()).isEqualTo("kv.server.lease.checkpoint-persist"));
-	}
-
-	@Test
 	void everyPropertyIsTested() {
 		Set<String> tested = new TreeSet<>(TESTED_ELSEWHERE);
 		cases().forEach((each) -> tested.add(fullName(each.property())));
@@ -286,14 +259,12 @@ class ServerOptionsMapperTests {
 			"listen.addresses, ''", "grpc.max-request-size, 0B", "grpc.max-request-size, 4GB",
 			"grpc.max-metadata-size, 0B", "grpc.max-metadata-size, 2GB", "grpc.max-concurrent-streams, -1",
 			"grpc.max-txn-ops, 0", "grpc.handshake-timeout, 0s", "grpc.event-loop-threads, -1",
-			"grpc.keepalive.min-time, -1s", "grpc.keepalive.interval, -1s", "grpc.keepalive.timeout, 0s",
+			"grpc.keepalive.permit.time, -1s", "grpc.keepalive.time, -1s", "grpc.keepalive.timeout, 0s",
 			"http.idle-timeout, 0s", "store.wal-dir, w", "store.restore-from, f", "store.block-cache-size, -1B",
 			"compaction.retention, x", "compaction.retention, 1ms", "compaction.retention, 999999999999999999",
-			"compaction.retention, 876001", "compaction.batch-limit, 0", "compaction.sleep-interval, -1ms",
-			"compaction.sleep-interval, 2h", "store.batch-interval, 0ms", "store.batch-interval, 2h",
-			"store.batch-limit, 0", "snapshot.count, -1", "snapshot.max-wals, -1", "watch.progress-notify-interval, 0s",
-			"warnings.apply-duration, 0s", "warnings.request-duration, 0s", "lifecycle.shutdown-grace, -1s",
-			"lifecycle.recovery-timeout, 0s" })
+			"compaction.retention, 876001", "store.fsync-interval, 0ms", "store.fsync-interval, 2h",
+			"snapshot.count, -1", "watch.progress-notify-interval, 0s", "warnings.apply-duration, 0s",
+			"warnings.request-duration, 0s", "lifecycle.shutdown-grace, -1s", "lifecycle.recovery-timeout, 0s" })
 	void invalidValueIsReportedWithTheNameOfItsProperty(String property, String value) {
 		assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
 			.isThrownBy(() -> options(Map.of(property, value)))
@@ -306,7 +277,7 @@ class ServerOptionsMapperTests {
 	@Test
 	void contradictoryValuesAreReported() {
 		Map<String, Map<String, String>> invalid = Map.of("store.restore-bump-revision",
-				Map.of("store.data-dir", "d", "store.restore-from", "f", "store.restore-bump-revision", "8"),
+				Map.of("store.data-dir", "d", "store.restore-from", "f", "store.restore-bump-revision", "-8"),
 				"in-process.name", Map.of("in-process.enabled", "true", "in-process.name", " "), "http.enabled",
 				Map.of("http.enabled", "false", "listen.http-addresses", "127.0.0.1:0"));
 		invalid.forEach(
@@ -344,7 +315,7 @@ class ServerOptionsMapperTests {
 
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """
-			a=http://a:1,b=http://b:1 | d | 'kv.cluster.name'
+			a=http://a:1,b=http://b:1 | d | 'kv.server.name'
 			default=http://a:1,b=http://b:1 | | 'kv.server.store.data-dir'
 			http://a:1 | d | 'name=URL'
 			default=ftp://a:1 | d | URL scheme must be http

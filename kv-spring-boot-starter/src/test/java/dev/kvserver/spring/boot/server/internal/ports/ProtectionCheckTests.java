@@ -82,7 +82,7 @@ class ProtectionCheckTests {
 
 	@Test
 	void adviceLeadsToAServerThatDemandsCertificates() {
-		this.asAdvised.withPropertyValues("kv.server.tls.allowed-cn=a", "kv.server.tls.min-version=TLS1.3")
+		this.asAdvised.withPropertyValues("kv.server.tls.allowed-common-names=a", "kv.server.tls.min-version=TLS1.3")
 			.run((context) -> {
 				int port = context.getBean(GrpcServerLifecycle.class).getPort();
 				try (GrpcClient known = client(port, OURS.issue("CN=a"));
@@ -97,7 +97,7 @@ class ProtectionCheckTests {
 
 	@Test
 	void serverThatIsBuiltInCodeOnlyServesWhomTheClientPortWouldServe() {
-		this.withCertificates.withPropertyValues("kv.server.tls.allowed-cn=a").run((context) -> {
+		this.withCertificates.withPropertyValues("kv.server.tls.allowed-common-names=a").run((context) -> {
 			BindableService service = context.getBean("kvKvService", BindableService.class);
 			InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 			Server plain = NettyServerBuilder.forAddress(any).addService(service).build().start();
@@ -213,7 +213,7 @@ class ProtectionCheckTests {
 		WebApplicationContextRunner secured = open.withPropertyValues("server.ssl.bundle=kv",
 				"server.ssl.client-auth=need");
 		assertStarts(secured);
-		assertRefused(secured.withPropertyValues("kv.server.tls.allowed-cn=a"), "tls.allowed-cn");
+		assertRefused(secured.withPropertyValues("kv.server.tls.allowed-common-names=a"), "tls.allowed-common-names");
 		assertRefused(secured.withPropertyValues("kv.server.tls.allowed-hostnames=a"), "tls.allowed-hostnames");
 		assertRefused(secured.withPropertyValues("kv.server.tls.min-version=TLS1.3"), "tls.min-version");
 		assertStarts(secured.withPropertyValues("kv.server.tls.min-version=TLS1.3",

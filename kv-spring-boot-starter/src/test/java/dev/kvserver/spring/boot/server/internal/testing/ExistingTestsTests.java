@@ -53,7 +53,7 @@ class ExistingTestsTests {
 
 		@DynamicPropertySource
 		static void name(DynamicPropertyRegistry registry) {
-			registry.add("kv.cluster.name", () -> "second");
+			registry.add("kv.server.name", () -> "second");
 		}
 
 		@Test

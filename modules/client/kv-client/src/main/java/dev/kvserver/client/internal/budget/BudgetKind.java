@@ -18,7 +18,7 @@ public enum BudgetKind {
 
 	/** The property that sets the limit. */
 	public String property() {
-		return "kv.client.limits." + this.tag;
+		return "kv.client.budgets." + this.tag;
 	}
 
 }

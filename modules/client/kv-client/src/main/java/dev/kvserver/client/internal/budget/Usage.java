@@ -115,7 +115,7 @@ record Usage(List<SpaceLimit> resources, long keys, LongUnaryOperator limit) {
 				limitBytes(resource) >> 10);
 		if (isCrowded(resource)) {
 			return own + "Other keys and history take " + 100 * othersBytes(resource) / resource.getCapacityBytes()
-					+ " % of the store. Delete keys and compact the history, lower 'kv.client.limits', or raise "
+					+ " % of the store. Delete keys and compact the history, lower 'kv.client.budgets', or raise "
 					+ enlarge;
 		}
 		return own + "If they need more, raise '" + kind.property() + "' (up to three quarters of the store), or "

@@ -89,8 +89,8 @@ class LimitTests {
 
 	@Test
 	void higherLimitTakesMoreItems() {
-		try (KvClient low = builder().maxQueueBytes(MEGABYTE).build();
-				KvClient high = builder().maxQueueBytes(2 * MEGABYTE).build()) {
+		try (KvClient low = builder().queueBudgetBytes(MEGABYTE).build();
+				KvClient high = builder().queueBudgetBytes(2 * MEGABYTE).build()) {
 			fill(queue(low));
 			assertThat(queue(low).size()).isBetween(20L, 23L);
 			fill(queue(high));
@@ -175,7 +175,7 @@ class LimitTests {
 	private static void fill(KvQueue<String> queue) {
 		assertThatExceptionOfType(OverBudgetException.class)
 			.isThrownBy(() -> IntStream.range(0, 100).forEach((item) -> queue.add(ITEM)))
-			.withMessageContaining("raise 'kv.client.limits.queues'");
+			.withMessageContaining("raise 'kv.client.budgets.queues'");
 	}
 
 	private Budget sessions() {

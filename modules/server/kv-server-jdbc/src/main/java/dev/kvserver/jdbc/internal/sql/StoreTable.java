@@ -143,7 +143,7 @@ public final class StoreTable {
 			throw new DatabaseStoreException("""
 					The store in %s belongs to the application '%s', and this one is '%s'. For a store of its own, \
 					set 'kv.server.store.jdbc.table-prefix' (the command: --database-table-prefix). To share the \
-					store, or after a change of the name, set 'kv.cluster.token' (the command: \
+					store, or after a change of the name, set 'kv.server.store.name' (the command: \
 					--initial-cluster-token) to '%s'""".formatted(this.connection.database().location(), owner, token,
 					owner), null);
 		}

@@ -121,7 +121,7 @@ final class ReplicaPoller implements AutoCloseable {
 	private String refusal(ReplicaState self, String url, ReplicaState other, boolean withSpares) {
 		boolean sameCluster = self.getHasData() && self.getClusterId() == other.getClusterId();
 		if (!this.anyToken && !sameCluster && !other.getToken().equals(self.getToken())) {
-			return "it has another 'kv.cluster.token' (etcd: --initial-cluster-token)";
+			return "it has another 'kv.server.store.name' (etcd: --initial-cluster-token)";
 		}
 		// During discovery, the URL can be a Kubernetes Service that leads to any pod.
 		boolean searching = withSpares && self.getVotersCount() == 0 && !other.getVacant();

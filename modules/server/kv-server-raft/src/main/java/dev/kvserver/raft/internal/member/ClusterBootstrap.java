@@ -209,7 +209,7 @@ public final class ClusterBootstrap {
 				.formatted(cluster.url, cluster.clusterId), MembershipException.JOIN);
 		}
 		return new MembershipException(
-				("'kv.cluster.token' (etcd: --initial-cluster-token) is '%s', but the cluster of the member at "
+				("'kv.server.store.name' (etcd: --initial-cluster-token) is '%s', but the cluster of the member at "
 						+ "%s has another token")
 					.formatted(this.options.token(), cluster.url),
 				"Set the token of the other members. If this member was added to the cluster later, set "

@@ -191,7 +191,7 @@ public final class PeerService {
 			String reason = OTHER_CLUSTER + ": set the same "
 					+ (Long.toHexString(self.memberId()).equals(headers.get(PeerMethods.TO))
 							? "'kv.cluster.members' (etcd: --initial-cluster)"
-							: "'kv.cluster.token' (etcd: --initial-cluster-token) and peer URLs")
+							: "'kv.server.store.name' (etcd: --initial-cluster-token) and peer URLs")
 					+ " for all members of a new cluster";
 			return receiver.requests().leading().hasData() ? new PeerRefusal(Kind.OTHER_CLUSTER, reason)
 					: new PeerRefusal(Kind.OTHER_NEW_CLUSTER, reason + "; it has no data yet");

@@ -67,7 +67,7 @@ public final class PeerPort implements AutoCloseable {
 		return options.toBuilder()
 			.maxRequestBytes(bytesMax)
 			.windowBytes((int) window)
-			.keepalive(options.keepalive().toBuilder().interval(PING_INTERVAL).timeout(HANDSHAKE_TIMEOUT).build())
+			.keepalive(options.keepalive().toBuilder().time(PING_INTERVAL).timeout(HANDSHAKE_TIMEOUT).build())
 			.handshakeTimeout(Collections.max(List.of(options.handshakeTimeout(), HANDSHAKE_TIMEOUT)))
 			.build();
 	}

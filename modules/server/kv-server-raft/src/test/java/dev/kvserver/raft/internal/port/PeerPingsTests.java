@@ -21,15 +21,15 @@ class PeerPingsTests {
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 2 })
 	void aReplicaThatHasVanishedIsNoticedWithinTwoMinutes(int configuredHours) {
-		KeepaliveOptions configured = KeepaliveOptions.builder().interval(Duration.ofHours(configuredHours)).build();
+		KeepaliveOptions configured = KeepaliveOptions.builder().time(Duration.ofHours(configuredHours)).build();
 
 		KeepaliveOptions used = PeerPort
 			.adjust(PortOptions.builder().keepalive(configured).build(),
 					MemoryPlan.of(KvServerOptions.builder().build()))
 			.keepalive();
 
-		assertThat(used.interval()).isPositive();
-		assertThat(used.interval().plus(used.timeout())).isLessThan(Duration.ofMinutes(2));
+		assertThat(used.time()).isPositive();
+		assertThat(used.time().plus(used.timeout())).isLessThan(Duration.ofMinutes(2));
 	}
 
 }

@@ -63,7 +63,7 @@ public class KvClientProperties implements KvPropertyGroup {
 
 	private final Retry retry = new Retry();
 
-	private final Limits limits = new Limits();
+	private final Budgets budgets = new Budgets();
 
 	/**
 	 * How to distribute calls over the endpoints.
@@ -130,8 +130,8 @@ public class KvClientProperties implements KvPropertyGroup {
 		return this.retry;
 	}
 
-	public Limits getLimits() {
-		return this.limits;
+	public Budgets getBudgets() {
+		return this.budgets;
 	}
 
 	public LoadBalancing getLoadBalancing() {
@@ -145,7 +145,7 @@ public class KvClientProperties implements KvPropertyGroup {
 	/**
 	 * The space that features may take in the store.
 	 */
-	public static class Limits {
+	public static class Budgets {
 
 		/**
 		 * Space that HTTP sessions may take in the store, from 1MB to three quarters of

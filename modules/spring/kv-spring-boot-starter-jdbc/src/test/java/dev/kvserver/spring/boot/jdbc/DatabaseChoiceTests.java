@@ -206,10 +206,10 @@ class DatabaseChoiceTests {
 	}
 
 	@Test
-	void theApplicationOwnsTheTablesUnlessATokenIsSet() {
+	void theApplicationOwnsTheTablesUnlessTheStoreHasAName() {
 		ApplicationContextRunner shop = this.withSql.withPropertyValues("spring.application.name=shop");
 		shop.run((context) -> assertThat(options(context).cluster().token()).isEqualTo("shop"));
-		for (String property : List.of("kv.cluster.token=etcd-cluster", "spring.datasource.url=")) {
+		for (String property : List.of("kv.server.store.name=etcd-cluster", "spring.datasource.url=")) {
 			shop.withPropertyValues(property)
 				.run((context) -> assertThat(options(context).cluster().token()).isEqualTo("etcd-cluster"));
 		}

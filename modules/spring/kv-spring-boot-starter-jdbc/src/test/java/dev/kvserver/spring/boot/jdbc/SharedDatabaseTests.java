@@ -155,7 +155,7 @@ class SharedDatabaseTests {
 			.contains("APPLICATION FAILED TO START", "belongs to the application 'shop', and this one is 'billing'")
 			.doesNotContain("Fix the directory");
 		assertThat(client(start(other, "kv.server.store.jdbc.table-prefix=billing_")).get("a")).isNull();
-		assertThat(client(start(other, "kv.cluster.token=shop")).get("a")).isNotNull();
+		assertThat(client(start(other, "kv.server.store.name=shop")).get("a")).isNotNull();
 	}
 
 	@Test
@@ -223,8 +223,7 @@ class SharedDatabaseTests {
 			client.put("config/shop/greeting", "hello");
 			source.saveSnapshot(snapshot);
 		}
-		String[] restore = { "kv.server.store.restore-from=" + snapshot, "kv.server.store.restore-bump-revision=1000",
-				"kv.server.store.restore-mark-compacted=true" };
+		String[] restore = { "kv.server.store.restore-from=" + snapshot, "kv.server.store.restore-bump-revision=1000" };
 		// The import reads the snapshot, but leaves the tables to the context.
 		assertThatException().isThrownBy(() -> start(application().initializers((context) -> {
 			throw new IllegalStateException(context.getEnvironment().getProperty("greeting"));

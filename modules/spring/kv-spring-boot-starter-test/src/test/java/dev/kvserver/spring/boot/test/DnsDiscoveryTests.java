@@ -44,7 +44,7 @@ class DnsDiscoveryTests {
 	private static ApplicationContextRunner instance(String name, int port, Path directory) {
 		return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class))
 			.withPropertyValues("kv.cluster.discovery-srv=example.test", "kv.cluster.discovery-srv-name=blue",
-					"kv.cluster.name=" + name, "kv.cluster.peer-urls=http://localhost:" + port,
+					"kv.server.name=" + name, "kv.cluster.peer-urls=http://localhost:" + port,
 					"kv.cluster.election-timeout=500ms", "kv.server.store.data-dir=" + directory.resolve(name));
 	}
 

@@ -45,7 +45,7 @@ class MutualTlsTests {
 		String bundles = "--spring.ssl.bundle.pem.";
 		String certificate = "file:" + this.directory.resolve("cert.pem");
 		return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-			.run("--kv.cluster.name=app-" + instance, "--kv.cluster.members=" + String.join(",", members),
+			.run("--kv.server.name=app-" + instance, "--kv.cluster.members=" + String.join(",", members),
 					"--kv.cluster.tls.bundle=members", "--kv.server.listen.addresses=localhost:0",
 					"--kv.server.store.data-dir=" + this.directory.resolve("app-" + instance),
 					bundles + "members.keystore.certificate=" + certificate,

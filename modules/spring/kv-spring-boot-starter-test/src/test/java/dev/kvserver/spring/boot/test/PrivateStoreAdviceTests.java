@@ -47,9 +47,8 @@ class PrivateStoreAdviceTests {
 		String members = "kv.cluster.members=a=https://127.0.0.1:%d,b=https://127.0.0.1:%d".formatted(Ports.reserve(),
 				Ports.reserve());
 		String secret = "kv.cluster.secret=" + UUID.randomUUID();
-		try (ConfigurableApplicationContext first = deploy(members, secret, "kv.cluster.name=a", directory + "/a");
-				ConfigurableApplicationContext second = deploy(members, secret, "kv.cluster.name=b",
-						directory + "/b")) {
+		try (ConfigurableApplicationContext first = deploy(members, secret, "kv.server.name=a", directory + "/a");
+				ConfigurableApplicationContext second = deploy(members, secret, "kv.server.name=b", directory + "/b")) {
 			assertShared(first, second);
 		}
 		assertThat(output.toString().substring(logged)).doesNotContain(PRIVATE);

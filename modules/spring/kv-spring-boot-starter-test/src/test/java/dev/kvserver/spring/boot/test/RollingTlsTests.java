@@ -70,7 +70,7 @@ class RollingTlsTests {
 	}
 
 	private ConfigurableApplicationContext start(int instance) {
-		List<String> arguments = new ArrayList<>(List.of("--kv.cluster.name=app-" + instance,
+		List<String> arguments = new ArrayList<>(List.of("--kv.server.name=app-" + instance,
 				"--kv.cluster.members=app-0=" + this.urls.get(0) + ",app-1=" + this.urls.get(1),
 				"--kv.cluster.election-timeout=500ms", "--kv.cluster.heartbeat-interval=50ms",
 				"--kv.server.listen.addresses=localhost:0",

@@ -52,7 +52,7 @@ class RollingUpdateTests {
 
 	private ConfigurableApplicationContext start(int instance, String version) {
 		return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-			.run("--kv.cluster.name=app-" + instance, "--kv.cluster.members=" + String.join(",", this.members),
+			.run("--kv.server.name=app-" + instance, "--kv.cluster.members=" + String.join(",", this.members),
 					"--kv.server.listen.addresses=localhost:0", "--kv.server.version=" + version,
 					"--kv.server.store.data-dir=" + this.directory.resolve("app-" + instance));
 	}

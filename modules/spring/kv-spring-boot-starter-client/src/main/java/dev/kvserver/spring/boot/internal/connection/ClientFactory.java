@@ -68,17 +68,17 @@ public final class ClientFactory {
 		set("retry.backoff", backoff, (first) -> builder.backoff(first, first));
 		set("retry.max-backoff", this.properties.getRetry().getMaxBackoff(),
 				(longest) -> builder.backoff(backoff, longest));
-		KvClientProperties.Limits limits = this.properties.getLimits();
-		limit("sessions", limits.getSessions(), builder::maxSessionBytes);
-		limit("caches", limits.getCaches(), builder::maxCacheBytes);
-		limit("rate-limits", limits.getRateLimits(), builder::maxRateLimitBytes);
-		limit("queues", limits.getQueues(), builder::maxQueueBytes);
+		KvClientProperties.Budgets budgets = this.properties.getBudgets();
+		budget("sessions", budgets.getSessions(), builder::sessionBudgetBytes);
+		budget("caches", budgets.getCaches(), builder::cacheBudgetBytes);
+		budget("rate-limits", budgets.getRateLimits(), builder::rateLimitBudgetBytes);
+		budget("queues", budgets.getQueues(), builder::queueBudgetBytes);
 		return builder;
 	}
 
-	private static void limit(String feature, @Nullable DataSize size, LongFunction<?> option) {
+	private static void budget(String feature, @Nullable DataSize size, LongFunction<?> option) {
 		if (size != null) {
-			set("limits." + feature, size, (value) -> option.apply(value.toBytes()));
+			set("budgets." + feature, size, (value) -> option.apply(value.toBytes()));
 		}
 	}
 

@@ -47,7 +47,7 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 			1. The application's PostgreSQL, MySQL or MariaDB: use 'dev.kvserver:kv-spring-boot-starter-jdbc', and set \
 			'spring.datasource.url' and 'kv.encryption.secret'.
 			2. A cluster: %sset 'kv.cluster.secret'. Run a StatefulSet with \
-			a volume at /var/lib/kv, or set 'kv.cluster.members', 'kv.cluster.name' and 'kv.server.store.data-dir'. \
+			a volume at /var/lib/kv, or set 'kv.cluster.members', 'kv.server.name' and 'kv.server.store.data-dir'. \
 			A pod that has the data of a single server also needs 'kv.cluster.size'.
 			3. An external server: set 'kv.server.mode=external' and 'kv.client.endpoints'.
 			4. Only one instance at a time, also during updates: set 'kv.server.mode=standalone'."""

@@ -55,9 +55,9 @@ class StoreDivisionTests {
 
 	@Test
 	void forgottenUnitFailsTheStart() {
-		this.runner.withPropertyValues("kv.client.limits.sessions=64")
+		this.runner.withPropertyValues("kv.client.budgets.sessions=64")
 			.run((context) -> assertThat(context).getFailure()
-				.hasMessageContainingAll("kv.client.limits.sessions", "at least 1MB"));
+				.hasMessageContainingAll("kv.client.budgets.sessions", "at least 1MB"));
 	}
 
 	private static long limit(ApplicationContext context, BudgetKind kind) {

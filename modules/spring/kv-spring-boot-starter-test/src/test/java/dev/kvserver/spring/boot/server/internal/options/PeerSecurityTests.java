@@ -92,7 +92,7 @@ class PeerSecurityTests {
 	void clientOfASharedAuthorityIsNoMember() {
 		this.server
 			.withPropertyValues("kv.server.tls.bundle=kv", "kv.cluster.tls.bundle=kv",
-					"kv.cluster.tls.allowed-cn=member")
+					"kv.cluster.tls.allowed-common-names=member")
 			.run((context) -> {
 				assertThat(isAccepted(context, sockets(MEMBER))).isTrue();
 				assertThat(isAccepted(context, sockets(CERTIFICATES.issue("CN=client")))).isFalse();
@@ -150,7 +150,7 @@ class PeerSecurityTests {
 			cluster.listen-addresses=*:2380 cluster.tls.bundle=trustless | with a trust store
 			cluster.listen-addresses=http://*:2380 cluster.tls.bundle=kv | 'https'
 			cluster.listen-addresses=*:2380 cluster.tls.bundle=kv cluster.tls.plaintext-on-same-port=true | 'plaintext
-			cluster.tls.bundle=kv server.tls.bundle=kv | 'kv.cluster.tls.allowed-cn'
+			cluster.tls.bundle=kv server.tls.bundle=kv | 'kv.cluster.tls.allowed-common-names'
 			cluster.secret=0123456789 | 'kv.cluster.secret' is too weak
 			cluster.secret=abababababababababababababababababab | different characters
 			cluster.secret=${THE_SECRET_OF_THE_CLUSTER_THAT_IS_NOT_SET} | placeholder
