@@ -15,13 +15,8 @@
 		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-spring-boot-starter</artifactId>
-			<exclusions>
-				<exclusion>
-					<!-- The server of a test is in memory. An application that needs RocksDB has it already. -->
-					<groupId>org.rocksdb</groupId>
-					<artifactId>rocksdbjni</artifactId>
-				</exclusion>
-			</exclusions>
+			<!-- Otherwise, Maven could follow this path instead of the application's, and ignore its exclusions. -->
+			<optional>true</optional>
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
@@ -47,8 +42,8 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
-			<groupId>org.rocksdb</groupId>
-			<artifactId>rocksdbjni</artifactId>
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-grpc-test</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

@@ -47,6 +47,11 @@
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-spring-boot-starter</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-spring-boot-starter-test</artifactId>
 			<scope>test</scope>
 			<exclusions>
@@ -56,11 +61,6 @@
 					<artifactId>*</artifactId>
 				</exclusion>
 			</exclusions>
-		</dependency>
-		<dependency>
-			<groupId>org.rocksdb</groupId>
-			<artifactId>rocksdbjni</artifactId>
-			<scope>test</scope>
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>

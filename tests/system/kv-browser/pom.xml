@@ -45,6 +45,11 @@
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-spring-boot-starter</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-spring-boot-starter-test</artifactId>
 			<scope>test</scope>
 		</dependency>

@@ -126,7 +126,7 @@ class OlderGrpcStarterTests {
 	/** Learns the port of the other server. */
 	static class Started {
 
-		private volatile int port;
+		volatile int port;
 
 		@EventListener
 		void onStarted(GrpcServerStartedEvent event) {

@@ -55,9 +55,7 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 
 	private static FailureAnalysis missingLibrary(MissingLibraryException cause) {
 		return new FailureAnalysis("The KV server cannot start: " + cause.getMessage() + ".",
-				"Add the dependency '" + cause.library() + "', or remove its exclusion. Our test starter excludes "
-						+ "RocksDB, which Maven can apply to the whole application unless its own POM declares "
-						+ "'kv-spring-boot-starter'. Alternatively, remove the "
+				"Add the dependency '" + cause.library() + "', or remove its exclusion. Alternatively, remove the "
 						+ "property that requires it: 'kv.server.store.data-dir' or 'kv.server.store.jdbc.copy-dir' "
 						+ "to keep the data in memory, 'kv.cluster.members' to run a single server.",
 				cause);
@@ -108,8 +106,7 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 		return "If another instance of this application uses the port, " + SECOND_INSTANCE
 				+ "With another port, each instance would have its own data, locks and leader, "
 				+ "unless the store is in a database. If another program uses the port, stop it, or set " + ADDRESSES
-				+ " to another port. Port 0 selects a free one. "
-				+ "Tests with 'kv-spring-boot-starter-test' on their class path have a separate server.";
+				+ " to another port. Port 0 selects a free one.";
 	}
 
 	private static String actionOtherwise() {

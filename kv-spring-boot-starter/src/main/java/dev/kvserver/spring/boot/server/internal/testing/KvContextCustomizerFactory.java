@@ -25,6 +25,7 @@ final class KvContextCustomizerFactory implements ContextCustomizerFactory {
 		@Override
 		public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
 			IsolationDefaults.add(context.getEnvironment(), true);
+			context.addBeanFactoryPostProcessor((beans) -> ApplicationServerPort.isolate(context.getEnvironment()));
 
 			context.getBeanFactory().registerSingleton(ApplicationRecovery.BEAN_NAME, new ApplicationRecovery());
 			context.getBeanFactory().addBeanPostProcessor(new BeanPostProcessor() {

@@ -40,6 +40,9 @@ final class TestKvProperties implements ApplicationContextInitializer<Configurab
 
 	@Override
 	public void initialize(ConfigurableApplicationContext context) {
+		if (!ServerStarterCheck.PRESENT) {
+			return;
+		}
 		ConfigurableEnvironment environment = context.getEnvironment();
 		int members = environment.getProperty(MEMBERS, Integer.class, 1);
 		boolean replace = environment.getProperty(REPLACE, Replace.class, Replace.ANY) == Replace.ANY;
@@ -77,7 +80,7 @@ final class TestKvProperties implements ApplicationContextInitializer<Configurab
 	}
 
 	/**
-	 * An application with the client starter only has a server because of this module.
+	 * An application with the client starter only has a server for its tests.
 	 */
 	private static boolean configuresOnlyAClient(ConfigurableEnvironment environment) {
 		MutablePropertySources configured = new MutablePropertySources(environment.getPropertySources());
