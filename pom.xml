@@ -67,6 +67,7 @@
 		<module>tests/system/kv-conformance</module>
 		<module>tests/performance/kv-benchmarks</module>
 		<module>sample-app</module>
+		<module>docs/cluster-sample</module>
 	</modules>
 
 	<properties>
@@ -432,8 +433,8 @@
 						<exclude>**/internal/**</exclude>
 						<exclude>**/etcdserverpb/*Internal*</exclude>
 					</sourceFileExcludes>
-					<!-- The generated classes would outnumber the others. They have their own jar. -->
-					<skippedModules>kv-proto</skippedModules>
+					<!-- The generated classes would outnumber the others. They have their own jar. The sample is not API. -->
+					<skippedModules>kv-proto,sample-app</skippedModules>
 					<!-- The jars only have the names of modules, and no descriptors. -->
 					<legacyMode>true</legacyMode>
 					<detectOfflineLinks>false</detectOfflineLinks>

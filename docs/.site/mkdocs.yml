@@ -1,6 +1,7 @@
 # Used by .ci/site. The navigation comes from docs/README.md, see hooks.py.
 site_name: KV Server
 docs_dir: ..
+exclude_docs: /cluster-sample/
 site_dir: ../../target/site/html
 use_directory_urls: false
 hooks: [hooks.py]

@@ -132,8 +132,9 @@
 		<property name="files" value="kv-(benchmarks|comparison)[\\/]src[\\/]main[\\/]|[\\/](DefaultBootstrapServer|FailureOutput)\.java$"/>
 	</module>
 	<module name="SuppressionSingleFilter">
+		<!-- A copy of the sample does not have kv-test-support. -->
 		<property name="id" value="waitingInTests"/>
-		<property name="files" value="[\\/]src[\\/]main[\\/]"/>
+		<property name="files" value="[\\/]src[\\/]main[\\/]|[\\/]sample-app[\\/]src[\\/]"/>
 	</module>
 	<!-- These tests keep a processor busy on purpose, to cause races or to use up time. -->
 	<module name="SuppressionSingleFilter">

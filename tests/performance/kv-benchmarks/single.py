@@ -1,4 +1,4 @@
-"""Single servers, also with TLS or in the sample application, and loads for them."""
+"""Single servers, also with TLS or in the cluster sample, and loads for them."""
 import re
 import shutil
 import subprocess
@@ -121,9 +121,9 @@ def with_flags(program):
 
 
 def sample_app(java):
-    """Builds the sample application, and returns its command."""
-    package('sample-app')
-    jar = next((ROOT / 'sample-app' / 'target').glob('sample-app-*.jar'))
+    """Builds the cluster sample, and returns its command."""
+    package(':cluster-sample')
+    jar = next((ROOT / 'docs' / 'cluster-sample' / 'target').glob('cluster-sample-*.jar'))
 
     def command(server):
         return [*java.split(), '-jar', jar, '--server.port=0', f'--kv.server.store.data-dir={server.directory}/data',

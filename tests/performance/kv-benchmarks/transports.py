@@ -1,4 +1,4 @@
-"""The client port and Spring's gRPC server, in the sample application. Writes docs/embed/grpc-server.md."""
+"""The client port and Spring's gRPC server, in the cluster sample. Writes docs/embed/grpc-server.md."""
 import copy
 from contextlib import closing
 

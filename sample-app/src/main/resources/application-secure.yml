@@ -1,10 +1,6 @@
 # Start with --spring.profiles.active=secure, and the two passwords in the environment.
 kv:
   server:
-    grpc:
-      keepalive:
-        permit.time: 10s              # clients that ping more often are disconnected
-        interval: 1m                  # the server pings silent clients, and closes dead connections
     interceptors:
       order: [audit, rate-limit]      # the others follow
       deny:

@@ -82,15 +82,14 @@ function remove(name) {
 let stream;
 let timer;
 let connected; // undefined until the first attempt has ended
-let majority; // undefined until it is known
+let available; // whether the store responds; undefined until that is known
 
 function connect() {
 	stream?.close();
 	stream = new EventSource('api/flags');
 	stream.onopen = () => {
 		received();
-		showClientPort(); // the application may have restarted with other settings
-		showSettings();
+		showSettings(); // the application may have restarted with others
 	};
 	stream.onerror = lost;
 	stream.onmessage = ({ data }) => {
@@ -119,15 +118,15 @@ function lost() {
 	timer = setTimeout(connect, RETRY_MILLIS);
 }
 
-// Without a majority, the stream stays open, but repeats flags that may be old.
+// Without the store, the stream stays open, but repeats flags that may be old.
 function showState() {
 	if (connected === false) {
 		state('lost', 'connection lost, trying again');
 	}
-	else if (majority === false) {
-		state('outage', 'the cluster has no majority');
+	else if (available === false) {
+		state('outage', 'the store is not available');
 	}
-	else if (connected && majority) {
+	else if (connected && available) {
 		state('live', 'live');
 	}
 }
@@ -179,9 +178,7 @@ byId('set').addEventListener('submit', async (event) => {
 	}
 });
 
-// --- Instances and members
-
-let ownIdentity;
+// --- Lists
 
 function part(tag, textContent, className = '') {
 	return Object.assign(document.createElement(tag), { textContent, className });
@@ -191,29 +188,6 @@ function item(state, tone, name, note = '') {
 	const made = document.createElement('li');
 	made.append(part('span', state, `badge ${tone}`), ' ', part('span', name), ' ', part('small', note));
 	return made;
-}
-
-function memberItem({ name, learner, healthy }, leader) {
-	if (!healthy) {
-		return item('not ready', 'unhealthy', name, learner ? 'joins' : '');
-	}
-	return name === leader ? item('leads', 'good', name) : item(learner ? 'joins' : 'votes', '', name);
-}
-
-async function showInstances() {
-	const instances = await read('api/instances');
-	if (instances) {
-		const { self, leader, all, clusterLeader, members } = instances;
-		byId('instance-list').replaceChildren(...all.map((name) => item(
-			name === leader ? 'leads' : 'waits', name === leader ? 'good' : '',
-			name, name === self ? 'serves this page' : '')));
-		byId('members').replaceChildren(...members.map((member) => memberItem(member, clusterLeader)));
-		byId('cluster-leader').textContent = clusterLeader || 'none';
-		ownIdentity = self;
-		majority = instances.majority;
-		showState();
-	}
-	byId('instances').hidden = !instances;
 }
 
 // --- The lock and the election
@@ -227,14 +201,16 @@ function contest(id, words) {
 	async function refresh() {
 		const request = latest = read(`api/${id}`);
 		const found = await request;
+		available = Boolean(found);
+		showState();
 		if (found && request === latest) {
 			joined = found.joined;
-			const leave = found.entrants[0]?.identity === ownIdentity ? words.giveUp : 'Stop waiting';
+			const leave = found.entrants[0]?.identity === found.self ? words.giveUp : 'Stop waiting';
 			control.textContent = joined ? leave : join;
 			control.classList.toggle('primary', !joined);
 			byId(id).querySelector('ol').replaceChildren(...found.entrants.map(({ identity, token }, place) => item(
 				place === 0 ? words.first : 'waits', place === 0 ? 'good' : '',
-				identity === ownIdentity ? 'This page' : identity || 'An etcd client', `fencing token ${token}`)));
+				identity === found.self ? 'This page' : identity || 'An etcd client', `fencing token ${token}`)));
 		}
 	}
 
@@ -244,16 +220,31 @@ function contest(id, words) {
 
 // --- Links, commands and settings
 
-async function showClientPort() {
+async function showPorts(addresses) {
 	const { port, tls, login } = await read('api/client-port') || {};
 	const url = `${tls ? 'https' : 'http'}://${location.hostname}:${port}`;
 	for (const link of document.querySelectorAll('[data-path]')) {
 		link.href = url + link.dataset.path;
 		link.hidden = !port;
 	}
-	const options = [port && url !== 'http://localhost:2379' && `--endpoints=${url}`, login && '--user=root'];
+	const etcdctl = (endpoint, command) =>
+		['etcdctl', endpoint && `--endpoints=${endpoint}`, login && '--user=root', command].filter(Boolean).join(' ');
 	for (const code of document.querySelectorAll('[data-command]')) {
-		code.textContent = ['etcdctl', ...options.filter(Boolean), code.dataset.command].join(' ');
+		code.textContent = etcdctl(port && url !== 'http://localhost:2379' && url, code.dataset.command);
+	}
+	byId('ports').hidden = addresses.length === 0;
+	byId('ports').querySelector('ol').replaceChildren(
+		...addresses.map(({ protocols, address, server }) => item(protocols, '', address, server)));
+	// Spring Boot's gRPC server follows the client port.
+	const last = addresses.at(-1)?.address.replace('*', location.hostname);
+	byId('ports').querySelector('code').textContent = etcdctl(tls ? `https://${last}` : last, 'get --prefix flags/');
+}
+
+async function showCalls() {
+	const counts = await read('api/calls');
+	if (counts) {
+		byId('calls').querySelector('ol').replaceChildren(
+			...Object.entries(counts).map(([method, count]) => item(count, '', method.split('.').at(-1))));
 	}
 }
 
@@ -266,7 +257,9 @@ const duration = (iso) => iso.slice(2).replace('H', ' h ').replace('M', ' min ')
 
 // The Actuator reports what is in force, whether it comes from a property or from a bean.
 async function showSettings() {
-	const { store, interceptors, keepalive } = await read('actuator/kv') || {};
+	const { store, interceptors, keepalive, addresses = [] } = await read('actuator/kv') || {};
+	await showPorts(addresses);
+	byId('calls').hidden = !interceptors?.includes('callCounter');
 	byId('settings').hidden = !store;
 	if (store) {
 		const { permitTime, permitWithoutCalls, time, timeout } = keepalive;
@@ -284,7 +277,7 @@ async function showSettings() {
 }
 
 // Browsers only offer the clipboard on localhost and with TLS.
-for (const code of navigator.clipboard ? document.querySelectorAll('[data-command]') : []) {
+for (const code of navigator.clipboard ? document.querySelectorAll('footer code') : []) {
 	code.after(button('Copy', null, async ({ target }) => {
 		await navigator.clipboard.writeText(code.textContent);
 		target.textContent = 'Copied';
@@ -293,7 +286,6 @@ for (const code of navigator.clipboard ? document.querySelectorAll('[data-comman
 }
 
 connect();
-poll(showInstances).then(() => {
-	contest('lock', { first: 'holds', giveUp: 'Release' });
-	contest('election', { first: 'leads', giveUp: 'Resign' });
-});
+contest('lock', { first: 'holds', giveUp: 'Release' });
+contest('election', { first: 'leads', giveUp: 'Resign' });
+poll(showCalls);

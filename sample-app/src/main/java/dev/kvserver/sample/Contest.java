@@ -9,18 +9,19 @@ import dev.kvserver.client.data.KvEntry;
 /**
  * Who competes for a lock or in an election. Each client writes one key below the name.
  *
+ * @param self the name of this instance
  * @param joined whether this instance competes
  * @param entrants the holder or the leader, followed by those that wait
  */
-record Contest(boolean joined, List<Entrant> entrants) {
+record Contest(String self, boolean joined, List<Entrant> entrants) {
 
-	static Contest read(KvClient client, String name, boolean joined) {
+	static Contest read(KvClient client, String name, String self, boolean joined) {
 		List<Entrant> entrants = client.getAll(name + "/")
 			.stream()
 			.sorted(Comparator.comparingLong(KvEntry::createRevision))
 			.map((key) -> new Entrant(key.text().replaceFirst("^holder=", ""), key.createRevision()))
 			.toList();
-		return new Contest(joined, entrants);
+		return new Contest(self, joined, entrants);
 	}
 
 	/**

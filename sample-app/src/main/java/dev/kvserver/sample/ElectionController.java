@@ -13,8 +13,8 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Joins and leaves an election when a visitor says so. {@link RetiredFlags} shows the
- * usual case, in which each instance is a candidate for as long as it runs.
+ * Joins and leaves an election when a visitor says so. For a task that only one instance
+ * may run, annotate its method with {@code @KvLeaderOnly} instead.
  */
 @RestController
 @RequestMapping("/api/election")
@@ -37,7 +37,7 @@ class ElectionController {
 
 	@GetMapping
 	Contest show() {
-		return Contest.read(this.client, "leaders/" + NAME, this.candidate != null);
+		return Contest.read(this.client, "leaders/" + NAME, this.identity, this.candidate != null);
 	}
 
 	@PutMapping

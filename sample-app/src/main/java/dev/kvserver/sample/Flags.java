@@ -11,17 +11,15 @@ import dev.kvserver.client.value.KvValues;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.listener.KvListener;
-import dev.kvserver.spring.config.KvConfig;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
 import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Component;
 import org.springframework.web.server.ResponseStatusException;
 
 /**
- * The flags in the store. Clients of port 2379 use the same data.
+ * The flags in the store. etcd clients use the same data.
  */
 @Component
 class Flags {
@@ -36,14 +34,10 @@ class Flags {
 
 	private final KvLocks locks;
 
-	private final KvConfig<SampleProperties> properties;
-
-	Flags(KvTemplate kv, KvLocks locks, KvConfig<SampleProperties> properties) {
+	Flags(KvTemplate kv, KvLocks locks) {
 		this.kv = kv;
 		this.values = kv.values(PREFIX, String.class);
 		this.locks = locks;
-		this.properties = properties;
-		properties.onChange((next) -> logger.info("Flags are {}", next.readOnly() ? "read-only" : "writable"));
 	}
 
 	/** Returns all flags at the same revision, sorted by name. */
@@ -88,23 +82,15 @@ class Flags {
 	 * @return whether it existed
 	 */
 	boolean delete(String name) {
-		checkWritable();
 		return this.values.delete(name);
 	}
 
 	private void check(String name, @Nullable String value) {
-		checkWritable();
 		if (name.isBlank()) {
 			throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "a flag needs a name");
 		}
 		if (value == null) {
 			throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "flag '" + name + "' needs a value");
-		}
-	}
-
-	private void checkWritable() {
-		if (this.properties.get().readOnly()) {
-			throw new ResponseStatusException(HttpStatus.FORBIDDEN, "flags are read-only");
 		}
 	}
 

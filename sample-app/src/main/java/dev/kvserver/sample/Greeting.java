@@ -2,11 +2,10 @@ package dev.kvserver.sample;
 
 import java.nio.file.Path;
 
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.StoreOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.event.EventListener;
@@ -17,7 +16,7 @@ import org.springframework.stereotype.Component;
 @Component
 class Greeting {
 
-	private static final Log logger = LogFactory.getLog(Greeting.class);
+	private static final Logger logger = LoggerFactory.getLogger(Greeting.class);
 
 	/** Empty if the application uses an external server. */
 	private final ObjectProvider<KvServer> server;

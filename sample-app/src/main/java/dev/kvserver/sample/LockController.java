@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.spring.boot.leader.KvLeadership;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -26,16 +27,19 @@ class LockController {
 
 	private final KvClient client;
 
+	private final String identity;
+
 	private @Nullable CompletableFuture<KvOwnership> request;
 
-	LockController(KvLocks locks, KvClient client) {
+	LockController(KvLocks locks, KvClient client, KvLeadership leadership) {
 		this.locks = locks;
 		this.client = client;
+		this.identity = leadership.identity();
 	}
 
 	@GetMapping
 	Contest show() {
-		return Contest.read(this.client, "locks/" + NAME, waitsOrHolds());
+		return Contest.read(this.client, "locks/" + NAME, this.identity, waitsOrHolds());
 	}
 
 	@PutMapping

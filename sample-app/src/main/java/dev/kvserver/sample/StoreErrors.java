@@ -11,7 +11,7 @@ import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
 
 /**
- * Maps errors of the store and of other instances to HTTP responses.
+ * Maps errors of the store and of gRPC calls to HTTP responses.
  */
 @RestControllerAdvice
 class StoreErrors {

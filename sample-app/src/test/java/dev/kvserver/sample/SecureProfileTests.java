@@ -5,23 +5,21 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 
-import dev.kvserver.client.KvClient;
-import dev.kvserver.server.KvServer;
-import org.junit.jupiter.api.Tag;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
+import dev.kvserver.spring.boot.test.LocalKvServerPort;
+import dev.kvserver.spring.boot.test.TestKv;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
-import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.ActiveProfiles;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The users and interceptors of the profile {@code secure}. */
-@SpringBootTest(properties = { "KV_ROOT_PASSWORD=first", "KV_EDITOR_PASSWORD=second",
-		"kv.server.listen.addresses=127.0.0.1:0", "kv.server.auth.bcrypt-cost=4", "sample.coordination.enabled=false" })
+/** The users and interceptors of a profile also apply in a test. */
+@SpringBootTest(properties = { "KV_ROOT_PASSWORD=first", "KV_EDITOR_PASSWORD=second", "kv.server.auth.bcrypt-cost=4" })
 @ActiveProfiles("secure")
-@DirtiesContext
-@Tag("integration")
+@AutoConfigureTestKv(transport = Transport.RANDOM_PORT)
 class SecureProfileTests {
 
 	/** The key {@code flags/a}. */
@@ -29,11 +27,11 @@ class SecureProfileTests {
 
 	private final HttpClient http = HttpClient.newHttpClient();
 
-	@Autowired
-	private KvServer server;
+	@LocalKvServerPort
+	private int port;
 
 	@Autowired
-	private KvClient client;
+	private TestKv kv;
 
 	@Test
 	void editorCanOnlyWriteFlagsAndNobodyCanCompact() throws Exception {
@@ -41,13 +39,13 @@ class SecureProfileTests {
 		assertThat(post("kv/put", FLAG, "")).contains("user name is empty");
 		assertThat(post("kv/put", "{\"key\":\"YQ==\"}", editor)).contains("permission denied");
 		assertThat(post("kv/put", FLAG, editor)).contains("revision");
-		assertThat(this.client.get("flags/a")).isNotNull();
+		assertThat(this.kv).key("flags/a").hasValue("");
 		assertThat(post("kv/compaction", "{\"revision\":1}", login("root", "first"))).contains("permission denied");
 	}
 
 	@Test
-	void commandsOfThePageLogIn(@Autowired ClientPortController controller) {
-		assertThat(controller.show()).isEqualTo(new ClientPortController.ClientPort(this.server.port(), false, true));
+	void commandsOfThePageLogIn(@Autowired ServerController controller) {
+		assertThat(controller.clientPort()).isEqualTo(new ServerController.ClientPort(this.port, false, true));
 	}
 
 	private String login(String user, String password) throws Exception {
@@ -57,7 +55,7 @@ class SecureProfileTests {
 
 	private String post(String path, String body, String token) throws Exception {
 		HttpRequest.Builder request = HttpRequest
-			.newBuilder(URI.create("http://127.0.0.1:" + this.server.port() + "/v3/" + path))
+			.newBuilder(URI.create("http://127.0.0.1:" + this.port + "/v3/" + path))
 			.POST(HttpRequest.BodyPublishers.ofString(body));
 		if (!token.isEmpty()) {
 			request.header("Authorization", token);

@@ -65,6 +65,19 @@ class ModuleDependenciesTests {
 				"kv-spring-boot-starter-jdbc", "kv-spring-boot-starter-test");
 	}
 
+	@Test
+	void sampleOnlyNeedsTheStarterAndTheTestStarter() {
+		assertThat(select("sample-app", "//dependency[groupId='dev.kvserver']/artifactId"))
+			.containsExactly("kv-spring-boot-starter", "kv-spring-boot-starter-test");
+	}
+
+	@Test
+	void sampleHasTheSpringBootAndTheFormatterOfTheBuild() {
+		assertThat(select("sample-app", "/project/parent/*")).isEqualTo(select(".", "/project/parent/*"));
+		assertThat(select("sample-app", "//plugin[groupId='io.spring.javaformat']/version"))
+			.isEqualTo(select(".", "/project/properties/spring-javaformat.version"));
+	}
+
 	@ParameterizedTest
 	@ValueSource(strings = { "kv-spring-boot-starter", "kv-spring-boot-starter-client", "kv-spring-boot-starter-jdbc",
 			"kv-spring-boot-starter-test" })

@@ -33,7 +33,7 @@ class TidyTests {
 		assertThat(SourceFile.ofRepository()).extracting(SourceFile::path)
 			.filteredOn((path) -> path.endsWith("/pom.xml") && !path.matches("(modules|tests)/.*"))
 			.containsOnly("proto/pom.xml", "kv-server-core/pom.xml", "kv-spring-boot-starter/pom.xml",
-					"sample-app/pom.xml");
+					"sample-app/pom.xml", "docs/cluster-sample/pom.xml");
 	}
 
 	/** The usual build leaves out every test with a tag. */

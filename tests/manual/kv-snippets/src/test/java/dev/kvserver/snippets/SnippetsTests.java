@@ -74,8 +74,9 @@ class SnippetsTests {
 				"""), classes)).contains("page.md:6:").doesNotContain("first");
 	}
 
+	/** Does not go deeper than the pages, since the cluster sample is built meanwhile. */
 	private static List<Path> pages() throws IOException {
-		try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
+		try (Stream<Path> files = Files.walk(ROOT.resolve("docs"), 2)) {
 			return Stream.concat(Stream.of(ROOT.resolve("README.md")), files)
 				.filter((file) -> file.toString().endsWith(".md"))
 				.toList();

@@ -202,7 +202,7 @@ final class Etcdctl {
 			.replaceAll("(?i)(cluster) +[0-9a-f]{12,16}", "$1 CLUSTER")
 			.replaceAll("Member +(OWN_ID|LEARNER)", "Member $1")
 			.replaceAll("took \\d\\S*", "took TIME")
-			.replaceAll("\\b(default|sample-app)=URL", "NAME=URL")
+			.replaceAll("\\b(default|cluster-sample)=URL", "NAME=URL")
 			.replaceAll("(?m)^(OWN_ID|[0-9a-f]{12,16}), started, [^,]+, ", "MEMBER, started, NAME, ")
 			.replaceAll("(\"(?:name|Name)\" ?: ?\")[^\"]+", "$1NAME");
 	}

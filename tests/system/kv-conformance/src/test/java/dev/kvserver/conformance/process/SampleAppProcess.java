@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The sample application, started from its jar as in the README, but on free ports. */
+/** The sample application in docs/cluster-sample, started from its jar on free ports. */
 public final class SampleAppProcess extends RestartableProcess {
 
 	private static final Pattern PORT = Pattern.compile("KV server started on \\S+?:(\\d+)");
@@ -85,14 +85,14 @@ public final class SampleAppProcess extends RestartableProcess {
 	}
 
 	private static Path jar() {
-		Path target = Path.of(System.getProperty("basedir", "."), "..", "..", "..", "sample-app", "target").normalize();
+		Path target = Path.of(System.getProperty("basedir", "."), "../../../docs/cluster-sample/target").normalize();
 		try (Stream<Path> files = Files.list(target)) {
-			return files.filter((file) -> file.getFileName().toString().matches("sample-app-.*\\.jar"))
+			return files.filter((file) -> file.getFileName().toString().matches("cluster-sample-.*\\.jar"))
 				.findFirst()
-				.orElseThrow(() -> new AssertionError("No jar in " + target + ": build it as the README says"));
+				.orElseThrow(() -> new AssertionError("No jar in " + target + ": run ./mvnw package"));
 		}
 		catch (IOException ex) {
-			throw new UncheckedIOException("Build the sample application as the README says", ex);
+			throw new UncheckedIOException("Build the cluster sample with ./mvnw package", ex);
 		}
 	}
 

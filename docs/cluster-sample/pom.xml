@@ -1,0 +1,250 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+	<modelVersion>4.0.0</modelVersion>
+	<parent>
+		<groupId>dev.kvserver</groupId>
+		<artifactId>kv-parent</artifactId>
+		<version>0.1.0-SNAPSHOT</version>
+		<relativePath>../../pom.xml</relativePath>
+	</parent>
+	<artifactId>cluster-sample</artifactId>
+	<name>KV Server cluster sample</name>
+	<description>The sample with several instances, which share their store in a cluster or a database</description>
+
+	<properties>
+		<maven.deploy.skip>true</maven.deploy.skip>
+		<maven.install.skip>true</maven.install.skip>
+		<!-- Scripts and tests run the only jar in the target directory. -->
+		<maven.source.skip>true</maven.source.skip>
+	</properties>
+
+	<dependencies>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>sample-app</artifactId>
+			<version>${project.version}</version>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-backup-s3</artifactId>
+			<scope>runtime</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-server-raft</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-spring-boot-starter-jdbc</artifactId>
+			<scope>runtime</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-spring-config</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-spring-session</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>io.micrometer</groupId>
+			<artifactId>micrometer-registry-prometheus</artifactId>
+			<scope>runtime</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.jspecify</groupId>
+			<artifactId>jspecify</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>org.postgresql</groupId>
+			<artifactId>postgresql</artifactId>
+			<scope>runtime</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-netty</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-starter-grpc-client</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-spring-boot-starter-test</artifactId>
+			<scope>test</scope>
+			<exclusions>
+				<exclusion>
+					<!-- No test has mocks, and Spring would take seconds to attach Mockito's agent. -->
+					<groupId>org.mockito</groupId>
+					<artifactId>*</artifactId>
+				</exclusion>
+			</exclusions>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-test-support</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>io.micrometer</groupId>
+			<artifactId>micrometer-registry-otlp</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>io.opentelemetry.proto</groupId>
+			<artifactId>opentelemetry-proto</artifactId>
+			<version>${opentelemetry-proto.version}</version>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-webmvc-test</artifactId>
+			<scope>test</scope>
+		</dependency>
+	</dependencies>
+
+	<build>
+		<plugins>
+			<plugin>
+				<groupId>io.github.ascopes</groupId>
+				<artifactId>protobuf-maven-plugin</artifactId>
+			</plugin>
+			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-jar-plugin</artifactId>
+				<configuration>
+					<!-- Otherwise, the executable jar would not contain changes of the server alone. -->
+					<forceCreation>true</forceCreation>
+					<archive>
+						<manifestEntries>
+							<!-- RocksDB and Netty load native libraries; newer JDKs warn without this. -->
+							<Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+						</manifestEntries>
+					</archive>
+				</configuration>
+			</plugin>
+			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-surefire-plugin</artifactId>
+				<configuration>
+					<forkCount>2</forkCount>
+				</configuration>
+			</plugin>
+			<plugin>
+				<groupId>org.springframework.boot</groupId>
+				<artifactId>spring-boot-maven-plugin</artifactId>
+			</plugin>
+			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-antrun-plugin</artifactId>
+				<executions>
+					<execution>
+						<!-- Removes RocksDB's native libraries for rare platforms from the executable jar. -->
+						<id>smaller-rocksdb</id>
+						<phase>package</phase>
+						<goals>
+							<goal>run</goal>
+						</goals>
+						<configuration>
+							<target>
+								<property name="rocksdb" value="rocksdbjni-${rocksdb.version}.jar" />
+								<zip destfile="${project.build.directory}/${rocksdb}" level="1">
+									<zipfileset src="${org.rocksdb:rocksdbjni:jar}" excludes="*-linux32*,*-ppc64le*,*-riscv64*,*-s390x*" />
+								</zip>
+								<zip destfile="${project.build.directory}/${project.build.finalName}.jar" update="true" compress="false" keepcompression="true">
+									<zipfileset file="${project.build.directory}/${rocksdb}" fullpath="BOOT-INF/lib/${rocksdb}" />
+								</zip>
+							</target>
+						</configuration>
+					</execution>
+				</executions>
+			</plugin>
+		</plugins>
+	</build>
+
+	<profiles>
+		<profile>
+			<!-- Prepares the context and an archive of classes at build time: cd target/app && java @start -->
+			<id>aot</id>
+			<activation>
+				<property>
+					<name>env.CI</name>
+				</property>
+			</activation>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.springframework.boot</groupId>
+						<artifactId>spring-boot-maven-plugin</artifactId>
+						<executions>
+							<execution>
+								<id>process-aot</id>
+								<goals>
+									<goal>process-aot</goal>
+								</goals>
+							</execution>
+						</executions>
+					</plugin>
+					<plugin>
+						<groupId>org.apache.maven.plugins</groupId>
+						<artifactId>maven-antrun-plugin</artifactId>
+						<executions>
+							<execution>
+								<id>fast-start</id>
+								<phase>package</phase>
+								<goals>
+									<goal>run</goal>
+								</goals>
+								<configuration>
+									<target>
+										<property name="app" value="${project.build.directory}/app" />
+										<exec executable="java" failonerror="true">
+											<arg line="-Djarmode=tools -jar ${project.build.directory}/${project.build.finalName}.jar" />
+											<arg line="extract --force --destination ${app}" />
+										</exec>
+										<echo file="${app}/start">-Xmx512m -XX:TieredStopAtLevel=1 -Dspring.aot.enabled=true
+-XX:+UseG1GC -Xms64m -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:MaxHeapFreeRatio=50
+-XX:G1PeriodicGCInterval=25000 -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 -XX:MaxGCPauseMillis=50
+-XX:SharedArchiveFile=classes.jsa -jar ${project.build.finalName}.jar</echo>
+										<exec executable="java" dir="${app}" failonerror="true">
+											<arg line="-XX:TieredStopAtLevel=1 -XX:ArchiveClassesAtExit=classes.jsa -Xlog:cds=error -Dspring.aot.enabled=true" />
+											<arg line="-Dspring.context.exit=onRefresh -jar ${project.build.finalName}.jar" />
+											<arg line="--server.port=0 --kv.server.listen.addresses=localhost:0" />
+										</exec>
+									</target>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
+		<profile>
+			<!-- Also checks the sources of sample-app, whose POM has Spring Boot's parent and not ours. -->
+			<id>error-prone</id>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.apache.maven.plugins</groupId>
+						<artifactId>maven-compiler-plugin</artifactId>
+						<executions>
+							<execution>
+								<id>sample-app</id>
+								<goals>
+									<goal>testCompile</goal>
+								</goals>
+								<configuration>
+									<compileSourceRoots>
+										<root>${project.basedir}/../../sample-app/src/main/java</root>
+										<root>${project.basedir}/../../sample-app/src/test/java</root>
+									</compileSourceRoots>
+									<outputDirectory>${project.build.directory}/checked-classes</outputDirectory>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
+	</profiles>
+</project>

@@ -1,0 +1,86 @@
+# This file takes the place of the application.yml of sample-app.
+spring:
+  application:
+    name: cluster-sample              # also the name of the service, and of the member in 'etcdctl member list'
+  config:
+    import: 'optional:kv:'            # reads properties from keys below config/cluster-sample/, and follows their changes
+  grpc:
+    server:
+      address: localhost
+      port: 0                         # any free port, since the instances find each other in the store
+  lifecycle:
+    timeout-per-shutdown-phase: 10s   # for web requests; the server has its own limit
+  task:
+    execution:
+      pool:
+        queue-capacity: 0             # sends to each browser on a thread of its own, so that none waits for a slow one
+  mvc:
+    problemdetails:
+      enabled: true                   # returns error details as JSON
+  netty:
+    leak-detection: disabled          # Netty tracks one buffer in 128, which takes 5% of the server's CPU time
+
+server:
+  address: localhost                  # '0.0.0.0' allows access from other machines. There is no authentication
+
+management:
+  metrics:
+    distribution:
+      slo:                            # the histograms that the alerts and the dashboard need
+        kv.requests: &buckets 1ms,5ms,10ms,25ms,50ms,100ms,150ms,250ms,500ms,1s,5s
+        kv.applies: *buckets
+        kv.log.syncs: *buckets
+        kv.store.commits: *buckets
+        kv.peers.roundtrips: *buckets
+  endpoints:
+    web:
+      exposure:
+        # /actuator/kv shows the state of the server. /actuator/prometheus has the meters for docs/monitoring/.
+        include: [health, info, kv, prometheus]
+  endpoint:
+    health:
+      show-details: always            # /actuator/health/kv, with the reason if it is down
+
+sample:
+  coordination:
+    enabled: true                     # 'false' leaves the store empty: no scheduled leader, no registration
+
+# The server needs no settings: it listens on localhost:2379, and keeps its data in memory.
+# docs/reference/properties.md lists all properties.
+kv:
+  server:
+    store:
+      type: auto                      # in memory, or on disk with --kv.server.store.data-dir=data
+    interceptors:
+      audit: true                     # logs the writes of etcd clients. The profile 'secure' adds more interceptors
+      exclude: callCounter            # Prometheus has these numbers, and watches are cheaper without this bean
+    grpc:
+      services: identityService       # the client port also serves this @GrpcService bean
+  leader:
+    # The name of this instance on the pages. Unlike the default with the process ID, it is the same after a restart.
+    identity: ${spring.application.name}@${kv.server.name:${HOSTNAME:localhost}}:${server.port:8080}
+  registration:
+    enabled: ${sample.coordination.enabled}   # registers the web and the gRPC server in the store
+
+---
+# On your machine, one instance may have its locks and sessions to itself. Remove this part before you deploy several
+# instances, so that the starter checks that they share a store. See docs/operate/deployment.md.
+spring.config.activate.on-cloud-platform: none
+kv.server.mode: standalone
+
+---
+# With --spring.profiles.active=jdbc, all instances share one store in PostgreSQL, see docs/operate/database.md. They
+# need the same secret for their sessions in KV_ENCRYPTION_SECRET. Generate it with 'openssl rand -base64 32'.
+# The profile is in this file, since the import above is read before application-jdbc.yml would be.
+spring:
+  config:
+    activate:
+      on-profile: jdbc
+  datasource:
+    url: jdbc:postgresql://localhost/sample   # or SPRING_DATASOURCE_URL
+    username: sample                  # or SPRING_DATASOURCE_USERNAME, with SPRING_DATASOURCE_PASSWORD
+
+kv:
+  server:
+    store:
+      type: jdbc                      # the default with kv-spring-boot-starter-jdbc, which this file has turned off
