@@ -5,15 +5,10 @@ import java.time.Duration;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.spring.boot.data.KvMetadataStore;
-import dev.kvserver.spring.boot.internal.coordination.Initiators;
-import dev.kvserver.spring.boot.internal.coordination.IntegrationCandidates;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
-import dev.kvserver.spring.boot.leader.KvLeadership;
 import dev.kvserver.spring.boot.lock.KvLockRegistry;
 import dev.kvserver.spring.boot.properties.KvMetadataProperties;
 
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -21,22 +16,18 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.integration.context.IntegrationContextUtils;
-import org.springframework.integration.leader.Candidate;
-import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
 import org.springframework.integration.metadata.MetadataStore;
-import org.springframework.integration.support.SmartLifecycleRoleController;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for the locks, leaders and metadata
- * of Spring Integration.
+ * {@link EnableAutoConfiguration Auto-configuration} for the locks and metadata of Spring
+ * Integration.
  */
 @AutoConfiguration(after = KvCoordinationAutoConfiguration.class)
 @ConditionalOnClass(LockRegistry.class)
-@ConditionalOnBean(KvLeadership.class)
+@ConditionalOnBean(KvClient.class)
 @EnableConfigurationProperties(KvMetadataProperties.class)
 public final class KvIntegrationAutoConfiguration {
 
@@ -54,13 +45,6 @@ public final class KvIntegrationAutoConfiguration {
 				(beans) -> beans.has(KvLockRegistry.class) && beans.injects(LockRegistry.class));
 	}
 
-	@Bean
-	@ConditionalOnMissingBean(name = "kvCandidateFeature")
-	static SharedFeature kvCandidateFeature() {
-		return new SharedFeature("Spring Integration's leaders",
-				(beans) -> beans.has(Candidate.class) && !beans.hasClass(Initiators::runsElections));
-	}
-
 	@Bean(IntegrationContextUtils.METADATA_STORE_BEAN_NAME)
 	@ConditionalOnMissingBean(value = MetadataStore.class, name = IntegrationContextUtils.METADATA_STORE_BEAN_NAME)
 	@ConditionalOnSingleCandidate(KvClient.class)
@@ -70,13 +54,6 @@ public final class KvIntegrationAutoConfiguration {
 			KvCoordinationAutoConfiguration.checkPositive("kv.metadata.time-to-live", timeToLive);
 		}
 		return new KvMetadataStore(client, properties.getPrefix(), timeToLive);
-	}
-
-	@Bean
-	@ConditionalOnMissingBean
-	IntegrationCandidates kvIntegrationCandidates(KvLeadership leadership, ConfigurableListableBeanFactory beans,
-			ObjectProvider<SmartLifecycleRoleController> controllers, ApplicationEventPublisher events) {
-		return new IntegrationCandidates(leadership, beans, controllers, new DefaultLeaderEventPublisher(events));
 	}
 
 }

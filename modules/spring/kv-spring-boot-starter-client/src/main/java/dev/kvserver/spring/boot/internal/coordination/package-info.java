@@ -1,4 +1,4 @@
-/** Internal: the lifecycle of locks, and the leaders of Spring Integration. */
+/** Internal: the lifecycle of locks. */
 @NullMarked
 package dev.kvserver.spring.boot.internal.coordination;
 

@@ -2,7 +2,6 @@ package dev.kvserver.spring.boot.internal.sharing;
 
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import dev.kvserver.spring.boot.internal.support.AnnotatedMethods;
@@ -27,12 +26,6 @@ public final class DeclaredBeans {
 	/** Whether there is a bean of a type. */
 	public boolean has(Class<?> type) {
 		return names(type).findAny().isPresent();
-	}
-
-	/** Whether the class of any bean matches. */
-	public boolean hasClass(Predicate<Class<?>> wanted) {
-		return names(Object.class).map((name) -> this.beans.getType(name, false))
-			.anyMatch((type) -> type != null && wanted.test(type));
 	}
 
 	/** Whether a method of a bean has the annotation with this class name. */

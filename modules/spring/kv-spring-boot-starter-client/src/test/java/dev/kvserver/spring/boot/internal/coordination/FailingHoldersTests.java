@@ -2,7 +2,6 @@ package dev.kvserver.spring.boot.internal.coordination;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -21,23 +20,18 @@ import dev.kvserver.client.concurrency.KvElection;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.KvIntegrationAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvShedLockAutoConfiguration;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;
 import dev.kvserver.spring.boot.fixture.RemoteServer;
+import dev.kvserver.spring.boot.leader.KvLeadership;
 import dev.kvserver.spring.boot.leader.KvLeadershipGrantedEvent;
 import dev.kvserver.spring.boot.lock.KvLockProvider;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
-import org.springframework.integration.leader.Candidate;
-import org.springframework.integration.leader.Context;
-import org.springframework.integration.leader.DefaultCandidate;
-import org.springframework.integration.support.SmartLifecycleRoleController;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -54,8 +48,7 @@ class FailingHoldersTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(InMemoryServer.class, KvClientAutoConfiguration.class,
-				KvCoordinationAutoConfiguration.class, KvIntegrationAutoConfiguration.class,
-				KvShedLockAutoConfiguration.class))
+				KvCoordinationAutoConfiguration.class, KvShedLockAutoConfiguration.class))
 		.withPropertyValues("kv.server.mode=external", "kv.client.endpoints=" + this.server.endpoint(),
 				"kv.client.request-timeout=30s");
 
@@ -68,50 +61,16 @@ class FailingHoldersTests {
 		this.server.close();
 	}
 
-	private void assertThatAnotherInstanceLeads(ApplicationContextRunner application) {
-		application.run((context) -> {
+	@Test
+	void leaderWhoseListenerFailsHandsOver() {
+		this.runner.withBean(Listener.class, Listener::new).run((context) -> {
+			context.getBean(KvLeadership.class).leadership("files");
 			assertThat(this.failed).succeedsWithin(TIMEOUT);
 			CompletableFuture<KvOwnership> granted = new CompletableFuture<>();
 			KvElection election = KvElection.join(this.other, "files", "other", granted::complete);
 			assertThat(granted).succeedsWithin(TIMEOUT);
 			await().until(() -> election.candidates().size() == 2);
 		});
-	}
-
-	private static Candidate candidate(Runnable work) {
-		return new DefaultCandidate("reader", "files") {
-
-			@Override
-			public void onGranted(Context context) {
-				work.run();
-			}
-
-		};
-	}
-
-	private void failWithAnError() {
-		this.failed.complete(null);
-		throw new NoClassDefFoundError("on purpose");
-	}
-
-	@Test
-	void candidateThatFailsHandsOver() {
-		assertThatAnotherInstanceLeads(this.runner.withBean(Candidate.class, () -> candidate(this::failWithAnError)));
-	}
-
-	@Test
-	void leaderWhoseListenerFailsHandsOver() {
-		assertThatAnotherInstanceLeads(
-				this.runner.withBean(Candidate.class, () -> new DefaultCandidate("reader", "files"))
-					.withBean(Listener.class, Listener::new));
-	}
-
-	@Test
-	void leaderWhoseEndpointDoesNotStartHandsOver() {
-		assertThatAnotherInstanceLeads(
-				this.runner.withBean(Candidate.class, () -> new DefaultCandidate("reader", "files"))
-					.withBean(SmartLifecycleRoleController.class,
-							() -> new SmartLifecycleRoleController(List.of("files"), List.of(new Endpoint()))));
 	}
 
 	/** The executor is created first, so Spring would destroy it after the client. */
@@ -177,28 +136,8 @@ class FailingHoldersTests {
 
 		@EventListener(KvLeadershipGrantedEvent.class)
 		void granted() {
-			failWithAnError();
-		}
-
-	}
-
-	/** Fails to start. */
-	private final class Endpoint implements SmartLifecycle {
-
-		@Override
-		public void start() {
 			FailingHoldersTests.this.failed.complete(null);
-			throw new IllegalStateException("on purpose");
-		}
-
-		@Override
-		public void stop() {
-			// It never runs.
-		}
-
-		@Override
-		public boolean isRunning() {
-			return false;
+			throw new NoClassDefFoundError("on purpose");
 		}
 
 	}

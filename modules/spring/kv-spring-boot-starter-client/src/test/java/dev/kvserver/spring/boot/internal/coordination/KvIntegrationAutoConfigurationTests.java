@@ -3,26 +3,20 @@ package dev.kvserver.spring.boot.internal.coordination;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
 import net.javacrumbs.shedlock.core.LockProvider;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.concurrency.KvElection;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvIntegrationAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvShedLockAutoConfiguration;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;
+import dev.kvserver.spring.boot.fixture.RemoteServer;
 import dev.kvserver.spring.boot.leader.KvLeadership;
-import dev.kvserver.spring.boot.leader.KvLeadershipRevokedEvent;
 import dev.kvserver.spring.boot.lock.KvLockRegistry;
 
 import org.springframework.aop.framework.ProxyFactory;
@@ -31,7 +25,6 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.event.EventListener;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.integration.aggregator.AggregatingMessageHandler;
 import org.springframework.integration.annotation.InboundChannelAdapter;
@@ -40,12 +33,10 @@ import org.springframework.integration.annotation.Role;
 import org.springframework.integration.channel.QueueChannel;
 import org.springframework.integration.config.EnableIntegration;
 import org.springframework.integration.core.MessageSource;
-import org.springframework.integration.leader.Candidate;
-import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.DefaultCandidate;
-import org.springframework.integration.leader.event.AbstractLeaderEvent;
 import org.springframework.integration.support.MessageBuilder;
 import org.springframework.integration.support.SmartLifecycleRoleController;
+import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.messaging.support.GenericMessage;
@@ -116,19 +107,9 @@ class KvIntegrationAutoConfigurationTests {
 	}
 
 	@Test
-	void candidateRunsWhileItIsTheLeader() {
-		this.runner.withBean(Failing.class).withBean(Worker.class).run((context) -> {
-			Worker worker = context.getBean(Worker.class);
-			assertThat(next(worker.received)).isEqualTo("OnGrantedEvent");
-			assertThat(worker.working.await(30, TimeUnit.SECONDS)).isTrue();
-			assertThat(context.getBean(KvLeadership.class).roles()).containsExactly("files");
-			Context leading = requireNonNull(worker.context);
-			assertThat(leading.isLeader()).isTrue();
-			leading.yield();
-			assertThat(List.of(next(worker.received), next(worker.received), next(worker.received)))
-				.containsExactlyInAnyOrder("interrupted", "OnRevokedEvent", "revoked");
-			assertThat(next(worker.received)).isEqualTo("OnGrantedEvent");
-		});
+	void candidateWithoutAnInitiatorJoinsNoElection() {
+		this.runner.withBean(DefaultCandidate.class)
+			.run((context) -> assertThat(context.getBean(KvLeadership.class).roles()).isEmpty());
 	}
 
 	@Test
@@ -154,28 +135,23 @@ class KvIntegrationAutoConfigurationTests {
 	}
 
 	@Test
-	void endpointsOfARoleOnlyRunInTheLeader() {
-		this.runner.withUserConfiguration(Endpoints.class).run((context) -> {
-			SmartLifecycleRoleController endpoints = context.getBean(SmartLifecycleRoleController.class);
-			KvLeadership leadership = context.getBean(KvLeadership.class);
-			await().until(() -> endpoints.allEndpointsRunning("files"));
-			try (KvElection other = KvElection.join(context.getBean(KvClient.class), "files", "other", (granted) -> {
-			})) {
-				await().until(() -> other.candidates().size() == 2);
-				leadership.stepDown("files").get(30, TimeUnit.SECONDS);
-				await().until(() -> endpoints.noEndpointsRunning("files"));
-			}
-			await().until(() -> endpoints.allEndpointsRunning("files"));
-		});
-	}
-
-	static class Failing {
-
-		@EventListener
-		void revoked(KvLeadershipRevokedEvent event) {
-			throw new IllegalStateException("failure of a listener for " + event.role());
+	void initiatorRunsTheEndpointsOfItsRoleOnlyInTheLeader() {
+		try (RemoteServer server = new RemoteServer(null)) {
+			ApplicationContextRunner instance = this.runner.withUserConfiguration(Endpoints.class, Election.class)
+				.withPropertyValues("kv.server.mode=external", "kv.client.endpoints=" + server.endpoint(),
+						"kv.client.request-timeout=30s", "kv.lock.time-to-live=5m");
+			instance.run((first) -> {
+				SmartLifecycleRoleController ofFirst = first.getBean(SmartLifecycleRoleController.class);
+				await().until(() -> ofFirst.allEndpointsRunning("files"));
+				instance.run((second) -> {
+					SmartLifecycleRoleController ofSecond = second.getBean(SmartLifecycleRoleController.class);
+					await().until(() -> second.getBean(KvClient.class).getAll("locks/files/").size() == 2);
+					assertThat(ofSecond.noEndpointsRunning("files")).isTrue();
+					first.getBean(LockRegistryLeaderInitiator.class).stop();
+					await().until(() -> ofFirst.noEndpointsRunning("files") && ofSecond.allEndpointsRunning("files"));
+				});
+			});
 		}
-
 	}
 
 	@Test
@@ -188,18 +164,9 @@ class KvIntegrationAutoConfigurationTests {
 				.doesNotHaveBean("kvShedLockProvider"));
 	}
 
-	private static String next(BlockingQueue<String> received) throws InterruptedException {
-		return requireNonNull(received.poll(30, TimeUnit.SECONDS));
-	}
-
 	@Configuration(proxyBeanMethods = false)
 	@EnableIntegration
 	static class Endpoints {
-
-		@Bean
-		Candidate fileReader() {
-			return new DefaultCandidate("file-reader", "files");
-		}
 
 		@Bean
 		@Role("files")
@@ -210,45 +177,13 @@ class KvIntegrationAutoConfigurationTests {
 
 	}
 
-	static class Worker implements Candidate {
+	/** The example of the manual. */
+	@Configuration(proxyBeanMethods = false)
+	static class Election {
 
-		private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
-
-		private final CountDownLatch working = new CountDownLatch(1);
-
-		private volatile @Nullable Context context;
-
-		@EventListener
-		void leader(AbstractLeaderEvent event) {
-			this.received.add(event.getClass().getSimpleName());
-		}
-
-		@Override
-		public String getRole() {
-			return "files";
-		}
-
-		@Override
-		public String getId() {
-			return "worker";
-		}
-
-		@Override
-		public void onGranted(Context granted) throws InterruptedException {
-			this.context = granted;
-			this.working.countDown();
-			try {
-				new CountDownLatch(1).await();
-			}
-			finally {
-				this.received.add("interrupted");
-			}
-		}
-
-		@Override
-		public void onRevoked(Context revoked) {
-			this.received.add("revoked");
-			throw new IllegalStateException("on purpose");
+		@Bean
+		LockRegistryLeaderInitiator filesLeader(LockRegistry<?> locks) {
+			return new LockRegistryLeaderInitiator(locks, new DefaultCandidate("file-reader", "files"));
 		}
 
 	}

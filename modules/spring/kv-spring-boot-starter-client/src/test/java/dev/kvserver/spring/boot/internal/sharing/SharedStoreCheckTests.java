@@ -46,7 +46,6 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -70,7 +69,7 @@ class SharedStoreCheckTests {
 		.withPropertyValues("spring.main.cloud-platform=kubernetes");
 
 	@ParameterizedTest
-	@ValueSource(classes = { Job.class, Worker.class, LockedJob.class, RegistryUser.class, DefaultCandidate.class,
+	@ValueSource(classes = { Job.class, Worker.class, LockedJob.class, RegistryUser.class, Election.class,
 			Limiter.class, AsyncLimiter.class })
 	void declaredFeatureFailsBeforeTheServerOpens(Class<?> bean) {
 		deploy(this.pod.withBean(bean),
@@ -244,6 +243,15 @@ class SharedStoreCheckTests {
 	}
 
 	record AsyncLimiter(AsyncProxyManager<String> buckets) {
+	}
+
+	static class Election {
+
+		@Bean
+		LockRegistryLeaderInitiator initiator(LockRegistry<?> locks) {
+			return new LockRegistryLeaderInitiator(locks);
+		}
+
 	}
 
 }
