@@ -268,7 +268,8 @@ async function showSettings() {
 				?? 'The data ends with this process. A data directory or a database would keep it.');
 		setting('interceptors', interceptors.join(' → ') || 'None', 'Each call of an etcd client passes this chain.'
 			+ (interceptors.includes('audit') ? " Look for its writes in the application's log." : ''));
-		setting('keepalive', `Clients may ping ${permitTime === 'PT0S' ? 'at any rate' : `every ${duration(permitTime)}`}`,
+		setting('keepalive',
+			`Clients may ping ${permitTime === 'PT0S' ? 'at any rate' : `every ${duration(permitTime)}`}`,
 			(permitWithoutCalls ? '' : 'They must have an active call. ')
 			+ (time === 'PT0S' ? 'The server sends no pings.'
 				: `The server pings after ${duration(time)} of silence, `

@@ -102,8 +102,8 @@ public final class PeerSecurity {
 						"Both 'kv.cluster.tls.bundle' and 'kv.server.tls.bundle' trust the CA '"
 								+ ofMembers.getSubjectX500Principal()
 								+ "', so the certificate of any client would be that of a member.",
-						"Set 'kv.cluster.tls.allowed-common-names' or 'kv.cluster.tls.allowed-hostnames' to the names of the "
-								+ "members, or use a CA of their own for them.");
+						"Set 'kv.cluster.tls.allowed-common-names' or 'kv.cluster.tls.allowed-hostnames' to the "
+								+ "names of the members, or use a CA of their own for them.");
 			}
 		}
 	}
