@@ -1,5 +1,6 @@
 package dev.kvserver.sample;
 
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Map;
 
@@ -10,6 +11,7 @@ import dev.kvserver.spring.boot.test.TestKv;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.boot.webmvc.test.autoconfigure.AutoConfigureMockMvc;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
@@ -80,6 +82,11 @@ class FlagControllerTests {
 	@Test
 	void serviceIsUnavailableIfTheServerHasStopped(@Autowired StoreErrors errors) {
 		assertThat(errors.rejected(EtcdError.STOPPED.exception()).getStatus()).isEqualTo(503);
+	}
+
+	@Test
+	void otherMachinesCannotReachTheFlags(@Autowired ServerProperties server) {
+		assertThat(server.getAddress()).isNotNull().matches(InetAddress::isLoopbackAddress);
 	}
 
 	private MvcTestResult put(String name, String value) {
