@@ -112,6 +112,13 @@ public final class KvTestControls {
 	}
 
 	/**
+	 * Cancels the calls of {@code Lock} and {@code Campaign}, and waits for their end.
+	 */
+	void cancelAcquisitions(Duration timeout) {
+		KvStore.await(this.engine.get().acquisitions().cancelAll(), timeout);
+	}
+
+	/**
 	 * Returns all leases.
 	 * @return the ids in no particular order
 	 */

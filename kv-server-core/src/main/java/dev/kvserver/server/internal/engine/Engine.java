@@ -27,6 +27,7 @@ import dev.kvserver.server.internal.replication.journal.BackupJournal;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.auth.Authorizer;
+import dev.kvserver.server.internal.service.coordination.Acquisitions;
 import dev.kvserver.server.internal.service.kv.KvRequests;
 import dev.kvserver.server.internal.service.lease.LeaseTimes;
 import dev.kvserver.server.internal.service.maintenance.MaintenanceComponents;
@@ -100,6 +101,8 @@ public final class Engine implements AutoCloseable {
 	private final EmbeddedKvStore embedded;
 
 	private final EngineMetrics metrics;
+
+	private final Acquisitions acquisitions = new Acquisitions();
 
 	private Engine(KvServerOptions options, DataOpener opener, LogProvider log, EngineResources resources) {
 		this.resources = resources;
@@ -375,6 +378,10 @@ public final class Engine implements AutoCloseable {
 
 	public KvRequests requests() {
 		return this.requests;
+	}
+
+	public Acquisitions acquisitions() {
+		return this.acquisitions;
 	}
 
 	/** Returns a store with the permissions of the current gRPC call. */

@@ -80,8 +80,9 @@ public final class KvTestServer implements AutoCloseable {
 
 	/**
 	 * Deletes all keys and leases, disarms the alarms, removes injected failures, and
-	 * resumes a paused server. Clients stay connected, and their watches receive the
-	 * delete events. Revisions continue to increase, and users and roles remain.
+	 * resumes a paused server. Calls that wait for a lock or a leadership are cancelled.
+	 * Clients stay connected, and their watches receive the delete events. Revisions
+	 * continue to increase, and users and roles remain.
 	 */
 	public void reset() {
 		this.controls.reset();

@@ -12,11 +12,26 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.proto.etcdserverpb.AuthGrpc;
+import dev.kvserver.proto.etcdserverpb.AuthenticateRequest;
+import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.kvserver.proto.etcdserverpb.MemberListRequest;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.v3electionpb.CampaignRequest;
+import dev.kvserver.proto.v3electionpb.ElectionGrpc;
+import dev.kvserver.testing.Certificates;
+import dev.kvserver.testing.Waiting;
 import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptors;
@@ -37,19 +52,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import dev.kvserver.proto.etcdserverpb.AuthGrpc;
-import dev.kvserver.proto.etcdserverpb.AuthenticateRequest;
-import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
-import dev.kvserver.proto.etcdserverpb.KVGrpc;
-import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
-import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
-import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
-import dev.kvserver.proto.etcdserverpb.MemberListRequest;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.testing.Certificates;
-import dev.kvserver.testing.Waiting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -100,6 +102,17 @@ class KvTestServerIT {
 		long revision = put(channel, "lock/waiter", grant(channel, 600));
 		server.reset();
 		assertThat(server.revision()).isEqualTo(revision + 1);
+	}
+
+	@Test
+	void resetCancelsAWaitingCandidate() {
+		KvTestServer server = start(KvTestServer.builder());
+		long revision = server.put("election/leader", "");
+		Future<?> campaign = ElectionGrpc.newFutureStub(channel(server))
+			.campaign(CampaignRequest.newBuilder().setName(ByteString.copyFromUtf8("election")).build());
+		Waiting.await("the candidate").until(() -> server.revision() > revision);
+		server.reset();
+		assertThatThrownBy(campaign::get).hasMessageContaining("CANCELLED");
 	}
 
 	@Test

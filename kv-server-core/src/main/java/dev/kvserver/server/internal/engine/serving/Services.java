@@ -131,10 +131,11 @@ public final class Services {
 		List<BindableService> services = new ArrayList<>(List.of(kv(), this.watch, this.leases,
 				this.engine.auth().service(this.engine), maintenance(), this.cluster));
 		if (this.options.electionService()) {
-			services.add(new ElectionService(this.engine::callerStore, this.engine.requests(), this.coordination));
+			services.add(new ElectionService(this.engine::callerStore, this.engine.requests(), this.coordination,
+					this.engine.acquisitions()));
 		}
 		if (this.options.lockService()) {
-			services.add(new LockService(this.engine::callerStore, this.coordination));
+			services.add(new LockService(this.engine::callerStore, this.coordination, this.engine.acquisitions()));
 		}
 		return Stream.concat(services.stream().map(BindableService::bindService), this.others.stream()).toList();
 	}

@@ -42,9 +42,11 @@ abstract class CoordinationCall<T> {
 	 * Starts the call, which completes asynchronously. Called by the thread of the
 	 * handler.
 	 */
-	final void start(StreamObserver<T> observer) {
+	final CompletableFuture<T> start(StreamObserver<T> observer) {
 		((ServerCallStreamObserver<T>) observer).setOnCancelHandler(this::cancel);
-		CoordinationStatuses.respond(run(), observer);
+		CompletableFuture<T> outcome = run();
+		CoordinationStatuses.respond(outcome, observer);
+		return outcome;
 	}
 
 	abstract CompletableFuture<T> run();
@@ -77,7 +79,7 @@ abstract class CoordinationCall<T> {
 		return outcome.whenComplete((turn, failure) -> this.calls.remove(waiting));
 	}
 
-	private void cancel() {
+	final void cancel() {
 		this.cancelled = true;
 		PredecessorWait waiting = this.turn;
 		if (waiting != null) {

@@ -30,6 +30,8 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
 	private final OpenCalls calls;
 
+	private final Acquisitions acquisitions;
+
 	/**
 	 * Creates the service.
 	 * @param stores returns the store with the permissions of the current caller; called
@@ -37,16 +39,18 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 	 * @param requests reads leaders. Unlike the store, it passes the memory of a response
 	 * on, and stops waiting for memory when the client leaves
 	 * @param calls ends the waiting calls when the server stops
+	 * @param acquisitions starts the calls that may wait
 	 */
-	public ElectionService(Supplier<KvStore> stores, KvRequests requests, OpenCalls calls) {
+	public ElectionService(Supplier<KvStore> stores, KvRequests requests, OpenCalls calls, Acquisitions acquisitions) {
 		this.stores = stores;
 		this.requests = requests;
 		this.calls = calls;
+		this.acquisitions = acquisitions;
 	}
 
 	@Override
 	public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> observer) {
-		new CampaignCall(this.stores.get(), this.calls, request).start(observer);
+		this.acquisitions.start(new CampaignCall(this.stores.get(), this.calls, request), observer);
 	}
 
 	@Override

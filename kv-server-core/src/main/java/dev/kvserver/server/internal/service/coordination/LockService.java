@@ -20,20 +20,24 @@ public final class LockService extends LockGrpc.LockImplBase {
 
 	private final OpenCalls calls;
 
+	private final Acquisitions acquisitions;
+
 	/**
 	 * Creates the service.
 	 * @param stores returns the store with the permissions of the current caller; called
 	 * at the start of each call
 	 * @param calls ends the waiting calls when the server stops
+	 * @param acquisitions starts the calls that may wait
 	 */
-	public LockService(Supplier<KvStore> stores, OpenCalls calls) {
+	public LockService(Supplier<KvStore> stores, OpenCalls calls, Acquisitions acquisitions) {
 		this.stores = stores;
 		this.calls = calls;
+		this.acquisitions = acquisitions;
 	}
 
 	@Override
 	public void lock(LockRequest request, StreamObserver<LockResponse> observer) {
-		new LockCall(this.stores.get(), this.calls, request).start(observer);
+		this.acquisitions.start(new LockCall(this.stores.get(), this.calls, request), observer);
 	}
 
 	@Override

@@ -74,6 +74,8 @@ final class Contender {
 
 	private final CompletableFuture<Void> admitted = new CompletableFuture<>();
 
+	private final CompletableFuture<Void> left = new CompletableFuture<>();
+
 	/** Guarded by this. */
 	private boolean started;
 
@@ -159,6 +161,16 @@ final class Contender {
 				: null;
 	}
 
+	/** Completed by {@link KvLocks} when this request no longer delays later ones. */
+	CompletableFuture<Void> left() {
+		return this.left;
+	}
+
+	/** Leaves the queue, but keeps an ownership. */
+	void cancel() {
+		this.outcome.completeExceptionally(new CancellationException("All locks were released"));
+	}
+
 	/** Leaves the queue, or releases the ownership. */
 	void leave() {
 		if (!this.outcome.cancel(true)) {
@@ -174,7 +186,7 @@ final class Contender {
 	 * holder have run.
 	 */
 	CompletableFuture<?> stop() {
-		this.outcome.completeExceptionally(new CancellationException("All locks were released"));
+		cancel();
 		OwnedKey given = ownership();
 		return (given != null) ? given.revoke() : CompletableFuture.completedFuture(null);
 	}

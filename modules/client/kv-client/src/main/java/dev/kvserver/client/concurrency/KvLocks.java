@@ -16,8 +16,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.KvClient;
@@ -32,10 +30,12 @@ import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.runtime.ClientTracing;
 import dev.kvserver.client.internal.runtime.FeatureRegistry;
 import dev.kvserver.client.internal.runtime.ProcessIdentity;
+import dev.kvserver.client.internal.runtime.Resettable;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.internal.session.SessionPool;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.lease.KvOwnership;
+import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
@@ -97,6 +97,8 @@ public final class KvLocks implements AutoCloseable {
 	private final KvLockListener listener;
 
 	private final Supplier<CompletableFuture<?>> closeAction = this::stop;
+
+	private final Resettable reset = new Reset();
 
 	/**
 	 * The requests of this client by the name of the lock, in order. At most one of them
@@ -164,6 +166,7 @@ public final class KvLocks implements AutoCloseable {
 				IDLE_LEASES_MAX);
 		this.owners = new LockOwners(this.scheduler.timer());
 		this.lifecycle.closeActions().add(this.closeAction);
+		this.lifecycle.resettables().add(this.reset);
 	}
 
 	/**
@@ -347,9 +350,12 @@ public final class KvLocks implements AutoCloseable {
 	public void close() {
 		releaseAll();
 		this.lifecycle.closeActions().remove(this.closeAction);
+		this.lifecycle.resettables().remove(this.reset);
 	}
 
 	private CompletableFuture<?> stop() {
+		// First, or a waiter could get what a holder loses.
+		contenders().forEach(Contender::cancel);
 		return this.sessions.endIdleAfter(contenders().stream().map(Contender::stop));
 	}
 
@@ -435,6 +441,7 @@ public final class KvLocks implements AutoCloseable {
 				this.queues.remove(name);
 			}
 		}
+		contender.left().complete(null);
 		startNext(name);
 	}
 
@@ -471,6 +478,24 @@ public final class KvLocks implements AutoCloseable {
 			return null;
 		}
 		throw Futures.unwrap(ex);
+	}
+
+	/** Unlike {@link #releaseAll()}, also forgets which threads have not unlocked. */
+	private final class Reset implements Resettable {
+
+		@Override
+		public void cancelWaiters() {
+			contenders().forEach(Contender::cancel);
+		}
+
+		@Override
+		public CompletableFuture<?> revokeAll() {
+			KvLocks.this.owners.clear();
+			CompletableFuture<?> left = CompletableFuture
+				.allOf(contenders().stream().map(Contender::left).toArray(CompletableFuture<?>[]::new));
+			return CompletableFuture.allOf(stop(), left);
+		}
+
 	}
 
 }

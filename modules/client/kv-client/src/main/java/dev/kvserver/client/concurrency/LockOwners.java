@@ -76,6 +76,10 @@ final class LockOwners {
 		this.locks.remove(self(name));
 	}
 
+	void clear() {
+		this.locks.clear();
+	}
+
 	private static Owner self(String name) {
 		return new Owner(name, Thread.currentThread());
 	}

@@ -25,6 +25,7 @@ import dev.kvserver.client.internal.runtime.ClientLifecycle;
 import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.runtime.FeatureRegistry;
 import dev.kvserver.client.internal.runtime.ProcessIdentity;
+import dev.kvserver.client.internal.runtime.Resettable;
 import dev.kvserver.client.internal.session.SessionPool;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.value.KvCodec;
@@ -73,6 +74,8 @@ public final class KvQueues implements AutoCloseable {
 	private final MarkerCleanup markers;
 
 	private final Supplier<CompletableFuture<?>> closeAction = this::stop;
+
+	private final Resettable reset = this::revokeClaims;
 
 	/** The workers that wait for an item or hold a claim. */
 	private final Set<QueueConsumer> consumers = ConcurrentHashMap.newKeySet();
@@ -133,6 +136,7 @@ public final class KvQueues implements AutoCloseable {
 				IDLE_LEASES_MAX);
 		this.markers = new MarkerCleanup(this.reader.background(), this.writer.background(), this.scheduler, prefix);
 		this.lifecycle.closeActions().add(this.closeAction);
+		this.lifecycle.resettables().add(this.reset);
 	}
 
 	/**
@@ -215,6 +219,12 @@ public final class KvQueues implements AutoCloseable {
 	public void close() {
 		releaseAll();
 		this.lifecycle.closeActions().remove(this.closeAction);
+		this.lifecycle.resettables().remove(this.reset);
+	}
+
+	/** Waiting workers remain, since the loop of an application would not start again. */
+	private CompletableFuture<?> revokeClaims() {
+		return this.sessions.endIdleAfter(this.consumers.stream().map(QueueConsumer::revokeClaim));
 	}
 
 	private CompletableFuture<?> stop() {

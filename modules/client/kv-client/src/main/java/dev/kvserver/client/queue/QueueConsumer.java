@@ -151,6 +151,12 @@ final class QueueConsumer {
 		return claim != null && claim.isClosed();
 	}
 
+	/** Ends the claim without returning its item. Completes like {@link #stop()}. */
+	CompletableFuture<?> revokeClaim() {
+		OwnedKey claim = this.ownership;
+		return (claim != null) ? claim.revoke() : CompletableFuture.completedFuture(null);
+	}
+
 	/** Ends the wait or the claim. Completes when the actions of the worker have run. */
 	CompletableFuture<?> stop() {
 		this.stopped = true;

@@ -16,17 +16,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.runtime.Recoverable;
 import dev.kvserver.client.internal.runtime.Recoverable.Progress;
+import dev.kvserver.client.internal.runtime.Resettable;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.spring.boot.server.internal.embedded.DefaultEmbeddedServer;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /**
@@ -79,6 +79,13 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 		if (!ClientInternals.isMock(client)) {
 			this.clients.add(client);
 		}
+	}
+
+	/** Returns the features of all clients that have locks or claims. */
+	public List<Resettable> resettables() {
+		return this.clients.stream()
+			.flatMap((client) -> ClientInternals.of(client).lifecycle().resettables().stream())
+			.toList();
 	}
 
 	/**

@@ -18,6 +18,8 @@ public final class ClientLifecycle {
 
 	private final Set<Recoverable> recoverables = ConcurrentHashMap.newKeySet();
 
+	private final Set<Resettable> resettables = ConcurrentHashMap.newKeySet();
+
 	private final ClientScheduler scheduler;
 
 	public ClientLifecycle(ClientScheduler scheduler) {
@@ -37,6 +39,11 @@ public final class ClientLifecycle {
 		return this.recoverables;
 	}
 
+	/** The features with ownerships, which add and remove themselves. */
+	public Set<Resettable> resettables() {
+		return this.resettables;
+	}
+
 	/** The background work that is active now. */
 	public Stream<Recoverable> backgroundWork() {
 		return this.scheduler.isClosed() ? Stream.empty() : this.recoverables.stream();
@@ -50,6 +57,7 @@ public final class ClientLifecycle {
 		if (!this.scheduler.markClosed()) {
 			return false;
 		}
+		this.resettables.clear();
 		CompletableFuture.allOf(this.closeActions.stream().map(Supplier::get).toArray(CompletableFuture<?>[]::new))
 			.exceptionally((failure) -> {
 				logger.debug("Not all features have stopped", failure);

@@ -5,21 +5,14 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.EtcdException;
-import dev.kvserver.api.KvStore;
-import dev.kvserver.api.internal.Requests;
-import dev.kvserver.proto.etcdserverpb.AlarmType;
-import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.failure.PortException;
 import dev.kvserver.server.failure.TlsException;
-import dev.kvserver.server.internal.access.KvTestControls;
 import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.internal.access.StoreReset;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.test.internal.ServerControls;
@@ -92,27 +85,9 @@ public final class IsolatedServer implements ServerControls {
 
 	@Override
 	public synchronized void reset() {
-		KvTestControls controls = ServerInternals.of(running()).controls();
-		KvStore store = running().store();
 		this.failures.clear();
-		disarm(AlarmType.CORRUPT);
-		// First, since ending one lease after the other would pass locks on to waiters.
-		KvStore.await(store.deleteRange(Requests.deletePrefix(ByteString.EMPTY)), TIMEOUT);
-		for (long lease : controls.leases()) {
-			awaitIgnoring(EtcdError.LEASE_NOT_FOUND, store.leaseRevoke(Requests.leaseRevoke(lease)));
-		}
-		if (controls.hasAlarm(AlarmType.NOSPACE)) {
-			// The history would raise the alarm again.
-			compactNow();
-			disarm(AlarmType.NOSPACE);
-		}
+		StoreReset.run(running().store(), List.of(ServerInternals.of(running()).controls()));
 		resume();
-	}
-
-	private void disarm(AlarmType alarm) {
-		if (ServerInternals.of(running()).controls().hasAlarm(alarm)) {
-			ServerInternals.of(running()).controls().alarm(alarm, false, TIMEOUT);
-		}
 	}
 
 	@Override
@@ -152,21 +127,8 @@ public final class IsolatedServer implements ServerControls {
 	@Override
 	public synchronized long compactNow() {
 		long revision = revision();
-		CompactionRequest request = CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build();
-		awaitIgnoring(EtcdError.COMPACTED, running().store().compact(request));
+		StoreReset.compact(running().store(), revision);
 		return revision;
-	}
-
-	/** The error says that the request has nothing left to do. */
-	private static void awaitIgnoring(EtcdError harmless, CompletableFuture<?> response) {
-		try {
-			KvStore.await(response, TIMEOUT);
-		}
-		catch (EtcdException ex) {
-			if (ex.error() != harmless) {
-				throw ex;
-			}
-		}
 	}
 
 	@Override

@@ -28,9 +28,10 @@ final class DeferredCallListener<Q> extends Listener<Q> {
 	private DeferredCallListener() {
 	}
 
-	static <Q> Listener<Q> of(Fault.Hold hold, Supplier<Listener<Q>> start) {
+	static <Q> Listener<Q> of(Fault.Hold hold, Supplier<Listener<Q>> start, Supplier<Listener<Q>> abort) {
 		DeferredCallListener<Q> listener = new DeferredCallListener<>();
-		var unused = hold.released().thenRun(() -> listener.begin(start));
+		var unused = hold.released()
+			.whenComplete((nothing, aborted) -> listener.begin((aborted != null) ? abort : start));
 		return listener;
 	}
 

@@ -52,7 +52,8 @@ final class FaultInterceptor implements KvServerInterceptor, KvBuiltInIntercepto
 			};
 		}
 		if (fault instanceof Fault.Hold hold) {
-			return DeferredCallListener.of(hold, () -> start(call, headers, next));
+			return DeferredCallListener.of(hold, () -> start(call, headers, next),
+					() -> inject(new Fault.Failure(HeldCall.ABORTED), call, headers, next));
 		}
 		return start(call, headers, next);
 	}

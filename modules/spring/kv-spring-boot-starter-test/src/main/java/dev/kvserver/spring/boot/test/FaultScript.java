@@ -14,7 +14,12 @@ final class FaultScript {
 
 	private final Map<String, Queue<Fault>> faults = new ConcurrentHashMap<>();
 
+	private final Queue<HeldCall> held = new ConcurrentLinkedQueue<>();
+
 	void add(KvMethod method, Fault fault) {
+		if (fault instanceof Fault.Hold hold) {
+			this.held.add(hold.call());
+		}
 		this.faults.computeIfAbsent(method.fullName(), (name) -> new ConcurrentLinkedQueue<>()).add(fault);
 	}
 
@@ -38,9 +43,12 @@ final class FaultScript {
 		return queue != null && !queue.isEmpty() && fullMethodName.equals(KvMethod.RANGE.fullName());
 	}
 
-	/** Removes all remaining faults. Calls that are held are not released. */
+	/** Removes all remaining faults, and aborts the calls that are held. */
 	void clear() {
 		this.faults.clear();
+		for (HeldCall call = this.held.poll(); call != null; call = this.held.poll()) {
+			call.abort();
+		}
 	}
 
 }

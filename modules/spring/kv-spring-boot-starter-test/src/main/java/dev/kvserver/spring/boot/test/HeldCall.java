@@ -6,11 +6,18 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import dev.kvserver.api.KvException;
+import io.grpc.Status;
+
 /**
  * A call that is held before the server processes it, until the test releases it. This
  * does not block a thread. Thread-safe.
  */
 public final class HeldCall implements AutoCloseable {
+
+	/** Clients do not repeat a call with this status. */
+	static final Status ABORTED = Status.FAILED_PRECONDITION
+		.withDescription("The server was reset while the test held this call");
 
 	private final KvMethod method;
 
@@ -61,6 +68,16 @@ public final class HeldCall implements AutoCloseable {
 	void arrive(VirtualClock clock, Duration time) {
 		Runnable unused = clock.schedule(time, this::release);
 		arrive();
+	}
+
+	/** Fails the call. A watch goes on, since it may be that of a listener. */
+	void abort() {
+		if (this.method == KvMethod.WATCH) {
+			release();
+		}
+		else {
+			this.released.completeExceptionally(KvException.of(ABORTED));
+		}
 	}
 
 	boolean isHeld() {

@@ -77,12 +77,7 @@ public final class KvTestCluster implements AutoCloseable {
 	/** The numbers of the members that are disconnected from the others. */
 	private final Set<Integer> isolated = new TreeSet<>();
 
-	/** Discards what the application has copied from the store. */
-	private Runnable afterReset = () -> {
-	};
-
-	/** {@code null} without an application. */
-	private @Nullable ApplicationRecovery recovery;
+	private TestApplication application = TestApplication.withoutContext(new ApplicationRecovery());
 
 	private KvTestCluster(Path directory, int members, AuthOptions auth, long memoryBytes) throws IOException {
 		this.memberBytes = Math.max(MemoryPlan.SMALL_BYTES, memoryBytes / Math.max(1, members));
@@ -297,8 +292,9 @@ public final class KvTestCluster implements AutoCloseable {
 	}
 
 	/**
-	 * Connects and starts all members, and deletes all keys and leases. Also done before
-	 * each test method with {@link AutoConfigureTestKv @AutoConfigureTestKv}.
+	 * Connects and starts all members, and resets them as {@link TestKv#reset()} does.
+	 * Also done before each test method with
+	 * {@link AutoConfigureTestKv @AutoConfigureTestKv}.
 	 */
 	public void reset() {
 		clear();
@@ -308,32 +304,25 @@ public final class KvTestCluster implements AutoCloseable {
 	/** Resets the cluster without waiting for the application. */
 	void clear() {
 		resume();
-		KvServer leader = server(leader());
-		TestKv.revokeLeases(leader);
-		TestKv.await(leader.store().deleteRange(TestKv.all()));
-		TestKv.revokeLeases(leader);
-		this.afterReset.run();
+		this.application.reset(server(leader()), running());
 	}
 
-	void setRecovery(ApplicationRecovery recovery) {
-		this.recovery = recovery;
+	void setApplication(TestApplication application) {
+		this.application = application;
 	}
 
 	/** Waits for a leader and the application if a majority is running and connected. */
 	void awaitRecovery() {
-		List<KvServer> running = this.servers.stream().flatMap(Stream::ofNullable).toList();
+		List<KvServer> running = running();
 		// There is no agreed leader while the test has closed a server itself.
 		if (running.size() - this.isolated.size() > this.servers.size() / 2
 				&& running.stream().allMatch((server) -> server.health().up())) {
-			KvServer leader = server(leader());
-			if (this.recovery != null) {
-				this.recovery.await(leader, () -> !this.isolated.isEmpty());
-			}
+			this.application.awaitRecovery(server(leader()), () -> !this.isolated.isEmpty());
 		}
 	}
 
-	void afterReset(Runnable action) {
-		this.afterReset = action;
+	private List<KvServer> running() {
+		return this.servers.stream().flatMap(Stream::ofNullable).toList();
 	}
 
 	/** Starts and connects all members, and keeps the data. */

@@ -10,12 +10,9 @@ import dev.kvserver.server.options.DeclaredUser;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
-import dev.kvserver.spring.boot.data.KvLocalState;
-import dev.kvserver.spring.boot.server.internal.testing.ApplicationRecovery;
 import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
 import dev.kvserver.spring.boot.server.properties.AuthProperties;
-
-import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -44,7 +41,7 @@ public final class TestClusterAutoConfiguration {
 
 	@Bean
 	KvTestCluster kvTestCluster(@Value("${" + TestKvProperties.MEMBERS + "}") int members, Environment environment,
-			ObjectProvider<KvLocalState> states, ObjectProvider<ApplicationRecovery> recovery) {
+			BeanFactory beans) {
 		AuthDeclaration declared = Binder.get(environment)
 			.bindOrCreate("kv.server.auth", AuthProperties.class)
 			.declaration();
@@ -55,8 +52,7 @@ public final class TestClusterAutoConfiguration {
 					.declaration((declared != null) ? declared.withUser(USER, application) : null)
 					.build(),
 				memoryBytes(environment));
-		cluster.afterReset(() -> states.forEach(KvLocalState::discardLocalState));
-		recovery.ifAvailable(cluster::setRecovery);
+		cluster.setApplication(TestApplication.of(beans));
 		return cluster;
 	}
 

@@ -22,7 +22,6 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
-import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
@@ -32,7 +31,7 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.access.ServerInternals;
-import dev.kvserver.spring.boot.server.internal.testing.ApplicationRecovery;
+import dev.kvserver.server.internal.access.StoreReset;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
 import io.grpc.Status;
 import org.assertj.core.api.AssertProvider;
@@ -70,20 +69,10 @@ public final class TestKv implements AssertProvider<KvAssert> {
 
 	private final Set<HeldCall> heldCalls = ConcurrentHashMap.newKeySet();
 
-	private volatile ApplicationRecovery recovery = new ApplicationRecovery();
+	private final TestApplication application;
 
-	/** The revision after the last reset, which every write increases. */
-	private volatile long cleanRevision = -1;
-
-	/** Discards what the application has copied from the store. */
-	private volatile Runnable afterReset = () -> {
-	};
-
-	/** Lets the application finish what depends on the current time. */
-	private volatile Runnable beforeAdvance = () -> {
-	};
-
-	TestKv(KvServer server, Clock clock, Namespace namespace) {
+	TestKv(KvServer server, Clock clock, Namespace namespace, TestApplication application) {
+		this.application = application;
 		this.server = server;
 		this.plain = server.store();
 		this.clock = clock;
@@ -93,26 +82,14 @@ public final class TestKv implements AssertProvider<KvAssert> {
 		this.scopes.shared().setStartRevision(revision() + 1);
 	}
 
-	void setRecovery(ApplicationRecovery recovery) {
-		this.recovery = recovery;
-	}
-
 	/** Runs outside the scope of the test, whose end would close new watches. */
 	private void awaitRecovery() {
-		this.scopes.run(null, () -> this.recovery.await(this.server, this::isImpaired));
+		this.scopes.run(null, () -> this.application.awaitRecovery(this.server, this::isImpaired));
 	}
 
 	private boolean isImpaired() {
 		return ServerInternals.of(this.server).controls().hasAlarm(AlarmType.NOSPACE)
 				|| this.heldCalls.stream().anyMatch(HeldCall::isHeld);
-	}
-
-	void afterReset(Runnable action) {
-		this.afterReset = action;
-	}
-
-	void beforeAdvance(Runnable action) {
-		this.beforeAdvance = action;
 	}
 
 	/** Returns the store for the application, with faults and namespaces. */
@@ -153,7 +130,8 @@ public final class TestKv implements AssertProvider<KvAssert> {
 
 	/**
 	 * Resets the server, as before each test method: deletes all keys and leases, disarms
-	 * alarms, removes injected faults, and ends the watches of the test. Revisions
+	 * alarms, removes injected faults, and ends the watches of the test. Held calls fail,
+	 * waiters for locks are cancelled, and holders lose their locks and claims. Revisions
 	 * continue to increase. Watches of the application stay open and receive the delete
 	 * events. With a namespace, only its keys are deleted. Caches of the application are
 	 * emptied.
@@ -175,39 +153,15 @@ public final class TestKv implements AssertProvider<KvAssert> {
 		scope.faults().clear();
 		scope.closeWatches();
 		if (scope.isShared()) {
-			emptyServer();
+			this.heldCalls.clear();
+			this.scopes.run(null, () -> this.application.reset(this.server, List.of(this.server)));
 		}
 		else {
+			await(scope.store().deleteRange(Requests.deletePrefix(ByteString.EMPTY)));
 			scope.leases().forEach((id) -> revoke(this.plain, id));
 			scope.leases().clear();
-			await(scope.store().deleteRange(all()));
+			this.application.discardLocalState();
 		}
-		this.afterReset.run();
-	}
-
-	private void emptyServer() {
-		if (ServerInternals.of(this.server).controls().hasAlarm(AlarmType.NOSPACE)) {
-			ServerInternals.of(this.server).controls().alarm(AlarmType.NOSPACE, false, TIMEOUT);
-		}
-		this.heldCalls.clear();
-		revokeLeases(this.server);
-		if (revision() != this.cleanRevision) {
-			this.cleanRevision = await(this.plain.deleteRange(all())).getHeader().getRevision();
-		}
-		revokeLeases(this.server);
-	}
-
-	/**
-	 * Revokes all leases of a server or of its cluster. A reset repeats this after it has
-	 * deleted the keys, which may include those of leases that the application has just
-	 * replaced.
-	 */
-	static void revokeLeases(KvServer server) {
-		ServerInternals.of(server).controls().leases().forEach((id) -> revoke(server.store(), id));
-	}
-
-	static DeleteRangeRequest all() {
-		return Requests.deletePrefix(ByteString.EMPTY);
 	}
 
 	/**
@@ -385,7 +339,8 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	 */
 	public void advance(Duration time) {
 		VirtualClock virtual = virtualClock();
-		this.beforeAdvance.run();
+		// A call that has just failed must begin its delay first.
+		this.application.awaitQueueListeners();
 		ServerInternals.of(this.server).controls().settle(TIMEOUT);
 		virtual.advance(time);
 		ServerInternals.of(this.server).controls().settle(TIMEOUT);
@@ -473,14 +428,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	 */
 	public long compactNow() {
 		long revision = revision();
-		try {
-			await(this.plain.compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build()));
-		}
-		catch (EtcdException ex) {
-			if (ex.error() != EtcdError.COMPACTED) {
-				throw ex;
-			}
-		}
+		StoreReset.compact(this.plain, revision);
 		return revision;
 	}
 

@@ -1,7 +1,6 @@
 package dev.kvserver.spring.boot.test;
 
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
@@ -9,15 +8,12 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.spring.boot.connection.KvClientCustomizer;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
-import dev.kvserver.spring.boot.data.KvLocalState;
-import dev.kvserver.spring.boot.internal.listener.QueueListenerLifecycle;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
-import dev.kvserver.spring.boot.server.internal.testing.ApplicationRecovery;
 import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
-import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -49,18 +45,9 @@ public final class TestKvAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	TestKv testKv(KvServer server, Clock clock, Environment environment, ObjectProvider<KvLocalState> states,
-
-			ObjectProvider<QueueListenerLifecycle> listeners, ObjectProvider<ApplicationRecovery> recovery) {
+	TestKv testKv(KvServer server, Clock clock, Environment environment, BeanFactory beans) {
 		Namespace namespace = environment.getProperty("kv.test.namespace", Namespace.class, Namespace.SHARED);
-		TestKv kv = new TestKv(server, clock, namespace);
-		kv.afterReset(() -> states.forEach(KvLocalState::discardLocalState));
-		// A call that has just failed must begin its delay first. The test may also block
-		// a call.
-		kv.beforeAdvance(() -> listeners
-			.forEach((each) -> each.currentCalls().completeOnTimeout(null, 2, TimeUnit.SECONDS).join()));
-		recovery.ifAvailable(kv::setRecovery);
-		return kv;
+		return new TestKv(server, clock, namespace, TestApplication.of(beans));
 	}
 
 	@Bean(destroyMethod = "")

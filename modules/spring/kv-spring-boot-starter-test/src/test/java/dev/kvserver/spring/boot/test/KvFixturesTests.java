@@ -88,7 +88,7 @@ class KvFixturesTests {
 			this.kv.put("p/last", "1");
 			ServerInternals.of(this.server).controls().settle(TIMEOUT);
 			assertThat(this.seen.changes).containsExactly(KvChange.put("p/a", "1"), KvChange.put("p/b", "1"),
-					KvChange.delete("p/b"), KvChange.delete("p/a"), KvChange.put("p/c", "1"), KvChange.delete("p/c"),
+					KvChange.delete("p/a"), KvChange.delete("p/b"), KvChange.put("p/c", "1"), KvChange.delete("p/c"),
 					KvChange.put("p/last", "1"));
 		}
 

@@ -1,0 +1,19 @@
+package dev.kvserver.client.internal.runtime;
+
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A feature with ownerships, which test fixtures end when they empty the store. Any
+ * thread may call it.
+ */
+@FunctionalInterface
+public interface Resettable {
+
+	/** Cancels the requests that would otherwise get what their holders lose. */
+	default void cancelWaiters() {
+	}
+
+	/** Ends the ownerships. Completes when the actions of their holders have run. */
+	CompletableFuture<?> revokeAll();
+
+}

@@ -1,0 +1,88 @@
+package dev.kvserver.spring.boot.test;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+import dev.kvserver.client.internal.runtime.Resettable;
+import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.KvTestControls;
+import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.internal.access.StoreReset;
+import dev.kvserver.spring.boot.data.KvLocalState;
+import dev.kvserver.spring.boot.internal.listener.QueueListenerLifecycle;
+import dev.kvserver.spring.boot.server.internal.testing.ApplicationRecovery;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
+
+/** The application under test, as a server or a cluster resets it. Thread-safe. */
+final class TestApplication {
+
+	/** How long to wait for code of the application, which a test may block. */
+	private static final long BUSY_SECONDS = 2;
+
+	private final ApplicationRecovery recovery;
+
+	private final BeanFactory beans;
+
+	private TestApplication(ApplicationRecovery recovery, BeanFactory beans) {
+		this.recovery = recovery;
+		this.beans = beans;
+	}
+
+	static TestApplication of(BeanFactory beans) {
+		return new TestApplication(
+				beans.getBeanProvider(ApplicationRecovery.class).getIfAvailable(ApplicationRecovery::new), beans);
+	}
+
+	static TestApplication withoutContext(ApplicationRecovery recovery) {
+		return new TestApplication(recovery, new StaticListableBeanFactory());
+	}
+
+	/**
+	 * Ends what the last test has left running, and empties the store. Does not wait for
+	 * the recovery from that.
+	 */
+	void reset(KvServer leader, List<KvServer> members) {
+		List<KvTestControls> controls = members.stream()
+			.map((member) -> ServerInternals.of(member).controls())
+			.toList();
+		this.recovery.resettables().forEach(Resettable::cancelWaiters);
+		// Listeners may still have events of the last test.
+		awaitRecovery(leader, () -> controls.stream().anyMatch((member) -> member.hasAlarm(AlarmType.NOSPACE)));
+		// Before the claims end, or the workers would take the same items again.
+		StoreReset.run(leader.store(), controls);
+		awaitBriefly(this.recovery.resettables().stream().map(Resettable::revokeAll));
+		awaitQueueListeners();
+		// Holders and workers may have written when they were told of their loss.
+		StoreReset.run(leader.store(), controls);
+		discardLocalState();
+	}
+
+	/** See {@link ApplicationRecovery#await}. */
+	void awaitRecovery(KvServer leader, BooleanSupplier impaired) {
+		this.recovery.await(leader, impaired);
+	}
+
+	/** Waits for the calls that are running now. */
+	void awaitQueueListeners() {
+		awaitBriefly(this.beans.getBeanProvider(QueueListenerLifecycle.class)
+			.stream()
+			.map(QueueListenerLifecycle::currentCalls));
+	}
+
+	/** Discards what the application has copied from the store. */
+	void discardLocalState() {
+		this.beans.getBeanProvider(KvLocalState.class).forEach(KvLocalState::discardLocalState);
+	}
+
+	private static void awaitBriefly(Stream<CompletableFuture<?>> work) {
+		CompletableFuture.allOf(work.toArray(CompletableFuture<?>[]::new))
+			.completeOnTimeout(null, BUSY_SECONDS, TimeUnit.SECONDS)
+			.join();
+	}
+
+}
