@@ -397,9 +397,8 @@ public final class KvClient implements AutoCloseable {
 		return this.timeouts.withTimeout(this.store.deleteRange(request)).thenApply(DeleteRangeResponse::getDeleted);
 	}
 
-	/** Static, so that it also works for a mock, whose fields are not set. */
 	static ClientParts partsOf(KvClient client) {
-		return (client.parts != null) ? client.parts : ClientParts.ofMocks();
+		return client.parts;
 	}
 
 }

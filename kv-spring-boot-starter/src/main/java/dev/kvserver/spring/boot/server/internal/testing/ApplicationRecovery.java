@@ -23,6 +23,7 @@ import dev.kvserver.client.internal.runtime.Recoverable.Progress;
 import dev.kvserver.client.internal.runtime.Resettable;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.spring.boot.internal.testing.MockedBeans;
 import dev.kvserver.spring.boot.server.internal.embedded.DefaultEmbeddedServer;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -76,7 +77,7 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 
 	/** Includes the work of a client, unless it is a mock. */
 	public void add(KvClient client) {
-		if (!ClientInternals.isMock(client)) {
+		if (!MockedBeans.isMock(client)) {
 			this.clients.add(client);
 		}
 	}

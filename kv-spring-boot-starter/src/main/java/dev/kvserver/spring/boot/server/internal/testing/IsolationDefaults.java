@@ -166,13 +166,14 @@ public final class IsolationDefaults {
 	}
 
 	/**
-	 * Turns off the volume and the cluster that a pod has by default. This has the lowest
-	 * precedence, and remains if the other defaults are removed.
+	 * Turns off the volume, the cluster and the need for a shared store that a pod has by
+	 * default. This has the lowest precedence, and remains if the other defaults are
+	 * removed.
 	 * @param environment the environment
 	 */
 	private static void ignorePod(ConfigurableEnvironment environment) {
 		Map<String, Object> properties = new HashMap<>(
-				Map.of("kv.server.store.data-dir", "", "kv.cluster.service", ""));
+				Map.of("kv.server.store.data-dir", "", "kv.cluster.service", "", ServerMode.PROPERTY, "standalone"));
 		properties.keySet().removeIf(environment::containsProperty);
 		DefaultPropertiesPropertySource.addOrMerge(properties, environment.getPropertySources());
 	}

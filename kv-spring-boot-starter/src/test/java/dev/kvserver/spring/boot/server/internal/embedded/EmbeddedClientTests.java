@@ -8,19 +8,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
@@ -42,6 +33,13 @@ import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerHealthContributorAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.RemoteServer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -214,11 +212,11 @@ class EmbeddedClientTests {
 	@ValueSource(strings = { "kv.server.mode=", "kv.server.mode=embedded",
 			"kv.cluster.members=default=http://localhost:2380" })
 	void privateServerIsRefusedOnAPlatformBeforeDataIsWritten(String property, @TempDir Path data) {
-		deploy(this.contextRunner.withConfiguration(AutoConfigurations.of(KvCoordinationAutoConfiguration.class))
+		this.contextRunner.withConfiguration(AutoConfigurations.of(KvCoordinationAutoConfiguration.class))
 			.withInitializer((context) -> context.setClassLoader(getClass().getClassLoader()))
 			.withBean(Job.class)
-			.withPropertyValues("spring.main.cloud-platform=kubernetes", "kv.server.store.data-dir=" + data, property),
-				(context) -> assertThat(context).getFailure().hasStackTraceContaining("but its KV store is private"));
+			.withPropertyValues("spring.main.cloud-platform=kubernetes", "kv.server.store.data-dir=" + data, property)
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("but its KV store is private"));
 		assertThat(data).isEmptyDirectory();
 	}
 
@@ -232,16 +230,6 @@ class EmbeddedClientTests {
 
 	private static KvValues<String> cards(ApplicationContext context) {
 		return KvValues.of(context.getBean(KvClient.class), "cards/", KvCodec.text()).encrypted();
-	}
-
-	/** On a thread without the class loader of the tests, it does not count as one. */
-	private static void deploy(ApplicationContextRunner application,
-			ContextConsumer<AssertableApplicationContext> test) {
-		CompletableFuture.runAsync(() -> application.run(test), (task) -> {
-			Thread thread = new Thread(task);
-			thread.setContextClassLoader(new FilteredClassLoader("org.junit"));
-			thread.start();
-		}).join();
 	}
 
 	static class Cards {

@@ -12,14 +12,9 @@ public final class ClientInternals {
 	private ClientInternals() {
 	}
 
-	/** Returns the parts of a client. Those of a mock reject all requests. */
+	/** Returns the parts of a client. */
 	public static ClientParts of(KvClient client) {
 		return Accessor.PARTS.of(client);
-	}
-
-	/** Whether a test has mocked a client, so that it has no parts of its own. */
-	public static boolean isMock(KvClient client) {
-		return of(client).equals(ClientParts.ofMocks());
 	}
 
 	/** Gives a builder a timer, which its client does not close. */

@@ -74,11 +74,6 @@ public final class ClientParts {
 		this.features = new FeatureRegistry(store.namespace());
 	}
 
-	/** Returns the parts of all mocked clients, which reject all requests. */
-	public static ClientParts ofMocks() {
-		return RejectingStore.PARTS;
-	}
-
 	public StoreReader reader() {
 		return this.reader;
 	}

@@ -1,21 +1,22 @@
 package dev.kvserver.spring.boot.jdbc;
 
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
 import dev.kvserver.testing.Postgres;
-
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails;
 import org.springframework.boot.jdbc.test.autoconfigure.AutoConfigureTestDatabase;
+import org.springframework.boot.jdbc.test.autoconfigure.JdbcTest;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.DynamicPropertyRegistrar;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -60,6 +61,24 @@ class ApplicationsTestsTests {
 	@SpringBootTest(classes = Shop.class)
 	@DirtiesContext
 	class WithoutUrl extends InMemory {
+
+	}
+
+	@Nested
+	@Tag("integration")
+	@JdbcTest(properties = AWAY)
+	@ContextConfiguration(classes = Empty.class)
+	@DirtiesContext
+	class Slice {
+
+		@Test
+		void hasNoServer(@Autowired ObjectProvider<KvServer> servers) {
+			assertThat(servers.stream()).isEmpty();
+		}
+
+	}
+
+	static class Empty {
 
 	}
 

@@ -131,6 +131,18 @@ class IsolationDefaultsTests {
 
 	}
 
+	@Nested
+	@SpringBootTest(classes = { Application.class, RecoveryTests.Job.class }, properties = {
+			"spring.main.cloud-platform=kubernetes", "kv.test.replace=none", "kv.server.listen.addresses=127.0.0.1:0" })
+	class OnAPlatform {
+
+		@Test
+		void privateStoreIsAccepted(@Autowired RecoveryTests.Job job) {
+			assertThat(job.run()).isPresent();
+		}
+
+	}
+
 	@SpringBootConfiguration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
 	static class Application {

@@ -3,12 +3,6 @@ package dev.kvserver.spring.boot.test;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
@@ -18,6 +12,10 @@ import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.testing.Ports;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -77,17 +75,12 @@ class PrivateStoreAdviceTests {
 		});
 	}
 
-	/** Starts on a thread without a test framework, which would only get a warning. */
 	private static ConfigurableApplicationContext deploy(String... properties) {
 		SpringApplicationBuilder application = new SpringApplicationBuilder(Shop.class).web(WebApplicationType.NONE)
 			.properties("spring.config.name=none", "spring.main.cloud-platform=kubernetes",
 					"kv.server.listen.addresses=127.0.0.1:0")
 			.properties(properties);
-		return CompletableFuture.supplyAsync(application::run, (task) -> {
-			Thread thread = new Thread(task);
-			thread.setContextClassLoader(null);
-			thread.start();
-		}).join();
+		return application.run();
 	}
 
 	@ImportAutoConfiguration({ KvServerAutoConfiguration.class, KvServerTransportAutoConfiguration.class,

@@ -30,12 +30,24 @@ public final class QueueListenerLifecycle extends PhasedLifecycle {
 	/** Done when the workers of the last stop have ended. */
 	private volatile CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
 
+	private volatile boolean autoStartup = true;
+
 	public QueueListenerLifecycle(KvListenerBeanPostProcessor listeners, ObjectProvider<KvQueues> queues,
 			ObjectProvider<KvTemplate> templates) {
 		super(KvListenerLifecycle.PHASE);
 		this.listeners = listeners.queueListeners();
 		this.queues = queues;
 		this.templates = templates;
+	}
+
+	/** Sets whether the workers start with the context, which is the default. */
+	public void setAutoStartup(boolean autoStartup) {
+		this.autoStartup = autoStartup;
+	}
+
+	@Override
+	public boolean isAutoStartup() {
+		return this.autoStartup;
 	}
 
 	@Override

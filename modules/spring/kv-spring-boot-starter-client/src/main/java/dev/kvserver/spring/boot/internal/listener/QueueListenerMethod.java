@@ -132,10 +132,6 @@ final class QueueListenerMethod {
 	List<QueueWorker> createWorkers(KvQueues queues, KvTemplate template) {
 		KvQueue<Object> items = queues.queue(this.queue,
 				template.codec(ParameterizedTypeReference.<Object>forType(this.type)), this.policy);
-		if (Objects.isNull(items) || Objects.isNull(template.client())) {
-			// A test has replaced one of the beans by a mock.
-			return List.of();
-		}
 		ClientParts parts = ClientInternals.of(template.client());
 		List<QueueWorker> workers = IntStream.rangeClosed(1, this.concurrency)
 			.mapToObj((number) -> new QueueWorker(parts.scheduler(), parts.tracing(), items, this.invoker,

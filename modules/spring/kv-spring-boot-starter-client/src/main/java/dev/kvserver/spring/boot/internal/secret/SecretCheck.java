@@ -51,7 +51,7 @@ public final class SecretCheck extends PhasedLifecycle
 	@Override
 	public Object postProcessBeforeInitialization(Object bean, String name) {
 		if (bean instanceof KvClient client && this.application.containsBeanDefinition(name)
-				&& this.application.isSingleton(name) && !ClientInternals.isMock(client)) {
+				&& this.application.isSingleton(name)) {
 			this.gates.computeIfAbsent(ClientInternals.of(client).encryption(), (encryption) -> install(client, name));
 		}
 		return bean;

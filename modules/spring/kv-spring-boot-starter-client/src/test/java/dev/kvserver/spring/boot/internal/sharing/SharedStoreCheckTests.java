@@ -2,7 +2,6 @@ package dev.kvserver.spring.boot.internal.sharing;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
@@ -38,10 +37,7 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.FilteredClassLoader;
-import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
@@ -72,17 +68,16 @@ class SharedStoreCheckTests {
 	@ValueSource(classes = { Job.class, Worker.class, LockedJob.class, RegistryUser.class, Election.class,
 			Limiter.class, AsyncLimiter.class })
 	void declaredFeatureFailsBeforeTheServerOpens(Class<?> bean) {
-		deploy(this.pod.withBean(bean),
-				(context) -> assertThat(context).getFailure()
-					.hasStackTraceContaining(PRIVATE)
-					.hasStackTraceContaining("Error creating bean with name 'kvServer'"));
+		this.pod.withBean(bean)
+			.run((context) -> assertThat(context).getFailure()
+				.hasStackTraceContaining(PRIVATE)
+				.hasStackTraceContaining("Error creating bean with name 'kvServer'"));
 	}
 
 	@Test
 	void adviceNamesTheMissingModuleForClusters() {
 		String advice = "A cluster: add 'dev.kvserver:kv-server-raft' and set 'kv.cluster.secret'";
-		deploy(this.pod.withBean(Job.class),
-				(context) -> assertThat(context).getFailure().hasStackTraceContaining(advice));
+		this.pod.withBean(Job.class).run((context) -> assertThat(context).getFailure().hasStackTraceContaining(advice));
 	}
 
 	@Test
@@ -117,13 +112,14 @@ class SharedStoreCheckTests {
 
 	@Test
 	void childContextIsChecked() {
-		deploy(this.pod, (parent) -> assertRejected(this.pod.withParent(parent).withBean(Job.class)));
+		this.pod.run((parent) -> assertRejected(this.pod.withParent(parent).withBean(Job.class)));
 	}
 
 	@Test
 	void serverOnAnotherHostIsShared(CapturedOutput output) {
-		deploy(this.pod.withBean(LockedJob.class).withPropertyValues("kv.client.endpoints=localhost.invalid:2379"),
-				(context) -> assertThat(context).hasNotFailed());
+		this.pod.withBean(LockedJob.class)
+			.withPropertyValues("kv.client.endpoints=localhost.invalid:2379")
+			.run((context) -> assertThat(context).hasNotFailed());
 		assertThat(output).doesNotContain("The application uses");
 	}
 
@@ -131,7 +127,7 @@ class SharedStoreCheckTests {
 	@ValueSource(strings = { "locks", "semaphores", "counters", "queues", "leader election", "service discovery",
 			"ShedLock", "Spring Integration's metadata" })
 	void otherFeaturesWarnOnceWhenTheyAreUsed(String feature, CapturedOutput output) {
-		deploy(this.pod, (context) -> {
+		this.pod.run((context) -> {
 			assertThat(output).doesNotContain(PRIVATE);
 			use(feature, context);
 			use("counters", context);
@@ -157,17 +153,11 @@ class SharedStoreCheckTests {
 
 	@Test
 	void oneLineIsLoggedWithoutAPlatform(CapturedOutput output) {
-		deploy(this.runner.withPropertyValues("spring.main.cloud-platform=none", "K_SERVICE=shop")
+		this.runner.withPropertyValues("spring.main.cloud-platform=none", "K_SERVICE=shop")
 			.withBean(Job.class)
-			.withBean(LockedJob.class), (context) -> use("locks", context));
+			.withBean(LockedJob.class)
+			.run((context) -> use("locks", context));
 		assertThat(output).containsOnlyOnce(PRIVATE).containsPattern("@KvLeaderOnly, ShedLock, but.*mode=standalone");
-	}
-
-	@Test
-	void testsStartOnAPlatform() {
-		Runnable test = () -> this.pod.withBean(Job.class).run((context) -> assertThat(context).hasNotFailed());
-		test.run();
-		CompletableFuture.runAsync(test, (task) -> new Thread(task).start()).join();
 	}
 
 	@Test
@@ -184,22 +174,13 @@ class SharedStoreCheckTests {
 	void trainingRunsStartOnAPlatform(String property) {
 		// Spring only reads the property for the first context, and would end the JVM.
 		new ApplicationContextRunner().run((first) -> assertThat(first).hasNotFailed());
-		deploy(this.pod.withBean(Job.class).withSystemProperties(property + "=onRefresh"),
-				(context) -> assertThat(context).hasNotFailed());
+		this.pod.withBean(Job.class)
+			.withSystemProperties(property + "=onRefresh")
+			.run((context) -> assertThat(context).hasNotFailed());
 	}
 
 	private static void assertRejected(ApplicationContextRunner application) {
-		deploy(application, (context) -> assertThat(context).getFailure().hasStackTraceContaining(PRIVATE));
-	}
-
-	/** On a thread without the class loader of the tests, it does not count as one. */
-	private static void deploy(ApplicationContextRunner application,
-			ContextConsumer<AssertableApplicationContext> test) {
-		CompletableFuture.runAsync(() -> application.run(test), (task) -> {
-			Thread thread = new Thread(task);
-			thread.setContextClassLoader(new FilteredClassLoader("org.junit"));
-			thread.start();
-		}).join();
+		application.run((context) -> assertThat(context).getFailure().hasStackTraceContaining(PRIVATE));
 	}
 
 	static class Job {

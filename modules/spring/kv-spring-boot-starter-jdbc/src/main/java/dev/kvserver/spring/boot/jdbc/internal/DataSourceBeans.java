@@ -31,7 +31,7 @@ import static java.util.Objects.requireNonNull;
  * Boot's {@code DataSourceUnwrapper} would pass through a router, to whichever database
  * is current.
  */
-final class DataSourceBeans {
+public final class DataSourceBeans {
 
 	/** These databases also have URLs for their servers, which are not embedded. */
 	private static final Pattern EMBEDDED = Pattern
@@ -111,7 +111,7 @@ final class DataSourceBeans {
 	}
 
 	/** Whether Spring has created the database, as it does for a test. */
-	static boolean isEmbeddedDatabase(DataSource source) {
+	public static boolean isEmbeddedDatabase(DataSource source) {
 		return unwrap(source, EmbeddedDatabase.class) != null;
 	}
 

@@ -25,10 +25,6 @@ public final class DataSourceChoice {
 
 	static final String WITHOUT_DATABASE = "To run without a database, set 'kv.server.store.type=memory'.";
 
-	/** The bean that {@code @AutoConfigureTestDatabase} adds. */
-	private static final String TEST_DATABASE = "org.springframework.boot.jdbc.test.autoconfigure."
-			+ "TestDatabaseAutoConfiguration";
-
 	private static final String DETAILS = "org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails";
 
 	private static final Log logger = LogFactory.getLog(DataSourceChoice.class);
@@ -47,9 +43,7 @@ public final class DataSourceChoice {
 	 * @throws InvalidPropertiesException if the database is not known
 	 */
 	public StoreConnections choose(ObjectProvider<DataSource> qualified, ObjectProvider<DataSource> ofApplication) {
-		boolean replaced = this.context.containsBean(TEST_DATABASE)
-				&& ofApplication.stream().anyMatch(DataSourceBeans::isEmbeddedDatabase);
-		DataSource source = replaced ? null : dataSource(qualified, ofApplication);
+		DataSource source = dataSource(qualified, ofApplication);
 		if (source == null) {
 			logger.info("The KV store is in memory, since the database is embedded");
 		}

@@ -1,0 +1,72 @@
+package dev.kvserver.spring.boot.internal.testing;
+
+import java.util.List;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.access.ClientInternals;
+import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.spring.boot.data.KvTemplate;
+import dev.kvserver.spring.boot.internal.listener.QueueListenerLifecycle;
+import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.test.util.ReflectionTestUtils;
+
+/**
+ * Lets a context start in which a test has mocked beans of this starter. A mock is
+ * created without a constructor, so its fields are not set.
+ */
+public final class MockedBeans implements BeanPostProcessor {
+
+	private final ConfigurableListableBeanFactory beans;
+
+	MockedBeans(ConfigurableListableBeanFactory beans) {
+		this.beans = beans;
+	}
+
+	/** Whether a client is a mock. A spy is none. */
+	public static boolean isMock(KvClient client) {
+		return lacks(client, "store");
+	}
+
+	private static boolean lacks(@Nullable Object bean, String field) {
+		return bean != null && ReflectionTestUtils.getField(bean, field) == null;
+	}
+
+	/** A {@code @MockitoBean} is a singleton by now, and is not post-processed. */
+	void completeSingletons() {
+		for (String name : this.beans.getSingletonNames()) {
+			completeMockedClient(this.beans.getSingleton(name), name);
+		}
+	}
+
+	@Override
+	public Object postProcessBeforeInitialization(Object bean, String name) {
+		completeMockedClient(bean, name);
+		if (bean instanceof QueueListenerLifecycle workers
+				&& (isMocked(KvQueues.class) || isMocked(KvTemplate.class))) {
+			workers.setAutoStartup(false);
+		}
+		return bean;
+	}
+
+	/** Other beans are built on the parts of a client, not on its methods. */
+	private void completeMockedClient(@Nullable Object bean, String name) {
+		if (bean instanceof KvClient client && isMock(client)) {
+			KvClient rejecting = KvClient.builder(new RejectingStore())
+				.secrets(() -> List.of(GeneratedSecrets.ofProcess()))
+				.build();
+			ReflectionTestUtils.setField(client, "parts", ClientInternals.of(rejecting));
+			if (this.beans instanceof DefaultSingletonBeanRegistry registry) {
+				registry.registerDisposableBean(name + ".parts", rejecting::close);
+			}
+		}
+	}
+
+	private boolean isMocked(Class<?> type) {
+		return lacks(this.beans.getBeanProvider(type).getIfUnique(), "client");
+	}
+
+}
