@@ -78,6 +78,17 @@
 			<version>${disruptor.version}</version>
 			<scope>test</scope>
 		</dependency>
+		<dependency>
+			<groupId>org.springframework.security</groupId>
+			<artifactId>spring-security-config</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<!-- The starter of net.devh needs it beside Spring Security 7. -->
+			<groupId>org.springframework.security</groupId>
+			<artifactId>spring-security-access</artifactId>
+			<scope>test</scope>
+		</dependency>
 	</dependencies>
 
 	<build>

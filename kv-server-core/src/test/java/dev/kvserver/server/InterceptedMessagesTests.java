@@ -19,9 +19,9 @@ import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
-import dev.kvserver.server.internal.access.KvGrpcServices;
 import dev.kvserver.server.internal.access.SecurityInterceptors;
 import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.internal.access.ServiceDefinitions;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
@@ -74,7 +74,7 @@ class InterceptedMessagesTests {
 	void interceptorReplacesEachResponseOnAnotherServer(boolean ofThatServer) throws Exception {
 		List<ServerInterceptor> replacing = List.of(new Replacing(false));
 		try (KvServer server = open();
-				KvGrpcServices services = ServerInternals.of(server)
+				ServiceDefinitions services = ServerInternals.of(server)
 					.grpcServices(ofThatServer ? List.of() : replacing, null)) {
 			Server other = InProcessServerBuilder.forName(NAME + ".other")
 				.addServices(KvPort.intercept(services.definitions(), ofThatServer ? replacing : List.of()))

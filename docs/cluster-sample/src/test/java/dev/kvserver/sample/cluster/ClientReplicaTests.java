@@ -25,12 +25,12 @@ import dev.kvserver.server.internal.shared.report.KvMemoryStatus;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.server.KvClusterLeaderEvent;
-import dev.kvserver.spring.boot.server.autoconfigure.KvInfoContributorAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerEndpointAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerHealthContributorAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerMetricsAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvInfoContributorAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerEndpointAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerHealthContributorAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.server.internal.actuator.KvReport;
 import dev.kvserver.spring.boot.server.internal.actuator.KvServerEndpoint;
 import dev.kvserver.spring.boot.server.internal.actuator.KvSnapshotWebEndpoint;
@@ -249,7 +249,7 @@ class ClientReplicaTests {
 	}
 
 	/** Not a component, so that the sample application does not find it. */
-	@ImportAutoConfiguration({ KvServerAutoConfiguration.class, KvServerTransportAutoConfiguration.class,
+	@ImportAutoConfiguration({ KvServerAutoConfiguration.class, KvClientPortAutoConfiguration.class,
 			KvClientAutoConfiguration.class, KvConfigAutoConfiguration.class,
 			KvServerHealthContributorAutoConfiguration.class, KvInfoContributorAutoConfiguration.class,
 			KvServerEndpointAutoConfiguration.class, MetricsAutoConfiguration.class,

@@ -11,13 +11,14 @@ import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.testing.Ports;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -100,7 +101,7 @@ class GrowthWithASecretTests {
 	}
 
 	/** Not a component, so that the sample application does not find it. */
-	@ImportAutoConfiguration({ KvServerAutoConfiguration.class, KvServerTransportAutoConfiguration.class,
+	@ImportAutoConfiguration({ KvServerAutoConfiguration.class, KvClientPortAutoConfiguration.class,
 			KvClientAutoConfiguration.class })
 	static class Application {
 

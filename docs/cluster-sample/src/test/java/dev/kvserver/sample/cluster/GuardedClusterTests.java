@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.testing.Ports;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.grpc.server.GlobalServerInterceptor;
@@ -57,7 +58,7 @@ class GuardedClusterTests {
 	private ApplicationContextRunner member(String name, Path directory) {
 		return new ApplicationContextRunner().withPropertyValues("kv.server.store.type=auto")
 			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
-					KvServerTransportAutoConfiguration.class, KvClientAutoConfiguration.class))
+					KvClientPortAutoConfiguration.class, KvClientAutoConfiguration.class))
 			.withBean(RefusingAll.class, () -> this.interceptor)
 			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0", "kv.server.name=" + name,
 					"kv.cluster.members=a=http://" + this.network + "1:2380,b=http://" + this.network + "2:2380",

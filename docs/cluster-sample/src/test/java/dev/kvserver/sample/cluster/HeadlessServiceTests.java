@@ -25,8 +25,8 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.spring.config.autoconfigure.KvConfigAutoConfiguration;
 import dev.kvserver.testing.Ports;
 import org.springframework.boot.WebApplicationType;
@@ -160,7 +160,7 @@ class HeadlessServiceTests {
 			.run();
 	}
 
-	@ImportAutoConfiguration({ KvServerAutoConfiguration.class, KvServerTransportAutoConfiguration.class,
+	@ImportAutoConfiguration({ KvServerAutoConfiguration.class, KvClientPortAutoConfiguration.class,
 			KvClientAutoConfiguration.class, KvConfigAutoConfiguration.class })
 	static class Application {
 

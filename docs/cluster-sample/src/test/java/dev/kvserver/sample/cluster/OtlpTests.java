@@ -12,7 +12,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.spring.boot.autoconfigure.KvClientMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerMetricsAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerMetricsAutoConfiguration;
 import io.micrometer.registry.otlp.OtlpConfig;
 import io.micrometer.registry.otlp.OtlpMeterRegistry;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;

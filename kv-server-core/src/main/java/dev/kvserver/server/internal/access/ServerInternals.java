@@ -127,10 +127,10 @@ public final class ServerInternals {
 	 * and certificates as in etcd
 	 * @return the services, which can be used until they or the server are closed
 	 */
-	public KvGrpcServices grpcServices(List<? extends ServerInterceptor> interceptors,
+	public ServiceDefinitions grpcServices(List<? extends ServerInterceptor> interceptors,
 			@Nullable KvAuthenticator authenticator) {
 		AttachedServices services = this.runtime.ports().addServices(List.copyOf(interceptors), authenticator);
-		return new KvGrpcServices(services, () -> this.runtime.ports().removeServices(services));
+		return new ServiceDefinitions(services, () -> this.runtime.ports().removeServices(services));
 	}
 
 	/**

@@ -19,6 +19,7 @@ import dev.kvserver.proto.etcdserverpb.DefragmentRequest;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import io.grpc.BindableService;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -134,6 +136,28 @@ class GrpcConventionsTests {
 		assertThat(
 				way.call(this.context, KVGrpc.getCompactMethod(), CompactionRequest.getDefaultInstance(), as("alice")))
 			.isEqualTo("FAILED_PRECONDITION advice for a compaction");
+	}
+
+	/** A put responds on another thread than the one that has delivered its request. */
+	@ParameterizedTest
+	@EnumSource
+	void adviceHandlesExceptionsForResponses(WayIn way) {
+		Map<String, String> headers = new HashMap<>(as("alice"));
+		headers.put("x-fail-response", "yes");
+		assertThat(way.call(this.context, KVGrpc.getPutMethod(), put("a"), headers))
+			.isEqualTo("FAILED_PRECONDITION advice for the response");
+		assertThat(way.call(this.context, KVGrpc.getRangeMethod(),
+				RangeRequest.newBuilder().setKey(put("a").getKey()).build(), headers))
+			.isEqualTo("FAILED_PRECONDITION advice for the response");
+	}
+
+	@Test
+	void callEndsIfAnInterceptorNeverLetsItClose() {
+		Map<String, String> headers = new HashMap<>(as("alice"));
+		headers.put("x-fail-close", "yes");
+		RangeRequest get = RangeRequest.newBuilder().setKey(put("a").getKey()).build();
+		assertThat(WayIn.CLIENT_PORT.call(this.context, KVGrpc.getRangeMethod(), get, headers))
+			.startsWith("FAILED_PRECONDITION advice for ");
 	}
 
 	/** The advice would handle any exception. */
@@ -276,8 +300,19 @@ class GrpcConventionsTests {
 			return next.startCall(new SimpleForwardingServerCall<>(call) {
 
 				@Override
+				public void sendMessage(A message) {
+					if (headers.keys().contains("x-fail-response")) {
+						throw new IllegalStateException("the response");
+					}
+					super.sendMessage(message);
+				}
+
+				@Override
 				public void close(Status status, Metadata trailers) {
 					Recorder.this.threads.add(Thread.currentThread().getName());
+					if (headers.keys().contains("x-fail-close")) {
+						throw new IllegalStateException("the end");
+					}
 					super.close(status, trailers);
 				}
 

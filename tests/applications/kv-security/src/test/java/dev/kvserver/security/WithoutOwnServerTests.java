@@ -55,12 +55,23 @@ class WithoutOwnServerTests {
 		}
 	}
 
-	@Test
-	void resourceServerRequiresItsTokensAsSpringBootDoes() {
-		try (ConfigurableApplicationContext context = Applications.start(ResourceServer.class)) {
+	@ParameterizedTest
+	@ValueSource(
+			strings = { "spring.grpc.server.enabled=true", "spring.grpc.server.enabled=false", Applications.EXPOSE })
+	void resourceServerRequiresItsTokensAsSpringBootDoes(String property) {
+		try (ConfigurableApplicationContext context = Applications.start(ResourceServer.class, property)) {
 			assertThat(call(context, Map.of())).startsWith("UNAUTHENTICATED");
 			assertThat(call(context, Map.of("authorization", "Bearer forged"))).startsWith("UNAUTHENTICATED");
 			assertThat(call(context, Map.of("authorization", "Bearer valid"))).isEqualTo("OK");
+		}
+	}
+
+	@Test
+	void resourceServerWithOpaqueTokensRequiresThem() {
+		String opaque = "spring.security.oauth2.resourceserver.opaquetoken.";
+		try (ConfigurableApplicationContext context = Applications.start(Unguarded.class,
+				opaque + "introspection-uri=http://localhost/", opaque + "client-id=a", opaque + "client-secret=b")) {
+			assertThat(call(context, Map.of())).startsWith("UNAUTHENTICATED");
 		}
 	}
 
@@ -104,6 +115,14 @@ class WithoutOwnServerTests {
 		Applications.start(application, Applications.EXPOSE, "kv.server.listen.enabled=false").close();
 		assertThat(output.getAll().contains("does not guard etcd's services on Spring Boot's gRPC server"))
 			.isEqualTo(application == Unguarded.class);
+	}
+
+	@Test
+	void interceptorThatOnlyAuthenticatesCausesBothWarnings(CapturedOutput output) {
+		try (ConfigurableApplicationContext context = Applications.start(PermitAll.class, Applications.EXPOSE)) {
+			assertThat(call(context, Map.of())).isEqualTo("OK");
+			assertThat(output).contains(WARNING, "does not guard etcd's services on Spring Boot's gRPC server");
+		}
 	}
 
 	private static String call(ConfigurableApplicationContext context, Map<String, String> headers) {
@@ -154,6 +173,22 @@ class WithoutOwnServerTests {
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
 	static class Unguarded {
+
+	}
+
+	/** Leaves the decision to method security. */
+	@Configuration(proxyBeanMethods = false)
+	@EnableAutoConfiguration
+	@Import(Applications.Users.class)
+	static class PermitAll {
+
+		@Bean
+		@GlobalServerInterceptor
+		AuthenticationProcessInterceptor security(GrpcSecurity grpc) throws Exception {
+			return grpc.authorizeRequests((requests) -> requests.allRequests().permitAll())
+				.httpBasic(Customizer.withDefaults())
+				.build();
+		}
 
 	}
 

@@ -23,8 +23,8 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.spring.config.autoconfigure.KvConfigAutoConfiguration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +43,7 @@ import static java.util.Objects.requireNonNull;
  * port: a line per connection, since a web server would double the time of a start.
  */
 @ImportAutoConfiguration({ KvPropertiesAutoConfiguration.class, KvServerAutoConfiguration.class,
-		KvServerTransportAutoConfiguration.class, KvClientAutoConfiguration.class, KvConfigAutoConfiguration.class })
+		KvClientPortAutoConfiguration.class, KvClientAutoConfiguration.class, KvConfigAutoConfiguration.class })
 final class PodApplication {
 
 	static final int PORT = 8081;

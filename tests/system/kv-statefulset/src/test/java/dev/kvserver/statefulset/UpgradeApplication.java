@@ -9,7 +9,7 @@ import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.report.KvBuild;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerEndpointAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerEndpointAutoConfiguration;
 import dev.kvserver.spring.boot.server.internal.actuator.KvReport;
 import dev.kvserver.spring.boot.server.internal.actuator.KvServerEndpoint;
 import dev.kvserver.spring.cache.KvCacheAutoConfiguration;

@@ -5,7 +5,7 @@
  * Start reading at {@code CurrentEngine} and {@code Supervisor}.
  * <p>
  * Objects of the application ({@code KvServer}, its {@code KvStore},
- * {@code KvTestControls}, {@code KvGrpcServices}) look up the current engine for each
+ * {@code KvTestControls}, {@code ServiceDefinitions}) look up the current engine for each
  * call, and reject calls while there is none. In-memory data belongs to the server
  * ({@code DataOpener}), so the next engine continues with it.
  * <p>

@@ -4,12 +4,16 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
+
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ClassUtils;
 
@@ -39,6 +43,13 @@ class AutoConfigurationImportsTests {
 		for (Class<?> type : ours()) {
 			types.add(type);
 			types.addAll(Arrays.asList(type.getDeclaredClasses()));
+			if (type.isAnnotationPresent(Import.class)) {
+				// The kinds of gRPC servers are left out, since their libraries are
+				// optional.
+				Stream.of(type.getAnnotation(Import.class).value())
+					.filter((imported) -> imported.isAnnotationPresent(Configuration.class))
+					.forEach(types::add);
+			}
 		}
 		assertThat(types).flatMap((type) -> Arrays.asList(type.getDeclaredMethods()))
 			.filteredOn((method) -> method.isAnnotationPresent(Bean.class))
@@ -56,8 +67,6 @@ class AutoConfigurationImportsTests {
 			missing.addAll(Arrays.asList(annotation.afterName()));
 		}
 		missing.removeIf((name) -> ClassUtils.isPresent(name, LOADER));
-		// Only the module kv-security has this library, and tests the order.
-		missing.removeIf((name) -> name.endsWith(".OAuth2ResourceServerAutoConfiguration"));
 		assertThat(missing).isEmpty();
 	}
 

@@ -17,14 +17,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.Banner;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Configuration;
 
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.client.KvClient;
@@ -33,6 +25,14 @@ import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
+import org.springframework.boot.Banner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
@@ -330,7 +330,7 @@ class FailureAnalysisTests {
 
 	@Configuration(proxyBeanMethods = false)
 	@ImportAutoConfiguration({ KvPropertiesAutoConfiguration.class, KvServerAutoConfiguration.class,
-			KvServerTransportAutoConfiguration.class })
+			KvClientPortAutoConfiguration.class })
 	static class Application {
 
 		public static void main(String[] arguments) {

@@ -14,6 +14,7 @@ import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -160,7 +161,7 @@ class KvServerAutoConfigurationTests {
 
 	@Test
 	void portOfASharedServerStaysOpen() {
-		this.contextRunner.withConfiguration(AutoConfigurations.of(KvServerTransportAutoConfiguration.class))
+		this.contextRunner.withConfiguration(AutoConfigurations.of(KvClientPortAutoConfiguration.class))
 			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0")
 			.run((first) -> {
 				KvServer shared = first.getBean(KvServer.class);

@@ -13,6 +13,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -28,8 +29,7 @@ class KvServerInProcessTests {
 	private static final String NAME = KvServerInProcessTests.class.getName();
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(
-				AutoConfigurations.of(KvServerAutoConfiguration.class, KvServerTransportAutoConfiguration.class))
+		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientPortAutoConfiguration.class))
 		.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0", "kv.server.in-process.enabled=true",
 				"kv.server.in-process.name=" + NAME);
 

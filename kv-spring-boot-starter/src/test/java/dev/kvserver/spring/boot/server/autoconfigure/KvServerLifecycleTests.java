@@ -185,7 +185,7 @@ class KvServerLifecycleTests {
 	}
 
 	@Configuration(proxyBeanMethods = false)
-	@ImportAutoConfiguration({ KvServerAutoConfiguration.class, KvServerTransportAutoConfiguration.class })
+	@ImportAutoConfiguration({ KvServerAutoConfiguration.class, KvClientPortAutoConfiguration.class })
 	static class Application {
 
 		@Bean

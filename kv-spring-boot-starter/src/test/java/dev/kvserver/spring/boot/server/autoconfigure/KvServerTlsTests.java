@@ -66,7 +66,7 @@ class KvServerTlsTests {
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class, KvServerAutoConfiguration.class,
-				KvServerTransportAutoConfiguration.class))
+				KvClientPortAutoConfiguration.class))
 		.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0",
 				"spring.ssl.bundle.pem.kv.keystore.certificate=" + SERVER.getCertificatePathPEM(),
 				"spring.ssl.bundle.pem.kv.keystore.private-key=" + SERVER.getPrivateKeyPEM(),

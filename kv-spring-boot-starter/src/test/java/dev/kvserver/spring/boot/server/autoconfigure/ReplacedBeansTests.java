@@ -56,8 +56,7 @@ class ReplacedBeansTests {
 	private static final String WRAPPER_WARNING = "only sees the application's own calls";
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
-		.withConfiguration(
-				AutoConfigurations.of(KvServerAutoConfiguration.class, KvServerTransportAutoConfiguration.class))
+		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientPortAutoConfiguration.class))
 		.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0");
 
 	@Test
@@ -203,7 +202,8 @@ class ReplacedBeansTests {
 			"kvReadOnlyInterceptor, read-only=true", "kvRateLimitInterceptor, rate-limit.calls-per-second=100" })
 	void builtInInterceptorIsABeanThatCanBeReplaced(String name, String property) {
 		ApplicationContextRunner enabled = this.runner.withPropertyValues("kv.server.interceptors." + property);
-		enabled.run((context) -> assertThat(context.getBeansOfType(ServerInterceptor.class)).containsOnlyKeys(name));
+		enabled.run((context) -> assertThat(context.getBeansOfType(ServerInterceptor.class)).containsOnlyKeys(name,
+				"kvGlobalInterceptorsMarker"));
 		for (ApplicationContextRunner each : List.of(enabled, this.runner)) {
 			Recorder recorder = new Recorder();
 			each.withBean(name, Recorder.class, () -> recorder).run((context) -> put(context, "key"));

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationImportFilter;
-import org.springframework.boot.diagnostics.FailureAnalyzer;
 import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.Configuration;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -45,17 +45,17 @@ class StarterArchitectureTests {
 	@Test
 	void nothingDependsOnTheAutoConfigurations() {
 		noClasses().that()
-			.resideOutsideOfPackage("..autoconfigure")
+			.resideOutsideOfPackage("..autoconfigure..")
 			.should()
 			.dependOnClassesThat()
-			.resideInAPackage("dev.kvserver..autoconfigure")
+			.resideInAPackage("dev.kvserver..autoconfigure..")
 			.check(CLASSES);
 	}
 
 	@Test
 	void apiAndPropertiesAreBelowTheImplementation() {
 		noClasses().that()
-			.resideOutsideOfPackages("..autoconfigure", "..internal..")
+			.resideOutsideOfPackages("..autoconfigure..", "..internal..")
 			.should()
 			.dependOnClassesThat(resideInAPackage("dev.kvserver.spring..internal..")
 				.and(resideOutsideOfPackages("..internal.support")))
@@ -72,14 +72,14 @@ class StarterArchitectureTests {
 			.areNotInterfaces()
 			.should()
 			.beAnnotatedWith(AutoConfiguration.class)
+			.orShould()
+			.beAnnotatedWith(Configuration.class)
 			.orShould(be(describe("a hook of Spring Boot", StarterArchitectureTests::isHook)))
 			.check(CLASSES);
 	}
 
 	private static boolean isHook(JavaClass type) {
-		return Stream
-			.of(Condition.class, AutoConfigurationImportFilter.class, FailureAnalyzer.class,
-					RuntimeHintsRegistrar.class)
+		return Stream.of(Condition.class, AutoConfigurationImportFilter.class, RuntimeHintsRegistrar.class)
 			.anyMatch((hook) -> hook.isAssignableFrom(type.reflect()));
 	}
 

@@ -19,13 +19,14 @@ import dev.kvserver.server.options.DeclaredUser;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -66,7 +67,7 @@ class AuthDeclarationMapperTests {
 			.withPropertyValues("KV_ROOT_PASSWORD=" + SECRET, "kv.server.listen.addresses=127.0.0.1:0",
 					"kv.server.in-process.enabled=true", "kv.server.in-process.name=declared")
 			.withConfiguration(
-					AutoConfigurations.of(KvServerTransportAutoConfiguration.class, KvClientAutoConfiguration.class))
+					AutoConfigurations.of(KvClientPortAutoConfiguration.class, KvClientAutoConfiguration.class))
 			.run((context) -> {
 				int port = context.getBean(KvServer.class).port();
 				try (GrpcClient far = new GrpcClient(port);

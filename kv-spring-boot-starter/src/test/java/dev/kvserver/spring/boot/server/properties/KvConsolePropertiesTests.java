@@ -7,8 +7,8 @@ import java.net.http.HttpResponse.BodyHandlers;
 
 import dev.kvserver.console.internal.KvConsole;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,8 +29,7 @@ class KvConsolePropertiesTests {
 	private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(
-				AutoConfigurations.of(KvServerAutoConfiguration.class, KvServerTransportAutoConfiguration.class))
+		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientPortAutoConfiguration.class))
 		.withPropertyValues("kv.server.listen.addresses=localhost:0");
 
 	@ParameterizedTest

@@ -8,8 +8,8 @@ import java.time.Duration;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.v2.internal.KvV2Api;
 import org.junit.jupiter.api.Test;
 
@@ -24,8 +24,7 @@ class V2PropertiesTests {
 	private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
 	private final ApplicationContextRunner disabled = new ApplicationContextRunner()
-		.withConfiguration(
-				AutoConfigurations.of(KvServerAutoConfiguration.class, KvServerTransportAutoConfiguration.class))
+		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientPortAutoConfiguration.class))
 		.withPropertyValues("kv.server.listen.addresses=localhost:0");
 
 	private final ApplicationContextRunner enabled = this.disabled.withPropertyValues("kv.server.v2.enabled=true");

@@ -64,8 +64,8 @@ import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.extension.KvEffect;
 import dev.kvserver.server.extension.KvServerExtensions;
-import dev.kvserver.server.internal.access.KvGrpcServices;
 import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.internal.access.ServiceDefinitions;
 import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.options.AuthDeclaration;
@@ -471,7 +471,7 @@ class ForwardingTests {
 
 	@Test
 	void servicesOfAnotherServerAreForwardedUntilTheyAreClosed() throws Exception {
-		KvGrpcServices services = ServerInternals.of(this.cluster.get(CLIENT))
+		ServiceDefinitions services = ServerInternals.of(this.cluster.get(CLIENT))
 			.grpcServices(List.of(), (call, headers) -> "alice");
 		Channel channel = inProcess(services);
 		Watching watch = new Watching(channel, "a/watched");
@@ -641,7 +641,7 @@ class ForwardingTests {
 		return channel;
 	}
 
-	private Channel inProcess(KvGrpcServices services) throws IOException {
+	private Channel inProcess(ServiceDefinitions services) throws IOException {
 		String name = InProcessServerBuilder.generateName();
 		Server server = InProcessServerBuilder.forName(name).addServices(services.definitions()).build().start();
 		ManagedChannel channel = InProcessChannelBuilder.forName(name).build();

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.UUID;
 
-import dev.kvserver.server.internal.access.KvGrpcServices;
+import dev.kvserver.server.internal.access.ServiceDefinitions;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -22,13 +22,13 @@ import io.grpc.inprocess.InProcessServerBuilder;
  */
 public final class InProcessRedirect implements ClientInterceptor, AutoCloseable {
 
-	private final KvGrpcServices services;
+	private final ServiceDefinitions services;
 
 	private final Server server;
 
 	private final ManagedChannel channel;
 
-	public InProcessRedirect(KvGrpcServices services) {
+	public InProcessRedirect(ServiceDefinitions services) {
 		this.services = services;
 		String name = "kv-jetcd-" + UUID.randomUUID();
 		InProcessServerBuilder builder = InProcessServerBuilder.forName(name).directExecutor();

@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.server.internal.grpc;
 
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.spring.boot.server.internal.ports.PortProtection;
+
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -30,7 +31,7 @@ public interface ApplicationServer {
 	/** Returns the size of the largest message that its properties accept. */
 	DataSize maxMessageSize();
 
-	/** Whether Spring Security authenticates its calls before they reach the chain. */
-	boolean authenticates();
+	/** Whether Spring Security authorizes its calls before they reach the chain. */
+	boolean isGuardedBySpringSecurity();
 
 }

@@ -25,6 +25,7 @@ import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.ApplicationContext;
 import org.springframework.grpc.server.service.DefaultGrpcServiceConfigurer;
 import org.springframework.grpc.server.service.DefaultGrpcServiceDiscoverer;
@@ -66,6 +67,11 @@ public final class ApplicationServices {
 		if (this.wanted.isEmpty()) {
 			return List.of();
 		}
+		if (!GrpcLibraries.SPRING_GRPC) {
+			throw new InvalidConfigurationPropertyValueException(PROPERTY, this.wanted,
+					"Spring gRPC configures these services. Do not exclude 'spring-boot-starter-grpc-server', "
+							+ "but set 'spring.grpc.server.enabled=false'.");
+		}
 		Map<String, GrpcServiceSpec> found = discover();
 		NameListValidator.checkBeans(this.context, PROPERTY,
 				this.wanted.stream().filter((name) -> !name.equals(ALL)).toList(), "gRPC service bean", found.keySet());
@@ -83,13 +89,13 @@ public final class ApplicationServices {
 
 	/** Leaves out the services that the client port has itself, such as health. */
 	private Map<String, GrpcServiceSpec> discover() {
-		List<GrpcServiceSpec> specs = this.context.getBeanProvider(GrpcServiceDiscoverer.class)
-			.getIfAvailable(() -> new DefaultGrpcServiceDiscoverer(this.context))
-			.findServices();
+		GrpcServiceDiscoverer discoverer = this.context.getBeanProvider(GrpcServiceDiscoverer.class).getIfAvailable();
+		List<GrpcServiceSpec> specs = (discoverer != null) ? discoverer.findServices()
+				: new DefaultGrpcServiceDiscoverer(this.context).findServices();
 		List<String> own = ownServices().map(ServiceDescriptor::getName).toList();
 		Map<String, GrpcServiceSpec> found = new LinkedHashMap<>();
 		this.context.getBeansOfType(BindableService.class).forEach((name, bean) -> {
-			if (!(bean instanceof EtcdService) && !own.contains(bean.bindService().getServiceDescriptor().getName())) {
+			if (!own.contains(bean.bindService().getServiceDescriptor().getName())) {
 				specs.stream().filter((spec) -> spec.service().equals(bean)).forEach((spec) -> found.put(name, spec));
 			}
 		});
@@ -97,7 +103,7 @@ public final class ApplicationServices {
 	}
 
 	/** Spring Boot defines no configurer if its gRPC server is disabled. */
-	private GrpcServiceConfigurer defaultConfigurer() {
+	private DefaultGrpcServiceConfigurer defaultConfigurer() {
 		DefaultGrpcServiceConfigurer configurer = new DefaultGrpcServiceConfigurer(this.context);
 		configurer.afterPropertiesSet();
 		return configurer;

@@ -9,25 +9,17 @@ import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.internal.access.SecurityInterceptors;
 import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
 import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
-import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Lazy;
 
 import static java.util.Objects.requireNonNull;
 
 /**
- * The built-in interceptors, as beans that the application can replace by name. A bean is
- * {@code null} unless the properties enable it: a condition would be decided when the
- * application is compiled ahead of time. They are lazy, since they can be excluded.
+ * The names and the order of the built-in interceptors, and the setup of some of them.
  */
-@Lazy
 public final class BuiltInInterceptors {
 
 	static final String OBSERVATION = "observation";
@@ -47,10 +39,7 @@ public final class BuiltInInterceptors {
 
 	private static final String RATE_LIMIT = InterceptorProperties.PREFIX + "rate-limit.";
 
-	private final InterceptorProperties properties;
-
-	BuiltInInterceptors(KvServerProperties properties) {
-		this.properties = properties.getInterceptors();
+	private BuiltInInterceptors() {
 	}
 
 	/** Returns the interceptor with a name, or {@code null} if it is not enabled. */
@@ -63,39 +52,20 @@ public final class BuiltInInterceptors {
 				: null;
 	}
 
-	@Bean(defaultCandidate = false)
-	@ConditionalOnMissingBean(name = "kvAuditInterceptor", search = SearchStrategy.CURRENT)
-	@Nullable ServerInterceptor kvAuditInterceptor() {
-		return this.properties.isAudit() ? KvInterceptors.audit() : null;
-	}
-
-	@Bean(defaultCandidate = false)
-	@ConditionalOnMissingBean(name = "kvDenyInterceptor", search = SearchStrategy.CURRENT)
-	@Nullable ServerInterceptor kvDenyInterceptor() {
-		List<String> denied = this.properties.getDeny().getMethods();
-		return denied.isEmpty() ? null : KvInterceptors.deny(denied);
-	}
-
-	@Bean(defaultCandidate = false)
-	@ConditionalOnMissingBean(name = "kvReadOnlyInterceptor", search = SearchStrategy.CURRENT)
-	@Nullable ServerInterceptor kvReadOnlyInterceptor() {
-		return this.properties.isReadOnly() ? KvInterceptors.readOnly() : null;
-	}
-
 	private static @Nullable ServerInterceptor guard(ApplicationContext context) {
 		List<KvGuard> guards = context.getBeanProvider(KvGuard.class).orderedStream().toList();
 		if (guards.isEmpty()) {
 			return null;
 		}
 		KvGuard all = (effect) -> guards.stream().allMatch((guard) -> guard.allows(effect));
-		return KvInterceptors.guard(InterceptorChain.hasSpringSecurity(context) ? SecurityGuards.withCaller(all) : all);
+		return KvInterceptors.guard(GrpcLibraries.hasGrpcSecurity(context) ? SecurityGuards.withCaller(all) : all);
 	}
 
-	/** Uses the system clock, since a test's virtual clock does not advance itself. */
-	@Bean(defaultCandidate = false)
-	@ConditionalOnMissingBean(name = "kvRateLimitInterceptor", search = SearchStrategy.CURRENT)
-	@Nullable ServerInterceptor kvRateLimitInterceptor() {
-		InterceptorProperties.RateLimit properties = this.properties.getRateLimit();
+	/**
+	 * Creates the rate limit, or returns {@code null} if the properties set none. It uses
+	 * the system clock, since the server's clock can be one that does not advance itself.
+	 */
+	public static @Nullable ServerInterceptor rateLimit(InterceptorProperties.RateLimit properties) {
 		Double rate = properties.getCallsPerSecond();
 		Integer burst = properties.getBurst();
 		if (rate == null && burst == null) {

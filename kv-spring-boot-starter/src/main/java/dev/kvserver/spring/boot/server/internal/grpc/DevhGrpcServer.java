@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-import dev.kvserver.server.internal.access.KvGrpcServices;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.spring.boot.server.internal.options.Authorities;
 import dev.kvserver.spring.boot.server.internal.ports.PortProtection;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
 import net.devh.boot.grpc.common.security.KeyStoreUtils;
 import net.devh.boot.grpc.server.config.ClientAuth;
 import net.devh.boot.grpc.server.config.GrpcServerProperties;
@@ -20,7 +20,6 @@ import net.devh.boot.grpc.server.config.GrpcServerProperties.Security;
 import net.devh.boot.grpc.server.event.GrpcServerShutdownEvent;
 import net.devh.boot.grpc.server.event.GrpcServerStartedEvent;
 import net.devh.boot.grpc.server.interceptor.GlobalServerInterceptorRegistry;
-import net.devh.boot.grpc.server.security.interceptors.AuthenticatingServerInterceptor;
 import net.devh.boot.grpc.server.serverfactory.GrpcServerConfigurer;
 import net.devh.boot.grpc.server.serverfactory.GrpcServerFactory;
 import net.devh.boot.grpc.server.serverfactory.InProcessGrpcServerFactory;
@@ -31,6 +30,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
+import org.springframework.util.function.SingletonSupplier;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -58,10 +58,9 @@ public final class DevhGrpcServer implements ApplicationServer {
 
 	@Bean
 	GrpcServerConfigurer kvServicesConfigurer(EtcdServices services) {
-		Supplier<KvGrpcServices> intercepted = services.with((chain) -> chain.precededBy(globalInterceptors()));
-		return (builder) -> this.context.getBeansOfType(EtcdService.class)
-			.values()
-			.forEach((service) -> builder.addService(service.from(intercepted)));
+		Supplier<List<ServerServiceDefinition>> intercepted = SingletonSupplier
+			.of(() -> services.precededBy(globalInterceptors()));
+		return (builder) -> builder.addServices(intercepted.get());
 	}
 
 	private List<ServerInterceptor> globalInterceptors() {
@@ -129,9 +128,13 @@ public final class DevhGrpcServer implements ApplicationServer {
 		}
 	}
 
+	/**
+	 * A {@code GrpcAuthenticationReader} lets anonymous callers pass, and leaves the
+	 * decision to method security, which does not apply to etcd's services.
+	 */
 	@Override
-	public boolean authenticates() {
-		return globalInterceptors().stream().anyMatch(AuthenticatingServerInterceptor.class::isInstance);
+	public boolean isGuardedBySpringSecurity() {
+		return false;
 	}
 
 	@EventListener

@@ -1,9 +1,9 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -16,11 +16,22 @@ import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.internal.access.KvGrpcServices;
 import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.internal.access.ServiceDefinitions;
 import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
+import dev.kvserver.spring.boot.server.KvGrpcServices;
+import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
+import io.grpc.BindableService;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 
+import org.springframework.context.ApplicationContext;
+import org.springframework.util.Assert;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -28,7 +39,7 @@ import org.springframework.util.function.SingletonSupplier;
  * when it stops. A server would otherwise wait for its whole grace period, since watches
  * do not end by themselves. Thread-safe.
  */
-public final class EtcdServices extends PhasedLifecycle implements AutoCloseable {
+public final class EtcdServices extends PhasedLifecycle implements KvGrpcServices, AutoCloseable {
 
 	/** Lets the application's gRPC server serve the services. */
 	public static final String EXPOSE = "kv.server.grpc.expose-on-application-server";
@@ -48,53 +59,145 @@ public final class EtcdServices extends PhasedLifecycle implements AutoCloseable
 	/** Precede the chain. */
 	private final List<ServerInterceptor> connectionChecks;
 
-	private final List<KvGrpcServices> created = new CopyOnWriteArrayList<>();
+	private final List<ServiceDefinitions> created = new CopyOnWriteArrayList<>();
 
-	private final Supplier<KvGrpcServices> withWholeChain = with(InterceptorChain::interceptors);
+	private final Supplier<ServiceDefinitions> withWholeChain;
 
-	EtcdServices(KvServer server, Supplier<InterceptorChain> chain, List<ServerInterceptor> connectionChecks) {
+	private final Supplier<ServiceDefinitions> afterGlobalInterceptors;
+
+	/**
+	 * Creates the services, which only use the chain once a server binds them.
+	 * @param context tells whether a servlet container serves them. Its calls do not say
+	 * how they are protected, so {@link ExposedServices} checks its settings instead
+	 */
+	public EtcdServices(KvServer server, Supplier<InterceptorChain> chain, ProtectionCheck protection,
+			ApplicationContext context) {
 		super(PHASE);
-		this.connectionChecks = connectionChecks;
 		this.server = server;
 		this.chain = chain;
-	}
-
-	/** Returns a service with all interceptors of the client port. */
-	EtcdService service(String name) {
-		return new NamedEtcdService(name, this.withWholeChain);
-	}
-
-	/** Returns a set of the services, which is created when it is first used. */
-	public Supplier<KvGrpcServices> with(Function<InterceptorChain, List<ServerInterceptor>> interceptors) {
-		return withoutConnectionChecks(
-				(current) -> Stream.concat(this.connectionChecks.stream(), interceptors.apply(current).stream())
-					.toList());
-	}
-
-	/** Returns such a set for a server that does not tell how a call is protected. */
-	Supplier<KvGrpcServices> withoutConnectionChecks(Function<InterceptorChain, List<ServerInterceptor>> interceptors) {
-		return SingletonSupplier.of(() -> {
-			InterceptorChain current = this.chain.get();
-			KvGrpcServices services = ServerInternals.of(this.server)
-				.grpcServices(interceptors.apply(current), current.authenticator());
-			this.created.add(services);
-			services.resume();
-			return services;
+		this.connectionChecks = protection.connectionChecks();
+		this.withWholeChain = SingletonSupplier.of(() -> create(this.connectionChecks, chain.get().interceptors()));
+		this.afterGlobalInterceptors = SingletonSupplier.of(() -> {
+			boolean inContainer = ExposedServices.existIn(context) && ServletGrpcServer.existsIn(context);
+			return create(inContainer ? List.of() : this.connectionChecks, chain.get().afterGlobalOnes());
 		});
+	}
+
+	@Override
+	public BindableService kv() {
+		return () -> bind(KVGrpc.SERVICE_NAME);
+	}
+
+	@Override
+	public BindableService watch() {
+		return () -> bind(WatchGrpc.SERVICE_NAME);
+	}
+
+	@Override
+	public BindableService lease() {
+		return () -> bind(LeaseGrpc.SERVICE_NAME);
+	}
+
+	@Override
+	public BindableService auth() {
+		return () -> bind(AuthGrpc.SERVICE_NAME);
+	}
+
+	@Override
+	public BindableService cluster() {
+		return () -> bind(ClusterGrpc.SERVICE_NAME);
+	}
+
+	@Override
+	public BindableService maintenance() {
+		return () -> bind(MaintenanceGrpc.SERVICE_NAME);
+	}
+
+	@Override
+	public BindableService election() {
+		Assert.state(this.server.options().electionService(),
+				"The service Election is disabled. See 'kv.server.election.enabled'");
+		return () -> bind(ElectionGrpc.SERVICE_NAME);
+	}
+
+	@Override
+	public BindableService lock() {
+		Assert.state(this.server.options().lockService(), "The service Lock is disabled. See 'kv.server.lock.enabled'");
+		return () -> bind(LockGrpc.SERVICE_NAME);
+	}
+
+	@Override
+	public List<BindableService> all() {
+		List<BindableService> all = new ArrayList<>(List.of(kv(), watch(), lease(), auth(), cluster(), maintenance()));
+		if (this.server.options().electionService()) {
+			all.add(election());
+		}
+		if (this.server.options().lockService()) {
+			all.add(lock());
+		}
+		return List.copyOf(all);
+	}
+
+	/** Returns all services behind the global interceptors of another gRPC starter. */
+	List<ServerServiceDefinition> precededBy(List<ServerInterceptor> global) {
+		return create(this.connectionChecks, this.chain.get().precededBy(global)).definitions();
+	}
+
+	/** Lets the {@link GlobalInterceptorsMarker} choose the interceptors of each call. */
+	private ServerServiceDefinition bind(String name) {
+		ServerServiceDefinition whole = find(name, this.withWholeChain.get());
+		if (!GrpcLibraries.SPRING_GRPC) {
+			return whole;
+		}
+		ServerServiceDefinition rest = find(name, this.afterGlobalInterceptors.get());
+		InterceptorChain current = this.chain.get();
+		return ServerInterceptors.intercept(whole, new ServerInterceptor() {
+
+			@Override
+			public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+					ServerCallHandler<Q, A> next) {
+				boolean marked = GlobalInterceptorsMarker.isMarked(call, current);
+				return (marked ? handler(rest, call.getMethodDescriptor()) : next).startCall(call, headers);
+			}
+
+		});
+	}
+
+	private static ServerServiceDefinition find(String name, ServiceDefinitions services) {
+		return services.definitions()
+			.stream()
+			.filter((service) -> service.getServiceDescriptor().getName().equals(name))
+			.findFirst()
+			.orElseThrow();
+	}
+
+	@SuppressWarnings("unchecked")
+	private static <Q, A> ServerCallHandler<Q, A> handler(ServerServiceDefinition service,
+			MethodDescriptor<Q, A> method) {
+		return (ServerCallHandler<Q, A>) service.getMethod(method.getFullMethodName()).getServerCallHandler();
+	}
+
+	private ServiceDefinitions create(List<ServerInterceptor> checks, List<ServerInterceptor> interceptors) {
+		ServiceDefinitions services = ServerInternals.of(this.server)
+			.grpcServices(Stream.concat(checks.stream(), interceptors.stream()).toList(),
+					this.chain.get().authenticator());
+		this.created.add(services);
+		services.resume();
+		return services;
 	}
 
 	/** Accepts streams again. */
 	@Override
 	public void start() {
 		setRunning(true);
-		this.created.forEach(KvGrpcServices::resume);
+		this.created.forEach(ServiceDefinitions::resume);
 	}
 
 	/** Ends all streams, including later ones. */
 	@Override
 	public void stop() {
 		setRunning(false);
-		this.created.forEach(KvGrpcServices::drain);
+		this.created.forEach(ServiceDefinitions::drain);
 	}
 
 	/** Not paused between tests, just like Spring Boot's web servers. */
@@ -105,7 +208,7 @@ public final class EtcdServices extends PhasedLifecycle implements AutoCloseable
 
 	@Override
 	public void close() {
-		this.created.forEach(KvGrpcServices::close);
+		this.created.forEach(ServiceDefinitions::close);
 	}
 
 }

@@ -2,10 +2,8 @@ package dev.kvserver.spring.boot.server.internal.grpc;
 
 import java.net.SocketAddress;
 import java.util.List;
-import java.util.function.Supplier;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.internal.access.KvGrpcServices;
 import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
@@ -18,6 +16,7 @@ import org.apache.commons.logging.LogFactory;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.context.ApplicationContext;
 
 /**
  * etcd's services on the gRPC servers of the application. Prepares each
@@ -32,8 +31,6 @@ public final class ExposedServices implements SmartInitializingSingleton {
 
 	private final EtcdServices services;
 
-	private final Supplier<KvGrpcServices> withoutGlobalInterceptors;
-
 	private final ServedAddresses addresses;
 
 	private final ProtectionCheck protection;
@@ -43,20 +40,17 @@ public final class ExposedServices implements SmartInitializingSingleton {
 	private volatile boolean served;
 
 	public ExposedServices(KvServer server, EtcdServices services, ServedAddresses addresses,
-			ProtectionCheck protection, ObjectProvider<ApplicationServer> servers, boolean inServletContainer) {
+			ProtectionCheck protection, ObjectProvider<ApplicationServer> servers) {
 		this.server = server;
 		this.services = services;
-		this.withoutGlobalInterceptors = inServletContainer
-				? services.withoutConnectionChecks(BridgeLoginLimit::following)
-				: services.with(BridgeLoginLimit::following);
 		this.addresses = addresses;
 		this.protection = protection;
 		this.servers = servers;
 	}
 
-	/** Returns a service for Spring gRPC, which adds its global interceptors. */
-	EtcdService withoutGlobalInterceptors(EtcdService service) {
-		return service.from(this.withoutGlobalInterceptors);
+	/** Whether a context exposes the services. Creates no bean. */
+	public static boolean existIn(ApplicationContext context) {
+		return context.getBeanNamesForType(ExposedServices.class, false, false).length > 0;
 	}
 
 	@Override
@@ -78,8 +72,9 @@ public final class ExposedServices implements SmartInitializingSingleton {
 	/** Warns if no server has the services. Called when all of them have started. */
 	public void warnUnlessServed() {
 		if (!this.served) {
-			logger.warn("'" + EtcdServices.EXPOSE + "' has no effect now, since no gRPC server of Spring Boot or of "
-					+ "net.devh has started with etcd's services. See docs/embed/grpc-server.md");
+			logger.warn("'" + EtcdServices.EXPOSE + "' is set, but no gRPC server of Spring Boot or of net.devh has "
+					+ "started with etcd's services. Any other server that collects the BindableService beans "
+					+ "serves the store. See docs/embed/grpc-server.md");
 		}
 	}
 

@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 
 import dev.kvserver.server.extension.KvServerInterceptor;
 import io.grpc.ServerInterceptor;
+
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -39,9 +40,13 @@ final class InterceptorBeans {
 	List<String> names() {
 		return this.all.stream()
 			.filter((name) -> !BuiltInInterceptors.BEANS.containsValue(name) && !isSpringsObservation(name)
-					&& !this.context.isTypeMatch(name, BridgeLoginLimit.class)
-					&& !this.context.isTypeMatch(name, GrpcExceptionHandlerInterceptor.class))
+					&& !this.context.isTypeMatch(name, GlobalInterceptorsMarker.class)
+					&& !isSpringsExceptionHandling(name))
 			.toList();
+	}
+
+	private boolean isSpringsExceptionHandling(String name) {
+		return GrpcLibraries.SPRING_GRPC && this.context.isTypeMatch(name, GrpcExceptionHandlerInterceptor.class);
 	}
 
 	/** Whether Spring gRPC applies a bean to all services. It ignores parent contexts. */
@@ -50,7 +55,8 @@ final class InterceptorBeans {
 	}
 
 	private boolean isAnnotated(String name) {
-		return owner(name).findAnnotationOnBean(definition(name), GlobalServerInterceptor.class) != null;
+		return GrpcLibraries.SPRING_GRPC
+				&& owner(name).findAnnotationOnBean(definition(name), GlobalServerInterceptor.class) != null;
 	}
 
 	private ApplicationContext owner(String name) {
@@ -69,7 +75,8 @@ final class InterceptorBeans {
 
 	/** Whether a bean is part of the chain without being named. */
 	boolean isIncluded(String name) {
-		return isAnnotated(name) || this.context.isTypeMatch(name, KvServerInterceptor.class);
+		return isAnnotated(name) || this.context.isTypeMatch(name, KvServerInterceptor.class)
+				|| name.equals(InterceptorChain.JWT_BEAN) || name.equals(InterceptorChain.OPAQUE_TOKEN_BEAN);
 	}
 
 	/** Whether Spring gRPC observes the calls of the services that it configures. */

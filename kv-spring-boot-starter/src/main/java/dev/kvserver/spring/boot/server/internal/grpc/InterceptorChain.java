@@ -10,7 +10,10 @@ import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
 import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.spring.boot.server.internal.options.PeerSecurity;
 import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
+import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import dev.kvserver.spring.boot.server.properties.PrincipalMapping;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.ApplicationContext;
 import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -30,6 +32,12 @@ public final class InterceptorChain {
 
 	/** The name of the bean that is the built-in interceptor {@code observation}. */
 	public static final String OBSERVATION_BEAN = "kvObservationInterceptor";
+
+	/** The name of the interceptor of a resource server with JSON Web Tokens. */
+	public static final String JWT_BEAN = "jwtAuthenticationProcessInterceptor";
+
+	/** The name of the interceptor of a resource server with opaque tokens. */
+	public static final String OPAQUE_TOKEN_BEAN = "opaqueTokenAuthenticationProcessInterceptor";
 
 	/** The names of the built-in interceptors. */
 	private static final List<String> BUILT_IN_NAMES = Stream.of(BuiltInInterceptors.FIRST, BuiltInInterceptors.LAST)
@@ -55,15 +63,7 @@ public final class InterceptorChain {
 	/** Whether the application has an authenticator, which may check passwords. */
 	private final boolean ownAuthenticator;
 
-	/**
-	 * Creates the chain and its beans.
-	 * @param properties the order and the built-in interceptors
-	 * @param principals the mapping of principals to users, empty for none
-	 * @param context contains the beans
-	 * @throws InvalidConfigurationPropertyValueException if a name is unknown, or a value
-	 * is invalid
-	 */
-	public InterceptorChain(InterceptorProperties properties, List<PrincipalMapping> principals,
+	private InterceptorChain(InterceptorProperties properties, List<PrincipalMapping> principals,
 			ApplicationContext context) {
 		InterceptorBeans beans = new InterceptorBeans(context);
 		checkNames(properties, beans, context);
@@ -93,9 +93,28 @@ public final class InterceptorChain {
 		this.ownAuthenticator = context.getBeanProvider(KvAuthenticator.class).getIfAvailable() != null;
 	}
 
+	/**
+	 * Creates the chain and its beans.
+	 * @param properties have the order, the built-in interceptors and the principals
+	 * @param options must protect the peer port if the chain restricts clients
+	 * @param context contains the beans
+	 * @throws InvalidConfigurationPropertyValueException if a name is unknown, or a value
+	 * is invalid
+	 */
+	public static InterceptorChain of(KvServerProperties properties, KvServerOptions options,
+			ApplicationContext context) {
+		if (properties.getGrpc().getServices().isEmpty()) {
+			ApplicationServices.checkDenied(context, properties.getInterceptors(), List.of());
+		}
+		InterceptorChain chain = new InterceptorChain(properties.getInterceptors(),
+				properties.getAuth().getPrincipals(), context);
+		chain.restrictions().forEach((restriction) -> PeerSecurity.requireProtection(options, restriction));
+		return chain;
+	}
+
 	private static List<ServerInterceptor> methodRules(Stream<ServerInterceptor> interceptors,
 			ApplicationContext context) {
-		return hasSpringSecurity(context)
+		return GrpcLibraries.hasGrpcSecurity(context)
 				? interceptors.flatMap((each) -> SecurityGuards.methodRules(each).stream()).toList() : List.of();
 	}
 
@@ -133,17 +152,13 @@ public final class InterceptorChain {
 		if (principals.isEmpty()) {
 			return own;
 		}
-		if (!hasSpringSecurity(context)) {
+		if (!GrpcLibraries.hasGrpcSecurity(context)) {
 			throw new InvalidConfigurationPropertyValueException(PrincipalAuthenticator.PROPERTY + "[0].user",
 					principals.get(0).getUser(),
-					"Principals come from Spring Security. Add the dependency 'spring-boot-starter-security'.");
+					"Principals come from Spring Security. Add the dependency 'spring-boot-starter-security', "
+							+ "and do not exclude 'spring-boot-starter-grpc-server'.");
 		}
 		return new PrincipalAuthenticator(principals, own);
-	}
-
-	static boolean hasSpringSecurity(ApplicationContext context) {
-		return ClassUtils.isPresent("org.springframework.security.config.ObjectPostProcessor",
-				context.getClassLoader());
 	}
 
 	/**
@@ -179,7 +194,7 @@ public final class InterceptorChain {
 	 * @return the interceptors in their order
 	 */
 	public List<ServerInterceptor> interceptors() {
-		return withExceptionHandling(this.links);
+		return ResponseFailures.after(withExceptionHandling(this.links));
 	}
 
 	/**
@@ -198,6 +213,18 @@ public final class InterceptorChain {
 	}
 
 	/**
+	 * Returns the interceptors for a call of etcd's services that has passed the
+	 * {@link GlobalInterceptorsMarker}, and then Spring gRPC's other global interceptors.
+	 */
+	List<ServerInterceptor> afterGlobalOnes() {
+		List<ServerInterceptor> interceptors = withoutGlobalOnes();
+		if (this.logins != null) {
+			interceptors.add(0, this.logins.after());
+		}
+		return ResponseFailures.after(interceptors);
+	}
+
+	/**
 	 * Returns the interceptors for etcd's services on a server of another gRPC starter.
 	 * @param global the global interceptors of that starter
 	 * @return those, and then the rest of the chain
@@ -205,12 +232,13 @@ public final class InterceptorChain {
 	public List<ServerInterceptor> precededBy(List<ServerInterceptor> global) {
 		Stream<Link> first = global.stream().map((each) -> new Link(each.getClass().getName(), each, Kind.GLOBAL));
 		Stream<Link> rest = this.links.stream().filter((link) -> !global.contains(link.interceptor()));
-		return withExceptionHandling(Stream.concat(first, rest).toList());
+		return ResponseFailures.after(withExceptionHandling(Stream.concat(first, rest).toList()));
 	}
 
-	/** Whether Spring Security authenticates the calls that pass the chain. */
-	public boolean authenticates() {
-		return !this.methodRules.isEmpty();
+	/** Whether Spring Security keeps anonymous callers from passing the chain. */
+	public boolean isGuardedBySpringSecurity() {
+		return !this.methodRules.isEmpty()
+				&& this.links.stream().map(Link::interceptor).anyMatch(SecurityGuards::refusesAnonymousWrites);
 	}
 
 	/**
@@ -218,10 +246,13 @@ public final class InterceptorChain {
 	 * see the status that the client gets, in any order.
 	 */
 	private List<ServerInterceptor> withExceptionHandling(List<Link> chosen) {
+		if (!GrpcLibraries.SPRING_GRPC) {
+			return chosen.stream().flatMap((link) -> withLoginLimit(link).stream()).toList();
+		}
 		List<ServerInterceptor> interceptors = new ArrayList<>();
 		boolean handled = false;
 		for (Link link : chosen) {
-			if (link.kind() == Kind.BUILT_IN && !link.isGuard()) {
+			if (link.kind() == Kind.BUILT_IN && !link.isGuard() && link.interceptor() instanceof KvBuiltInInterceptor) {
 				handled = false;
 			}
 			else if (!handled && KvServerInterceptor.mayBlock(link.interceptor())) {
@@ -266,7 +297,7 @@ public final class InterceptorChain {
 		 * memory.
 		 */
 		ServerInterceptor forServer() {
-			return (this.interceptor.getClass() == AuthenticationProcessInterceptor.class)
+			return (GrpcLibraries.SPRING_GRPC && this.interceptor.getClass() == AuthenticationProcessInterceptor.class)
 					? (KvBuiltInInterceptor) this.interceptor::interceptCall : this.interceptor;
 		}
 
@@ -284,7 +315,7 @@ public final class InterceptorChain {
 
 		boolean restricts() {
 			return (this.kind == Kind.BUILT_IN) ? !BuiltInInterceptors.FIRST.contains(this.name) && !isRateLimit()
-					: this.interceptor instanceof AuthenticationProcessInterceptor;
+					: GrpcLibraries.SPRING_GRPC && this.interceptor instanceof AuthenticationProcessInterceptor;
 		}
 
 	}

@@ -2,8 +2,11 @@ package dev.kvserver.spring.boot.server.internal.grpc;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.extension.KvGuard;
@@ -14,6 +17,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 
 import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
 import org.springframework.grpc.server.security.GrpcSecurity;
@@ -58,6 +62,33 @@ final class SecurityGuards {
 		return (interceptor instanceof AuthenticationProcessInterceptor)
 				? List.of((KvBuiltInInterceptor) SecurityGuards::notePrincipal, new KvMethodRules(interceptor))
 				: List.of();
+	}
+
+	/**
+	 * Whether an interceptor is Spring Security's, and refuses a transaction without
+	 * credentials. An application that relies on method security often permits all calls
+	 * there. The rules cannot be read, so this asks the interceptor.
+	 */
+	static boolean refusesAnonymousWrites(ServerInterceptor interceptor) {
+		if (!(interceptor instanceof AuthenticationProcessInterceptor)) {
+			return false;
+		}
+		SecurityContext before = SecurityContextHolder.getContext();
+		AtomicBoolean passed = new AtomicBoolean();
+		try {
+			interceptor.interceptCall(new UnsentTransaction(), new Metadata(), (call, headers) -> {
+				passed.set(true);
+				return new ServerCall.Listener<>() {
+				};
+			});
+			return !passed.get();
+		}
+		catch (RuntimeException refusal) {
+			return true;
+		}
+		finally {
+			SecurityContextHolder.setContext(before);
+		}
 	}
 
 	private static <Q, A> ServerCall.Listener<Q> notePrincipal(ServerCall<Q, A> call, Metadata headers,
@@ -120,6 +151,37 @@ final class SecurityGuards {
 			};
 			this.security.interceptCall(renamed, headers, (allowed, same) -> new ServerCall.Listener<>() {
 			});
+		}
+
+	}
+
+	/** A call without a connection, which never reaches a service. */
+	private static final class UnsentTransaction extends ServerCall<TxnRequest, TxnResponse> {
+
+		@Override
+		public MethodDescriptor<TxnRequest, TxnResponse> getMethodDescriptor() {
+			return KVGrpc.getTxnMethod();
+		}
+
+		@Override
+		public boolean isCancelled() {
+			return false;
+		}
+
+		@Override
+		public void request(int count) {
+		}
+
+		@Override
+		public void sendHeaders(Metadata headers) {
+		}
+
+		@Override
+		public void sendMessage(TxnResponse message) {
+		}
+
+		@Override
+		public void close(Status status, Metadata trailers) {
 		}
 
 	}

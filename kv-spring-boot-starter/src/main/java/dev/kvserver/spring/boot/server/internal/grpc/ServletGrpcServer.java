@@ -7,6 +7,7 @@ import java.util.List;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.spring.boot.server.internal.ports.PortProtection;
 import dev.kvserver.spring.boot.server.internal.ports.WebPorts;
+
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -33,7 +34,8 @@ public final class ServletGrpcServer implements ApplicationServer {
 
 	/** Whether an application has this server, with or without etcd's services. */
 	public static boolean existsIn(ApplicationContext context) {
-		return ClassUtils.isPresent("io.grpc.servlet.jakarta.GrpcServlet", context.getClassLoader())
+		return GrpcLibraries.BOOT_SERVER
+				&& ClassUtils.isPresent("io.grpc.servlet.jakarta.GrpcServlet", context.getClassLoader())
 				&& ClassUtils.isPresent("jakarta.servlet.Servlet", context.getClassLoader())
 				&& context.getBeanNamesForType(GrpcServletRegistration.class).length > 0;
 	}
@@ -65,7 +67,7 @@ public final class ServletGrpcServer implements ApplicationServer {
 
 	/** The calls pass the {@code SecurityFilterChain}, as all requests do. */
 	@Override
-	public boolean authenticates() {
+	public boolean isGuardedBySpringSecurity() {
 		return true;
 	}
 

@@ -10,6 +10,7 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.spring.boot.server.internal.options.Authorities;
 import dev.kvserver.spring.boot.server.internal.ports.PortProtection;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerProperties;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
@@ -25,6 +26,7 @@ import org.springframework.grpc.server.security.AuthenticationProcessInterceptor
 import org.springframework.util.unit.DataSize;
 
 /** The server of Spring Boot's gRPC starter, unless it runs in a servlet container. */
+@ConditionalOnClass(GrpcServerProperties.class)
 public final class SpringGrpcServer implements ApplicationServer {
 
 	private static final String PERMIT = "spring.grpc.server.keepalive.permit.";
@@ -43,7 +45,7 @@ public final class SpringGrpcServer implements ApplicationServer {
 
 	/** Whether an application has this server, with or without etcd's services. */
 	public static boolean existsIn(ApplicationContext context) {
-		return context.getBeanNamesForType(GrpcServerFactory.class).length > 0;
+		return GrpcLibraries.SPRING_GRPC && context.getBeanNamesForType(GrpcServerFactory.class).length > 0;
 	}
 
 	@Override
@@ -104,9 +106,12 @@ public final class SpringGrpcServer implements ApplicationServer {
 	}
 
 	@Override
-	public boolean authenticates() {
+	public boolean isGuardedBySpringSecurity() {
+		InterceptorBeans beans = new InterceptorBeans(this.context);
 		return Stream.of(this.context.getBeanNamesForType(AuthenticationProcessInterceptor.class))
-			.anyMatch(new InterceptorBeans(this.context)::isGlobal);
+			.filter(beans::isGlobal)
+			.map(beans::get)
+			.anyMatch(SecurityGuards::refusesAnonymousWrites);
 	}
 
 	@EventListener

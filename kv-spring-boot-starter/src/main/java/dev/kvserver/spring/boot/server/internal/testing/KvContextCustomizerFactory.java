@@ -3,6 +3,7 @@ package dev.kvserver.spring.boot.server.internal.testing;
 import java.util.List;
 
 import dev.kvserver.server.options.StoreOptions;
+
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.context.ContextConfigurationAttributes;
@@ -28,6 +29,7 @@ final class KvContextCustomizerFactory implements ContextCustomizerFactory {
 			context.addBeanFactoryPostProcessor((beans) -> ApplicationServerPort.isolate(context.getEnvironment()));
 
 			context.getBeanFactory().registerSingleton(ApplicationRecovery.BEAN_NAME, new ApplicationRecovery());
+			LenientChecks.register(context.getBeanFactory());
 			context.getBeanFactory().addBeanPostProcessor(new BeanPostProcessor() {
 
 				@Override

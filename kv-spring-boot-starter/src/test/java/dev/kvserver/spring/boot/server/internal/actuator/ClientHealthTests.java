@@ -7,10 +7,11 @@ import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvRemoteHealthContributorAutoConfiguration;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.internal.actuator.KvRemoteHealthIndicator;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerHealthContributorAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerHealthContributorAutoConfiguration;
 import org.junit.jupiter.api.Test;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.autoconfigure.registry.HealthContributorRegistryAutoConfiguration;
 import org.springframework.boot.health.contributor.HealthContributors;
@@ -26,9 +27,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ClientHealthTests {
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
-				KvServerTransportAutoConfiguration.class, KvServerHealthContributorAutoConfiguration.class,
-				KvClientAutoConfiguration.class, KvRemoteHealthContributorAutoConfiguration.class));
+		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientPortAutoConfiguration.class,
+				KvServerHealthContributorAutoConfiguration.class, KvClientAutoConfiguration.class,
+				KvRemoteHealthContributorAutoConfiguration.class));
 
 	@Test
 	void clientOfAnExternalServerHasItsOwnContributor() {

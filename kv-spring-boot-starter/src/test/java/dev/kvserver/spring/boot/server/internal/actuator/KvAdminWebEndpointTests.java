@@ -12,11 +12,12 @@ import java.time.Duration;
 import com.google.protobuf.ByteString;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerEndpointAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerEndpointAutoConfiguration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;

@@ -3,9 +3,10 @@ package dev.kvserver.spring.boot.server.internal.actuator;
 import java.util.Map;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.spring.boot.server.autoconfigure.KvInfoContributorAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvInfoContributorAutoConfiguration;
 import org.junit.jupiter.api.Test;
+
 import org.springframework.boot.actuate.info.Info;
 import org.springframework.boot.actuate.info.InfoContributor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;

@@ -25,7 +25,7 @@ import dev.kvserver.spring.boot.internal.actuator.KvClientEndpoint;
 import dev.kvserver.spring.boot.internal.discovery.ApplicationRegistration;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerEndpointAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerEndpointAutoConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

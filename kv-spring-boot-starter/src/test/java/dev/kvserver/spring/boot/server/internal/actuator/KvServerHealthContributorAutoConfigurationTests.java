@@ -13,9 +13,9 @@ import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerHealthContributorAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerHealthContributorAutoConfiguration;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import org.junit.jupiter.api.Tag;
@@ -55,7 +55,7 @@ class KvServerHealthContributorAutoConfigurationTests {
 
 	@Test
 	void serverWithAnAlarmIsDown() {
-		this.contextRunner.withConfiguration(AutoConfigurations.of(KvServerTransportAutoConfiguration.class))
+		this.contextRunner.withConfiguration(AutoConfigurations.of(KvClientPortAutoConfiguration.class))
 			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0")
 			.run((context) -> {
 				raiseAlarm(context.getBean(KvServer.class).port());

@@ -29,10 +29,10 @@ import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvListenerAutoConfiguration;
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import dev.kvserver.spring.boot.listener.KvListener;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerHealthContributorAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.RemoteServer;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerHealthContributorAutoConfiguration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
@@ -40,6 +40,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -119,7 +120,7 @@ class EmbeddedClientTests {
 	@ValueSource(booleans = { false, true })
 	void listenersAndLeadersWorkWhileTheContextRuns(boolean lazy) {
 		this.contextRunner
-			.withConfiguration(AutoConfigurations.of(KvServerTransportAutoConfiguration.class,
+			.withConfiguration(AutoConfigurations.of(KvClientPortAutoConfiguration.class,
 					KvListenerAutoConfiguration.class, KvCoordinationAutoConfiguration.class))
 			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0")
 			.withInitializer((context) -> {

@@ -20,8 +20,8 @@ import dev.kvserver.spring.boot.autoconfigure.JetcdAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvShedLockAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
@@ -37,6 +37,7 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.Test;
+
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -54,9 +55,8 @@ class InProcessRedirectTests {
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
 	private final ApplicationContextRunner clientRunner = new ApplicationContextRunner()
-		.withConfiguration(
-				AutoConfigurations.of(KvServerAutoConfiguration.class, KvServerTransportAutoConfiguration.class,
-						KvClientAutoConfiguration.class, JetcdAutoConfiguration.class))
+		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientPortAutoConfiguration.class,
+				KvClientAutoConfiguration.class, JetcdAutoConfiguration.class))
 		.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0", "kv.client.namespace=app/");
 
 	@Test

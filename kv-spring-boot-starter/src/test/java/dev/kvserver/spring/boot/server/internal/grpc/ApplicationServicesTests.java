@@ -7,8 +7,8 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvServiceAutoConfiguration;
 import dev.kvserver.spring.boot.internal.discovery.ApplicationRegistration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -47,8 +48,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ApplicationServicesTests {
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
-				KvServerTransportAutoConfiguration.class, SslAutoConfiguration.class, GrpcServerAutoConfiguration.class,
+		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientPortAutoConfiguration.class,
+				SslAutoConfiguration.class, GrpcServerAutoConfiguration.class,
 				GrpcServerServicesAutoConfiguration.class, HealthContributorRegistryAutoConfiguration.class,
 				GrpcServerHealthAutoConfiguration.class))
 		.withUserConfiguration(Beans.class)

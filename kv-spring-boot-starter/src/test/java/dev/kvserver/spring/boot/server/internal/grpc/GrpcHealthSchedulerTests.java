@@ -3,6 +3,7 @@ package dev.kvserver.spring.boot.server.internal.grpc;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import org.junit.jupiter.api.Test;
+
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
@@ -29,6 +30,13 @@ class GrpcHealthSchedulerTests {
 		this.contextRunner
 			.withBean(BindableService.class, () -> () -> ServerServiceDefinition.builder("app.Orders").build())
 			.run((context) -> assertThat(context).hasBean("grpcServerHealthScheduler"));
+	}
+
+	@Test
+	void applicationWithAnotherGrpcServerKeepsItsOnlyExecutor() {
+		this.contextRunner.withPropertyValues("spring.grpc.server.enabled=false")
+			.withBean(BindableService.class, () -> () -> ServerServiceDefinition.builder("app.Orders").build())
+			.run((context) -> assertThat(context).doesNotHaveBean(TaskScheduler.class));
 	}
 
 	@Configuration(proxyBeanMethods = false)

@@ -7,10 +7,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
-import dev.kvserver.spring.boot.server.autoconfigure.KvGrpcBridgeAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvApplicationGrpcServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerObservationAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerObservationAutoConfiguration;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerObservationAutoConfiguration;
 import org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration;
@@ -46,9 +47,9 @@ class InterceptorChainTests {
 	private static final String PREFIX = "kv.server.interceptors.";
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
-				KvServerTransportAutoConfiguration.class, KvServerObservationAutoConfiguration.class,
-				ObservationAutoConfiguration.class, GrpcServerObservationAutoConfiguration.class))
+		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientPortAutoConfiguration.class,
+				KvServerObservationAutoConfiguration.class, ObservationAutoConfiguration.class,
+				GrpcServerObservationAutoConfiguration.class))
 		.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0");
 
 	/** Otherwise each call would leave the event loop. */
@@ -102,7 +103,7 @@ class InterceptorChainTests {
 
 	@Test
 	void deniedMethodsAreCheckedWithoutAClientPort() {
-		this.contextRunner.withConfiguration(AutoConfigurations.of(KvGrpcBridgeAutoConfiguration.class))
+		this.contextRunner.withConfiguration(AutoConfigurations.of(KvApplicationGrpcServerAutoConfiguration.class))
 			.withPropertyValues("kv.server.listen.enabled=false", "kv.server.grpc.expose-on-application-server=true",
 					PREFIX + "deny.methods=Compact")
 			.run((context) -> assertThat(context).getFailure()

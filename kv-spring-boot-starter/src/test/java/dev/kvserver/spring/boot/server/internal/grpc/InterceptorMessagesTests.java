@@ -8,10 +8,10 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
 import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
-import dev.kvserver.spring.boot.server.autoconfigure.KvGrpcBridgeAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvApplicationGrpcServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerObservationAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerObservationAutoConfiguration;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -37,15 +37,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 class InterceptorMessagesTests {
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(
-				AutoConfigurations.of(KvServerAutoConfiguration.class, KvServerTransportAutoConfiguration.class))
+		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientPortAutoConfiguration.class))
 		.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0");
 
 	@Test
 	void globalInterceptorSeesMessagesOnBothPorts() {
 		this.contextRunner
-			.withConfiguration(AutoConfigurations.of(KvGrpcBridgeAutoConfiguration.class, SslAutoConfiguration.class,
-					GrpcServerAutoConfiguration.class))
+			.withConfiguration(AutoConfigurations.of(KvApplicationGrpcServerAutoConfiguration.class,
+					SslAutoConfiguration.class, GrpcServerAutoConfiguration.class))
 			.withPropertyValues("kv.server.grpc.expose-on-application-server=true",
 					"spring.grpc.server.address=127.0.0.1", "spring.grpc.server.port=0")
 			.withBean(GlobalRecorder.class)

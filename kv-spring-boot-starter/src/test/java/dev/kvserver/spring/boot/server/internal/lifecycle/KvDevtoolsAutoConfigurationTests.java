@@ -21,15 +21,16 @@ import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.server.KvServerFactory;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvDevtoolsAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.devtools.restart.Restarter;
@@ -45,7 +46,7 @@ class KvDevtoolsAutoConfigurationTests {
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(KvDevtoolsAutoConfiguration.class, KvServerAutoConfiguration.class,
-				KvServerTransportAutoConfiguration.class))
+				KvClientPortAutoConfiguration.class))
 		.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0");
 
 	@AfterEach

@@ -30,9 +30,9 @@ import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import dev.kvserver.spring.boot.leader.KvLeadershipGrantedEvent;
 import dev.kvserver.spring.boot.server.autoconfigure.FailingClock;
 import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerMetricsAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerMetricsAutoConfiguration;
 import io.grpc.Status;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Meter;
@@ -95,7 +95,7 @@ class KvServerMetricsAutoConfigurationTests {
 
 	@Test
 	void eachSeriesOfAUsedServerHasAMeterWithItsValue() {
-		this.contextRunner.withConfiguration(AutoConfigurations.of(KvServerTransportAutoConfiguration.class))
+		this.contextRunner.withConfiguration(AutoConfigurations.of(KvClientPortAutoConfiguration.class))
 			.withBean(SimpleMeterRegistry.class)
 			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0", "kv.server.http.metrics-level=extensive")
 			.run((context) -> {
@@ -229,7 +229,7 @@ class KvServerMetricsAutoConfigurationTests {
 
 	@Test
 	void callsToExternalServersAreMeasured() {
-		this.contextRunner.withConfiguration(AutoConfigurations.of(KvServerTransportAutoConfiguration.class))
+		this.contextRunner.withConfiguration(AutoConfigurations.of(KvClientPortAutoConfiguration.class))
 			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0")
 			.run((server) -> new ApplicationContextRunner()
 				.withConfiguration(
@@ -251,7 +251,7 @@ class KvServerMetricsAutoConfigurationTests {
 
 	@Test
 	void statusesHaveTheirNamesInJava() {
-		this.contextRunner.withConfiguration(AutoConfigurations.of(KvServerTransportAutoConfiguration.class))
+		this.contextRunner.withConfiguration(AutoConfigurations.of(KvClientPortAutoConfiguration.class))
 			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0")
 			.run((context) -> assertThat(requireNonNull(
 					ServerInternals.of(context.getBean(KvServer.class)).metric("grpc_server_handled_total"))

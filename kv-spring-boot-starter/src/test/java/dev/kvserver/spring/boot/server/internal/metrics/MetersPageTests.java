@@ -17,7 +17,7 @@ import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.report.MetricFamily;
 import dev.kvserver.spring.boot.autoconfigure.KvClientMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerMetricsAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerMetricsAutoConfiguration;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;

@@ -6,12 +6,13 @@ import java.util.List;
 import com.google.protobuf.ByteString;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientMetricsAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerMetricsAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerMetricsAutoConfiguration;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import org.junit.jupiter.api.Test;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -25,9 +26,9 @@ class PrometheusMetersTests {
 	private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
-				KvServerTransportAutoConfiguration.class, KvServerMetricsAutoConfiguration.class,
-				KvClientMetricsAutoConfiguration.class, MetricsAutoConfiguration.class))
+		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientPortAutoConfiguration.class,
+				KvServerMetricsAutoConfiguration.class, KvClientMetricsAutoConfiguration.class,
+				MetricsAutoConfiguration.class))
 		.withBean(PrometheusMeterRegistry.class, () -> this.registry)
 		.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0");
 

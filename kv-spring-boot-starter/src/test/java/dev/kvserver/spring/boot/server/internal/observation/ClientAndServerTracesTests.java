@@ -41,7 +41,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvRemoteHealthContributorAutoConfiguration;
 import dev.kvserver.spring.boot.listener.KvListener;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerMetricsAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.server.observation.KvServerObservationContext;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.HealthIndicator;

@@ -12,9 +12,9 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerObservationAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerObservationAutoConfiguration;
 import dev.kvserver.spring.boot.server.observation.KvServerObservationContext;
 import dev.kvserver.spring.boot.server.observation.KvServerObservationConvention;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -55,8 +55,8 @@ class KvServerObservationAutoConfigurationTests {
 	private final BlockingQueue<Observation.Context> stopped = new LinkedBlockingQueue<>();
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
-				KvServerTransportAutoConfiguration.class, KvServerObservationAutoConfiguration.class))
+		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientPortAutoConfiguration.class,
+				KvServerObservationAutoConfiguration.class))
 		.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0");
 
 	@Test

@@ -10,12 +10,13 @@ import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvClientObservationAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvListenerAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerObservationAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerObservationAutoConfiguration;
 import dev.kvserver.testing.Spans;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration;
 import org.springframework.boot.micrometer.tracing.autoconfigure.MicrometerTracingAutoConfiguration;
@@ -50,7 +51,7 @@ final class Traces extends Spans {
 
 	/** An application with a client port. */
 	ApplicationContextRunner server() {
-		return embedded().withConfiguration(AutoConfigurations.of(KvServerTransportAutoConfiguration.class))
+		return embedded().withConfiguration(AutoConfigurations.of(KvClientPortAutoConfiguration.class))
 			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0");
 	}
 

@@ -21,11 +21,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.kvserver.spring.boot.server.KvGrpcServices;
 import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
-import dev.kvserver.spring.boot.server.autoconfigure.KvGrpcBridgeAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvApplicationGrpcServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerEndpointAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerEndpointAutoConfiguration;
 import dev.kvserver.testing.Certificates;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
@@ -51,8 +52,8 @@ class ProtectionCheckTests {
 
 	private final WebApplicationContextRunner withCertificates = new WebApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class, KvServerAutoConfiguration.class,
-				KvServerTransportAutoConfiguration.class, KvServerEndpointAutoConfiguration.class,
-				KvGrpcBridgeAutoConfiguration.class, GrpcServerAutoConfiguration.class))
+				KvClientPortAutoConfiguration.class, KvServerEndpointAutoConfiguration.class,
+				KvApplicationGrpcServerAutoConfiguration.class, GrpcServerAutoConfiguration.class))
 		.withPropertyValues(bundle("kv", OURS))
 		.withPropertyValues(bundle("other", OTHERS))
 		.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0", "kv.server.tls.bundle=kv",
@@ -98,7 +99,7 @@ class ProtectionCheckTests {
 	@Test
 	void serverThatIsBuiltInCodeOnlyServesWhomTheClientPortWouldServe() {
 		this.withCertificates.withPropertyValues("kv.server.tls.allowed-common-names=a").run((context) -> {
-			BindableService service = context.getBean("kvKvService", BindableService.class);
+			BindableService service = context.getBean(KvGrpcServices.class).kv();
 			InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 			Server plain = NettyServerBuilder.forAddress(any).addService(service).build().start();
 			Server trusting = NettyServerBuilder

@@ -15,10 +15,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.testing.Certificates;
-
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.ssl.SslBundle;
@@ -40,7 +39,7 @@ class PeerBundleTests {
 		X509Bundle member = this.certificates.issue("CN=member");
 		new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class, KvServerAutoConfiguration.class,
-					KvServerTransportAutoConfiguration.class))
+					KvClientPortAutoConfiguration.class))
 			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0",
 					"spring.ssl.bundle.pem.members.keystore.certificate=" + member.getCertificatePathPEM(),
 					"spring.ssl.bundle.pem.members.keystore.private-key=" + member.getPrivateKeyPEM(),

@@ -9,8 +9,8 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.testing.Ports;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,7 +83,7 @@ class PrivateStoreAdviceTests {
 		return application.run();
 	}
 
-	@ImportAutoConfiguration({ KvServerAutoConfiguration.class, KvServerTransportAutoConfiguration.class,
+	@ImportAutoConfiguration({ KvServerAutoConfiguration.class, KvClientPortAutoConfiguration.class,
 			KvClientAutoConfiguration.class, KvCoordinationAutoConfiguration.class })
 	static class Shop {
 

@@ -22,8 +22,8 @@ import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import dev.kvserver.testing.Certificates;
@@ -191,7 +191,7 @@ class PeerSecurityTests {
 	}
 
 	private ApplicationContextRunner listening() {
-		return this.server.withConfiguration(AutoConfigurations.of(KvServerTransportAutoConfiguration.class))
+		return this.server.withConfiguration(AutoConfigurations.of(KvClientPortAutoConfiguration.class))
 			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0");
 	}
 

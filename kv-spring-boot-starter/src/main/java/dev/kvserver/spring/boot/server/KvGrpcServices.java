@@ -1,0 +1,79 @@
+package dev.kvserver.spring.boot.server;
+
+import java.util.List;
+
+import io.grpc.BindableService;
+
+/**
+ * etcd's gRPC services, for a server that the application builds itself. The starter
+ * defines this bean whenever it has an embedded server. The bean opens no port, and no
+ * gRPC starter finds the services through it.
+ * <p>
+ * Each service brings the logins, the guards and all interceptors of the client port, and
+ * refuses a call that lacks the TLS that {@code kv.server.tls} demands. On a server of
+ * Spring gRPC, the global interceptors still run only once. Watches and other streams end
+ * when the application context stops.
+ * <p>
+ * The methods are thread-safe, do not block, and never return {@code null}. A service may
+ * be added to several servers. Applications do not implement this interface.
+ */
+public interface KvGrpcServices {
+
+	/**
+	 * Returns the service that reads and writes keys.
+	 * @return {@code etcdserverpb.KV}
+	 */
+	BindableService kv();
+
+	/**
+	 * Returns the service that streams the changes of keys.
+	 * @return {@code etcdserverpb.Watch}
+	 */
+	BindableService watch();
+
+	/**
+	 * Returns the service that grants, renews and revokes leases.
+	 * @return {@code etcdserverpb.Lease}
+	 */
+	BindableService lease();
+
+	/**
+	 * Returns the service that logs clients in, and manages users and roles.
+	 * @return {@code etcdserverpb.Auth}
+	 */
+	BindableService auth();
+
+	/**
+	 * Returns the service that lists and changes the members.
+	 * @return {@code etcdserverpb.Cluster}
+	 */
+	BindableService cluster();
+
+	/**
+	 * Returns the service that has the status, alarms and snapshots.
+	 * @return {@code etcdserverpb.Maintenance}
+	 */
+	BindableService maintenance();
+
+	/**
+	 * Returns the service that elects leaders. Its clients also need {@link #lease()}.
+	 * @return {@code v3electionpb.Election}
+	 * @throws IllegalStateException if {@code kv.server.election.enabled} is false
+	 */
+	BindableService election();
+
+	/**
+	 * Returns the service that grants locks. Its clients also need {@link #lease()}.
+	 * @return {@code v3lockpb.Lock}
+	 * @throws IllegalStateException if {@code kv.server.lock.enabled} is false
+	 */
+	BindableService lock();
+
+	/**
+	 * Returns all of these services that are enabled. gRPC's services for health and
+	 * reflection are not among them.
+	 * @return an unmodifiable list
+	 */
+	List<BindableService> all();
+
+}

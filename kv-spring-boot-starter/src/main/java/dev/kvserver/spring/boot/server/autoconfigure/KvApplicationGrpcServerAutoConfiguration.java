@@ -1,0 +1,47 @@
+package dev.kvserver.spring.boot.server.autoconfigure;
+
+import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.server.internal.grpc.ApplicationServer;
+import dev.kvserver.spring.boot.server.internal.grpc.DevhGrpcServer;
+import dev.kvserver.spring.boot.server.internal.grpc.EtcdServices;
+import dev.kvserver.spring.boot.server.internal.grpc.ExposedServices;
+import dev.kvserver.spring.boot.server.internal.grpc.ServletGrpcServer;
+import dev.kvserver.spring.boot.server.internal.grpc.SpringGrpcServer;
+import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
+import dev.kvserver.spring.boot.server.internal.ports.ServedAddresses;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.DependsOn;
+import org.springframework.context.annotation.Import;
+
+/**
+ * {@link EnableAutoConfiguration Auto-configuration} that serves etcd's services on the
+ * application's gRPC server if {@code kv.server.grpc.expose-on-application-server} is
+ * enabled. That is the server of Spring Boot's gRPC starter or of {@code net.devh}'s. It
+ * has its own health and reflection services. Spring Boot's auto-configuration comes
+ * after this one, since it requires a service.
+ */
+@AutoConfiguration(after = KvServerAutoConfiguration.class,
+		beforeName = { "org.springframework.boot.grpc.server.autoconfigure.GrpcServerAutoConfiguration",
+				"org.springframework.boot.grpc.server.autoconfigure.GrpcServerServicesAutoConfiguration",
+				"org.springframework.boot.grpc.server.autoconfigure.health.GrpcServerHealthAutoConfiguration" })
+@ConditionalOnBooleanProperty(EtcdServices.EXPOSE)
+@ConditionalOnBean(KvServer.class)
+@Import({ SpringGrpcServer.class, ServletGrpcServer.class, DevhGrpcServer.class })
+public final class KvApplicationGrpcServerAutoConfiguration {
+
+	/** Depends on the lazy chain, so that its properties are checked at the start. */
+	@Bean
+	@DependsOn("kvInterceptorChain")
+	@ConditionalOnMissingBean
+	ExposedServices kvExposedServices(KvServer server, EtcdServices services, ServedAddresses addresses,
+			ProtectionCheck protection, ObjectProvider<ApplicationServer> servers) {
+		return new ExposedServices(server, services, addresses, protection, servers);
+	}
+
+}

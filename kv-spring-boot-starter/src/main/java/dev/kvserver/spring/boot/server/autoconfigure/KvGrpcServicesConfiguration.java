@@ -1,0 +1,91 @@
+package dev.kvserver.spring.boot.server.autoconfigure;
+
+import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.server.KvGrpcServices;
+import dev.kvserver.spring.boot.server.internal.grpc.EtcdServices;
+import dev.kvserver.spring.boot.server.internal.grpc.GlobalInterceptorsMarker;
+import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
+import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
+import io.grpc.BindableService;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.grpc.server.GlobalServerInterceptor;
+
+/**
+ * etcd's gRPC services. The client port serves them, and the bean {@link KvGrpcServices}
+ * offers them to other servers. gRPC servers serve each {@link BindableService} bean that
+ * they find, so there are only such beans if
+ * {@code kv.server.grpc.expose-on-application-server} is enabled.
+ */
+@Configuration(proxyBeanMethods = false)
+class KvGrpcServicesConfiguration {
+
+	@Bean
+	@ConditionalOnMissingBean
+	EtcdServices kvGrpcServices(KvServer server, ObjectProvider<InterceptorChain> chain, ProtectionCheck protection,
+			ApplicationContext context) {
+		return new EtcdServices(server, chain::getObject, protection, context);
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnBooleanProperty(EtcdServices.EXPOSE)
+	static class ServiceBeansConfiguration {
+
+		@Bean
+		@ConditionalOnMissingBean(name = "kvKvService")
+		BindableService kvKvService(KvGrpcServices services) {
+			return services.kv();
+		}
+
+		@Bean
+		@ConditionalOnMissingBean(name = "kvWatchService")
+		BindableService kvWatchService(KvGrpcServices services) {
+			return services.watch();
+		}
+
+		@Bean
+		@ConditionalOnMissingBean(name = "kvLeaseService")
+		BindableService kvLeaseService(KvGrpcServices services) {
+			return services.lease();
+		}
+
+		@Bean
+		@ConditionalOnMissingBean(name = "kvAuthService")
+		BindableService kvAuthService(KvGrpcServices services) {
+			return services.auth();
+		}
+
+		@Bean
+		@ConditionalOnMissingBean(name = "kvClusterService")
+		BindableService kvClusterService(KvGrpcServices services) {
+			return services.cluster();
+		}
+
+		@Bean
+		@ConditionalOnMissingBean(name = "kvMaintenanceService")
+		BindableService kvMaintenanceService(KvGrpcServices services) {
+			return services.maintenance();
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(GlobalServerInterceptor.class)
+	static class SpringGrpcConfiguration {
+
+		@Bean(defaultCandidate = false)
+		@GlobalServerInterceptor
+		@ConditionalOnMissingBean(name = "kvGlobalInterceptorsMarker")
+		GlobalInterceptorsMarker kvGlobalInterceptorsMarker(ObjectProvider<InterceptorChain> chain) {
+			return new GlobalInterceptorsMarker(chain::getObject);
+		}
+
+	}
+
+}

@@ -1,0 +1,64 @@
+package dev.kvserver.spring.boot.server.autoconfigure;
+
+import java.util.List;
+
+import dev.kvserver.server.KvInterceptors;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.spring.boot.server.internal.grpc.BuiltInInterceptors;
+import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
+import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+
+/**
+ * The interceptors, from {@code kv.server.interceptors.*}, and the chain that orders them
+ * together with those of the application.
+ * <p>
+ * A built-in interceptor is {@code null} unless the properties enable it: a condition
+ * would be decided when the application is compiled ahead of time. The beans are lazy,
+ * since they are only needed if a port serves etcd.
+ */
+@Configuration(proxyBeanMethods = false)
+@Lazy
+class KvInterceptorsConfiguration {
+
+	@Bean(defaultCandidate = false)
+	@ConditionalOnMissingBean(name = "kvAuditInterceptor", search = SearchStrategy.CURRENT)
+	@Nullable ServerInterceptor kvAuditInterceptor(KvServerProperties properties) {
+		return properties.getInterceptors().isAudit() ? KvInterceptors.audit() : null;
+	}
+
+	@Bean(defaultCandidate = false)
+	@ConditionalOnMissingBean(name = "kvDenyInterceptor", search = SearchStrategy.CURRENT)
+	@Nullable ServerInterceptor kvDenyInterceptor(KvServerProperties properties) {
+		List<String> denied = properties.getInterceptors().getDeny().getMethods();
+		return denied.isEmpty() ? null : KvInterceptors.deny(denied);
+	}
+
+	@Bean(defaultCandidate = false)
+	@ConditionalOnMissingBean(name = "kvReadOnlyInterceptor", search = SearchStrategy.CURRENT)
+	@Nullable ServerInterceptor kvReadOnlyInterceptor(KvServerProperties properties) {
+		return properties.getInterceptors().isReadOnly() ? KvInterceptors.readOnly() : null;
+	}
+
+	@Bean(defaultCandidate = false)
+	@ConditionalOnMissingBean(name = "kvRateLimitInterceptor", search = SearchStrategy.CURRENT)
+	@Nullable ServerInterceptor kvRateLimitInterceptor(KvServerProperties properties) {
+		return BuiltInInterceptors.rateLimit(properties.getInterceptors().getRateLimit());
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	InterceptorChain kvInterceptorChain(KvServerProperties properties, KvServerOptions options,
+			ApplicationContext context) {
+		return InterceptorChain.of(properties, options, context);
+	}
+
+}

@@ -1,0 +1,38 @@
+package dev.kvserver.spring.boot.server.autoconfigure.actuator;
+
+import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
+import dev.kvserver.spring.boot.server.internal.observation.KvObservationInterceptor;
+import dev.kvserver.spring.boot.server.observation.KvServerObservationConvention;
+import io.micrometer.observation.ObservationRegistry;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+
+/**
+ * {@link EnableAutoConfiguration Auto-configuration} for observations of the calls on the
+ * client port.
+ */
+@AutoConfiguration(after = KvServerAutoConfiguration.class,
+		afterName = { "org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration",
+				"org.springframework.boot.micrometer.tracing.autoconfigure.MicrometerTracingAutoConfiguration" })
+@ConditionalOnClass(ObservationRegistry.class)
+@ConditionalOnBean({ KvServer.class, ObservationRegistry.class })
+public final class KvServerObservationAutoConfiguration {
+
+	@Bean(name = InterceptorChain.OBSERVATION_BEAN, defaultCandidate = false)
+	@Conditional(ObservedCallsCondition.class)
+	@ConditionalOnMissingBean(name = InterceptorChain.OBSERVATION_BEAN)
+	KvObservationInterceptor kvObservationInterceptor(ObjectProvider<ObservationRegistry> registry,
+			ObjectProvider<KvServerObservationConvention> convention) {
+		return new KvObservationInterceptor(registry, convention);
+	}
+
+}

@@ -1,0 +1,30 @@
+package dev.kvserver.spring.boot.server.autoconfigure.actuator;
+
+import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+
+/**
+ * Matches if observations are enabled, or by default if the application uses tracing.
+ * Meters do not need them, and an observation costs more than a small read.
+ */
+class ObservedCallsCondition extends AnyNestedCondition {
+
+	private static final String PROPERTY = "kv.server.interceptors.observation";
+
+	ObservedCallsCondition() {
+		super(ConfigurationPhase.REGISTER_BEAN);
+	}
+
+	@ConditionalOnBooleanProperty(name = PROPERTY)
+	static class ObservationEnabled {
+
+	}
+
+	@ConditionalOnBooleanProperty(name = PROPERTY, matchIfMissing = true)
+	@ConditionalOnBean(type = "io.micrometer.tracing.Tracer")
+	static class Traced {
+
+	}
+
+}

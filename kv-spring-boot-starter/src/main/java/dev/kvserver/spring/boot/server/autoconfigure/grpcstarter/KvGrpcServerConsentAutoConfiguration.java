@@ -1,0 +1,103 @@
+package dev.kvserver.spring.boot.server.autoconfigure.grpcstarter;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.server.internal.grpc.EtcdServices;
+import io.grpc.BindableService;
+
+import org.springframework.aot.AotDetector;
+import org.springframework.beans.factory.BeanFactoryInitializer;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.grpc.server.service.GrpcService;
+
+/**
+ * {@link EnableAutoConfiguration Auto-configuration} that fails the start if Spring
+ * Boot's gRPC server would publish the application's services although nothing asks for
+ * it. They may be meant for a server that the application builds and protects itself.
+ * Turning the server off would be a guess, too, so the developer has to decide.
+ */
+@AutoConfiguration
+@ConditionalOnClass(GrpcService.class)
+public final class KvGrpcServerConsentAutoConfiguration {
+
+	private static final String PREFIX = "spring.grpc.server";
+
+	/** Spring Boot's beans that serve gRPC on a port, and what turns each one off. */
+	private static final Map<String, String> BOOT_SERVERS = Map.of("nettyGrpcServerFactory", ".factory.enabled",
+			"shadedNettyGrpcServerFactory", ".factory.enabled", "grpcServletRegistration", ".servlet.enabled");
+
+	private static final List<String> BOOT_SERVICES = List.of("grpcServerHealthService", "grpcServerReflectionService");
+
+	/** Runs before the beans are created, and so before that server opens its port. */
+	@Bean
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	@ConditionalOnMissingBean(name = "kvGrpcServerConsentCheck", search = SearchStrategy.CURRENT)
+	static BeanFactoryInitializer<ListableBeanFactory> kvGrpcServerConsentCheck(ConfigurableEnvironment environment) {
+		return (beans) -> BOOT_SERVERS.forEach((server, toggle) -> {
+			if (beans.containsBeanDefinition(server)) {
+				requireNotDisabled(PREFIX + ".enabled", environment);
+				requireNotDisabled(PREFIX + toggle, environment);
+				if (!isRequested(beans, environment)) {
+					throw failure(beans);
+				}
+			}
+		});
+	}
+
+	/**
+	 * A build that is processed ahead of time keeps its server, whatever is set later.
+	 */
+	private static void requireNotDisabled(String property, ConfigurableEnvironment environment) {
+		if (AotDetector.useGeneratedArtifacts() && !environment.getProperty(property, Boolean.class, true)) {
+			throw new InvalidPropertiesException(
+					"Spring Boot's gRPC server would start although '" + property + "' is false.",
+					"The application is processed ahead of time, so set that property during its build.");
+		}
+	}
+
+	private static boolean isRequested(ListableBeanFactory beans, ConfigurableEnvironment environment) {
+		return environment.getProperty(EtcdServices.EXPOSE, Boolean.class, false) || hasServerProperty(environment)
+				|| BeanFactoryUtils.beanNamesForAnnotationIncludingAncestors(beans, GrpcService.class).length > 0;
+	}
+
+	private static boolean hasServerProperty(ConfigurableEnvironment environment) {
+		// The property that the message offers also counts in a source that lists no
+		// names.
+		return environment.containsProperty(PREFIX + ".enabled") || environment.getPropertySources()
+			.stream()
+			.filter((source) -> !source.getName().equals(KvUnusedGrpcServerAutoConfiguration.PROPERTY_SOURCE))
+			.map(ConfigurationPropertySource::from)
+			.anyMatch((source) -> source != null && source
+				.containsDescendantOf(ConfigurationPropertyName.of(PREFIX)) == ConfigurationPropertyState.PRESENT);
+	}
+
+	private static InvalidPropertiesException failure(ListableBeanFactory beans) {
+		List<String> services = Stream
+			.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, BindableService.class))
+			.filter((name) -> !BOOT_SERVICES.contains(name))
+			.toList();
+		return new InvalidPropertiesException(
+				"Spring Boot's gRPC server, which 'kv-spring-boot-starter' brings, would publish the beans " + services
+						+ " on the network, although nothing in this application asks for that server.",
+				"Set '" + PREFIX + ".enabled=true' if it should serve them. Set '" + PREFIX
+						+ ".enabled=false' if the application serves them in another way. "
+						+ "The KV server works with both.");
+	}
+
+}

@@ -1,0 +1,95 @@
+package dev.kvserver.spring.boot.server.autoconfigure.security;
+
+import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
+
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.grpc.server.autoconfigure.security.GrpcServerOAuth2ResourceServerAutoConfiguration;
+import org.springframework.boot.grpc.server.autoconfigure.security.GrpcServerSecurityAutoConfiguration;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.Ordered;
+import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
+import org.springframework.grpc.server.security.GrpcSecurity;
+import org.springframework.grpc.server.security.SecurityGrpcExceptionHandler;
+import org.springframework.security.config.Customizer;
+import org.springframework.security.config.ObjectPostProcessor;
+import org.springframework.security.config.annotation.authentication.builders.AuthenticationManagerBuilder;
+import org.springframework.security.config.annotation.authentication.configuration.AuthenticationConfiguration;
+import org.springframework.security.config.annotation.authentication.configuration.EnableGlobalAuthentication;
+
+/**
+ * {@link EnableAutoConfiguration Auto-configuration} for Spring Security on etcd's
+ * services. Spring Boot only defines {@link GrpcSecurity}, and its interceptor for OAuth
+ * 2.0 resource servers, if its gRPC server has a port of its own. This fills in for both.
+ */
+@AutoConfiguration(after = { KvServerAutoConfiguration.class, GrpcServerSecurityAutoConfiguration.class,
+		GrpcServerOAuth2ResourceServerAutoConfiguration.class })
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
+@ConditionalOnClass({ ObjectPostProcessor.class, GrpcSecurity.class })
+@EnableGlobalAuthentication
+public final class KvGrpcSecurityAutoConfiguration {
+
+	static final String INTROSPECTOR = "org.springframework.security.oauth2.server.resource.introspection."
+			+ "OpaqueTokenIntrospector";
+
+	private static final String DECODER = "org.springframework.security.oauth2.jwt.JwtDecoder";
+
+	/** Also defined without an embedded server, so that all modes work alike. */
+	@Bean
+	@Lazy
+	@ConditionalOnMissingBean
+	GrpcSecurity kvGrpcSecurity(ApplicationContext context, ObjectPostProcessor<Object> postProcessor,
+			AuthenticationConfiguration authentication) {
+		AuthenticationManagerBuilder builder = authentication.authenticationManagerBuilder(postProcessor, context);
+		builder.parentAuthenticationManager(authentication.getAuthenticationManager());
+		return new GrpcSecurity(postProcessor, builder, context);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	SecurityGrpcExceptionHandler kvSecurityExceptionHandler() {
+		return new SecurityGrpcExceptionHandler();
+	}
+
+	/**
+	 * Demands a token if there is a single way to check it. The beans have the names of
+	 * Spring Boot's, but are not global, so the application's services do not change.
+	 */
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(name = INTROSPECTOR)
+	@ConditionalOnBean(KvServer.class)
+	@ConditionalOnMissingBean(AuthenticationProcessInterceptor.class)
+	@Lazy
+	static class ResourceServerConfiguration {
+
+		@Bean(name = InterceptorChain.JWT_BEAN, defaultCandidate = false)
+		@ConditionalOnSingleCandidate(type = DECODER)
+		@ConditionalOnMissingBean(type = INTROSPECTOR)
+		AuthenticationProcessInterceptor kvJwtInterceptor(GrpcSecurity grpc) throws Exception {
+			return grpc.authorizeRequests((requests) -> requests.allRequests().authenticated())
+				.oauth2ResourceServer((server) -> server.jwt(Customizer.withDefaults()))
+				.build();
+		}
+
+		@Bean(name = InterceptorChain.OPAQUE_TOKEN_BEAN, defaultCandidate = false)
+		@ConditionalOnSingleCandidate(type = INTROSPECTOR)
+		@ConditionalOnMissingBean(type = DECODER)
+		AuthenticationProcessInterceptor kvOpaqueTokenInterceptor(GrpcSecurity grpc) throws Exception {
+			return grpc.authorizeRequests((requests) -> requests.allRequests().authenticated())
+				.oauth2ResourceServer((server) -> server.opaqueToken(Customizer.withDefaults()))
+				.build();
+		}
+
+	}
+
+}

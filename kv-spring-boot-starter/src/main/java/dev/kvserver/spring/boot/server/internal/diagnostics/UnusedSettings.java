@@ -1,0 +1,97 @@
+package dev.kvserver.spring.boot.server.internal.diagnostics;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import dev.kvserver.spring.boot.server.internal.grpc.ExposedServices;
+import dev.kvserver.spring.boot.server.internal.grpc.ServletGrpcServer;
+import dev.kvserver.spring.boot.server.internal.grpc.SpringGrpcServer;
+import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationContext;
+import org.springframework.core.env.Environment;
+
+/** Warns of the properties of a gRPC server that is off. */
+public final class UnusedSettings {
+
+	/** The name of the bean that logs the warnings. */
+	public static final String BEAN_NAME = "kvUnusedSettingsWarning";
+
+	/** The others below this prefix also concern interceptors, or turn the server off. */
+	private static final List<String> OF_SPRINGS_SERVER = below("spring.grpc.server.", "port", "address", "ssl",
+			"keepalive", "inbound", "shutdown", "netty", "inprocess", "reflection");
+
+	private static final List<String> OF_CLIENT_PORT = below("kv.", "console", "server.http", "server.v2",
+			"server.listen.addresses", "server.listen.http-addresses", "server.listen.metrics-addresses",
+			"server.listen.max-connections", "server.grpc.keepalive.time", "server.grpc.keepalive.timeout",
+			"server.grpc.handshake-timeout", "server.grpc.max-concurrent-streams", "server.grpc.max-metadata-size",
+			"server.grpc.max-resets", "server.grpc.transport", "server.grpc.event-loop-threads");
+
+	private static final List<String> ALSO_IN_PROCESS = below("kv.server.grpc.", "services", "reflection", "health");
+
+	private static final List<String> ALSO_ON_OTHER_SERVERS = below("kv.server.grpc.keepalive.", "permit.time",
+			"permit.without-calls");
+
+	private static final Log logger = LogFactory.getLog(UnusedSettings.class);
+
+	private final ApplicationContext context;
+
+	public UnusedSettings(ApplicationContext context) {
+		this.context = context;
+	}
+
+	private static List<String> below(String prefix, String... names) {
+		return Stream.of(names).map((name) -> prefix + name).toList();
+	}
+
+	/** Logs one warning for each server that is off, if it has such properties. */
+	public void log(KvServerProperties properties) {
+		if (!SpringGrpcServer.existsIn(this.context) && !ServletGrpcServer.existsIn(this.context)) {
+			warn(OF_SPRINGS_SERVER,
+					"Spring Boot's gRPC server is off. The client port of the KV server has its settings "
+							+ "below 'kv.server'. To serve etcd on the application's gRPC server, "
+							+ "see docs/embed/grpc-server.md");
+		}
+		if (!properties.getListen().isEnabled()) {
+			List<String> unused = new ArrayList<>(OF_CLIENT_PORT);
+			if (!properties.getInProcess().isEnabled()) {
+				unused.addAll(ALSO_IN_PROCESS);
+			}
+			if (!ExposedServices.existIn(this.context)) {
+				unused.addAll(ALSO_ON_OTHER_SERVERS);
+			}
+			warn(unused, "'kv.server.listen.enabled=false' closes the client port");
+		}
+	}
+
+	private void warn(List<String> candidates, String reason) {
+		List<String> names = candidates.stream()
+			.flatMap(this::configured)
+			.distinct()
+			.map((name) -> "'" + name + "'")
+			.toList();
+		if (!names.isEmpty()) {
+			logger.warn(String.join(", ", names) + ((names.size() == 1) ? " has" : " have") + " no effect now, since "
+					+ reason);
+		}
+	}
+
+	/** Returns the properties that are set, with this name or below it. */
+	private Stream<String> configured(String name) {
+		Environment environment = this.context.getEnvironment();
+		if (environment.containsProperty(name) || environment.containsProperty(name + "[0]")) {
+			return Stream.of(name);
+		}
+		Map<String, String> nested = Binder.get(environment)
+			.bind(name, Bindable.mapOf(String.class, String.class))
+			.orElseGet(Map::of);
+		return nested.keySet().stream().map((key) -> name + "." + key);
+	}
+
+}

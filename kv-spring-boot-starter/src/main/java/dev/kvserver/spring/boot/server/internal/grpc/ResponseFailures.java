@@ -1,0 +1,77 @@
+package dev.kvserver.spring.boot.server.internal.grpc;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+
+/**
+ * Brings the exceptions that interceptors throw for a response to the
+ * {@link ExceptionHandling}. Spring gRPC only catches what is thrown while a request is
+ * delivered, but etcd's services respond later. So this last interceptor closes the call
+ * with the exception as the cause, which the handlers then see.
+ */
+final class ResponseFailures implements KvBuiltInInterceptor {
+
+	private ResponseFailures() {
+	}
+
+	/** Returns a chain with this interceptor at its end, if it handles exceptions. */
+	static List<ServerInterceptor> after(List<ServerInterceptor> chain) {
+		return chain.stream().anyMatch(ExceptionHandling.class::isInstance)
+				? Stream.concat(chain.stream(), Stream.of(new ResponseFailures())).toList() : chain;
+	}
+
+	@Override
+	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		return next.startCall(new ClosingCall<>(call), headers);
+	}
+
+	/** Drops what the service sends after a failure. */
+	private static final class ClosingCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+		private volatile boolean failed;
+
+		ClosingCall(ServerCall<Q, A> call) {
+			super(call);
+		}
+
+		@Override
+		public void sendHeaders(Metadata headers) {
+			send(() -> super.sendHeaders(headers));
+		}
+
+		@Override
+		public void sendMessage(A message) {
+			send(() -> super.sendMessage(message));
+		}
+
+		@Override
+		public void close(Status status, Metadata trailers) {
+			send(() -> super.close(status, trailers));
+		}
+
+		private void send(Runnable operation) {
+			if (this.failed) {
+				return;
+			}
+			try {
+				operation.run();
+			}
+			catch (RuntimeException ex) {
+				// If this throws, too, the call is still open and needs another close.
+				super.close(Status.UNKNOWN.withCause(ex), new Metadata());
+				this.failed = true;
+			}
+		}
+
+	}
+
+}

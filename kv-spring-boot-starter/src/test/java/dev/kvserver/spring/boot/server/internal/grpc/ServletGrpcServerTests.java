@@ -1,0 +1,60 @@
+package dev.kvserver.spring.boot.server.internal.grpc;
+
+import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import org.springframework.boot.Banner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Configuration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/**
+ * The services in a servlet container, which waits for active requests at shutdown, here
+ * for longer than the timeout of this test.
+ */
+@Timeout(300)
+@Tag("integration")
+class ServletGrpcServerTests {
+
+	private final SpringApplicationBuilder application = new SpringApplicationBuilder(Application.class)
+		.web(WebApplicationType.SERVLET)
+		.bannerMode(Banner.Mode.OFF)
+		.properties("server.address=127.0.0.1", "server.port=0", "server.http2.enabled=true",
+				"server.shutdown=graceful", "spring.lifecycle.timeout-per-shutdown-phase=30m",
+				"kv.server.listen.enabled=false", "kv.server.grpc.expose-on-application-server=true");
+
+	@Test
+	void containerIsAdvertisedAndEndsAnOpenWatchWhenItStops() throws Exception {
+		try (ConfigurableApplicationContext context = this.application.run()) {
+			int port = context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
+			try (GrpcClient client = new GrpcClient(port)) {
+				assertThat(client.clientUrls()).containsExactly("http://127.0.0.1:" + port);
+				GrpcClient.OpenWatch watch = client.watch("a");
+				client.put("a", "1");
+				assertThat(watch.eventValues(1)).containsExactly("1");
+				context.stop();
+				assertThat(watch.end().getDescription()).isEqualTo("etcdserver: server stopped");
+			}
+		}
+	}
+
+	@Test
+	void containerWithoutTheDemandedTlsFailsTheStart() {
+		assertThatThrownBy(() -> this.application.run("--kv.server.tls.auto=true").close())
+			.hasMessageContainingAll("through the web server", "without TLS", "'server.ssl.bundle'");
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@EnableAutoConfiguration
+	static class Application {
+
+	}
+
+}
