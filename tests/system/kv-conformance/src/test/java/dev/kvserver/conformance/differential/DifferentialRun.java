@@ -107,8 +107,7 @@ final class DifferentialRun {
 	private void takeOnStream(Step step) {
 		if (step instanceof Step.Create create) {
 			catchUp(watching(create.slot()));
-			stream(create.slot()).create(create.request(), this.history.state().revision(),
-					this.history.state().compactRevision());
+			stream(create.slot()).create(create.request(), this.history.state().compactRevision());
 			this.transcript.count("Watch create", Status.Code.OK);
 		}
 		else if (step instanceof Step.Cancel cancel) {

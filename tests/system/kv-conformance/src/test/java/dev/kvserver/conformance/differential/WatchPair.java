@@ -1,9 +1,7 @@
 package dev.kvserver.conformance.differential;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,9 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Before the streams are compared, both must have received all events up to a revision.
  * If no watcher starts in the future, this is known from the response to a progress
  * request. On other streams, a watcher receives an event of the key that was just
- * written. Events of the same revision may follow, so they are compared the next time. A
- * watcher that starts in the past receives its history in batches that depend on time.
- * Therefore, only its events are compared the first time, and its responses later.
+ * written. Events of the same revision may follow, so they are compared the next time.
  */
 final class WatchPair {
 
@@ -46,7 +42,9 @@ final class WatchPair {
 
 	private final Transcript transcript;
 
-	private final Set<Long> catchingUp = new HashSet<>();
+	private final ReceivedEvents leftEvents = new ReceivedEvents();
+
+	private final ReceivedEvents rightEvents = new ReceivedEvents();
 
 	/** The number of cancellations of each id since the last comparison. */
 	private final Map<Long, Integer> cancellations = new HashMap<>();
@@ -59,7 +57,7 @@ final class WatchPair {
 	}
 
 	/** Creates a watcher on both servers and blocks until both have responded. */
-	void create(WatchCreateRequest request, long revision, long compactRevision) {
+	void create(WatchCreateRequest request, long compactRevision) {
 		WatchResponse created = both("created", WatchResponse::getCreated, () -> {
 			this.left.create(request);
 			this.right.create(request);
@@ -78,9 +76,6 @@ final class WatchPair {
 			return;
 		}
 		this.open.created(created.getWatchId(), request);
-		if (start > 0 && start <= revision) {
-			this.catchingUp.add(created.getWatchId());
-		}
 	}
 
 	/**
@@ -113,7 +108,7 @@ final class WatchPair {
 		sendProgress();
 		// The response to an invalid watcher shows that the servers have ignored the
 		// progress request. Otherwise, they could respond to it after a later write.
-		create(WatchCreateRequest.newBuilder().setKey(OpenWatches.PING_KEY).setStartRevision(-1).build(), 0, 0);
+		create(WatchCreateRequest.newBuilder().setKey(OpenWatches.PING_KEY).setStartRevision(-1).build(), 0);
 	}
 
 	void halfClose() {
@@ -138,19 +133,11 @@ final class WatchPair {
 			awaitAll("reference", this.left, revision);
 			awaitAll("candidate", this.right, revision);
 		}
-		Predicate<WatchResponse> due = (response) -> !this.open.isPinged() || response.getEventsCount() == 0
-				|| response.getHeader().getRevision() < revision;
-		List<WatchResponse> leftDue = this.left.take(due);
-		List<WatchResponse> rightDue = this.right.take(due);
 		this.cancellations.clear();
-		compare("control responses", controls(leftDue), controls(rightDue));
-		Set<Long> ids = new TreeSet<>();
-		leftDue.forEach((response) -> ids.add(response.getWatchId()));
-		rightDue.forEach((response) -> ids.add(response.getWatchId()));
-		for (long id : ids) {
-			compareWatcher(id, ofWatcher(id, leftDue), ofWatcher(id, rightDue), revision);
-		}
-		this.catchingUp.clear();
+		receiveBoth(revision);
+		Set<Long> ids = new TreeSet<>(this.leftEvents.watchers());
+		ids.addAll(this.rightEvents.watchers());
+		ids.forEach((id) -> compareEvents(id, revision));
 	}
 
 	private void awaitAll(String side, WatchConnection connection, long revision) {
@@ -206,27 +193,38 @@ final class WatchPair {
 		return leftResponse;
 	}
 
-	private void compareWatcher(long id, List<WatchResponse> left, List<WatchResponse> right, long revision) {
-		if (!this.catchingUp.contains(id)) {
-			compare("responses of watcher " + id, left, right);
-			return;
+	private void compareEvents(long id, long revision) {
+		long end = this.open.isPinged() ? revision : revision + 1;
+		List<WatchResponse> reference = this.leftEvents.takeBefore(id, end);
+		List<WatchResponse> candidate = this.rightEvents.takeBefore(id, end);
+		// Unlike a progress response, the ping can overtake a watcher that is behind.
+		while (this.open.isPinged() && reference.size() != candidate.size()) {
+			WatchConnection behind = (reference.size() < candidate.size()) ? this.left : this.right;
+			if (behind.await((response) -> true, 1, TIMEOUT) == null) {
+				break;
+			}
+			receiveBoth(revision);
+			reference.addAll(this.leftEvents.takeBefore(id, end));
+			candidate.addAll(this.rightEvents.takeBefore(id, end));
 		}
-		List<String> differences = Differences.between(events(left), events(right));
-		if (!differences.isEmpty()) {
-			throw failure("events of watcher " + id, differences);
-		}
-		requireHeaders(left, revision);
-		requireHeaders(right, revision);
+		compare("events of watcher " + id, reference, candidate);
 	}
 
-	private void requireHeaders(List<WatchResponse> responses, long revision) {
+	/** Collects the events that have arrived, and compares the other responses. */
+	private void receiveBoth(long revision) {
+		compare("control responses", controls(receive(this.left, this.leftEvents, revision)),
+				controls(receive(this.right, this.rightEvents, revision)));
+	}
+
+	private List<WatchResponse> receive(WatchConnection connection, ReceivedEvents events, long revision) {
+		List<WatchResponse> responses = connection.take((response) -> true);
 		for (WatchResponse response : responses) {
-			long last = response.getEvents(response.getEventsCount() - 1).getKv().getModRevision();
-			long header = response.getHeader().getRevision();
-			if (header < last || header > revision) {
-				throw failure("header of a response with events up to " + last, List.of(Texts.oneLine(response)));
+			String fault = events.add(response, revision);
+			if (fault != null) {
+				throw failure(fault, List.of(Texts.oneLine(response)));
 			}
 		}
+		return responses;
 	}
 
 	private void compare(String what, List<WatchResponse> left, List<WatchResponse> right) {
@@ -258,18 +256,6 @@ final class WatchPair {
 			.filter((response) -> response.getEventsCount() == 0)
 			.filter((response) -> this.open.isPinged() || !isProgress(response))
 			.toList();
-	}
-
-	private static List<WatchResponse> ofWatcher(long id, List<WatchResponse> responses) {
-		return responses.stream()
-			.filter((response) -> response.getWatchId() == id && response.getEventsCount() > 0)
-			.toList();
-	}
-
-	private static List<Event> events(List<WatchResponse> responses) {
-		List<Event> events = new ArrayList<>();
-		responses.forEach((response) -> events.addAll(response.getEventsList()));
-		return events;
 	}
 
 	private static Predicate<WatchResponse> canceled(long id) {
