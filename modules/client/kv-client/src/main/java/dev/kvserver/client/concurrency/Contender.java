@@ -64,7 +64,7 @@ final class Contender {
 
 	private final LockSpec spec;
 
-	private final boolean waits;
+	private final Wait wait;
 
 	private final Consumer<Contender> onEnd;
 
@@ -84,6 +84,9 @@ final class Contender {
 
 	/** Whether the wait time has a limit. Guarded by this. */
 	private boolean timed;
+
+	/** Whether a reset has forbidden any further wait. Guarded by this. */
+	private boolean reset;
 
 	/** Set while waiting for older keys. Guarded by this. */
 	private @Nullable PredecessorWait predecessors;
@@ -105,20 +108,20 @@ final class Contender {
 	 * @param tracing gives the wait its span
 	 * @param sessions provides the leases
 	 * @param spec what to acquire
-	 * @param waits whether to wait for older keys
+	 * @param wait how long to wait for older keys
 	 * @param onEnd called, possibly more than once, when there is no key and none is
 	 * needed
 	 */
 	Contender(StoreReader reader, StoreWriter writer, ClientScheduler scheduler, ClientTracing tracing,
-			SessionPool sessions, LockSpec spec, boolean waits, Consumer<Contender> onEnd) {
+			SessionPool sessions, LockSpec spec, Wait wait, Consumer<Contender> onEnd) {
 		this.outcome = tracing.beginWait(spec.name(), spec.kind() == LockSpec.Kind.ELECTION);
 		this.reader = reader.background();
 		this.writer = writer.background();
 		this.scheduler = scheduler;
 		this.sessions = sessions;
 		this.spec = spec;
-		this.waits = waits;
-		this.expired = !waits;
+		this.wait = wait;
+		this.expired = wait == Wait.NONE;
 		this.onEnd = onEnd;
 		this.backoff = scheduler.newBackoff();
 		Futures.onDone(this.outcome, (ownership, reason) -> {
@@ -126,7 +129,7 @@ final class Contender {
 				abort();
 			}
 		});
-		if (!waits) {
+		if (wait == Wait.NONE) {
 			limitRequests();
 		}
 	}
@@ -136,7 +139,7 @@ final class Contender {
 	}
 
 	boolean waits() {
-		return this.waits;
+		return this.wait != Wait.NONE;
 	}
 
 	/**
@@ -169,6 +172,29 @@ final class Contender {
 	/** Leaves the queue, but keeps an ownership. */
 	void cancel() {
 		this.outcome.completeExceptionally(new CancellationException("All locks were released"));
+	}
+
+	/**
+	 * Ends this request as soon as it has to wait. It can still get what is free.
+	 * @param blocked whether it waits for another request within the client
+	 */
+	void reset(boolean blocked) {
+		synchronized (this) {
+			this.reset = true;
+		}
+		endIfReset(blocked);
+	}
+
+	private void endIfReset(boolean blocked) {
+		boolean ends;
+		synchronized (this) {
+			ends = this.reset && (blocked || this.predecessors != null || this.failure != null);
+		}
+		if (ends) {
+			this.outcome.completeExceptionally(
+					(this.wait != Wait.UNLIMITED) ? new TimeoutException() : new CancellationException(
+							"The test server was reset during the wait for '" + this.spec.name() + "'"));
+		}
 	}
 
 	/** Leaves the queue, or releases the ownership. */
@@ -415,6 +441,7 @@ final class Contender {
 			expired = this.expired;
 		}
 		position.onLost(() -> next.abort(new CancellationException()));
+		endIfReset(false);
 		if (expired) {
 			this.outcome.completeExceptionally(new TimeoutException());
 		}
@@ -495,10 +522,11 @@ final class Contender {
 		boolean permanent;
 		synchronized (this) {
 			this.failure = cause;
-			permanent = this.expired || this.scheduler.isClosed() || !CallFailures.isTransient(cause)
+			permanent = this.expired || this.reset || this.scheduler.isClosed() || !CallFailures.isTransient(cause)
 					|| (this.timed && cause instanceof KvOutageException);
 		}
 		if (permanent) {
+			endIfReset(false);
 			this.outcome.completeExceptionally(cause);
 			step.run();
 		}
@@ -510,6 +538,13 @@ final class Contender {
 	/** Sends a request within the span of this wait, if it has one. */
 	private <T> T inSpan(Supplier<T> request) {
 		return (this.outcome instanceof TracedFuture<?> traced) ? traced.span().run(request) : request.get();
+	}
+
+	/** How long a request is willing to wait. */
+	enum Wait {
+
+		NONE, LIMITED, UNLIMITED
+
 	}
 
 }

@@ -208,8 +208,8 @@ public final class KvElection implements AutoCloseable {
 			if (this.closed) {
 				return;
 			}
-			next = new Contender(this.reader, this.writer, this.scheduler, caller, this.sessions, this.spec, true,
-					this::ended);
+			next = new Contender(this.reader, this.writer, this.scheduler, caller, this.sessions, this.spec,
+					Contender.Wait.UNLIMITED, this::ended);
 			this.contender = next;
 		}
 		Futures.onDone(next.outcome(), (won, failure) -> decided((OwnedKey) won, failure));

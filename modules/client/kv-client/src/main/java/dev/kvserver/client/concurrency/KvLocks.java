@@ -5,8 +5,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -19,6 +21,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.Contender.Wait;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.KvTimer;
@@ -247,20 +250,20 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	KvOwnership acquire(LockSpec spec) throws InterruptedException {
-		return requireNonNull(await(join(spec, true)));
+		return requireNonNull(await(join(spec, Wait.UNLIMITED)));
 	}
 
 	CompletableFuture<KvOwnership> acquireAsync(LockSpec spec) {
-		return join(spec, true).outcome();
+		return join(spec, Wait.UNLIMITED).outcome();
 	}
 
 	@Nullable KvOwnership tryAcquire(LockSpec spec) {
-		return joined(join(spec, false));
+		return joined(join(spec, Wait.NONE));
 	}
 
 	@Nullable KvOwnership tryAcquire(LockSpec spec, Duration wait) throws InterruptedException {
 		boolean waits = !wait.isNegative() && !wait.isZero();
-		Contender contender = join(spec, waits);
+		Contender contender = join(spec, waits ? Wait.LIMITED : Wait.NONE);
 		Runnable cancel = waits ? contender.expireAfter(wait) : () -> {
 		};
 		try {
@@ -273,7 +276,7 @@ public final class KvLocks implements AutoCloseable {
 
 	/** Returns {@code null} after the wait, even if the server has not responded. */
 	@Nullable KvOwnership acquireInTime(String name, Duration wait) throws InterruptedException {
-		Contender contender = join(lockOf(name), true);
+		Contender contender = join(lockOf(name), Wait.LIMITED);
 		KvTimer timer = this.scheduler.timer();
 		Runnable cancelWait = timer.schedule(contender::expire, wait);
 		Runnable cancelRequests = timer.schedule(
@@ -365,10 +368,10 @@ public final class KvLocks implements AutoCloseable {
 		}
 	}
 
-	private Contender join(LockSpec spec, boolean waits) {
+	private Contender join(LockSpec spec, Wait wait) {
 		this.features.use((spec.kind() == LockSpec.Kind.PERMIT) ? "semaphores" : "locks");
 		Contender contender = new Contender(this.reader, this.writer, this.scheduler, this.tracing, this.sessions, spec,
-				waits, this::leave);
+				wait, this::leave);
 		observe(contender);
 		Futures.onDone(contender.admitted(), (nothing, never) -> startNext(spec.name()));
 		boolean taken;
@@ -377,7 +380,7 @@ public final class KvLocks implements AutoCloseable {
 			taken = spec.kind() == LockSpec.Kind.LOCK && !queue.stream().allMatch(KvLocks::isReleasing);
 			queue.add(contender);
 		}
-		if (taken && !waits) {
+		if (taken && !contender.waits()) {
 			contender.expire();
 		}
 		else {
@@ -447,7 +450,7 @@ public final class KvLocks implements AutoCloseable {
 
 	/** Waits without reacting to interrupts. */
 	KvOwnership acquireUninterruptibly(String name) {
-		return requireNonNull(joined(join(lockOf(name), true)));
+		return requireNonNull(joined(join(lockOf(name), Wait.UNLIMITED)));
 	}
 
 	private static @Nullable KvOwnership joined(Contender contender) {
@@ -480,20 +483,31 @@ public final class KvLocks implements AutoCloseable {
 		throw Futures.unwrap(ex);
 	}
 
-	/** Unlike {@link #releaseAll()}, also forgets which threads have not unlocked. */
+	/** Unlike {@link #releaseAll()}, spares the requests for locks that are free. */
 	private final class Reset implements Resettable {
 
 		@Override
-		public void cancelWaiters() {
-			contenders().forEach(Contender::cancel);
+		public CompletableFuture<?> cancelWaiters() {
+			Set<String> taken = new HashSet<>();
+			List<CompletableFuture<?>> outcomes = new ArrayList<>();
+			for (Contender contender : contenders()) {
+				if (!isReleasing(contender)) {
+					boolean first = taken.add(contender.spec().name());
+					contender.reset(!first && contender.spec().kind() == LockSpec.Kind.LOCK);
+					outcomes.add(contender.outcome());
+				}
+			}
+			return CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
+				.exceptionally((cancelled) -> null);
 		}
 
 		@Override
 		public CompletableFuture<?> revokeAll() {
-			KvLocks.this.owners.clear();
-			CompletableFuture<?> left = CompletableFuture
-				.allOf(contenders().stream().map(Contender::left).toArray(CompletableFuture<?>[]::new));
-			return CompletableFuture.allOf(stop(), left);
+			// The caller runs the next test. Other threads must still learn of the loss.
+			KvLocks.this.owners.removeAll();
+			return KvLocks.this.sessions.endIdleAfter(contenders().stream()
+				.filter((contender) -> contender.outcome().isDone())
+				.map((contender) -> CompletableFuture.allOf(contender.stop(), contender.left())));
 		}
 
 	}

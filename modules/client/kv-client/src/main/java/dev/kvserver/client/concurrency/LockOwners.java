@@ -76,8 +76,9 @@ final class LockOwners {
 		this.locks.remove(self(name));
 	}
 
-	void clear() {
-		this.locks.clear();
+	/** Forgets the locks of the calling thread. */
+	void removeAll() {
+		this.locks.keySet().removeIf((owner) -> owner.thread().equals(Thread.currentThread()));
 	}
 
 	private static Owner self(String name) {

@@ -14,7 +14,11 @@ public final class ClientInternals {
 
 	/** Returns the parts of a client. */
 	public static ClientParts of(KvClient client) {
-		return Accessor.PARTS.of(client);
+		ClientParts parts = Accessor.PARTS.of(client);
+		if (parts == null) {
+			throw new IllegalArgumentException("The client is not initialized. Create it with KvClient.builder");
+		}
+		return parts;
 	}
 
 	/** Gives a builder a timer, which its client does not close. */

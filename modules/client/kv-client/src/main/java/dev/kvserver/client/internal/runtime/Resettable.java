@@ -9,8 +9,12 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface Resettable {
 
-	/** Cancels the requests that would otherwise get what their holders lose. */
-	default void cancelWaiters() {
+	/**
+	 * Cancels the requests that would otherwise get what their holders lose. Completes
+	 * when each request that is under way has its outcome.
+	 */
+	default CompletableFuture<?> cancelWaiters() {
+		return CompletableFuture.completedFuture(null);
 	}
 
 	/** Ends the ownerships. Completes when the actions of their holders have run. */

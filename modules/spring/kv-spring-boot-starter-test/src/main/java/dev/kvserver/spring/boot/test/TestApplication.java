@@ -50,16 +50,29 @@ final class TestApplication {
 		List<KvTestControls> controls = members.stream()
 			.map((member) -> ServerInternals.of(member).controls())
 			.toList();
-		this.recovery.resettables().forEach(Resettable::cancelWaiters);
-		// Listeners may still have events of the last test.
-		awaitRecovery(leader, () -> controls.stream().anyMatch((member) -> member.hasAlarm(AlarmType.NOSPACE)));
+		BooleanSupplier impaired = () -> controls.stream().anyMatch((member) -> member.hasAlarm(AlarmType.NOSPACE));
+		cancelWaiters();
+		// Listeners may still have events of the last test, and request further locks.
+		awaitRecovery(leader, impaired);
+		cancelWaiters();
 		// Before the claims end, or the workers would take the same items again.
 		StoreReset.run(leader.store(), controls);
-		awaitBriefly(this.recovery.resettables().stream().map(Resettable::revokeAll));
+		revokeOwnerships();
+		awaitRecovery(leader, impaired);
 		awaitQueueListeners();
-		// Holders and workers may have written when they were told of their loss.
+		// Holders, workers and listeners may have written when they were told of that.
 		StoreReset.run(leader.store(), controls);
 		discardLocalState();
+	}
+
+	/** Ends the requests that wait for a lock or a permit. */
+	void cancelWaiters() {
+		awaitBriefly(this.recovery.resettables().stream().map(Resettable::cancelWaiters));
+	}
+
+	/** Takes locks, permits and claims from their holders. */
+	void revokeOwnerships() {
+		awaitBriefly(this.recovery.resettables().stream().map(Resettable::revokeAll));
 	}
 
 	/** See {@link ApplicationRecovery#await}. */

@@ -157,6 +157,11 @@ public final class TestKv implements AssertProvider<KvAssert> {
 			this.scopes.run(null, () -> this.application.reset(this.server, List.of(this.server)));
 		}
 		else {
+			// All tests share the locks of a client.
+			this.scopes.runIfOnlyTest(() -> {
+				this.application.cancelWaiters();
+				this.scopes.run(null, this.application::revokeOwnerships);
+			});
 			await(scope.store().deleteRange(Requests.deletePrefix(ByteString.EMPTY)));
 			scope.leases().forEach((id) -> revoke(this.plain, id));
 			scope.leases().clear();

@@ -1,5 +1,7 @@
 package dev.kvserver.spring.boot.test;
 
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -17,6 +19,9 @@ final class TestScopes {
 	private final ThreadLocal<@Nullable TestScope> bound = new ThreadLocal<>();
 
 	private final AtomicLong count = new AtomicLong();
+
+	/** The scopes of the running tests. Guarded by this. */
+	private final Set<TestScope> active = new HashSet<>();
 
 	private final Namespace namespace;
 
@@ -79,16 +84,25 @@ final class TestScopes {
 		}
 	}
 
+	/** Runs a task unless another test is running. No test begins meanwhile. */
+	synchronized void runIfOnlyTest(Runnable task) {
+		if (this.active.equals(Set.of(current()))) {
+			task.run();
+		}
+	}
+
 	/** Called when a test begins on the calling thread. */
-	TestScope begin() {
+	synchronized TestScope begin() {
 		TestScope scope = (this.namespace == Namespace.SHARED) ? this.shared
 				: new TestScope("test-" + this.count.incrementAndGet() + "/", this.store);
 		this.bound.set(scope);
+		this.active.add(scope);
 		return scope;
 	}
 
 	/** Called when the test of the calling thread has ended. */
-	void end() {
+	synchronized void end() {
+		this.active.remove(current());
 		this.bound.remove();
 	}
 

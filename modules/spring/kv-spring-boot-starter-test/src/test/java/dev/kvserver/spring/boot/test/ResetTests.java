@@ -2,12 +2,19 @@ package dev.kvserver.spring.boot.test;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.ConcurrentModificationException;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvClient;
@@ -24,14 +31,17 @@ import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.proto.v3lockpb.LockRequest;
 import dev.kvserver.spring.boot.listener.KvListener;
 import dev.kvserver.spring.boot.listener.KvQueueListener;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
@@ -86,6 +96,33 @@ class ResetTests {
 		}
 
 		@Test
+		void loopWithoutRivalsContinues(@Autowired KvLocks locks) throws Exception {
+			AtomicBoolean running = new AtomicBoolean(true);
+			Future<?> loop = this.thread.submit(() -> {
+				while (running.get()) {
+					locks.acquire("a").close();
+					KvOwnership lock = locks.tryAcquire("a");
+					if (lock != null) {
+						lock.close();
+					}
+				}
+				return null;
+			});
+			for (int i = 0; i < 20; i++) {
+				reset();
+			}
+			running.set(false);
+			loop.get();
+		}
+
+		@Test
+		void whatListenersWriteAboutDeletedKeysIsDeleted() {
+			this.kv.put("order", "tea");
+			reset();
+			assertThat(this.kv.dump()).isEmpty();
+		}
+
+		@Test
 		void listenersFinishBeforeTheKeysAreDeleted() {
 			this.kv.put("countdown", "20");
 			reset();
@@ -114,7 +151,35 @@ class ResetTests {
 
 	}
 
+	@Nested
+	@AutoConfigureTestKv(namespace = Namespace.PER_TEST)
+	class Namespaces {
+
+		private static final List<CompletableFuture<KvOwnership>> waiters = new ArrayList<>();
+
+		@RepeatedTest(5)
+		void locksAndWaitersEndWithTheirTest(@Autowired KvLocks locks) {
+			assertThat(waiters).allMatch(CompletableFuture::isCancelled);
+			assertThat(locks.lock("a").tryLock()).isTrue();
+			waiters.add(locks.acquireAsync("a"));
+		}
+
+		@Test
+		void endOfAnotherTestLeavesLocksAlone(@Autowired KvLocks locks, @Autowired TestKv kv, TestInfo test)
+				throws InterruptedException {
+			KvOwnership lock = locks.acquire("b");
+			CompletableFuture.runAsync(() -> {
+				kv.begin(true, getClass(), test.getTestMethod().orElseThrow());
+				kv.end();
+			}, (task) -> new Thread(task).start()).join();
+			assertThat(lock.isHeld()).isTrue();
+		}
+
+	}
+
 	abstract static class Contract {
+
+		final ExecutorService thread = Executors.newSingleThreadExecutor();
 
 		final List<ManagedChannel> channels = new ArrayList<>();
 
@@ -131,6 +196,7 @@ class ResetTests {
 		@AfterEach
 		void disconnect() {
 			this.channels.forEach(ManagedChannel::shutdownNow);
+			this.thread.shutdownNow();
 		}
 
 		@Test
@@ -187,6 +253,42 @@ class ResetTests {
 		}
 
 		@Test
+		void otherThreadLearnsOfItsLoss(@Autowired KvLocks locks) throws Exception {
+			Lock lock = locks.lock("a");
+			this.thread.submit(lock::lock).get();
+			reset();
+			assertThatThrownBy(this.thread.submit(lock::unlock)::get)
+				.hasCauseInstanceOf(ConcurrentModificationException.class);
+			assertThat(this.thread.submit(() -> lock.tryLock()).get()).isTrue();
+		}
+
+		@Test
+		void waitingThreadIsToldOfTheReset(@Autowired KvClient client) throws InterruptedException {
+			assertThatThrownBy(resetWhileWaiting(client, (locks) -> () -> locks.acquire("a"))::get)
+				.hasCauseInstanceOf(CancellationException.class)
+				.hasStackTraceContaining("was reset");
+		}
+
+		@Test
+		void limitedWaitEndsWithoutTheLock(@Autowired KvClient client) throws Exception {
+			assertThat(resetWhileWaiting(client, (locks) -> () -> locks.tryAcquire("a", Duration.ofDays(1))).get())
+				.isNull();
+			assertThat(resetWhileWaiting(client, (locks) -> () -> locks.lock("a").tryLock(1, TimeUnit.DAYS)).get())
+				.isEqualTo(false);
+		}
+
+		private Future<Object> resetWhileWaiting(KvClient client, Function<KvLocks, Callable<Object>> request)
+				throws InterruptedException {
+			try (KvLocks holder = new KvLocks(client); KvLocks rival = new KvLocks(client)) {
+				holder.acquire("a");
+				Future<Object> waiter = this.thread.submit(request.apply(rival));
+				await("the waiter").until(() -> client.getAll("locks/").size() == 2);
+				reset();
+				return waiter;
+			}
+		}
+
+		@Test
 		void runningQueueListenerEndsAndTakesLaterItems(@Autowired KvClient client, @Autowired KvQueues queues,
 				@Autowired Application application) {
 			for (int i = 0; i < 2; i++) {
@@ -216,6 +318,13 @@ class ResetTests {
 		void countDown(KvEvent event) {
 			if (!event.isDelete() && !event.entry().text().equals("0")) {
 				this.client.put("countdown", Integer.toString(Integer.parseInt(event.entry().text()) - 1));
+			}
+		}
+
+		@KvListener(key = "order")
+		void audit(KvEvent event) {
+			for (int i = 0; event.isDelete() && i < 50; i++) {
+				this.client.put("audit", "deleted");
 			}
 		}
 
