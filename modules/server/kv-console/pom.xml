@@ -363,13 +363,20 @@
 										<copy todir="${lib}/@{name}">
 											<zipfileset src="${@{jar}:jar}" />
 											<chainedmapper>
-												<regexpmapper from="^META-INF/resources/.*?/\d+\.\d+\.\d+/(LICENSE|@{files})$" to="\1" />
+												<regexpmapper from="^META-INF/resources/.*?/\d+\.\d+\.\d+/(LICENSE|@{files})$" to="\1" handledirsep="true" />
 												<firstmatchmapper>
 													<globmapper from="LICENSE" to="LICENSE.txt" />
-													<regexpmapper from="^(?:browser/dist/|dist/|lib/|src/)?(.*)" to="\1" />
+													<regexpmapper from="^(?:browser/dist/|dist/|lib/|src/)?(.*)" to="\1" handledirsep="true" />
 												</firstmatchmapper>
 											</chainedmapper>
 										</copy>
+										<fail message="No script of the library @{name} was copied">
+											<condition>
+												<resourcecount count="0">
+													<fileset dir="${lib}/@{name}" includes="**/*.js" erroronmissingdir="false" />
+												</resourcecount>
+											</condition>
+										</fail>
 									</sequential>
 								</macrodef>
 								<delete dir="${lib}" />

@@ -269,7 +269,7 @@
 						<configuration>
 							<skip>${class-archive.skip}</skip>
 							<target>
-								<exec executable="${distribution}/bin/etcd">
+								<exec executable="${distribution}/bin/etcd" osfamily="unix">
 									<arg value="prepare" />
 								</exec>
 							</target>
