@@ -12,6 +12,7 @@ import java.util.function.BooleanSupplier;
 
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingOutputStream;
+import dev.kvserver.api.internal.OwnerOnly;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
 import dev.kvserver.server.internal.store.snapshot.SnapshotFile;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
@@ -48,7 +49,7 @@ public final class SnapshotSave {
 		}
 		// A unique name, since a killed process can have left a file behind.
 		Path part = Files.createTempFile(target.toAbsolutePath().getParent(), target.getFileName() + ".", ".part",
-				FileDisk.ownerOnly());
+				OwnerOnly.FILE.attributes(target));
 		try {
 			try (FileChannel file = FileChannel.open(part, StandardOpenOption.WRITE)) {
 				write(storage.pin(), member, Channels.newOutputStream(file), stopped);

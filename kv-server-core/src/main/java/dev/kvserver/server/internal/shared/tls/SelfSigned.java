@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
+import dev.kvserver.api.internal.OwnerOnly;
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.support.crypto.Der;
 import dev.kvserver.server.internal.support.crypto.PemKeys;
@@ -145,7 +145,7 @@ public final class SelfSigned implements TlsSource {
 			logger.info("The self-signed certificate {} has expired and is replaced", certificate);
 		}
 		Pair pair = generate();
-		createDirectories(path);
+		Files.createDirectories(path, OwnerOnly.DIRECTORY.attributes(path));
 		write(key, "PRIVATE KEY", pair.key().getEncoded());
 		write(certificate, "CERTIFICATE", pair.certificate().getEncoded());
 		return pair;
@@ -198,33 +198,16 @@ public final class SelfSigned implements TlsSource {
 		return Der.sequence(Der.identifier(2, 5, 29, 17), Der.octets(Der.sequence(names.toArray(new byte[0][]))));
 	}
 
-	private static void createDirectories(Path path) throws IOException {
-		if (isPosix(path)) {
-			Files.createDirectories(path,
-					PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-		}
-		else {
-			Files.createDirectories(path);
-		}
-	}
-
 	/** Replaces a file atomically. Only the owner can ever read it. */
 	private static void write(Path file, String kind, byte[] content) throws IOException {
 		Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
 		Files.deleteIfExists(temporary);
-		if (isPosix(file)) {
-			Files.createFile(temporary,
-					PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-		}
+		Files.createFile(temporary, OwnerOnly.FILE.attributes(file));
 		Base64.Encoder encoder = Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII));
 		Files.writeString(temporary,
 				"-----BEGIN " + kind + "-----\n" + encoder.encodeToString(content) + "\n-----END " + kind + "-----\n",
 				StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
 		Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING);
-	}
-
-	private static boolean isPosix(Path path) {
-		return path.getFileSystem().supportedFileAttributeViews().contains("posix");
 	}
 
 	/** A key and the certificate for it. */

@@ -18,6 +18,7 @@ import java.util.function.LongConsumer;
 
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingInputStream;
+import dev.kvserver.api.internal.OwnerOnly;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.shared.backup.StoredChange;
@@ -27,7 +28,6 @@ import dev.kvserver.server.internal.store.bolt.PageSink;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.mvcc.Revision;
 import dev.kvserver.server.internal.store.storage.Bucket;
-import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
@@ -87,7 +87,7 @@ public final class SnapshotMerge {
 		try (Storage others = new MemoryStorage();
 				FileChannel file = FileChannel.open(target,
 						Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE),
-						FileDisk.ownerOnly())) {
+						OwnerOnly.FILE.attributes(target))) {
 			merge.findLast(others, level);
 			merge.check(others);
 			if (history != null) {

@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -16,8 +15,6 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.Lock;
@@ -25,32 +22,14 @@ import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.OwnerOnly;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.shared.files.DirectorySync;
 
 /**
  * The disk of the machine.
  */
 public final class FileDisk implements Disk {
-
-	private static final FileAttribute<?>[] OWNER_ONLY_FILE = ownerOnly("rw-------");
-
-	private static final FileAttribute<?>[] OWNER_ONLY_DIRECTORY = ownerOnly("rwx------");
-
-	private static FileAttribute<?>[] ownerOnly(String permissions) {
-		boolean posix = FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
-		return posix
-				? new FileAttribute<?>[] {
-						PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)) }
-				: new FileAttribute<?>[0];
-	}
-
-	/**
-	 * The attributes of a new file that only its owner may access.
-	 * @return the attributes; none if the file system has no permissions
-	 */
-	public static FileAttribute<?>[] ownerOnly() {
-		return OWNER_ONLY_FILE.clone();
-	}
 
 	@Override
 	public DiskFile open(Path file) {
@@ -64,7 +43,7 @@ public final class FileDisk implements Disk {
 	}
 
 	static FileChannel channel(Path file, OpenOption... options) {
-		return call("opening " + file, () -> FileChannel.open(file, Set.of(options), OWNER_ONLY_FILE));
+		return call("opening " + file, () -> FileChannel.open(file, Set.of(options), OwnerOnly.FILE.attributes(file)));
 	}
 
 	/** Creates the directories one by one, syncing the parent of each. */
@@ -78,7 +57,7 @@ public final class FileDisk implements Disk {
 			createDirectories(parent);
 		}
 		try {
-			Files.createDirectory(directory, OWNER_ONLY_DIRECTORY);
+			Files.createDirectory(directory, OwnerOnly.DIRECTORY.attributes(directory));
 		}
 		catch (IOException ex) {
 			if (!Files.isDirectory(directory)) {
@@ -129,8 +108,8 @@ public final class FileDisk implements Disk {
 
 	@Override
 	public void syncDirectory(Path directory) {
-		try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-			channel.force(true);
+		try {
+			DirectorySync.sync(directory);
 		}
 		catch (IOException ex) {
 			throw failed("syncing the directory " + directory, ex);

@@ -21,6 +21,7 @@ import dev.kvserver.backup.BackupKeys;
 import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.server.internal.shared.backup.StorePosition;
 import dev.kvserver.server.internal.shared.backup.TimedPosition;
+import dev.kvserver.server.internal.shared.files.DirectorySync;
 
 /**
  * Lists, verifies and restores backups. Needs no server, and never writes to the
@@ -158,6 +159,7 @@ public final class Backups implements AutoCloseable {
 				channel.force(true);
 			}
 			Files.move(file, target);
+			DirectorySync.sync(parent);
 			return state;
 		});
 	}

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 
 import dev.kvserver.backup.BackupException;
 import dev.kvserver.backup.BackupStore;
+import dev.kvserver.server.internal.shared.files.DirectorySync;
 import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
@@ -79,7 +80,7 @@ final class DirectoryStore implements BackupStore {
 			finally {
 				Files.deleteIfExists(part);
 			}
-			sync(target.getParent());
+			DirectorySync.sync(target.getParent());
 		}
 		catch (IOException ex) {
 			throw failure("written", ex);
@@ -91,16 +92,7 @@ final class DirectoryStore implements BackupStore {
 			requireRoot();
 			createFolder(requireNonNull(folder.getParent()));
 			Files.createDirectories(folder);
-			sync(folder.getParent());
-		}
-	}
-
-	/** Syncs a directory, except on Windows, which cannot open directories. */
-	private static void sync(Path folder) throws IOException {
-		if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-			try (FileChannel channel = FileChannel.open(folder)) {
-				channel.force(true);
-			}
+			DirectorySync.sync(folder.getParent());
 		}
 	}
 

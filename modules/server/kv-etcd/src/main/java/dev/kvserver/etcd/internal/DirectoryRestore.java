@@ -1,7 +1,6 @@
 package dev.kvserver.etcd.internal;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -16,6 +15,7 @@ import dev.kvserver.backup.internal.RestorePoint;
 import dev.kvserver.backup.internal.RestoredState;
 import dev.kvserver.etcd.internal.log.GoFiles;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.shared.files.DirectorySync;
 import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.options.KvServerOptions;
@@ -91,9 +91,7 @@ final class DirectoryRestore {
 		KvServer.open(importOptions(snapshot, data)).close();
 		this.progress.requireRunning();
 		Files.move(data, this.target.member());
-		try (FileChannel channel = FileChannel.open(this.target.directory())) {
-			channel.force(true);
-		}
+		DirectorySync.sync(this.target.directory());
 		return state;
 	}
 

@@ -6,12 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Set;
 
+import dev.kvserver.api.internal.OwnerOnly;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
 
 /** Random secrets for applications that have configured none. Thread-safe. */
@@ -31,14 +30,10 @@ public final class GeneratedSecrets {
 	 * Reads the secret in a file, which is created for its owner only if it is missing.
 	 */
 	public static synchronized String ofFile(Path file) {
-		FileAttribute<?>[] ownerOnly = file.getFileSystem().supportedFileAttributeViews().contains("posix")
-				? new FileAttribute<?>[] {
-						PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")) }
-				: new FileAttribute<?>[0];
 		try {
 			if (!Files.exists(file) || Files.size(file) == 0) {
 				try (FileChannel channel = FileChannel.open(file,
-						Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), ownerOnly)) {
+						Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), OwnerOnly.FILE.attributes(file))) {
 					// Another process may be doing the same.
 					channel.lock();
 					if (channel.size() == 0) {

@@ -1,0 +1,34 @@
+package dev.kvserver.api.internal;
+
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/**
+ * The permissions of new files that only their owner may access. Windows has no POSIX
+ * permissions, and a file there inherits the access rules of its directory.
+ */
+public enum OwnerOnly {
+
+	/** A file that can be read and written. */
+	FILE("rw-------"),
+
+	/** A directory that can also be entered. */
+	DIRECTORY("rwx------");
+
+	private final String permissions;
+
+	OwnerOnly(String permissions) {
+		this.permissions = permissions;
+	}
+
+	/** Returns the attributes with which to create a path, which may be none. */
+	public FileAttribute<?>[] attributes(Path path) {
+		if (!path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+			return new FileAttribute<?>[0];
+		}
+		return new FileAttribute<?>[] {
+				PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(this.permissions)) };
+	}
+
+}
