@@ -24,10 +24,13 @@ import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.grpc.server.GrpcServerFactory;
 import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
 import org.springframework.grpc.server.security.GrpcSecurity;
+import org.springframework.security.authentication.AuthenticationManager;
 import org.springframework.security.config.Customizer;
+import org.springframework.security.config.annotation.authentication.configuration.AuthenticationConfiguration;
 import org.springframework.security.oauth2.jwt.BadJwtException;
 import org.springframework.security.oauth2.jwt.Jwt;
 import org.springframework.security.oauth2.jwt.JwtDecoder;
+import org.springframework.security.oauth2.server.resource.authentication.JwtAuthenticationConverter;
 
 import static dev.kvserver.security.Applications.as;
 import static dev.kvserver.security.Applications.put;
@@ -76,8 +79,16 @@ class WithoutOwnServerTests {
 	}
 
 	@Test
-	void resourceServerWithSeveralDecodersStartsWithAWarning(CapturedOutput output) {
-		Applications.start(TwoDecoders.class).close();
+	void forgedTokenDoesNotReachTheApplicationsAuthenticationManager() {
+		try (ConfigurableApplicationContext context = Applications.start(OwnAuthentication.class)) {
+			assertThat(call(context, Map.of("authorization", "Bearer forged"))).startsWith("UNAUTHENTICATED");
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { TwoDecoders.class, TwoConverters.class })
+	void ambiguousResourceServerStartsWithAWarning(Class<?> application, CapturedOutput output) {
+		Applications.start(application).close();
 		assertThat(output).contains(WARNING);
 	}
 
@@ -188,6 +199,32 @@ class WithoutOwnServerTests {
 			return grpc.authorizeRequests((requests) -> requests.allRequests().permitAll())
 				.httpBasic(Customizer.withDefaults())
 				.build();
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class TwoConverters extends ResourceServer {
+
+		@Bean
+		JwtAuthenticationConverter customers() {
+			return new JwtAuthenticationConverter();
+		}
+
+		@Bean
+		JwtAuthenticationConverter staff() {
+			return new JwtAuthenticationConverter();
+		}
+
+	}
+
+	/** Without users, this manager delegates to itself. */
+	@Configuration(proxyBeanMethods = false)
+	static class OwnAuthentication extends ResourceServer {
+
+		@Bean
+		AuthenticationManager authenticationManager(AuthenticationConfiguration configuration) {
+			return configuration.getAuthenticationManager();
 		}
 
 	}

@@ -15,6 +15,7 @@ import org.springframework.boot.grpc.server.autoconfigure.security.GrpcServerOAu
 import org.springframework.boot.grpc.server.autoconfigure.security.GrpcServerSecurityAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
@@ -75,8 +76,10 @@ public final class KvGrpcSecurityAutoConfiguration {
 		@Bean(name = InterceptorChain.JWT_BEAN, defaultCandidate = false)
 		@ConditionalOnSingleCandidate(type = DECODER)
 		@ConditionalOnMissingBean(type = INTROSPECTOR)
-		AuthenticationProcessInterceptor kvJwtInterceptor(GrpcSecurity grpc) throws Exception {
-			return grpc.authorizeRequests((requests) -> requests.allRequests().authenticated())
+		@Conditional(TokenConverterCondition.Jwt.class)
+		AuthenticationProcessInterceptor kvJwtInterceptor(ApplicationContext context,
+				ObjectPostProcessor<Object> postProcessor) throws Exception {
+			return authenticated(context, postProcessor)
 				.oauth2ResourceServer((server) -> server.jwt(Customizer.withDefaults()))
 				.build();
 		}
@@ -84,10 +87,22 @@ public final class KvGrpcSecurityAutoConfiguration {
 		@Bean(name = InterceptorChain.OPAQUE_TOKEN_BEAN, defaultCandidate = false)
 		@ConditionalOnSingleCandidate(type = INTROSPECTOR)
 		@ConditionalOnMissingBean(type = DECODER)
-		AuthenticationProcessInterceptor kvOpaqueTokenInterceptor(GrpcSecurity grpc) throws Exception {
-			return grpc.authorizeRequests((requests) -> requests.allRequests().authenticated())
+		@Conditional(TokenConverterCondition.Opaque.class)
+		AuthenticationProcessInterceptor kvOpaqueTokenInterceptor(ApplicationContext context,
+				ObjectPostProcessor<Object> postProcessor) throws Exception {
+			return authenticated(context, postProcessor)
 				.oauth2ResourceServer((server) -> server.opaqueToken(Customizer.withDefaults()))
 				.build();
+		}
+
+		/**
+		 * Only checks tokens, so it does not use the application's authentication
+		 * managers.
+		 */
+		private static GrpcSecurity authenticated(ApplicationContext context, ObjectPostProcessor<Object> postProcessor)
+				throws Exception {
+			return new GrpcSecurity(postProcessor, new AuthenticationManagerBuilder(postProcessor), context)
+				.authorizeRequests((requests) -> requests.allRequests().authenticated());
 		}
 
 	}

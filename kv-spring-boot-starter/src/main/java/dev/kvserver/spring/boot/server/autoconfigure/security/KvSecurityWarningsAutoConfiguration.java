@@ -7,6 +7,7 @@ import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.internal.grpc.ApplicationServer;
 import dev.kvserver.spring.boot.server.internal.grpc.EtcdServices;
 import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
+import dev.kvserver.spring.boot.server.internal.grpc.ServletGrpcServer;
 import dev.kvserver.spring.boot.server.properties.AuthProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import org.apache.commons.logging.Log;
@@ -32,6 +33,9 @@ import org.springframework.security.config.ObjectPostProcessor;
 @ConditionalOnBean(KvServer.class)
 public final class KvSecurityWarningsAutoConfiguration {
 
+	private static final String REMEDY = "Declare users with 'kv.server.auth.enabled=true', or define Spring gRPC's "
+			+ "AuthenticationProcessInterceptor as a @GlobalServerInterceptor that refuses anonymous calls";
+
 	private static final Log logger = LogFactory.getLog(KvSecurityWarningsAutoConfiguration.class);
 
 	@Bean
@@ -56,13 +60,18 @@ public final class KvSecurityWarningsAutoConfiguration {
 		return () -> servers.stream()
 			.filter(ApplicationServer::listens)
 			.filter((server) -> !server.isGuardedBySpringSecurity() && !chain.isGuardedBySpringSecurity())
-			.forEach((server) -> logger.warn(unguarded("etcd's services on " + server.name())));
+			.forEach((server) -> logger.warn(unguarded(server)));
+	}
+
+	private static String unguarded(ApplicationServer server) {
+		String what = "etcd's services on " + server.name();
+		return (server instanceof ServletGrpcServer) ? "Spring Security does not guard " + what
+				+ " unless a SecurityFilterChain covers their paths. " + REMEDY : unguarded(what);
 	}
 
 	private static String unguarded(String what) {
-		return "Spring Security does not guard " + what + ": neither a SecurityFilterChain nor method security "
-				+ "applies there. Declare users with 'kv.server.auth.enabled=true', or define Spring gRPC's "
-				+ "AuthenticationProcessInterceptor as a @GlobalServerInterceptor that refuses anonymous calls";
+		return "Spring Security does not guard " + what
+				+ ": neither a SecurityFilterChain nor method security applies there. " + REMEDY;
 	}
 
 	/** Only warns, since clients can add users and enable authentication later. */

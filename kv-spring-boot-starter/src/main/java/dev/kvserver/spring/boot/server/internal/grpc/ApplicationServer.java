@@ -31,7 +31,7 @@ public interface ApplicationServer {
 	/** Returns the size of the largest message that its properties accept. */
 	DataSize maxMessageSize();
 
-	/** Whether Spring Security authorizes its calls before they reach the chain. */
+	/** Whether Spring Security is known to authorize its calls before the chain. */
 	boolean isGuardedBySpringSecurity();
 
 }

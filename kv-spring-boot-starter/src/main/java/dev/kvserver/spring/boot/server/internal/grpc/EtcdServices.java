@@ -79,7 +79,8 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 		this.withWholeChain = SingletonSupplier.of(() -> create(this.connectionChecks, chain.get().interceptors()));
 		this.afterGlobalInterceptors = SingletonSupplier.of(() -> {
 			boolean inContainer = ExposedServices.existIn(context) && ServletGrpcServer.existsIn(context);
-			return create(inContainer ? List.of() : this.connectionChecks, chain.get().afterGlobalOnes());
+			return create(inContainer ? List.of(new HeadersBeforeStatus()) : this.connectionChecks,
+					chain.get().afterGlobalOnes());
 		});
 	}
 
@@ -177,9 +178,9 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 		return (ServerCallHandler<Q, A>) service.getMethod(method.getFullMethodName()).getServerCallHandler();
 	}
 
-	private ServiceDefinitions create(List<ServerInterceptor> checks, List<ServerInterceptor> interceptors) {
+	private ServiceDefinitions create(List<ServerInterceptor> first, List<ServerInterceptor> interceptors) {
 		ServiceDefinitions services = ServerInternals.of(this.server)
-			.grpcServices(Stream.concat(checks.stream(), interceptors.stream()).toList(),
+			.grpcServices(Stream.concat(first.stream(), interceptors.stream()).toList(),
 					this.chain.get().authenticator());
 		this.created.add(services);
 		services.resume();

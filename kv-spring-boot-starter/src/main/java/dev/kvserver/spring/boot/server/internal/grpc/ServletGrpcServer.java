@@ -65,10 +65,10 @@ public final class ServletGrpcServer implements ApplicationServer {
 		// The container answers pings, and gRPC's policy does not apply to it.
 	}
 
-	/** The calls pass the {@code SecurityFilterChain}, as all requests do. */
+	/** A {@code SecurityFilterChain} need not cover the paths of etcd's services. */
 	@Override
 	public boolean isGuardedBySpringSecurity() {
-		return true;
+		return false;
 	}
 
 	@EventListener

@@ -4,11 +4,14 @@ import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
@@ -42,6 +45,18 @@ class ServletGrpcServerTests {
 				context.stop();
 				assertThat(watch.end().getDescription()).isEqualTo("etcdserver: server stopped");
 			}
+		}
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void anonymousCallerGetsEtcdsErrorsAndTheLogWarns(CapturedOutput output) {
+		try (ConfigurableApplicationContext context = this.application.run();
+				GrpcClient client = new GrpcClient(
+						context.getEnvironment().getRequiredProperty("local.server.port", Integer.class))) {
+			assertThatThrownBy(() -> client.put("", "1"))
+				.hasMessage("INVALID_ARGUMENT: etcdserver: key is not provided");
+			assertThat(output).contains("does not guard etcd's services on the web server unless");
 		}
 	}
 

@@ -1,0 +1,40 @@
+package dev.kvserver.spring.boot.server.internal.grpc;
+
+import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+
+/**
+ * Sends headers before the status of each call. In a servlet container, a response that
+ * only has a status reaches the client as INTERNAL, which would hide etcd's errors.
+ */
+final class HeadersBeforeStatus implements KvBuiltInInterceptor {
+
+	@Override
+	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		return next.startCall(new SimpleForwardingServerCall<>(call) {
+
+			private volatile boolean sent;
+
+			@Override
+			public void sendHeaders(Metadata responseHeaders) {
+				this.sent = true;
+				super.sendHeaders(responseHeaders);
+			}
+
+			@Override
+			public void close(Status status, Metadata trailers) {
+				if (!this.sent) {
+					sendHeaders(new Metadata());
+				}
+				super.close(status, trailers);
+			}
+
+		}, headers);
+	}
+
+}
