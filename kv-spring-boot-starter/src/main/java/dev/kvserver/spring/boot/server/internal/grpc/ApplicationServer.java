@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.server.internal.grpc;
 
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.spring.boot.server.internal.ports.PortProtection;
+import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
 
 import org.springframework.util.unit.DataSize;
 
@@ -21,6 +22,11 @@ public interface ApplicationServer {
 
 	/** Returns how its port is protected. Only called if it listens. */
 	PortProtection protection();
+
+	/** Fails if it is less protected than the client port. Only called if it listens. */
+	default void checkProtection(ProtectionCheck check) {
+		check.check(name(), this::protection);
+	}
 
 	/**
 	 * Permits the pings that a policy permits, unless the application has settings for

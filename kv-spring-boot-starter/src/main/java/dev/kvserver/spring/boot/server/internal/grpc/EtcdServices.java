@@ -65,22 +65,20 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 
 	private final Supplier<ServiceDefinitions> afterGlobalInterceptors;
 
-	/**
-	 * Creates the services, which only use the chain once a server binds them.
-	 * @param context tells whether a servlet container serves them. Its calls do not say
-	 * how they are protected, so {@link ExposedServices} checks its settings instead
-	 */
+	/** Creates the services, which only use the chain once a server binds them. */
 	public EtcdServices(KvServer server, Supplier<InterceptorChain> chain, ProtectionCheck protection,
 			ApplicationContext context) {
 		super(PHASE);
 		this.server = server;
 		this.chain = chain;
 		this.connectionChecks = protection.connectionChecks();
-		this.withWholeChain = SingletonSupplier.of(() -> create(this.connectionChecks, chain.get().interceptors()));
+		this.withWholeChain = SingletonSupplier.of(() -> create(chain.get().interceptors()));
 		this.afterGlobalInterceptors = SingletonSupplier.of(() -> {
-			boolean inContainer = ExposedServices.existIn(context) && ServletGrpcServer.existsIn(context);
-			return create(inContainer ? List.of(new HeadersBeforeStatus()) : this.connectionChecks,
-					chain.get().afterGlobalOnes());
+			List<ServerInterceptor> interceptors = new ArrayList<>(chain.get().afterGlobalOnes());
+			if (ServletGrpcServer.existsIn(context)) {
+				interceptors.add(0, new HeadersBeforeStatus());
+			}
+			return create(interceptors);
 		});
 	}
 
@@ -141,7 +139,7 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 
 	/** Returns all services behind the global interceptors of another gRPC starter. */
 	List<ServerServiceDefinition> precededBy(List<ServerInterceptor> global) {
-		return create(this.connectionChecks, this.chain.get().precededBy(global)).definitions();
+		return create(this.chain.get().precededBy(global)).definitions();
 	}
 
 	/** Lets the {@link GlobalInterceptorsMarker} choose the interceptors of each call. */
@@ -178,9 +176,9 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 		return (ServerCallHandler<Q, A>) service.getMethod(method.getFullMethodName()).getServerCallHandler();
 	}
 
-	private ServiceDefinitions create(List<ServerInterceptor> first, List<ServerInterceptor> interceptors) {
+	private ServiceDefinitions create(List<ServerInterceptor> interceptors) {
 		ServiceDefinitions services = ServerInternals.of(this.server)
-			.grpcServices(Stream.concat(first.stream(), interceptors.stream()).toList(),
+			.grpcServices(Stream.concat(this.connectionChecks.stream(), interceptors.stream()).toList(),
 					this.chain.get().authenticator());
 		this.created.add(services);
 		services.resume();

@@ -61,7 +61,7 @@ public final class ExposedServices implements SmartInitializingSingleton {
 
 	private void prepare(ApplicationServer kind) {
 		PortOptions port = this.server.options().port();
-		this.protection.check(kind.name(), kind::protection);
+		kind.checkProtection(this.protection);
 		kind.permitPings(port.keepalive());
 		if (port.maxRequestBytes() > kind.maxMessageSize().toBytes()) {
 			logger.warn("'kv.server.grpc.max-request-size' has no effect on " + kind.name()

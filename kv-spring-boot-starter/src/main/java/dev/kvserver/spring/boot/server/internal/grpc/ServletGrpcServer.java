@@ -6,6 +6,7 @@ import java.util.List;
 
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.spring.boot.server.internal.ports.PortProtection;
+import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
 import dev.kvserver.spring.boot.server.internal.ports.WebPorts;
 
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -58,6 +59,11 @@ public final class ServletGrpcServer implements ApplicationServer {
 	@Override
 	public PortProtection protection() {
 		return WebPorts.ofServer(this.context);
+	}
+
+	@Override
+	public void checkProtection(ProtectionCheck check) {
+		check.checkServletContainer(name());
 	}
 
 	@Override

@@ -68,6 +68,19 @@ public final class ProtectionCheck {
 		}
 	}
 
+	/**
+	 * Checks etcd's services in a servlet container. It can have connectors that no
+	 * property shows, and gRPC does not learn how a call is protected.
+	 * @throws InvalidPropertiesException if the client port demands TLS, and less
+	 * protected ports are not allowed
+	 */
+	public void checkServletContainer(String name) {
+		if (demandedTls() != null) {
+			refuse(name, "does not tell whether a gRPC call has used TLS",
+					"Set 'spring.grpc.server.servlet.enabled=false', so that gRPC gets a port of its own.");
+		}
+	}
+
 	/** Checks the settings that {@link #connectionChecks()} would otherwise apply. */
 	private void checkRestrictions(String name, TlsOptions demanded, PortProtection actual) {
 		if (demanded.minVersion() == TlsVersion.TLS1_3

@@ -63,7 +63,7 @@ class ServletGrpcServerTests {
 	@Test
 	void containerWithoutTheDemandedTlsFailsTheStart() {
 		assertThatThrownBy(() -> this.application.run("--kv.server.tls.auto=true").close())
-			.hasMessageContainingAll("through the web server", "without TLS", "'server.ssl.bundle'");
+			.hasMessageContainingAll("through the web server", "has used TLS", "servlet.enabled=false'");
 	}
 
 	@Configuration(proxyBeanMethods = false)

@@ -144,23 +144,28 @@ class ProtectionCheckTests {
 	}
 
 	@Test
-	void servletContainerDoesNotExemptAServerThatIsBuiltInCode() {
-		this.exposed
-			.withPropertyValues("spring.grpc.server.servlet.enabled=true", "server.http2.enabled=true",
-					"server.ssl.bundle=kv", "server.ssl.client-auth=need")
-			.run((context) -> {
-				assertThat(context).hasBean("grpcServletRegistration");
-				Server plain = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-					.addService(context.getBean("kvKvService", BindableService.class))
-					.build()
-					.start();
-				try (GrpcClient client = new GrpcClient(plain.getPort())) {
-					assertThatThrownBy(() -> client.get("a")).hasMessageEndingWith("a connection with TLS");
-				}
-				finally {
-					plain.shutdownNow();
-				}
-			});
+	void servletContainerIsLessProtectedWhateverItsPropertiesSay() {
+		WebApplicationContextRunner container = this.exposed.withPropertyValues(
+				"spring.grpc.server.servlet.enabled=true", "server.http2.enabled=true", "server.ssl.bundle=kv",
+				"server.ssl.client-auth=need");
+		assertRefused(container, "the web server", "'spring.grpc.server.servlet.enabled=false'", ALLOW);
+		container.withPropertyValues(ALLOW).run((context) -> assertThat(context).hasBean("grpcServletRegistration"));
+	}
+
+	@Test
+	void exposedBeanChecksEachCallOnAServerThatIsBuiltInCode() {
+		this.asAdvised.run((context) -> {
+			Server plain = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+				.addService(context.getBean("kvKvService", BindableService.class))
+				.build()
+				.start();
+			try (GrpcClient client = new GrpcClient(plain.getPort())) {
+				assertThatThrownBy(() -> client.get("a")).hasMessageEndingWith("a connection with TLS");
+			}
+			finally {
+				plain.shutdownNow();
+			}
+		});
 	}
 
 	private static GrpcClient client(int port, X509Bundle own) throws Exception {
