@@ -10,9 +10,10 @@ import io.grpc.BindableService;
  * gRPC starter finds the services through it.
  * <p>
  * Each service brings the logins, the guards and all interceptors of the client port, and
- * refuses a call that lacks the TLS that {@code kv.server.tls} demands. On a server of
- * Spring gRPC, the global interceptors still run only once. Watches and other streams end
- * when the application context stops.
+ * refuses a call that lacks the TLS that {@code kv.server.tls} demands, unless
+ * {@code kv.server.allow-less-protected-ports} is set. On a server of Spring gRPC, the
+ * global interceptors still run only once. Watches and other streams end when the
+ * application context stops.
  * <p>
  * The methods are thread-safe, do not block, and never return {@code null}. A service may
  * be added to several servers. Applications do not implement this interface.

@@ -44,7 +44,7 @@ public final class KvGrpcServerConsentAutoConfiguration {
 
 	private static final List<String> BOOT_SERVICES = List.of("grpcServerHealthService", "grpcServerReflectionService");
 
-	/** Runs before the beans are created, and so before that server opens its port. */
+	/** Runs before that server opens its port, even with lazy initialization. */
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 	@ConditionalOnMissingBean(name = "kvGrpcServerConsentCheck", search = SearchStrategy.CURRENT)

@@ -23,7 +23,7 @@ public interface ApplicationServer {
 	/** Returns how its port is protected. Only called if it listens. */
 	PortProtection protection();
 
-	/** Fails if it is less protected than the client port. Only called if it listens. */
+	/** Compares its protection with the client port's. Only called if it listens. */
 	default void checkProtection(ProtectionCheck check) {
 		check.check(name(), this::protection);
 	}

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
@@ -54,6 +53,8 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 
 	private final KvServer server;
 
+	private final ApplicationContext context;
+
 	private final Supplier<InterceptorChain> chain;
 
 	/** Precede the chain. */
@@ -73,13 +74,8 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 		this.chain = chain;
 		this.connectionChecks = protection.connectionChecks();
 		this.withWholeChain = SingletonSupplier.of(() -> create(chain.get().interceptors()));
-		this.afterGlobalInterceptors = SingletonSupplier.of(() -> {
-			List<ServerInterceptor> interceptors = new ArrayList<>(chain.get().afterGlobalOnes());
-			if (ServletGrpcServer.existsIn(context)) {
-				interceptors.add(0, new HeadersBeforeStatus());
-			}
-			return create(interceptors);
-		});
+		this.afterGlobalInterceptors = SingletonSupplier.of(() -> create(chain.get().afterGlobalOnes()));
+		this.context = context;
 	}
 
 	@Override
@@ -177,9 +173,14 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 	}
 
 	private ServiceDefinitions create(List<ServerInterceptor> interceptors) {
+		List<ServerInterceptor> all = new ArrayList<>();
+		if (ServletGrpcServer.existsIn(this.context)) {
+			all.add(new HeadersBeforeStatus());
+		}
+		all.addAll(this.connectionChecks);
+		all.addAll(interceptors);
 		ServiceDefinitions services = ServerInternals.of(this.server)
-			.grpcServices(Stream.concat(this.connectionChecks.stream(), interceptors.stream()).toList(),
-					this.chain.get().authenticator());
+			.grpcServices(all, this.chain.get().authenticator());
 		this.created.add(services);
 		services.resume();
 		return services;

@@ -173,7 +173,7 @@ public final class InterceptorChain {
 	 * Returns what is known to keep clients from data. Other beans may only observe.
 	 * @return descriptions for a message, empty for none
 	 */
-	public List<String> restrictions() {
+	private List<String> restrictions() {
 		Stream<String> refusing = this.links.stream()
 			.filter(Link::restricts)
 			.map((link) -> "the interceptor '" + link.name() + "'");
@@ -190,7 +190,7 @@ public final class InterceptorChain {
 	}
 
 	/**
-	 * Returns the interceptors for etcd's services on a server of this starter.
+	 * Returns the whole chain, for a call that has passed no global interceptor yet.
 	 * @return the interceptors in their order
 	 */
 	public List<ServerInterceptor> interceptors() {
