@@ -32,42 +32,12 @@
 	</scm>
 
 	<modules>
-		<module>modules/kv-bom</module>
 		<module>proto</module>
-		<module>modules/kv-api</module>
-		<module>tests/kv-test-support</module>
-		<module>tests/kv-lint</module>
 		<module>kv-server-core</module>
-		<module>modules/client/kv-client</module>
-		<module>modules/server/kv-server-raft</module>
-		<module>modules/server/kv-server-jdbc</module>
-		<module>modules/server/kv-console</module>
-		<module>modules/server/kv-v2</module>
-		<module>modules/server/kv-backup</module>
-		<module>modules/server/kv-backup-s3</module>
-		<module>modules/server/kv-etcd</module>
-		<module>modules/server/kv-test</module>
-		<module>modules/spring/kv-spring-boot-starter-client</module>
-		<module>modules/spring/kv-spring-config</module>
 		<module>kv-spring-boot-starter</module>
-		<module>modules/spring/kv-spring-boot-starter-test</module>
-		<module>modules/spring/kv-spring-cache</module>
-		<module>modules/spring/kv-spring-cloud</module>
-		<module>modules/spring/kv-spring-session</module>
-		<module>modules/spring/kv-spring-boot-starter-jdbc</module>
-		<module>tests/kv-architecture</module>
-		<module>tests/applications/kv-client-only</module>
-		<module>tests/applications/kv-coexistence</module>
-		<module>tests/system/kv-flood</module>
-		<module>tests/applications/kv-rate-limits</module>
-		<module>tests/applications/kv-reactive</module>
-		<module>tests/applications/kv-security</module>
-		<module>tests/manual/kv-guide</module>
-		<module>tests/manual/kv-snippets</module>
-		<module>tests/system/kv-conformance</module>
-		<module>tests/performance/kv-benchmarks</module>
 		<module>sample-app</module>
-		<module>docs/cluster-sample</module>
+		<module>modules</module>
+		<module>tests</module>
 	</modules>
 
 	<properties>
@@ -88,8 +58,6 @@
 		this goal is not marked as thread-safe, so .mvn/jvm.config turns that warning off.
 		-->
 		<spring-boot.run.skip>true</spring-boot.run.skip>
-		<!-- That goal first runs all phases up to test-compile. So the tests are compiled, and the format is checked, in the next one. -->
-		<checks.phase>process-test-classes</checks.phase>
 
 		<archunit.version>1.4.1</archunit.version>
 		<bucket4j.version>8.21.0</bucket4j.version>
@@ -334,12 +302,6 @@
 							<arg>${error-prone}</arg>
 						</compilerArgs>
 					</configuration>
-					<executions>
-						<execution>
-							<id>default-testCompile</id>
-							<phase>${checks.phase}</phase>
-						</execution>
-					</executions>
 				</plugin>
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
@@ -465,7 +427,8 @@
 				<artifactId>spring-javaformat-maven-plugin</artifactId>
 				<executions>
 					<execution>
-						<phase>${checks.phase}</phase>
+						<!-- Sources that are not formatted yet can be compiled and started. -->
+						<phase>process-test-classes</phase>
 						<goals>
 							<goal>validate</goal>
 						</goals>
@@ -621,21 +584,6 @@
 			</build>
 		</profile>
 		<profile>
-			<!-- Adds the modules whose tests need other programs, such as Chromium or Redis, or other versions of Spring. -->
-			<id>all-modules</id>
-			<modules>
-				<module>tests/system/kv-browser</module>
-				<module>tests/performance/kv-comparison</module>
-				<module>tests/applications/kv-drop-in</module>
-				<module>tests/manual/kv-kotlin</module>
-				<module>tests/manual/kv-recipes</module>
-				<module>tests/consumers/kv-oldest-boot</module>
-				<module>tests/consumers/kv-oldest-client</module>
-				<module>tests/consumers/kv-oldest-cloud</module>
-				<module>tests/system/kv-statefulset</module>
-			</modules>
-		</profile>
-		<profile>
 			<!-- Adds the tests that take long or run on real time, but need only a JDK. -->
 			<id>integration</id>
 			<properties>
@@ -662,7 +610,6 @@
 			<id>error-prone</id>
 			<properties>
 				<error-prone>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.kvserver -XepOpt:NullAway:HandleTestAssertionLibraries=true</error-prone>
-				<checks.phase>test-compile</checks.phase>
 			</properties>
 			<build>
 				<pluginManagement>

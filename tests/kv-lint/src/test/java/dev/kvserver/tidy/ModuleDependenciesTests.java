@@ -109,7 +109,7 @@ class ModuleDependenciesTests {
 	 */
 	private static Map<String, List<String>> modulesIn(String... folders) {
 		Map<String, List<String>> modules = new TreeMap<>();
-		for (String path : select(".", "/project/modules/module")) {
+		for (String path : modulesOf(".")) {
 			if (Stream.of(folders).anyMatch(Path.of(path)::startsWith)) {
 				modules.put(select(path, "/project/artifactId").get(0), select(path,
 						"/project/dependencies/dependency[groupId='dev.kvserver' and not(scope='test')]/artifactId"));
@@ -117,6 +117,17 @@ class ModuleDependenciesTests {
 		}
 		assertThat(modules).isNotEmpty();
 		return modules;
+	}
+
+	/** Returns the folders of the modules that an aggregator lists, at any depth. */
+	private static List<String> modulesOf(String aggregator) {
+		List<String> folders = new ArrayList<>();
+		for (String module : select(aggregator, "/project/modules/module")) {
+			String folder = Path.of(aggregator, module).normalize().toString();
+			List<String> nested = modulesOf(folder);
+			folders.addAll(nested.isEmpty() ? List.of(folder) : nested);
+		}
+		return folders;
 	}
 
 	private static List<String> select(String folder, String expression) {
