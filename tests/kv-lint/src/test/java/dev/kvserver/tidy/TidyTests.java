@@ -40,11 +40,11 @@ class TidyTests {
 	@Test
 	void eachTagOfATestHasAStage() throws IOException {
 		List<SourceFile> files = SourceFile.ofRepository();
-		SourceFile script = files.stream().filter((file) -> file.path().equals(".ci/run")).findAny().orElseThrow();
+		List<SourceFile> stages = files.stream().filter((file) -> file.path().startsWith(".ci/stages/")).toList();
 		Pattern tag = Pattern.compile("@Tag\\(\"(.+?)\"\\)");
 		assertThat(files.stream().flatMap((file) -> tag.matcher(file.text()).results()).map((found) -> found.group(1)))
 			.isNotEmpty()
-			.allMatch((name) -> script.text().contains("tagged " + name));
+			.allMatch((name) -> stages.stream().anyMatch((stage) -> stage.text().contains("_tag " + name)));
 	}
 
 	@ParameterizedTest
