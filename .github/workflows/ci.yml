@@ -16,9 +16,51 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  stages:
+  verify:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-24.04, ubuntu-24.04-arm, macos-15, windows-2025]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: ./mvnw -B -ntp verify
+      - uses: actions/upload-artifact@v6
+        if: failure()
+        with:
+          name: reports-${{ matrix.os }}
+          path: '**/target/*-reports'
+
+  # A change gets the stages of ".ci/run", and the night those of ".ci/run --all".
+  select:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    outputs:
+      stages: ${{ steps.select.outputs.stages }}
+    steps:
+      - uses: actions/checkout@v6
+      - id: select
+        run: |
+          case $GITHUB_EVENT_NAME in
+            push | pull_request) stages=$(.ci/run --list | sed -n 's/^For each change: //p') ;;
+            *) stages=$(cd .ci/stages && echo *) ;;
+          esac
+          stages=$(jq -cR 'split(" ") - ["verify", "build", "tools", "more-tools"]' <<<"$stages")
+          echo "stages=$stages" >>"$GITHUB_OUTPUT"
+
+  stage:
+    needs: select
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: ${{ fromJSON(needs.select.outputs.stages) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
     # The stages install Debian's packages, and create network namespaces.
     container:
       image: debian:12
@@ -33,11 +75,11 @@ jobs:
           # Maven's wrapper uses $HOME, and Java the home of the user.
           mkdir -p "$HOME/.m2"
           ln -s "$HOME/.m2" /root/.m2
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
-          fetch-depth: 0 # the stage "upgrade" builds an earlier commit
+          fetch-depth: 0 # the stages "api" and "upgrade" build an earlier commit
       - uses: mamba-org/setup-micromamba@v2
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: |
             ~/.m2
@@ -46,19 +88,16 @@ jobs:
           key: libraries-${{ hashFiles('**/pom.xml', '**/go.sum') }}
           restore-keys: libraries-
       - run: git config --global --add safe.directory "$PWD"
-      - run: .ci/run
-        if: github.event_name == 'push' || github.event_name == 'pull_request'
-      - run: .ci/run --all
-        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-      - uses: actions/upload-artifact@v4
-        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+      - run: .ci/run ${{ matrix.stage }}
+      - uses: actions/upload-artifact@v6
+        if: matrix.stage == 'site'
         with:
           name: site
           path: target/site/html
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: failure()
         with:
-          name: logs
+          name: logs-${{ matrix.stage }}
           path: |
             target/ci/*.log
             */target/*-reports
