@@ -4,7 +4,7 @@
 	<parent>
 		<groupId>org.springframework.boot</groupId>
 		<artifactId>spring-boot-starter-parent</artifactId>
-		<version>4.2.0</version>
+		<version>4.2.1</version>
 		<relativePath/>
 	</parent>
 	<groupId>dev.kvserver</groupId>
@@ -59,37 +59,39 @@
 		-->
 		<spring-boot.run.skip>true</spring-boot.run.skip>
 
-		<archunit.version>1.4.1</archunit.version>
+		<archunit.version>1.5.1</archunit.version>
 		<bucket4j.version>8.21.0</bucket4j.version>
-		<bucket4j-lettuce.version>8.14.0</bucket4j-lettuce.version>
-		<aws-jdbc-wrapper.version>2.6.0</aws-jdbc-wrapper.version>
-		<aws-sdk.version>2.59.7</aws-sdk.version>
+		<bucket4j-lettuce.version>8.19.0</bucket4j-lettuce.version>
+		<aws-jdbc-wrapper.version>4.3.0</aws-jdbc-wrapper.version>
+		<aws-sdk.version>2.61.7</aws-sdk.version>
 		<bcrypt.version>0.10.2</bcrypt.version>
-		<blockhound.version>1.0.15.RELEASE</blockhound.version>
-		<gateway.version>5.1.0</gateway.version>
+		<blockhound.version>1.0.18.RELEASE</blockhound.version>
+		<gateway.version>5.1.1</gateway.version>
 		<disruptor.version>4.0.0</disruptor.version>
+		<!-- The last version that runs on Java 17. -->
 		<errorprone.version>2.42.0</errorprone.version>
-		<grpc-java.version>1.84.1</grpc-java.version>
+		<grpc-java.version>1.86.0</grpc-java.version>
 		<grpc-servlet.version>1.81.0</grpc-servlet.version>
 		<jacoco.version>0.8.16</jacoco.version>
 		<jetcd.version>0.8.7</jetcd.version>
 		<jmh.version>1.37</jmh.version>
+		<!-- Version 1.10 has a notice that restricts who may use it. -->
 		<jqwik.version>1.9.3</jqwik.version>
 		<jraft.version>1.4.1</jraft.version>
 		<net-devh.version>3.1.0.RELEASE</net-devh.version>
-		<netty.version>4.2.20.Final</netty.version>
-		<nullaway.version>0.14.3</nullaway.version>
+		<netty.version>4.2.22.Final</netty.version>
+		<nullaway.version>0.14.4</nullaway.version>
 		<opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
 		<prometheus-scraper.version>0.23.0.Final</prometheus-scraper.version>
-		<protobuf-java.version>4.36.2</protobuf-java.version>
-		<rocksdb.version>11.8.1</rocksdb.version>
-		<shedlock.version>7.10.1</shedlock.version>
+		<protobuf-java.version>4.37.1</protobuf-java.version>
+		<rocksdb.version>11.14.0</rocksdb.version>
+		<shedlock.version>7.12.0</shedlock.version>
 		<!-- The last published version. It works with later versions of ShedLock. -->
 		<shedlock-test-support.version>6.6.1</shedlock-test-support.version>
 		<spring-javaformat.version>0.0.48</spring-javaformat.version>
 		<spring-modulith.version>2.1.1</spring-modulith.version>
 		<tink.version>1.24.0</tink.version>
-		<zstd.version>1.5.7-28</zstd.version>
+		<zstd.version>1.6.0-3</zstd.version>
 
 		<!-- Test JVMs end before the second JIT compiler saves time. Huge pages, which only Linux has, speed up their start. -->
 		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</argLine>
@@ -483,7 +485,7 @@
 						<!-- Maven itself would publish the POM with the placeholders of these parameters. -->
 						<groupId>org.codehaus.mojo</groupId>
 						<artifactId>flatten-maven-plugin</artifactId>
-						<version>1.7.3</version>
+						<version>1.10.1</version>
 						<executions>
 							<execution>
 								<id>publisher</id>

@@ -33,10 +33,10 @@
 		<release.scm/>
 		<release.developer/>
 
-		<grpc-java.version>1.84.1</grpc-java.version>
-		<netty.version>4.2.20.Final</netty.version>
-		<protobuf-java.version>4.36.2</protobuf-java.version>
-		<rocksdb.version>11.8.1</rocksdb.version>
+		<grpc-java.version>1.86.0</grpc-java.version>
+		<netty.version>4.2.22.Final</netty.version>
+		<protobuf-java.version>4.37.1</protobuf-java.version>
+		<rocksdb.version>11.14.0</rocksdb.version>
 	</properties>
 
 	<dependencyManagement>
@@ -208,7 +208,7 @@
 				<plugin>
 					<groupId>org.springframework.boot</groupId>
 					<artifactId>spring-boot-maven-plugin</artifactId>
-					<version>4.2.0</version>
+					<version>4.2.1</version>
 					<configuration>
 						<skip>true</skip>
 					</configuration>
@@ -268,7 +268,7 @@
 						<!-- Maven itself would publish the POM with the placeholders of these parameters. -->
 						<groupId>org.codehaus.mojo</groupId>
 						<artifactId>flatten-maven-plugin</artifactId>
-						<version>1.7.3</version>
+						<version>1.10.1</version>
 						<executions>
 							<execution>
 								<id>publisher</id>

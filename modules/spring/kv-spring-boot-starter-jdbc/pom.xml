@@ -12,7 +12,7 @@
 	<description>Lets all instances of an application share one store through the application's database</description>
 
 	<properties>
-		<spring-cloud.version>5.1.0</spring-cloud.version>
+		<spring-cloud.version>5.1.1</spring-cloud.version>
 	</properties>
 
 	<dependencies>

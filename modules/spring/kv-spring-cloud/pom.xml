@@ -12,7 +12,7 @@
 	<description>Discovery, registration and refresh for applications with Spring Cloud</description>
 
 	<properties>
-		<spring-cloud.version>5.1.0</spring-cloud.version>
+		<spring-cloud.version>5.1.1</spring-cloud.version>
 	</properties>
 
 	<dependencies>

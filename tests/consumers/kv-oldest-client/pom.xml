@@ -19,10 +19,10 @@
 		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
 		<maven.deploy.skip>true</maven.deploy.skip>
 		<maven.install.skip>true</maven.install.skip>
-		<archunit.version>1.4.1</archunit.version>
+		<archunit.version>1.5.1</archunit.version>
 		<bucket4j.version>8.21.0</bucket4j.version>
 		<jetcd.version>0.8.7</jetcd.version>
-		<shedlock.version>7.10.1</shedlock.version>
+		<shedlock.version>7.12.0</shedlock.version>
 		<shedlock-test-support.version>6.6.1</shedlock-test-support.version>
 	</properties>
 

@@ -46,7 +46,7 @@ final class ServerOptions {
 	/**
 	 * The release of etcd that this command replaces.
 	 */
-	static final String ETCD_VERSION = "3.7.3";
+	static final String ETCD_VERSION = "3.7.5";
 
 	private static final Logger logger = LoggerFactory.getLogger(ServerOptions.class);
 

@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * The expected messages are those of etcd 3.7.3, which the conformance tests verify.
+ * The expected messages are those of etcd 3.7.5, which the conformance tests verify.
  */
 class EtcdFlagTests {
 

@@ -41,6 +41,7 @@ class KvDockerComposeConnectionDetailsFactory extends DockerComposeConnectionDet
 		}
 
 		@Override
+		@SuppressWarnings("removal") // Spring Boot 4.1 has no getTcp.
 		public List<String> getEndpoints() {
 			return List.of(EtcdImage.endpoint(this.service.host(), this.service.ports().get(EtcdImage.PORT)));
 		}

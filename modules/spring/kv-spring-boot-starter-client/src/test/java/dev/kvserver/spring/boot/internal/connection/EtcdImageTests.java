@@ -184,7 +184,13 @@ class EtcdImageTests {
 	private static final class Ports implements ConnectionPorts {
 
 		@Override
+		@SuppressWarnings("removal")
 		public int get(int containerPort) {
+			return get(containerPort, "tcp");
+		}
+
+		@Override
+		public int get(int containerPort, @Nullable String protocol) {
 			return 30_000 + containerPort;
 		}
 
