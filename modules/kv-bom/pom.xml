@@ -8,7 +8,7 @@
 	<version>0.1.0-SNAPSHOT</version>
 	<packaging>pom</packaging>
 	<name>KV Server BOM</name>
-	<description>Versions of KV Server's modules and of the network and storage libraries with which they are tested</description>
+	<description>Versions of KV Server's modules</description>
 	<url>${release.url}</url>
 	<licenses>
 		<license>
@@ -32,13 +32,9 @@
 		<release.url/>
 		<release.scm/>
 		<release.developer/>
-
-		<grpc-java.version>1.86.0</grpc-java.version>
-		<netty.version>4.2.22.Final</netty.version>
-		<protobuf-java.version>4.37.1</protobuf-java.version>
-		<rocksdb.version>11.14.0</rocksdb.version>
 	</properties>
 
+	<!-- No other libraries: their versions here would win against those that an application sets for Spring Boot's parent. -->
 	<dependencyManagement>
 		<dependencies>
 			<dependency>
@@ -135,68 +131,6 @@
 				<groupId>dev.kvserver</groupId>
 				<artifactId>kv-spring-session</artifactId>
 				<version>${project.version}</version>
-			</dependency>
-			<dependency>
-				<groupId>org.rocksdb</groupId>
-				<artifactId>rocksdbjni</artifactId>
-				<version>${rocksdb.version}</version>
-			</dependency>
-			<dependency>
-				<groupId>org.rocksdb</groupId>
-				<artifactId>rocksdbjni</artifactId>
-				<version>${rocksdb.version}</version>
-				<classifier>linux32</classifier>
-			</dependency>
-			<dependency>
-				<groupId>org.rocksdb</groupId>
-				<artifactId>rocksdbjni</artifactId>
-				<version>${rocksdb.version}</version>
-				<classifier>linux32-musl</classifier>
-			</dependency>
-			<dependency>
-				<groupId>org.rocksdb</groupId>
-				<artifactId>rocksdbjni</artifactId>
-				<version>${rocksdb.version}</version>
-				<classifier>linux64</classifier>
-			</dependency>
-			<dependency>
-				<groupId>org.rocksdb</groupId>
-				<artifactId>rocksdbjni</artifactId>
-				<version>${rocksdb.version}</version>
-				<classifier>linux64-musl</classifier>
-			</dependency>
-			<dependency>
-				<groupId>org.rocksdb</groupId>
-				<artifactId>rocksdbjni</artifactId>
-				<version>${rocksdb.version}</version>
-				<classifier>osx</classifier>
-			</dependency>
-			<dependency>
-				<groupId>org.rocksdb</groupId>
-				<artifactId>rocksdbjni</artifactId>
-				<version>${rocksdb.version}</version>
-				<classifier>win64</classifier>
-			</dependency>
-			<dependency>
-				<groupId>com.google.protobuf</groupId>
-				<artifactId>protobuf-bom</artifactId>
-				<version>${protobuf-java.version}</version>
-				<type>pom</type>
-				<scope>import</scope>
-			</dependency>
-			<dependency>
-				<groupId>io.grpc</groupId>
-				<artifactId>grpc-bom</artifactId>
-				<version>${grpc-java.version}</version>
-				<type>pom</type>
-				<scope>import</scope>
-			</dependency>
-			<dependency>
-				<groupId>io.netty</groupId>
-				<artifactId>netty-bom</artifactId>
-				<version>${netty.version}</version>
-				<type>pom</type>
-				<scope>import</scope>
 			</dependency>
 		</dependencies>
 	</dependencyManagement>

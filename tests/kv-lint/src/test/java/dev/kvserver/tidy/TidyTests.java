@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -47,17 +45,14 @@ class TidyTests {
 			.allMatch((name) -> stages.stream().anyMatch((stage) -> stage.text().contains("_tag " + name)));
 	}
 
-	@ParameterizedTest
-	@ValueSource(strings = { "grpc-java", "netty", "protobuf-java", "rocksdb" })
-	void theBomManagesTheLibrariesOfTheBuild(String library) throws IOException {
-		Pattern version = Pattern.compile("<" + library + ".version>(.+?)<");
-		List<String> found = SourceFile.ofRepository()
+	@Test
+	void theBomOnlyManagesOurArtifacts() throws IOException {
+		Pattern group = Pattern.compile("(?s)<(?:dependency|parent)>.*?<groupId>(.+?)<");
+		assertThat(SourceFile.ofRepository()
 			.stream()
-			.filter((file) -> file.path().matches("(modules/kv-bom/)?pom.xml"))
-			.flatMap((file) -> version.matcher(file.text()).results())
-			.map((each) -> each.group(1))
-			.toList();
-		assertThat(found).hasSize(2).containsOnly(found.get(0));
+			.filter((file) -> file.path().equals("modules/kv-bom/pom.xml"))
+			.flatMap((file) -> group.matcher(file.text()).results())
+			.map((each) -> each.group(1))).containsOnly("dev.kvserver");
 	}
 
 	@Test

@@ -42,8 +42,9 @@ public final class Libraries {
 			Objects.requireNonNull(use.get());
 		}
 		catch (LinkageError ex) {
-			IllegalStateException failure = new IllegalStateException("KV Server needs " + oldest
-					+ " or later, which dev.kvserver:kv-bom selects, but the class path has " + jarOf(member) + ".");
+			IllegalStateException failure = new IllegalStateException(
+					"KV Server needs " + oldest + " or later, but the class path has " + jarOf(member)
+							+ ". Import the bill of materials of that library in a newer version.");
 			// As a cause, it would replace the sentence in reports of the root cause.
 			failure.addSuppressed(ex);
 			throw failure;

@@ -13,8 +13,8 @@ class LibrariesTests {
 	void missingFeatureNamesTheNeededVersionAndTheJar() {
 		assertThatIllegalStateException()
 			.isThrownBy(() -> Libraries.require("grpc-java 9", Status.class, LibrariesTests::missing))
-			.withMessageMatching("KV Server needs grpc-java 9 or later, which dev.kvserver:kv-bom selects, "
-					+ "but the class path has grpc-api-[\\d.]+jar\\.")
+			.withMessageMatching("KV Server needs grpc-java 9 or later, but the class path has grpc-api-[\\d.]+jar\\. "
+					+ "Import the bill of materials of that library in a newer version\\.")
 			.withNoCause();
 	}
 
@@ -23,7 +23,7 @@ class LibrariesTests {
 		assertThatNoException().isThrownBy(() -> Libraries.require("Java 99", String.class, () -> "present"));
 		assertThatIllegalStateException()
 			.isThrownBy(() -> Libraries.require("Java 99", String.class, LibrariesTests::missing))
-			.withMessageEndingWith("has a library of an unknown version.");
+			.withMessageContaining("has a library of an unknown version.");
 	}
 
 	private static Object missing() {

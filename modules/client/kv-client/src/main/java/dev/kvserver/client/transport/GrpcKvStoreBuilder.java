@@ -182,7 +182,8 @@ public final class GrpcKvStoreBuilder {
 		catch (LinkageError ex) {
 			throw new IllegalStateException("gRPC cannot create a channel with " + Libraries.jarOf(ManagedChannel.class)
 					+ ", " + Libraries.jarOf(NettyChannelBuilder.class) + " and " + Libraries.jarOf(EventLoop.class)
-					+ ", so import dev.kvserver:kv-bom, which selects versions that work together.", ex);
+					+ ". Import io.grpc:grpc-bom and io.netty:netty-bom, and declare their artifacts without versions.",
+					ex);
 		}
 		new Reconnector(channel, this.initialBackoff, this.maxBackoff).start();
 		UnaryCall.Retries retries = new UnaryCall.Retries(this.maxAttempts, this.initialBackoff, this.maxBackoff,
