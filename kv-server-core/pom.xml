@@ -71,6 +71,11 @@
 		<dependency>
 			<groupId>io.netty</groupId>
 			<artifactId>netty-transport-native-epoll</artifactId>
+			<classifier>linux-aarch_64</classifier>
+		</dependency>
+		<dependency>
+			<groupId>io.netty</groupId>
+			<artifactId>netty-transport-native-epoll</artifactId>
 			<classifier>linux-x86_64</classifier>
 		</dependency>
 		<dependency>
@@ -108,7 +113,6 @@
 		<dependency>
 			<groupId>io.netty</groupId>
 			<artifactId>netty-tcnative-boringssl-static</artifactId>
-			<classifier>linux-x86_64</classifier>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
