@@ -92,7 +92,8 @@ public final class RocksLibrary {
 						System.getProperty("os.name"), System.getProperty("os.arch"),
 						System.getProperty("java.io.tmpdir"), cause.getMessage())
 						+ "It is unpacked into a directory that must be writable and must allow execution: set "
-						+ "ROCKSDB_SHAREDLIB_DIR to such a directory, or run without a data directory",
+						+ "ROCKSDB_SHAREDLIB_DIR to such a directory, or run without a data directory. "
+						+ "On Alpine, it needs the package libstdc++. On Windows, it needs a JDK for x64",
 				cause);
 	}
 

@@ -267,6 +267,7 @@ class FailureAnalysisTests {
 		assertThat(output).contains("Could not load the classes of the server: ")
 			.contains("APPLICATION FAILED TO START")
 			.contains("RocksDB's native library could not be loaded on " + System.getProperty("os.name"))
+			.contains("the package libstdc++", "a JDK for x64")
 			.contains("Set the environment variable 'ROCKSDB_SHAREDLIB_DIR'")
 			.doesNotContain("Fix the directory")
 			.doesNotContain("\tat ");

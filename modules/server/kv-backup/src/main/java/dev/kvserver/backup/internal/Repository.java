@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
+import com.github.luben.zstd.util.Native;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.backup.BackupException;
 import dev.kvserver.backup.BackupKeys;
@@ -69,6 +70,7 @@ final class Repository implements AutoCloseable {
 
 	/** Writes an object into a file. The checksum of the description is ignored. */
 	Packed pack(BackupObject description, Workspace workspace, Content content) throws IOException {
+		loadZstandard();
 		Path file = workspace.newFile();
 		MessageDigest digest = digest(description);
 		try (OutputStream stored = new DigestOutputStream(workspace.create(file), digest);
@@ -129,6 +131,7 @@ final class Repository implements AutoCloseable {
 
 	/** Opens the content of a downloaded object. Reading fails if it was forged. */
 	InputStream unpack(Packed packed) throws IOException {
+		loadZstandard();
 		InputStream file = Files.newInputStream(packed.file());
 		try {
 			return new BufferedInputStream(new ZstdInputStreamNoFinalizer(
@@ -138,6 +141,17 @@ final class Repository implements AutoCloseable {
 		catch (GeneralSecurityException ex) {
 			file.close();
 			throw new IOException(ex);
+		}
+	}
+
+	private static void loadZstandard() {
+		try {
+			Native.load();
+		}
+		catch (LinkageError ex) {
+			throw new BackupException(BackupException.Kind.INVALID, "Zstandard's native library could not be loaded. "
+					+ "Set the system property ZstdTempFolder to a directory that is writable and allows execution. "
+					+ "The reason is: " + ex.getMessage(), ex);
 		}
 	}
 
