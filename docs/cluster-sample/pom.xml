@@ -148,7 +148,7 @@
 						<configuration>
 							<target>
 								<property name="rocksdb" value="rocksdbjni-${rocksdb.version}.jar" />
-								<zip destfile="${project.build.directory}/${rocksdb}" level="1">
+								<zip destfile="${project.build.directory}/${rocksdb}" level="1" whenempty="fail">
 									<zipfileset src="${org.rocksdb:rocksdbjni:jar}" excludes="*-linux32*,*-ppc64le*,*-riscv64*,*-s390x*" />
 								</zip>
 								<zip destfile="${project.build.directory}/${project.build.finalName}.jar" update="true" compress="false" keepcompression="true">

@@ -359,6 +359,8 @@
 									<attribute name="jar" />
 									<attribute name="name" />
 									<attribute name="files" />
+									<!-- The number of files, including the license. -->
+									<attribute name="count" default="2" />
 									<sequential>
 										<copy todir="${lib}/@{name}">
 											<zipfileset src="${@{jar}:jar}" />
@@ -370,20 +372,20 @@
 												</firstmatchmapper>
 											</chainedmapper>
 										</copy>
-										<fail message="No script of the library @{name} was copied">
+										<fail message="Expected @{count} files of the library @{name}: LICENSE and @{files}">
 											<condition>
-												<resourcecount count="0">
-													<fileset dir="${lib}/@{name}" includes="**/*.js" erroronmissingdir="false" />
+												<resourcecount when="ne" count="@{count}">
+													<fileset dir="${lib}/@{name}" erroronmissingdir="false" />
 												</resourcecount>
 											</condition>
 										</fail>
 									</sequential>
 								</macrodef>
 								<delete dir="${lib}" />
-								<library jar="org.mvnpm:lit" name="lit" files="index.js|directives/keyed.js|directives/live.js|directives/repeat.js|directives/style-map.js" />
-								<library jar="org.mvnpm:lit-html" name="lit-html" files="lit-html.js|is-server.js|directive.js|directive-helpers.js|directives/keyed.js|directives/live.js|directives/repeat.js|directives/style-map.js" />
+								<library jar="org.mvnpm:lit" name="lit" count="6" files="index.js|directives/keyed.js|directives/live.js|directives/repeat.js|directives/style-map.js" />
+								<library jar="org.mvnpm:lit-html" name="lit-html" count="9" files="lit-html.js|is-server.js|directive.js|directive-helpers.js|directives/keyed.js|directives/live.js|directives/repeat.js|directives/style-map.js" />
 								<library jar="org.mvnpm:lit-element" name="lit-element" files="lit-element.js" />
-								<library jar="org.mvnpm.at.lit:reactive-element" name="@lit/reactive-element" files="reactive-element.js|css-tag.js" />
+								<library jar="org.mvnpm.at.lit:reactive-element" name="@lit/reactive-element" count="3" files="reactive-element.js|css-tag.js" />
 								<library jar="org.mvnpm.at.codemirror:commands" name="@codemirror/commands" files="dist/index.js" />
 								<library jar="org.mvnpm.at.codemirror:lang-json" name="@codemirror/lang-json" files="dist/index.js" />
 								<library jar="org.mvnpm.at.codemirror:lang-yaml" name="@codemirror/lang-yaml" files="dist/index.js" />
@@ -400,8 +402,8 @@
 								<library jar="org.mvnpm:style-mod" name="style-mod" files="src/style-mod.js" />
 								<library jar="org.mvnpm:w3c-keyname" name="w3c-keyname" files="index.js" />
 								<library jar="org.mvnpm:diff" name="diff" files="lib/index.es6.js" />
-								<library jar="org.mvnpm:yaml" name="yaml" files="browser/dist/.*\.js" />
-								<library jar="org.webjars.npm:uplot" name="uplot" files="dist/uPlot.esm.js|dist/uPlot.min.css" />
+								<library jar="org.mvnpm:yaml" name="yaml" count="74" files="browser/dist/.*\.js" />
+								<library jar="org.webjars.npm:uplot" name="uplot" count="3" files="dist/uPlot.esm.js|dist/uPlot.min.css" />
 							</target>
 						</configuration>
 					</execution>
@@ -450,7 +452,7 @@
 								</goals>
 								<configuration>
 									<target>
-										<replace file="${project.build.directory}/bom.json" encoding="UTF-8" token='"optional"' value='"required"' />
+										<replace file="${project.build.directory}/bom.json" encoding="UTF-8" token='"optional"' value='"required"' failOnNoReplacements="true" />
 									</target>
 								</configuration>
 							</execution>

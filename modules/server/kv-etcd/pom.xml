@@ -239,17 +239,25 @@
 									<patternset includes="**/*.so" />
 									<mapper type="flatten" />
 								</unzip>
+								<fail message="A native library for Linux or macOS is missing in ${lib}/native">
+									<condition>
+										<!-- For two processors each: RocksDB for glibc, musl and macOS, and epoll. -->
+										<resourcecount when="ne" count="8">
+											<fileset dir="${lib}/native" includes="*.so,*.jnilib" />
+										</resourcecount>
+									</condition>
+								</fail>
 								<delete>
 									<fileset dir="${lib}" includes="netty-transport-native-epoll-*.jar" />
 								</delete>
-								<jar destfile="${project.build.directory}/${rocksdb}">
+								<jar destfile="${project.build.directory}/${rocksdb}" whenmanifestonly="fail">
 									<zipfileset src="${lib}/${rocksdb}" includes="**/*.class" />
 								</jar>
 								<move file="${project.build.directory}/${rocksdb}" todir="${lib}" />
 								<copy todir="${distribution}">
 									<fileset dir="src/main/dist" />
-									<fileset dir="${maven.multiModuleProjectDirectory}" includes="LICENSE" />
 								</copy>
+								<copy file="${maven.multiModuleProjectDirectory}/LICENSE" todir="${distribution}" />
 								<chmod file="${distribution}/bin/etcd" perm="755" />
 								<tar destfile="${project.build.directory}/${project.build.finalName}.tar.gz" compression="gzip">
 									<tarfileset dir="${distribution}" prefix="${project.build.finalName}" excludes="bin/**,lib/classes*" />

@@ -296,6 +296,30 @@
 				<artifactId>maven-enforcer-plugin</artifactId>
 				<executions>
 					<execution>
+						<!-- The goal unpack-dependencies accepts a name or a pattern that matches nothing. -->
+						<id>libraries-are-unpacked</id>
+						<phase>process-resources</phase>
+						<goals>
+							<goal>enforce</goal>
+						</goals>
+						<configuration>
+							<rules>
+								<requireFilesExist>
+									<files>
+										<file>${project.build.outputDirectory}/com/alipay</file>
+										<file>${project.build.outputDirectory}/com/codahale</file>
+										<file>${project.build.outputDirectory}/com/lmax</file>
+										<file>${project.build.outputDirectory}/org/apache</file>
+										<file>${project.build.outputDirectory}/org/jctools</file>
+										<file>${project.build.outputDirectory}/org/objectweb</file>
+										<file>${project.build.outputDirectory}/raft.desc</file>
+										<file>${project.build.outputDirectory}/META-INF/services/com.alipay.sofa.jraft.JRaftServiceFactory</file>
+									</files>
+								</requireFilesExist>
+							</rules>
+						</configuration>
+					</execution>
+					<execution>
 						<id>cluster-stays-plain</id>
 						<goals>
 							<goal>enforce</goal>
@@ -345,7 +369,7 @@
 								</goals>
 								<configuration>
 									<target>
-										<replace file="${project.build.directory}/bom.json" encoding="UTF-8" token='"optional"' value='"required"' />
+										<replace file="${project.build.directory}/bom.json" encoding="UTF-8" token='"optional"' value='"required"' failOnNoReplacements="true" />
 									</target>
 								</configuration>
 							</execution>

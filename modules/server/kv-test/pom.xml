@@ -117,7 +117,14 @@
 										<name name="*.jar" />
 									</restrict>
 								</copy>
-								<jar destfile="${lib}/kv-test-server.jar" basedir="${project.build.outputDirectory}" includes="**/internal/server/**">
+								<fail message="No jar of the server was copied">
+									<condition>
+										<resourcecount count="0">
+											<fileset dir="${lib}" includes="kv-server-core-*.jar" erroronmissingdir="false" />
+										</resourcecount>
+									</condition>
+								</fail>
+								<jar destfile="${lib}/kv-test-server.jar" basedir="${project.build.outputDirectory}" includes="**/internal/server/**" whenmanifestonly="fail">
 									<service type="org.slf4j.spi.SLF4JServiceProvider" provider="dev.kvserver.etcd.internal.log.ZapServiceProvider" />
 								</jar>
 								<pathconvert property="jars" pathsep="${line.separator}">

@@ -28,6 +28,14 @@ class RaftJarTests {
 			.containsExactlyInAnyOrder("META-INF/MANIFEST.MF", "META-INF/LICENSE", "META-INF/NOTICE");
 	}
 
+	/** The Shade plugin accepts a pattern that matches nothing. */
+	@Test
+	void eachRelocatedLibraryIsInTheJar() throws IOException, URISyntaxException {
+		assertThat(files()).filteredOn((name) -> name.startsWith("dev/kvserver/shaded/"))
+			.map((name) -> name.split("/", -1)[3])
+			.containsOnly("asm", "disruptor", "jctools", "jraft", "lang3", "metrics");
+	}
+
 	/** SOFAJRaft logs each request that it rejects. */
 	@Test
 	void messagesOfSofaJRaftAreLimited() throws ReflectiveOperationException {
