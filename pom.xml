@@ -59,6 +59,7 @@
 		-->
 		<spring-boot.run.skip>true</spring-boot.run.skip>
 
+		<!-- gRPC, Netty and protobuf have the versions of Spring Boot. With others, a project without a BOM would get a mix. -->
 		<archunit.version>1.5.1</archunit.version>
 		<bucket4j.version>8.21.0</bucket4j.version>
 		<bucket4j-lettuce.version>8.19.0</bucket4j-lettuce.version>
@@ -70,7 +71,6 @@
 		<disruptor.version>4.0.0</disruptor.version>
 		<!-- The last version that runs on Java 17. -->
 		<errorprone.version>2.42.0</errorprone.version>
-		<grpc-java.version>1.86.0</grpc-java.version>
 		<grpc-servlet.version>1.81.0</grpc-servlet.version>
 		<jacoco.version>0.8.16</jacoco.version>
 		<jetcd.version>0.8.7</jetcd.version>
@@ -79,11 +79,9 @@
 		<jqwik.version>1.9.3</jqwik.version>
 		<jraft.version>1.4.1</jraft.version>
 		<net-devh.version>3.1.0.RELEASE</net-devh.version>
-		<netty.version>4.2.22.Final</netty.version>
 		<nullaway.version>0.14.4</nullaway.version>
 		<opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
 		<prometheus-scraper.version>0.23.0.Final</prometheus-scraper.version>
-		<protobuf-java.version>4.37.1</protobuf-java.version>
 		<rocksdb.version>11.14.0</rocksdb.version>
 		<shedlock.version>7.12.0</shedlock.version>
 		<!-- The last published version. It works with later versions of ShedLock. -->
