@@ -1,15 +1,14 @@
 package dev.kvserver.test.internal;
 
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Enumeration;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +19,7 @@ import org.jspecify.annotations.Nullable;
  * It never becomes the context class loader of a thread. The server does not need that,
  * and shared threads of the JDK would inherit it if the server happened to start them.
  */
-public final class ServerClassLoader extends URLClassLoader {
-
-	private static final String JARS = "/META-INF/kv-test/";
+public final class ServerClassLoader extends ClassLoader {
 
 	private static final String SHARED_PACKAGE = ServerControls.class.getPackageName();
 
@@ -32,8 +29,11 @@ public final class ServerClassLoader extends URLClassLoader {
 		registerAsParallelCapable();
 	}
 
-	private ServerClassLoader(URL[] jars) {
-		super("kv-test", jars, getPlatformClassLoader());
+	private final List<NestedJar> jars;
+
+	private ServerClassLoader(List<NestedJar> jars) {
+		super("kv-test", getPlatformClassLoader());
+		this.jars = jars;
 	}
 
 	/** Starts a server. The first call unpacks the jars. */
@@ -56,37 +56,43 @@ public final class ServerClassLoader extends URLClassLoader {
 
 	private static synchronized ServerClassLoader instance() throws IOException {
 		if (instance == null) {
-			instance = new ServerClassLoader(unpack());
+			instance = new ServerClassLoader(NestedJar.openAll());
 		}
 		return instance;
-	}
-
-	private static URL[] unpack() throws IOException {
-		Path directory = Files.createTempDirectory("kv-test");
-		directory.toFile().deleteOnExit();
-		List<URL> jars = new ArrayList<>();
-		for (String name : Files.readAllLines(copy("jars.txt", directory))) {
-			jars.add(copy(name, directory).toUri().toURL());
-		}
-		return jars.toArray(URL[]::new);
-	}
-
-	private static Path copy(String name, Path directory) throws IOException {
-		Path file = directory.resolve(name);
-		file.toFile().deleteOnExit();
-		try (InputStream content = ServerClassLoader.class.getResourceAsStream(JARS + name)) {
-			if (content == null) {
-				throw new FileNotFoundException("The jar of kv-test lacks " + JARS + name);
-			}
-			Files.copy(content, file);
-		}
-		return file;
 	}
 
 	@Override
 	protected Class<?> findClass(String name) throws ClassNotFoundException {
 		boolean shared = name.startsWith(SHARED_PACKAGE) && name.lastIndexOf('.') == SHARED_PACKAGE.length();
-		return shared ? ServerControls.class.getClassLoader().loadClass(name) : super.findClass(name);
+		return shared ? ServerControls.class.getClassLoader().loadClass(name) : define(name);
+	}
+
+	private Class<?> define(String name) throws ClassNotFoundException {
+		URL file = findResource(name.replace('.', '/') + ".class");
+		if (file == null) {
+			throw new ClassNotFoundException(name);
+		}
+		try (InputStream content = file.openStream()) {
+			byte[] bytes = content.readAllBytes();
+			return defineClass(name, bytes, 0, bytes.length);
+		}
+		catch (IOException ex) {
+			throw new ClassNotFoundException(name, ex);
+		}
+	}
+
+	@Override
+	protected @Nullable URL findResource(String name) {
+		return find(name).findFirst().orElse(null);
+	}
+
+	@Override
+	protected Enumeration<URL> findResources(String name) {
+		return Collections.enumeration(find(name).toList());
+	}
+
+	private Stream<URL> find(String name) {
+		return this.jars.stream().map((jar) -> jar.find(name)).filter(Objects::nonNull);
 	}
 
 }
