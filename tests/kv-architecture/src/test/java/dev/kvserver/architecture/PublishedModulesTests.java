@@ -1,5 +1,6 @@
 package dev.kvserver.architecture;
 
+import java.nio.file.FileSystem;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,6 +12,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.OwnerOnly;
+import dev.kvserver.server.internal.shared.files.DirectorySync;
 import dev.kvserver.server.internal.support.proto.UnknownFields;
 import io.grpc.BindableService;
 import io.grpc.ClientInterceptor;
@@ -52,6 +55,19 @@ class PublishedModulesTests {
 			.should()
 			.dependOnClassesThat()
 			.belongToAnyOf(UnknownFieldSet.class)
+			.check(CLASSES);
+	}
+
+	/** Windows has no POSIX attributes, and cannot delete or replace a mapped file. */
+	@Test
+	void differencesBetweenFileSystemsHaveOnePlace() {
+		noClasses().that()
+			.doNotBelongToAnyOf(OwnerOnly.class, DirectorySync.class)
+			.should()
+			.dependOnClassesThat()
+			.haveNameMatching("java\\.nio\\.(file\\.attribute\\.(Posix|Acl|Dos).*|channels\\.FileChannel.MapMode)")
+			.orShould()
+			.callMethod(FileSystem.class, "supportedFileAttributeViews")
 			.check(CLASSES);
 	}
 

@@ -1,5 +1,8 @@
 package dev.kvserver.api.internal;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -24,11 +27,24 @@ public enum OwnerOnly {
 
 	/** Returns the attributes with which to create a path, which may be none. */
 	public FileAttribute<?>[] attributes(Path path) {
-		if (!path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+		if (!hasPermissions(path)) {
 			return new FileAttribute<?>[0];
 		}
 		return new FileAttribute<?>[] {
 				PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(this.permissions)) };
+	}
+
+	/**
+	 * Whether a path has the {@link #attributes}, as any path has if there are none. Does
+	 * not follow a link.
+	 */
+	public boolean matches(Path path) throws IOException {
+		return !hasPermissions(path) || Files.getPosixFilePermissions(path, LinkOption.NOFOLLOW_LINKS)
+			.equals(PosixFilePermissions.fromString(this.permissions));
+	}
+
+	private static boolean hasPermissions(Path path) {
+		return path.getFileSystem().supportedFileAttributeViews().contains("posix");
 	}
 
 }

@@ -5,38 +5,31 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.JarURLConnection;
 import java.net.URL;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
 
+import dev.kvserver.api.internal.OwnerOnly;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A native library that is unpacked from its jar once for all processes of a user.
  * <p>
- * RocksDB unpacks its library of 17 MB into a new temporary file at each start. This
- * class keeps the file in a subdirectory of the directory for temporary files, and uses
- * it as long as it has the checksum of the jar's entry. The subdirectory is only used if
- * no other user can write to it. Processes that start at the same time unpack separate
- * files and move them atomically.
+ * RocksDB unpacks its library of 17 MB into a new temporary file at each start, which it
+ * cannot delete on Windows. This class keeps the file in a subdirectory of the directory
+ * for temporary files, and uses it as long as it has the checksum of the jar's entry. The
+ * subdirectory is only used if it belongs to the user, and has the permissions of
+ * {@link OwnerOnly}. Processes that start at the same time unpack separate files and move
+ * them atomically.
  */
 final class UnpackedLibrary {
-
-	private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
-
-	private static final FileAttribute<Set<PosixFilePermission>> PRIVATE = PosixFilePermissions
-		.asFileAttribute(OWNER_ONLY);
 
 	private UnpackedLibrary() {
 	}
@@ -51,8 +44,7 @@ final class UnpackedLibrary {
 	 * @throws IOException if it cannot be read or written
 	 */
 	static @Nullable Path directory(Path temporary, URL resource, String name) throws IOException {
-		if (!(resource.openConnection() instanceof JarURLConnection connection)
-				|| !temporary.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+		if (!(resource.openConnection() instanceof JarURLConnection connection)) {
 			return null;
 		}
 		connection.setUseCaches(false);
@@ -74,16 +66,14 @@ final class UnpackedLibrary {
 	/** Compares the owner with that of a new file, which is the current user. */
 	private static boolean isOwn(Path directory) throws IOException {
 		try {
-			Files.createDirectory(directory, PRIVATE);
+			Files.createDirectory(directory, OwnerOnly.DIRECTORY.attributes(directory));
 			return true;
 		}
 		catch (FileAlreadyExistsException ex) {
-			PosixFileAttributes found = Files.readAttributes(directory, PosixFileAttributes.class,
-					LinkOption.NOFOLLOW_LINKS);
 			Path made = Files.createTempFile(directory.resolveSibling("."), "kv-server", null);
 			try {
-				return found.isDirectory() && found.permissions().equals(OWNER_ONLY)
-						&& found.owner().equals(Files.getOwner(made));
+				return Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS) && OwnerOnly.DIRECTORY.matches(directory)
+						&& Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(made));
 			}
 			finally {
 				Files.delete(made);
@@ -96,19 +86,26 @@ final class UnpackedLibrary {
 			return false;
 		}
 		CRC32 crc = new CRC32();
-		try (FileChannel channel = FileChannel.open(file)) {
-			crc.update(channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size()));
+		// Windows could not replace the file if it were mapped.
+		try (InputStream in = new CheckedInputStream(Files.newInputStream(file), crc)) {
+			in.transferTo(OutputStream.nullOutputStream());
 		}
 		return crc.getValue() == entry.getCrc();
 	}
 
 	private static void unpack(JarFile jar, JarEntry entry, Path file) throws IOException {
-		Path unfinished = Files.createTempFile(file.resolveSibling("."), "unpacking", null, PRIVATE);
+		Path unfinished = Files.createTempFile(file.resolveSibling("."), "unpacking", null);
 		try {
 			try (InputStream in = jar.getInputStream(entry); OutputStream out = Files.newOutputStream(unfinished)) {
 				in.transferTo(out);
 			}
 			Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+		}
+		catch (FileSystemException ex) {
+			// Windows does not replace the file if another process already uses it.
+			if (!isSame(file, entry)) {
+				throw ex;
+			}
 		}
 		finally {
 			Files.deleteIfExists(unfinished);

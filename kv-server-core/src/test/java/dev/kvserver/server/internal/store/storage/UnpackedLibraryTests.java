@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import static java.util.Objects.requireNonNull;
@@ -63,11 +65,9 @@ class UnpackedLibraryTests {
 	}
 
 	@Test
-	void fileIsUnpackedOnceAndOnlyForItsUser() throws IOException {
+	void fileIsUnpackedOnce() throws IOException {
 		Path file = file();
 		assertThat(file).hasBinaryContent(CONTENT);
-		assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file.resolveSibling("."))))
-			.isEqualTo("rwx------");
 		Files.setLastModifiedTime(file, LONG_AGO);
 		assertThat(file()).isEqualTo(file);
 		assertThat(Files.getLastModifiedTime(file)).isEqualTo(LONG_AGO);
@@ -88,6 +88,12 @@ class UnpackedLibraryTests {
 			Files.write(file, damaged);
 			assertThat(file()).hasBinaryContent(CONTENT);
 		}
+	}
+
+	@Test
+	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Symbolic links need a privilege")
+	void linkIsReplaced() throws Exception {
+		Path file = file();
 		Files.delete(file);
 		Files.createSymbolicLink(file, Files.write(this.directory.resolve("other"), CONTENT));
 		assertThat(file()).hasBinaryContent(CONTENT);
@@ -95,8 +101,10 @@ class UnpackedLibraryTests {
 	}
 
 	@Test
+	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no POSIX permissions")
 	void directoryThatOthersMayWriteToIsNotTrusted() throws IOException {
 		Path own = requireNonNull(unpack());
+		assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(own))).isEqualTo("rwx------");
 		Files.setPosixFilePermissions(own, PosixFilePermissions.fromString("rwxrwxrwx"));
 		assertThat(unpack()).isNull();
 		Path moved = Files.move(own, this.directory.resolve("moved"));
