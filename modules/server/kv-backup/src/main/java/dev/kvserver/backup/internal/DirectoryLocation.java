@@ -1,5 +1,6 @@
 package dev.kvserver.backup.internal;
 
+import java.io.File;
 import java.nio.file.Path;
 
 import dev.kvserver.backup.BackupLocation;
@@ -16,7 +17,8 @@ public record DirectoryLocation(Path directory) implements BackupLocation {
 		if (path.isBlank() || (path.startsWith("//") && !path.startsWith("///"))) {
 			throw new IllegalArgumentException("expected a path after 'file:', such as file:/backups");
 		}
-		return new DirectoryLocation(Path.of(path.replaceFirst("^///", "/")).toAbsolutePath().normalize());
+		// Unlike Path, File accepts the slash before the drive in file:///C:/backups.
+		return new DirectoryLocation(new File(path.replaceFirst("^///", "/")).toPath().toAbsolutePath().normalize());
 	}
 
 	@Override
