@@ -34,8 +34,9 @@ public final class GeneratedSecrets {
 			if (!Files.exists(file) || Files.size(file) == 0) {
 				try (FileChannel channel = FileChannel.open(file,
 						Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), OwnerOnly.FILE.attributes(file))) {
-					// Another process may be doing the same.
-					channel.lock();
+					// Another process may be doing the same. On Windows, it could not
+					// read locked bytes, so the lock lies beyond the secret.
+					channel.lock(Integer.MAX_VALUE, 1, false);
 					if (channel.size() == 0) {
 						channel.write(StandardCharsets.UTF_8.encode(generate() + "\n"));
 						channel.force(true);
