@@ -232,8 +232,10 @@
 								<property name="rocksdb" value="rocksdbjni-${rocksdb.version}.jar" />
 								<copy file="${project.build.directory}/${project.build.finalName}.jar" tofile="${lib}/kv-etcd.jar" preservelastmodified="true" />
 								<unzip src="${lib}/${rocksdb}" dest="${lib}/native">
-									<patternset includes="*-linux64*,*-linux-aarch64*,*-osx-*" />
+									<patternset includes="*-linux64*,*-linux-aarch64*,*-osx-*,*-win64*" />
 								</unzip>
+								<!-- On Windows, the JVM looks for a name without the prefix. -->
+								<move file="${lib}/native/librocksdbjni-win64.dll" tofile="${lib}/native/rocksdbjni-win64.dll" />
 								<unzip dest="${lib}/native">
 									<fileset dir="${lib}" includes="netty-transport-native-*.jar" />
 									<patternset includes="**/*.so" />

@@ -118,7 +118,7 @@ class AutopilotFlagsTests {
 			+ --initial-cluster=a=http://a:1,b=http://a:1 | has duplicate url
 			--peer-previous-secret-file=pom.xml | --peer-previous-secret-file requires --peer-secret-file
 			--peer-secret-file=missing | --peer-secret-file: open missing: no such file
-			--peer-secret-file=/dev/null | the secret in --peer-secret-file is too weak
+			--peer-secret-file=src/test/resources/empty | the secret in --peer-secret-file is too weak
 			--peer-secret-file=pom.xml --peer-auto-tls | cannot be combined with --peer-auto-tls
 			""")
 	void contradictionsFailAndNameTheFlag(String arguments, String message) throws IOException {

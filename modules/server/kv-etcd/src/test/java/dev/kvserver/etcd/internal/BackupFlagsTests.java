@@ -66,7 +66,7 @@ class BackupFlagsTests {
 			+ --backup-interval=0s | --backup-interval must be between
 			+ --backup-retention=7d | -backup-retention: expected a duration in ms, s, m or h, such as 168h
 			+ --backup-key-file=missing | --backup-key-file: open missing: no such file
-			+ --backup-key-file=/dev/null | has no key
+			+ --backup-key-file=src/test/resources/empty | has no key
 			+ --backup-key-file=pom.xml | --backup-key-file: key 1 is not 32 bytes
 			+ --backup-restore=if-empty --initial-cluster-state=existing | if-empty requires --autopilot
 			""")

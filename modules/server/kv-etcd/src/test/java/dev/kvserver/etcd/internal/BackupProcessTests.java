@@ -13,18 +13,19 @@ import java.util.List;
 import java.util.Map;
 
 import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Timeout.ThreadMode;
-import org.junit.jupiter.api.io.TempDir;
-
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Waiting;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -83,6 +84,7 @@ class BackupProcessTests {
 	}
 
 	@Test
+	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no SIGTERM")
 	void aSignalLeavesNoPartOfARestore() throws Exception {
 		backUp(flags("a", 0));
 		Path target = this.directory.resolve("target");

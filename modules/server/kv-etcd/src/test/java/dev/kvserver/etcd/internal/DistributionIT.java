@@ -10,6 +10,7 @@ import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,6 +24,10 @@ import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +41,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * that the distribution leaves out.
  */
 class DistributionIT {
+
+	private static final Path DISTRIBUTION = Path.of("target/etcd");
 
 	/** The name of a class, as it is written in a class file. */
 	private static final Pattern CLASS_NAME = Pattern.compile("(at|com|dev|io|javax|net|org|software)/[\\w/$]+");
@@ -62,6 +69,7 @@ class DistributionIT {
 
 	@Test
 	@Tag("integration")
+	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "etcd.cmd uses no class archive")
 	void aMovedDistributionStartsWithoutWritingAClassArchive(@TempDir Path moved) throws Exception {
 		assertThat(Path.of("target/etcd/lib/classes.jsa")).as("the archive of the build").isNotEmptyFile();
 		Process process = new ProcessBuilder("sh", "-c", "cp -Rp target/etcd/* \"$0\" && \"$0/bin/etcd\" --version",
@@ -75,14 +83,65 @@ class DistributionIT {
 
 	@ParameterizedTest
 	@CsvSource({ "-XX:ActiveProcessorCount=1, G1", "-XX:+UseSerialGC, Serial", "-Xshare:off, G1" })
+	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "etcd.cmd does not choose a collector")
 	void collectorIsG1UnlessAnotherOneIsChosen(String option, String collector) throws IOException {
 		Process process = new ProcessBuilder("env", "JAVA_OPTS=-Xlog:gc " + option, "target/etcd/bin/etcd", "--version")
 			.start();
 		assertThat(process.getInputStream()).asString(StandardCharsets.UTF_8).contains("Using " + collector);
 	}
 
+	/** The server needs RocksDB's native library for this system. */
+	@Test
+	@Timeout(value = 120, threadMode = ThreadMode.SEPARATE_THREAD)
+	void launcherStartsAServerInPathsWithSpaces(@TempDir Path directory) throws Exception {
+		Path copy = directory.resolve("the command");
+		try (Stream<Path> files = Files.walk(DISTRIBUTION)) {
+			for (Path file : files.toList()) {
+				Files.copy(file, copy.resolve(DISTRIBUTION.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
+			}
+		}
+		Process process = launcher(copy, "--data-dir=the data", "--listen-peer-urls=http://127.0.0.1:0",
+				"--listen-client-urls=http://127.0.0.1:0", "--advertise-client-urls=http://127.0.0.1:0")
+			.directory(directory.toFile())
+			.start();
+		try {
+			List<String> log = new ArrayList<>();
+			boolean ready = process.inputReader(StandardCharsets.UTF_8)
+				.lines()
+				.peek(log::add)
+				.anyMatch((line) -> line.contains("ready to serve client requests"));
+			assertThat(ready).as("%s", log).isTrue();
+			assertThat(directory.resolve("the data/member/db/CURRENT")).exists();
+		}
+		finally {
+			// On Windows, the JVM is a child of the shell.
+			for (ProcessHandle each : Stream.concat(process.descendants(), Stream.of(process.toHandle())).toList()) {
+				each.destroyForcibly();
+				each.onExit().join();
+			}
+		}
+	}
+
+	@Test
+	void launcherPassesOptionsAndTheExitCode() throws Exception {
+		ProcessBuilder launcher = launcher(DISTRIBUTION, "backup", "unknown");
+		launcher.environment().put("JAVA_OPTS", "-Xlog:gc -XX:+UseParallelGC");
+		Process process = launcher.start();
+		assertThat(process.getInputStream()).asString(StandardCharsets.UTF_8).contains("Using Parallel");
+		assertThat(process.waitFor()).isEqualTo(2);
+	}
+
+	private static ProcessBuilder launcher(Path distribution, String... arguments) {
+		Path script = distribution.resolve(OS.WINDOWS.isCurrentOs() ? "bin/etcd.cmd" : "bin/etcd");
+		ProcessBuilder launcher = new ProcessBuilder(script.toAbsolutePath().toString()).redirectErrorStream(true);
+		launcher.command().addAll(List.of(arguments));
+		launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
+		return launcher;
+	}
+
 	/** As on a large machine. From JDK 25 on, the JVM then rejects the AOT cache. */
 	@Test
+	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "etcd.cmd uses no class archive")
 	void archiveThatDoesNotFitLeavesTheOutputAlone() throws IOException {
 		Process process = new ProcessBuilder("env", "JAVA_OPTS=-XX:-UseCompressedOops", "target/etcd/bin/etcd",
 				"--version")
