@@ -287,7 +287,8 @@ class AuthServerTests {
 
 	private static void copy(Path from, Path to) throws IOException {
 		try (Stream<Path> files = Files.walk(from)) {
-			for (Path file : files.toList()) {
+			// Windows cannot read a locked file.
+			for (Path file : files.filter((each) -> !each.endsWith("LOCK")).toList()) {
 				Files.copy(file, to.resolve(from.relativize(file)));
 			}
 		}

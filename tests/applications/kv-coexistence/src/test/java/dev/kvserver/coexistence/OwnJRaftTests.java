@@ -30,6 +30,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -132,6 +134,7 @@ class OwnJRaftTests {
 
 	/** The compiler's warnings about these types cannot be suppressed. */
 	@Test
+	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no SIGUSR2")
 	void signalHandlerOfTheApplicationRemains() throws ReflectiveOperationException {
 		Class<?> signals = Class.forName("sun.misc.Signal");
 		Class<?> handlers = Class.forName("sun.misc.SignalHandler");

@@ -13,6 +13,8 @@ import dev.kvserver.server.internal.shared.report.MetricSample;
 import dev.kvserver.server.options.KvServerOptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -73,12 +75,17 @@ class MetricWarningsTests {
 		set("etcd_mvcc_db_total_size_in_use_in_bytes", 2.4e8);
 		set("etcd_debugging_server_alarms", new MetricSample("", List.of("alarm_type", "NOSPACE"), 1),
 				new MetricSample("", List.of("alarm_type", "CORRUPT"), 0));
-		set("process_open_fds", 81);
-		set("process_max_fds", 100);
 		assertThat(this.warnings.check()).containsExactly("The alarm NOSPACE is active",
 				"The store uses 96% of its quota",
-				"Only 25% of the store is live data. 'etcdctl defrag' frees the rest",
-				"The process uses 81 of its 100 file descriptors");
+				"Only 25% of the store is live data. 'etcdctl defrag' frees the rest");
+	}
+
+	@Test
+	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no limit of file descriptors")
+	void fileDescriptorsRunOut() {
+		set("process_open_fds", 81);
+		set("process_max_fds", 100);
+		assertThat(this.warnings.check()).containsExactly("The process uses 81 of its 100 file descriptors");
 	}
 
 	private static MetricSample bucket(String bound, double count) {

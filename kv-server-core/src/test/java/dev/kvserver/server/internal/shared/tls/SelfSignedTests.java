@@ -21,6 +21,8 @@ import io.netty.pkitesting.X509Bundle;
 import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.operator.jcajce.JcaContentVerifierProviderBuilder;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -76,7 +78,7 @@ class SelfSignedTests {
 	}
 
 	@Test
-	void theFilesAreOnlyReadableByTheOwnerAndReused() throws Exception {
+	void theFilesAreReused() throws Exception {
 		Path folder = this.directory.resolve("fixtures").resolve("client");
 		X509Certificate certificate = certificateOf(new SelfSigned(folder, HOSTS).load());
 		assertThat(Files.readString(folder.resolve("cert.pem"))).startsWith("-----BEGIN CERTIFICATE-----\n");
@@ -84,10 +86,17 @@ class SelfSignedTests {
 		assertThat(CertificateFactory.getInstance("X.509")
 			.generateCertificate(new ByteArrayInputStream(Files.readAllBytes(folder.resolve("cert.pem")))))
 			.isEqualTo(certificate);
+		assertThat(certificateOf(new SelfSigned(folder, Set.of("other")).load())).isEqualTo(certificate);
+	}
+
+	@Test
+	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no POSIX permissions")
+	void theFilesAreOnlyReadableByTheOwner() throws Exception {
+		Path folder = this.directory.resolve("client");
+		new SelfSigned(folder, HOSTS).load();
 		assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve("key.pem"))))
 			.isEqualTo("rw-------");
 		assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder))).isEqualTo("rwx------");
-		assertThat(certificateOf(new SelfSigned(folder, Set.of("other")).load())).isEqualTo(certificate);
 	}
 
 	@Test

@@ -16,6 +16,8 @@ import dev.kvserver.server.internal.store.storage.SimulatedCrash;
 import dev.kvserver.server.internal.store.storage.SimulatedDisk;
 import dev.kvserver.server.options.ClusterOptions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -166,6 +168,7 @@ class DataDirectoryTests {
 	}
 
 	@Test
+	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no POSIX permissions")
 	void directoriesAndFilesAreForTheOwnerOnly(@TempDir Path parent) throws Exception {
 		Path directory = parent.resolve("a").resolve("b");
 		try (DataDirectory data = DataDirectory.open(new FileDisk(), directory, null, IDENTITY, Build.CURRENT)) {

@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.store.storage;
 
 import java.io.IOException;
+import java.net.URISyntaxException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import static java.util.Objects.requireNonNull;
@@ -28,7 +30,9 @@ class LockFilesTests {
 	@Test
 	void refusalWithinThisProcessDoesNotReleaseTheLock() throws Exception {
 		Path file = this.directory.resolve("LOCK");
-		Path link = Files.createSymbolicLink(this.directory.resolve("link"), this.directory);
+		// On Windows, symbolic links need a privilege.
+		Path link = OS.WINDOWS.isCurrentOs() ? this.directory.resolve(".")
+				: Files.createSymbolicLink(this.directory.resolve("link"), this.directory);
 		try (Disk.Lock lock = this.disk.tryLock(file)) {
 			assertThat(lock).isNotNull();
 			assertThat(this.disk.tryLock(file)).isNull();
@@ -41,7 +45,7 @@ class LockFilesTests {
 		}
 	}
 
-	private static boolean isLockedForOthers(Path file) throws IOException, InterruptedException {
+	private static boolean isLockedForOthers(Path file) throws Exception {
 		Process other = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
 				location(), Other.class.getName(), file.toString())
 			.inheritIO()
@@ -51,8 +55,8 @@ class LockFilesTests {
 		return other.exitValue() == HELD;
 	}
 
-	private static String location() {
-		return Path.of(requireNonNull(Other.class.getResource("/")).getPath()).toString();
+	private static String location() throws URISyntaxException {
+		return Path.of(requireNonNull(Other.class.getResource("/")).toURI()).toString();
 	}
 
 	/** The main class of another process that tries to take the lock. */

@@ -94,7 +94,8 @@ class RocksStorageTests extends StorageContractTests {
 	private Path copyOf(Path source, String name) throws IOException {
 		Path copy = Files.createDirectory(this.directory.resolve(name));
 		try (var files = Files.list(source)) {
-			for (Path file : files.toList()) {
+			// Windows cannot read a locked file.
+			for (Path file : files.filter((each) -> !each.endsWith("LOCK")).toList()) {
 				Files.copy(file, copy.resolve(file.getFileName()));
 			}
 		}

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -226,6 +228,7 @@ class TlsClientCertificateTests {
 	@ParameterizedTest
 	@EnumSource(TlsProvider.class)
 	@Tag("integration")
+	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no mkfifo")
 	void whileTheListIsReadForOneClientOthersAreServed(TlsProvider provider) throws Exception {
 		Path pipe = this.directory.resolve("pipe");
 		assumeTrue(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor() == 0);
@@ -263,6 +266,7 @@ class TlsClientCertificateTests {
 
 	@Test
 	@Tag("integration")
+	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no mkfifo")
 	void connectionsAreRefusedIfTheListCannotBeReadInTime() throws Exception {
 		Path pipe = this.directory.resolve("pipe");
 		assumeTrue(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor() == 0);
