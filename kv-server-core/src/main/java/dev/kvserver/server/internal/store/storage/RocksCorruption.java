@@ -47,9 +47,17 @@ final class RocksCorruption {
 	private static boolean isDamage(RocksDBException ex) {
 		Status status = ex.getStatus();
 		String text = String.valueOf(ex.getMessage());
-		return (status != null && status.getCode() == Status.Code.Corruption)
+		return (status != null && (status.getCode() == Status.Code.Corruption || isPathNotFound(status)))
 				|| text.contains("No such file or directory")
 				|| (text.contains("While pread") && text.contains("Input/output error"));
+	}
+
+	/**
+	 * Windows has other texts, in the user's language. RocksDB's Java API has no name for
+	 * this subcode, and the other I/O errors without one belong to unused features.
+	 */
+	private static boolean isPathNotFound(Status status) {
+		return status.getCode() == Status.Code.IOError && status.getSubCode() == Status.SubCode.Undefined;
 	}
 
 	/** Marks the store and notifies the listener. Returns the exception to throw. */
