@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.store.auth;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Locale;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
@@ -39,7 +40,7 @@ public final class Passwords {
 	 */
 	public Passwords(int cost, byte[] secret) {
 		this.cost = cost;
-		this.dummyHash = ByteString.copyFromUtf8("$2a$%02d$%s".formatted(cost, ZEROS));
+		this.dummyHash = ByteString.copyFromUtf8(String.format(Locale.ROOT, "$2a$%02d$%s", cost, ZEROS));
 		this.checked = new PasswordCache(secret);
 	}
 

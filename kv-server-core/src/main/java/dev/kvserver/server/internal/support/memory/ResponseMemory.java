@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.support.memory;
 
+import java.util.Locale;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import org.jspecify.annotations.Nullable;
@@ -61,10 +63,10 @@ public final class ResponseMemory {
 	 * @return the error
 	 */
 	public static EtcdException tooLarge(long bytes, long bytesMax) {
-		return EtcdError.RESPONSE_TOO_LARGE.exception(("kvserver: the request would take %.1f MB of memory, more than"
-				+ " the %.1f MB for all requests; read less at a time with a limit, or use RangeStream; delete smaller"
-				+ " ranges")
-			.formatted(megabytes(bytes), megabytes(bytesMax)));
+		return EtcdError.RESPONSE_TOO_LARGE.exception(String.format(Locale.ROOT,
+				"kvserver: the request would take %.1f MB of memory, more than the %.1f MB for all requests; "
+						+ "read less at a time with a limit, or use RangeStream; delete smaller ranges",
+				megabytes(bytes), megabytes(bytesMax)));
 	}
 
 	private static double megabytes(long bytes) {
