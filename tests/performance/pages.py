@@ -98,6 +98,7 @@ def draw_group(plot, heading, rows):
     plot.axvline(1, color='black', linewidth=1)
 
 
-def set_in_readme(name, ours, etcd=None, redis=None):
-    Page('README.md').set('Beside etcd and Redis', name,
-                          [digits(rate, 2) if rate else 'not measured' for rate in (ours, etcd, redis)])
+def set_in_summary(name, ours, etcd=None, redis=None):
+    page = Page('docs/start/alternatives.md')
+    page.set('Beside etcd and Redis', name,
+             [digits(rate, 2) if rate else 'not measured' for rate in (ours, etcd, redis)])

@@ -1,4 +1,4 @@
-"""Measures the rows beside etcd in docs/reference/performance.md, and writes them, their plot and README.md's row."""
+"""Measures the rows beside etcd in docs/reference/performance.md, and writes them, their plot and the summary."""
 import os
 import re
 import sys
@@ -11,7 +11,7 @@ import rounds
 from common import COMMAND, ETCD, GO, ONE_KEY, PUT, build_command, field, grpc, load, medians, megabytes, output
 from database import KILOBYTE, Postgres
 from members import Cluster
-from pages import Page, duration, factor, rate_cells, set_in_readme, version
+from pages import Page, duration, factor, rate_cells, set_in_summary, version
 from rounds import Side, take_turns
 from single import Checked, Server, Watched, with_flags
 
@@ -84,7 +84,7 @@ def cluster(stack, given):
             ours, etcd, warm = take_turns(sides, given)
             PAGE.set('Three members', name, rate_cells(ours, etcd, warm))
             if name == 'Put through the leader':
-                set_in_readme('Puts a second', ours[0], etcd=etcd[0])
+                set_in_summary('Puts a second', ours[0], etcd=etcd[0])
 
 
 class WithDatabase(Side):

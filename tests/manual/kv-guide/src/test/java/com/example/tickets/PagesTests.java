@@ -34,9 +34,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 @AutoConfigureTestKv
 class PagesTests {
 
-	/** Begins an example, unless it is for kv-test, which kv-test-projects runs. */
-	private static final String OF_STARTER = "```java\n(?!import dev.kvserver.test.)";
-
 	private static final Path MODULE = Path.of(System.getProperty("basedir", "."));
 
 	private static List<MatchResult> find(String page, String regex) throws IOException {
@@ -46,8 +43,8 @@ class PagesTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "docs/start/guide.md", "README.md" })
 	void codeIsThatOfThisModule(String page) throws IOException {
-		List<MatchResult> blocks = find(page, "(?s)" + OF_STARTER + "(.*?class (\\w+) .*?)```");
-		assertThat(blocks).hasSameSizeAs(find(page, OF_STARTER)).isNotEmpty();
+		List<MatchResult> blocks = find(page, "(?s)```java\n(.*?class (\\w+) .*?)```");
+		assertThat(blocks).hasSameSizeAs(find(page, "```java")).isNotEmpty();
 		for (MatchResult block : blocks) {
 			assertThat(MODULE.resolve("src/test/java/com/example/tickets/" + block.group(2) + ".java")).content()
 				.endsWith(block.group(1));

@@ -22,7 +22,7 @@ class PagesTests {
 			"../boot-3.5/src/test/java/com/example/boot/ShopTests.java");
 
 	@ParameterizedTest
-	@ValueSource(strings = { "README.md", "docs/develop/kv-test.md", "docs/migrate/test-containers.md" })
+	@ValueSource(strings = { "docs/develop/kv-test.md", "docs/migrate/test-containers.md" })
 	void eachExampleIsPartOfATest(String page) throws IOException {
 		StringBuilder tests = new StringBuilder();
 		for (String source : SOURCES) {
