@@ -62,10 +62,11 @@ public final class Ports {
 
 	/**
 	 * Reserves 254 loopback addresses until this JVM ends, for servers with fixed ports.
-	 * Needs Linux.
+	 * On macOS, this skips the test.
 	 * @return their common beginning, such as {@code 127.40.7.}
 	 */
 	public static String reserveNetwork() {
+		Platform.assumeLoopbackNetwork();
 		int unique = reserve();
 		return "127." + (unique / 256) + "." + (unique % 256) + ".";
 	}

@@ -30,6 +30,7 @@ import dev.kvserver.server.tls.CapturedLog;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TestCertificates;
 import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.testing.Platform;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -38,7 +39,6 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.unix.DomainSocketAddress;
@@ -51,7 +51,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * Several sockets of a port: for HTTP only, for metrics only, and unix sockets.
@@ -250,7 +249,7 @@ class ListenersTests {
 
 	@Test
 	void unixSocketsServeGrpcAndHttpAndAreDeletedOnClose() throws IOException {
-		assumeTrue(Epoll.isAvailable());
+		Platform.assumeEpoll();
 		Path file = this.directory.resolve("kv.sock");
 		try (OpenPort server = new OpenPort((options) -> options.addresses(List.of())
 			.more(Serves.ALL, List.of(UnixDomainSocketAddress.of(file))))) {
@@ -297,7 +296,7 @@ class ListenersTests {
 
 	@Test
 	void aSocketLeftBehindIsReplacedButNoOtherFile() throws IOException {
-		assumeTrue(Epoll.isAvailable());
+		Platform.assumeEpoll();
 		Path stale = this.directory.resolve("stale.sock");
 		try (ServerSocketChannel killed = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
 			killed.bind(UnixDomainSocketAddress.of(stale));

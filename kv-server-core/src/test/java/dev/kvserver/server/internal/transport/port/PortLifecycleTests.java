@@ -21,6 +21,8 @@ import dev.kvserver.server.failure.PortException;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.PortTransport;
+import dev.kvserver.testing.Platform;
+import dev.kvserver.testing.Ports;
 import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -57,6 +59,9 @@ class PortLifecycleTests {
 	@ParameterizedTest
 	@EnumSource(PortTransport.class)
 	void everyTransportServes(PortTransport transport) throws IOException {
+		if (transport == PortTransport.EPOLL) {
+			Platform.assumeEpoll();
+		}
 		this.server.close();
 		this.server = new OpenPort((options) -> options.transport(transport).eventLoopThreads(1));
 		try (RawConnection http = this.server.connect(); RawHttp2 grpc = new RawHttp2(this.server.port.port())) {
@@ -69,16 +74,15 @@ class PortLifecycleTests {
 	@Test
 	void severalAddressesAreServedAndListedInOrder() throws IOException {
 		this.server.close();
-		this.server = new OpenPort(
-				(options) -> options.addresses(List.of(new InetSocketAddress("127.0.0.2", 0), OpenPort.loopback())));
-		List<InetSocketAddress> addresses = this.server.port.addresses()
-			.stream()
-			.map(InetSocketAddress.class::cast)
-			.toList();
-		assertThat(addresses).extracting(InetSocketAddress::getHostString).containsExactly("127.0.0.2", "127.0.0.1");
+		List<InetSocketAddress> addresses = List.of(new InetSocketAddress("127.0.0.1", Ports.reserve()),
+				new InetSocketAddress("127.0.0.1", Ports.reserve()));
+		this.server = new OpenPort((options) -> options.addresses(addresses));
+		assertThat(this.server.port.addresses()).isEqualTo(addresses);
 		assertThat(this.server.port.port()).isEqualTo(addresses.get(0).getPort());
-		try (RawConnection client = new RawConnection(addresses.get(1).getPort())) {
-			assertThat(client.send(GET_VERSION).readResponse().status()).isEqualTo(200);
+		for (InetSocketAddress address : addresses) {
+			try (RawConnection client = new RawConnection(address.getPort())) {
+				assertThat(client.send(GET_VERSION).readResponse().status()).isEqualTo(200);
+			}
 		}
 	}
 

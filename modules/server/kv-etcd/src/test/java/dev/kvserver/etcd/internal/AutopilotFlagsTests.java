@@ -138,11 +138,12 @@ class AutopilotFlagsTests {
 	}
 
 	private Call call(String arguments) throws IOException {
-		return Call.of(this.directory, (arguments + " --data-dir=" + this.directory.resolve("data")).split(" "));
+		return Call.of(this.directory,
+				(arguments + " --data-dir=" + this.directory.resolve("data")).split(Call.BETWEEN_FLAGS));
 	}
 
 	private KvServerOptions options(String arguments, Map<String, String> environment) throws Exception {
-		FlagValues values = CommandArguments.parse(List.of(arguments.split(" ")), environment).values();
+		FlagValues values = CommandArguments.parse(List.of(arguments.split(Call.BETWEEN_FLAGS)), environment).values();
 		EnvironmentVariables.read(environment, values);
 		return options(values);
 	}

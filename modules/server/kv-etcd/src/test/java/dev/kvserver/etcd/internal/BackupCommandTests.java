@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.backup.BackupKeys;
@@ -179,8 +180,10 @@ class BackupCommandTests {
 	}
 
 	private Call call(String arguments) throws IOException {
-		String line = "backup " + arguments.replace("@/", this.directory + "/").replace("~/", source + "/");
-		return Call.of(this.directory, variables, line.split(" "));
+		String[] words = Stream.of(("backup " + arguments).split(" "))
+			.map((word) -> word.replace("@/", this.directory + "/").replace("~/", source + "/"))
+			.toArray(String[]::new);
+		return Call.of(this.directory, variables, words);
 	}
 
 }

@@ -73,7 +73,8 @@ class BackupFlagsTests {
 	void aMistakeFailsTheStart(String arguments, String message) throws IOException {
 		Path data = this.directory.resolve("data");
 		Call call = Call.of(this.directory,
-				(arguments.replace("+", "--backup-location=file:" + data) + " --data-dir=" + data).split(" "));
+				(arguments.replace("+", "--backup-location=file:" + data) + " --data-dir=" + data)
+					.split(Call.BETWEEN_FLAGS));
 		assertThat(call.code()).isPositive();
 		assertThat(call.err() + call.end()).contains(message);
 		assertThat(data).doesNotExist();

@@ -20,6 +20,9 @@ import java.util.Map;
  */
 record Call(int code, String out, String err, List<String> log) {
 
+	/** Matches the spaces between flags, but not those in a path. */
+	static final String BETWEEN_FLAGS = " (?=--)";
+
 	private static final String LOG = "call.log";
 
 	static Call of(Path directory, String... arguments) throws IOException {

@@ -24,13 +24,11 @@ import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.etcd.internal.log.LogOutputs;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.flags.FlagException;
-import io.netty.channel.epoll.Epoll;
+import dev.kvserver.testing.Platform;
 import io.netty.channel.unix.DomainSocketAddress;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -79,9 +77,8 @@ class ServerProcessTests {
 	}
 
 	@Test
-	@EnabledOnOs(OS.LINUX)
 	void systemdIsNotifiedWhenTheServerIsReady() throws FlagException, FatalException, IOException {
-		assertThat(Epoll.isAvailable()).isTrue();
+		Platform.assumeEpoll();
 		Path file = this.directory.resolve("notify");
 		ByteBuffer notice = ByteBuffer.allocateDirect(64);
 		io.netty.channel.unix.Socket systemd = io.netty.channel.unix.Socket.newSocketDomainDgram();
