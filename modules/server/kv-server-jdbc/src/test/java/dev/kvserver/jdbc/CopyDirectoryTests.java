@@ -18,8 +18,6 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -250,7 +248,6 @@ class CopyDirectoryTests extends OnPostgres {
 	}
 
 	@Test
-	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Symbolic links need a privilege")
 	void directoryOfARunningInstanceIsRefusedAlsoThroughALink() throws IOException {
 		KvServer first = withCopy("a");
 		Files.createSymbolicLink(this.directory.resolve("link"), this.directory.resolve("a"));
@@ -261,7 +258,6 @@ class CopyDirectoryTests extends OnPostgres {
 	}
 
 	@Test
-	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Symbolic links need a privilege")
 	void remainsOfACrashAreDeletedWithoutFollowingLinks() throws IOException {
 		Path lost = createFile("a/lost+found/1");
 		try (KvServer first = withCopy("a")) {
