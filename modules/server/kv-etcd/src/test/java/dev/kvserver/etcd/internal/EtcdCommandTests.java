@@ -116,7 +116,7 @@ class EtcdCommandTests {
 	@Test
 	void fileReplacesFlagsAndVariables() throws IOException {
 		Path file = this.directory.resolve("etcd.yml");
-		Files.writeString(file, "log-outputs: [\"" + this.directory.resolve("call.log") + "\"]\nname: m1\n"
+		Files.writeString(file, "log-outputs: ['" + this.directory.resolve("call.log") + "']\nname: m1\n"
 				+ "election-timeout: 1\n# a comment\nunheard-of: 1\nmax-snapshots: 4\n");
 		Call call = Call.of(this.directory, Map.of("ETCD_HEARTBEAT_INTERVAL", "0"), "--config-file=" + file,
 				"--election-timeout=2");

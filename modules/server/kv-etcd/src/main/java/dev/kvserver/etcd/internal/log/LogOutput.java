@@ -14,4 +14,8 @@ interface LogOutput {
 	 */
 	void write(LogLevel level, byte[] line) throws IOException;
 
+	/** Closes the file, if this output has opened one. */
+	default void close() throws IOException {
+	}
+
 }

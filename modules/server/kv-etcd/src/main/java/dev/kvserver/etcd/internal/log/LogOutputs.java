@@ -113,7 +113,19 @@ public final class LogOutputs {
 			}
 			OutputStream file = Files.newOutputStream(Path.of(name), StandardOpenOption.CREATE,
 					StandardOpenOption.APPEND);
-			return (level, line) -> file.write(line);
+			return new LogOutput() {
+
+				@Override
+				public void write(LogLevel level, byte[] line) throws IOException {
+					file.write(line);
+				}
+
+				@Override
+				public void close() throws IOException {
+					file.close();
+				}
+
+			};
 		}
 		catch (IOException ex) {
 			throw new FlagException("open sink " + GoText.quote(name) + ": " + GoFiles.cannotOpen(name, ex));

@@ -44,7 +44,7 @@ public final class ProcessLog {
 	}
 
 	/**
-	 * Configures the log.
+	 * Configures the log, and closes its previous outputs.
 	 * @param nextLevel the lowest level
 	 * @param nextFormat the format of lines
 	 * @param nextOutputs the outputs
@@ -52,6 +52,14 @@ public final class ProcessLog {
 	static synchronized void configure(LogLevel nextLevel, LogFormat nextFormat, List<LogOutput> nextOutputs) {
 		level = nextLevel;
 		format = nextFormat;
+		for (LogOutput replaced : outputs) {
+			try {
+				replaced.close();
+			}
+			catch (IOException ex) {
+				// It has no buffer, so no line is lost.
+			}
+		}
 		outputs = List.copyOf(nextOutputs);
 	}
 

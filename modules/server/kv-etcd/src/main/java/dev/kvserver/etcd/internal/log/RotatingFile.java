@@ -16,10 +16,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 
+import dev.kvserver.api.internal.DaemonThreads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
-
-import dev.kvserver.api.internal.DaemonThreads;
 
 /**
  * A file that is renamed when it is full, as in etcd: {@code etcd.log} becomes
@@ -70,6 +69,13 @@ final class RotatingFile implements LogOutput {
 		}
 		current.write(line);
 		this.size += line.length;
+	}
+
+	@Override
+	public void close() throws IOException {
+		if (this.stream != null) {
+			this.stream.close();
+		}
 	}
 
 	private OutputStream rotate(@Nullable OutputStream full) throws IOException {

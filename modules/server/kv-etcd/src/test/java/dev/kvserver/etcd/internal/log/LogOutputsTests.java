@@ -85,6 +85,7 @@ class LogOutputsTests {
 		for (int i = 0; i < 5; i++) {
 			file.write(LogLevel.INFO, ("line " + i + "..\n").getBytes(StandardCharsets.UTF_8));
 		}
+		file.close();
 		assertThat(log).hasContent("line 4..");
 		try (Stream<Path> files = Files.list(this.directory)) {
 			assertThat(files).hasSize(3)
@@ -99,6 +100,7 @@ class LogOutputsTests {
 		for (int i = 0; i < 3; i++) {
 			file.write(LogLevel.INFO, ("line " + i + "..\n").getBytes(StandardCharsets.UTF_8));
 		}
+		file.close();
 		await().untilAsserted(() -> assertThat(names()).matches("etcd-[\\dT.-]+\\.log\\.gz etcd\\.log"));
 		assertThat(log).hasContent("line 2..");
 	}
