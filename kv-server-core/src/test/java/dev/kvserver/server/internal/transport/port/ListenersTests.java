@@ -44,6 +44,8 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -234,6 +236,7 @@ class ListenersTests {
 
 	@ParameterizedTest
 	@EnumSource(value = PortTransport.class, names = { "AUTO", "NIO" })
+	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no SO_REUSEPORT")
 	void addressesMayBeShared(PortTransport transport) throws IOException {
 		try (OpenPort first = new OpenPort((options) -> options.reusePort(true).transport(transport))) {
 			List<InetSocketAddress> same = List.of((InetSocketAddress) first.port.addresses().get(0));

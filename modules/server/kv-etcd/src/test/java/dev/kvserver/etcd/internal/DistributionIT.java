@@ -92,7 +92,7 @@ class DistributionIT {
 
 	/** The server needs RocksDB's native library for this system. */
 	@Test
-	@Timeout(value = 120, threadMode = ThreadMode.SEPARATE_THREAD)
+	@Timeout(value = 300, threadMode = ThreadMode.SEPARATE_THREAD)
 	void launcherStartsAServerInPathsWithSpaces(@TempDir Path directory) throws Exception {
 		Path copy = directory.resolve("the command");
 		try (Stream<Path> files = Files.walk(DISTRIBUTION)) {

@@ -18,8 +18,11 @@ import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
 import dev.kvserver.spring.boot.server.autoconfigure.RemoteServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -101,7 +104,7 @@ class EmbeddedImportTests {
 	}
 
 	@Test
-	void storeBeanMaySpellTheDirectoryOfTheImportDifferently(@TempDir Path directory) {
+	void storeBeanMaySpellTheDirectoryOfTheImportDifferently(@TempDir(factory = InTarget.class) Path directory) {
 		Path relative = Path.of("").toAbsolutePath().relativize(directory);
 		try (ConfigurableApplicationContext context = ImportingApplication.run(IMPORT,
 				"spring.main.sources=" + OwnStore.class.getName(), "own=" + directory,
@@ -257,6 +260,16 @@ class EmbeddedImportTests {
 		@Override
 		public void customize(KvServerOptions.Builder options) {
 			options.name("customized");
+		}
+
+	}
+
+	/** On Windows, no relative path leads to a directory on another drive. */
+	static class InTarget implements TempDirFactory {
+
+		@Override
+		public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext context) throws IOException {
+			return Files.createTempDirectory(Path.of("target").toAbsolutePath(), "junit");
 		}
 
 	}

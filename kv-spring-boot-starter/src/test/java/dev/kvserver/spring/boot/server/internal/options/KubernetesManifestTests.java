@@ -83,7 +83,8 @@ class KubernetesManifestTests {
 		Map<String, Object> set = requireNonNull(this.specs.get("StatefulSet"));
 		Map<String, Object> container = get(set, "template", "spec", "containers", 0);
 		assertThat(container).doesNotContainKeys("args", "command");
-		assertThat(PodDefaults.VOLUME).hasToString(get(container, "volumeMounts", 0, "mountPath"));
+		String mountPath = get(container, "volumeMounts", 0, "mountPath");
+		assertThat(PodDefaults.VOLUME).isEqualTo(Path.of(mountPath));
 		int replicas = get(set, "replicas");
 		String service = get(set, "serviceName");
 		List<String> pods = IntStream.range(0, replicas).mapToObj((pod) -> "app-" + pod).toList();
