@@ -107,15 +107,14 @@ class IsolationDefaultsTests {
 	@Nested
 	@SpringBootTest(classes = Application.class,
 			properties = { "spring.config.name=fixed", "kv.server.store.data-dir=target/of-the-test",
-					"kv.backup.location=file:target/backups-of-the-test",
-					"kv.server.listen.addresses=127.0.0.1:0,localhost:0" })
+					"kv.backup.location=file:target/backups-of-the-test", "kv.server.listen.addresses=localhost:0" })
 	class Otherwise {
 
 		@Test
 		void propertiesOfTheTestApply(@Autowired KvServer server) {
 			assertThat(server.options().store().dataDirectory()).isEqualTo(Path.of("target/of-the-test"));
 			assertThat(server.backupStatus()).isNotNull();
-			assertThat(server.addresses()).hasSize(2);
+			assertThat(server.addresses().get(0).getHostString()).isEqualTo("localhost");
 		}
 
 	}
