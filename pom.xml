@@ -82,6 +82,7 @@
 		<nullaway.version>0.14.4</nullaway.version>
 		<opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
 		<prometheus-scraper.version>0.23.0.Final</prometheus-scraper.version>
+		<protobuf-maven-plugin.version>5.1.12</protobuf-maven-plugin.version>
 		<rocksdb.version>11.14.0</rocksdb.version>
 		<shedlock.version>7.12.0</shedlock.version>
 		<!-- The last published version. It works with later versions of ShedLock. -->

@@ -13,7 +13,6 @@
 	<properties>
 		<!-- The generated classes need this version of protobuf-java or a later one. It is not the newest, so that more applications can use them. Libraries in kv-api names it. -->
 		<protobuf-java.version>4.34.2</protobuf-java.version>
-		<protobuf-maven-plugin.version>5.1.12</protobuf-maven-plugin.version>
 	</properties>
 
 	<dependencies>
