@@ -85,8 +85,8 @@ jobs:
             ~/.m2
             ~/.cache/go-build
             ~/go/pkg/mod
-          key: libraries-${{ hashFiles('**/pom.xml', '**/go.sum') }}
-          restore-keys: libraries-
+          key: ${{ matrix.stage }}-${{ hashFiles('**/pom.xml', '**/go.sum') }}
+          restore-keys: ${{ matrix.stage }}-
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run ${{ matrix.stage }}
       - uses: actions/upload-artifact@v6
