@@ -320,6 +320,10 @@
 					<artifactId>maven-surefire-plugin</artifactId>
 					<configuration>
 						<trimStackTrace>false</trimStackTrace>
+						<environmentVariables>
+							<!-- Tests expect texts such as "Address already in use", which Linux would translate. -->
+							<LANGUAGE>C</LANGUAGE>
+						</environmentVariables>
 						<systemPropertyVariables>
 							<!-- For FailureOutput of kv-test-support. -->
 							<junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 
 import dev.kvserver.server.failure.StorageException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 /** Each way of using damaged files reports the damage. */
 class RocksCorruptionTests {
@@ -74,6 +76,8 @@ class RocksCorruptionTests {
 	@CsvSource({ ".sst,delete", ".sst,shorten", "MANIFEST,delete", "MANIFEST,shorten", "MANIFEST,change",
 			"MANIFEST,blank", "OPTIONS,delete" })
 	void damagedFilesAreNotSaved(String name, String damage) throws IOException {
+		boolean deletesOpenFile = damage.equals("delete") && !name.equals("OPTIONS");
+		assumeFalse(deletesOpenFile && OS.WINDOWS.isCurrentOs(), "Windows can keep a deleted file until it is closed");
 		try (Storage storage = openFilled()) {
 			Path file = largest(name);
 			byte[] content = Files.readAllBytes(file);

@@ -111,7 +111,7 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 
 	private static String actionOtherwise() {
 		return "Set " + ADDRESSES + " to an address of this machine, or '*' for all interfaces, "
-				+ "and to a port that this user may open. "
+				+ "and to a free port that this user may open. "
 				+ "The transport 'kv.server.grpc.transport=auto' is supported on every machine.";
 	}
 
