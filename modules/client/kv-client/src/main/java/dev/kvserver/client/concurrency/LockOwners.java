@@ -17,11 +17,15 @@ import org.slf4j.LoggerFactory;
 /**
  * The locks that threads hold through a {@link ThreadBoundLock}. Those of a thread that
  * has ended are released, since no other thread can do that, and their leases would be
- * renewed as long as the process runs. Thread-safe.
+ * renewed as long as the process runs. A lock with a time to live need not be unlocked,
+ * and is left to its timer. Thread-safe.
  */
 final class LockOwners {
 
 	static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+	/** How many expired locks are kept, so that a late unlock can report the loss. */
+	private static final int EXPIRED_MAX = 1_000;
 
 	private static final Logger logger = LoggerFactory.getLogger(LockOwners.class);
 
@@ -48,23 +52,26 @@ final class LockOwners {
 		return held;
 	}
 
-	/** See {@link KvLocks#expireAfter}. */
+	/** See {@link ThreadBoundLock#expireAfter}. */
 	boolean expireAfter(String name, @Nullable Duration time) {
 		ReentrantOwnership held = require(name);
-		if (!held.expiry().cancel(false) || !held.ownership().isHeld()) {
+		if (!held.keep()) {
 			return false;
 		}
-		CompletableFuture<Void> expiry = new CompletableFuture<>();
-		put(name, new ReentrantOwnership(held.ownership(), held.times(), expiry));
-		if (time != null) {
-			Runnable cancel = this.timer.schedule(() -> {
-				if (expiry.complete(null)) {
-					held.ownership().close();
-				}
-			}, time);
-			Futures.onDone(expiry, (expired, cancelled) -> cancel.run());
-		}
+		put(name, new ReentrantOwnership(held.ownership(), held.times(),
+				(time != null) ? closeAfter(held.ownership(), time) : null));
 		return true;
+	}
+
+	private CompletableFuture<Void> closeAfter(KvOwnership ownership, Duration time) {
+		CompletableFuture<Void> expiry = new CompletableFuture<>();
+		Runnable cancel = this.timer.schedule(() -> {
+			if (expiry.complete(null)) {
+				ownership.close();
+			}
+		}, time);
+		Futures.onDone(expiry, (expired, cancelled) -> cancel.run());
+		return expiry;
 	}
 
 	void put(String name, ReentrantOwnership owned) {
@@ -93,12 +100,21 @@ final class LockOwners {
 
 	private void check() {
 		this.checkScheduled.set(false);
+		int expired = 0;
 		for (Owner owner : List.copyOf(this.locks.keySet())) {
-			ReentrantOwnership abandoned = owner.thread().isAlive() ? null : this.locks.remove(owner);
-			if (abandoned != null) {
+			// In this order, the lock is read after the last change by its thread.
+			boolean ended = !owner.thread().isAlive();
+			ReentrantOwnership lock = this.locks.get(owner);
+			if (lock == null) {
+				continue;
+			}
+			if (ended || (lock.hasExpired() && ++expired > EXPIRED_MAX)) {
+				this.locks.remove(owner, lock);
+			}
+			if (ended && lock.expiry() == null) {
 				logger.warn("The lock '{}' is released, since its thread '{}' has ended without unlocking it",
 						owner.name(), owner.thread().getName());
-				abandoned.ownership().close();
+				lock.ownership().close();
 			}
 		}
 		checkLater();
@@ -112,12 +128,19 @@ final class LockOwners {
 	 *
 	 * @param ownership the lock
 	 * @param times how often it was acquired and not released, from 1
-	 * @param expiry completes when the lock has expired; cancelling it prevents that
+	 * @param expiry completes when the lock has expired; cancelling it prevents that. It
+	 * is {@code null} without a time to live
 	 */
-	record ReentrantOwnership(KvOwnership ownership, int times, CompletableFuture<Void> expiry) {
+	record ReentrantOwnership(KvOwnership ownership, int times, @Nullable CompletableFuture<Void> expiry) {
 
-		ReentrantOwnership plus(int more) {
-			return new ReentrantOwnership(this.ownership, this.times + more, this.expiry);
+		/** Stops the timer, and returns whether the lock is still held. */
+		boolean keep() {
+			return (this.expiry == null || this.expiry.cancel(false)) && this.ownership.isHeld();
+		}
+
+		/** Whether the lock had a time to live, and has ended for any reason. */
+		boolean hasExpired() {
+			return this.expiry != null && !this.ownership.isHeld();
 		}
 
 	}

@@ -2,7 +2,6 @@ package dev.kvserver.client.concurrency;
 
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 
@@ -33,26 +32,30 @@ final class ThreadBoundLock implements ExpiringLock {
 
 	/**
 	 * Acquires the lock once more if the thread already holds it; returns whether it
-	 * does.
+	 * does. That ends its time to live. A lock that had one and is over counts as
+	 * released.
 	 */
 	private boolean reenter() {
 		ReentrantOwnership held = this.owners.get(this.name);
 		if (held == null) {
 			return false;
 		}
-		if (!held.ownership().isHeld()) {
+		if (held.keep()) {
+			this.owners.put(this.name, new ReentrantOwnership(held.ownership(), held.times() + 1, null));
+			return true;
+		}
+		if (held.expiry() == null) {
 			throw new ConcurrentModificationException(
 					"The lock '" + this.name + "' was lost, and this thread has not released it yet");
 		}
-		this.owners.put(this.name, held.plus(1));
-		return true;
+		return false;
 	}
 
 	private boolean own(@Nullable KvOwnership ownership) {
 		if (ownership == null) {
 			return false;
 		}
-		this.owners.put(this.name, new ReentrantOwnership(ownership, 1, new CompletableFuture<>()));
+		this.owners.put(this.name, new ReentrantOwnership(ownership, 1, null));
 		return true;
 	}
 
@@ -93,12 +96,12 @@ final class ThreadBoundLock implements ExpiringLock {
 	public void unlock() {
 		ReentrantOwnership held = this.owners.require(this.name);
 		if (held.times() > 1) {
-			this.owners.put(this.name, held.plus(-1));
+			this.owners.put(this.name, new ReentrantOwnership(held.ownership(), held.times() - 1, held.expiry()));
 			return;
 		}
 		this.owners.remove(this.name);
-		held.expiry().cancel(false);
-		if (!((OwnedKey) held.ownership()).release().join()) {
+		boolean kept = held.keep();
+		if (!((OwnedKey) held.ownership()).release().join() || !kept) {
 			throw new ConcurrentModificationException("The lock '" + this.name + "' was lost before it was released");
 		}
 	}

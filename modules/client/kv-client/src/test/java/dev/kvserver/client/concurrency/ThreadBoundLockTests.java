@@ -2,11 +2,13 @@ package dev.kvserver.client.concurrency;
 
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -18,12 +20,14 @@ import dev.kvserver.client.TestServer;
 import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.session.ExpiringLock;
+import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 /** The time limits of Java's {@link Lock}. */
 class ThreadBoundLockTests {
@@ -95,6 +99,57 @@ class ThreadBoundLockTests {
 		this.timer.advance(Duration.ofMillis(900));
 		this.thawed.complete(null);
 		assertThat(call).succeedsWithin(TIMEOUT).isEqualTo(true);
+	}
+
+	@Test
+	void lockWithATimeToLiveOutlastsItsThread() throws InterruptedException {
+		this.thawed.complete(null);
+		Thread thread = new Thread(() -> {
+			lockFor("a", Duration.ofSeconds(60));
+			assertThat(this.locks.lock("unlimited").tryLock()).isTrue();
+		});
+		thread.start();
+		thread.join();
+		this.timer.advance(Duration.ofSeconds(59));
+		assertThat(this.locks.acquireAsync("unlimited")).succeedsWithin(TIMEOUT);
+		assertThat(this.client.getAll("a/")).hasSize(1);
+		this.timer.advance(Duration.ofSeconds(1));
+		assertThat(this.locks.acquireAsync("a")).succeedsWithin(TIMEOUT);
+	}
+
+	@Test
+	void threadCompetesAnewForItsExpiredLock() throws InterruptedException {
+		this.thawed.complete(null);
+		lockFor("a", Duration.ofSeconds(1));
+		this.timer.advance(Duration.ofMillis(2500));
+		KvOwnership other = this.locks.acquire("a");
+		assertThat(this.lock.tryLock()).isFalse();
+		other.close();
+		assertThat(this.lock.tryLock(1, TimeUnit.MINUTES)).isTrue();
+		this.lock.unlock();
+		assertThat(this.client.getAll("a/")).isEmpty();
+		assertThatExceptionOfType(IllegalMonitorStateException.class).isThrownBy(this.lock::unlock);
+	}
+
+	@Test
+	void onlyAThousandExpiredLocksAreRemembered() {
+		this.thawed.complete(null);
+		List<String> names = IntStream.rangeClosed(0, 1_000).mapToObj(Integer::toString).toList();
+		for (String name : names) {
+			lockFor(name, Duration.ofMillis(1));
+			this.timer.advance(Duration.ofMillis(1));
+		}
+		this.timer.advance(LockOwners.CHECK_INTERVAL);
+		assertThat(names).map((name) -> catchThrowable(this.locks.lock(name)::unlock))
+			.filteredOn((failure) -> !(failure instanceof ConcurrentModificationException))
+			.singleElement()
+			.isInstanceOf(IllegalMonitorStateException.class);
+	}
+
+	private void lockFor(String name, Duration timeToLive) {
+		ExpiringLock expiring = (ExpiringLock) this.locks.lock(name);
+		assertThat(expiring.tryLock()).isTrue();
+		assertThat(expiring.expireAfter(timeToLive)).isTrue();
 	}
 
 	@Test

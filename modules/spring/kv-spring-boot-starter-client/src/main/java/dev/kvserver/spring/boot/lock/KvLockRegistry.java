@@ -24,8 +24,9 @@ import org.springframework.scheduling.TaskScheduler;
  * failure to acquire one is a {@link CannotAcquireLockException}. Thread-safe.
  * <p>
  * A lock is renewed as long as its thread holds it. If the last call that has acquired or
- * renewed it had a time to live, it is lost after that time. The locks of a process that
- * has died always end after the time to live of the {@link KvLocks}.
+ * renewed it had a time to live, it ends after that time, even if its thread ends
+ * earlier. It need not be unlocked. The locks of a process that has died always end after
+ * the time to live of the {@link KvLocks}.
  */
 public class KvLockRegistry implements ExpirableLockRegistry<DistributedLock>, RenewableLockRegistry<DistributedLock> {
 

@@ -89,9 +89,12 @@ class KvIntegrationAutoConfigurationTests {
 			KvClient client = context.getBean(KvClient.class);
 			await().until(() -> client.getAll("locks/a/").isEmpty());
 			assertThatIllegalStateException().isThrownBy(() -> registry.renewLock("a"));
-			assertThatExceptionOfType(CannotAcquireLockException.class).isThrownBy(lock::tryLock);
+			assertThat(lock.tryLock(Duration.ofMinutes(1), Duration.ofMillis(1))).isTrue();
+			await().until(() -> client.getAll("locks/a/").isEmpty());
 			assertThatExceptionOfType(ConcurrentModificationException.class).isThrownBy(lock::unlock);
 			renewing.obtain("renewed").unlock();
+			client.close();
+			assertThatExceptionOfType(CannotAcquireLockException.class).isThrownBy(lock::tryLock);
 		});
 	}
 
