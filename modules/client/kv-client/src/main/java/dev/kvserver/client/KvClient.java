@@ -22,6 +22,7 @@ import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.parts.Accessor;
 import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.internal.read.PagedRead;
+import dev.kvserver.client.internal.update.NestedWrites;
 import dev.kvserver.client.lease.KvLease;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.watch.KvEvent;
@@ -69,10 +70,13 @@ public final class KvClient implements AutoCloseable {
 
 	private final RequestTimeout timeouts;
 
+	private final NestedWrites nestedWrites;
+
 	KvClient(ClientParts parts, RequestTimeout timeouts) {
 		this.parts = parts;
 		this.store = parts.store();
 		this.timeouts = timeouts;
+		this.nestedWrites = parts.updates().nestedWrites();
 	}
 
 	/**
@@ -306,6 +310,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return etcd's response
 	 */
 	public CompletableFuture<TxnResponse> txnAsync(TxnRequest request) {
+		this.nestedWrites.checkWrites(request);
 		return this.timeouts.withTimeout(this.store.txn(request));
 	}
 
@@ -389,11 +394,13 @@ public final class KvClient implements AutoCloseable {
 	}
 
 	private CompletableFuture<Long> send(PutRequest request) {
+		this.nestedWrites.checkWrite(request.getKey());
 		return this.timeouts.withTimeout(this.store.put(request))
 			.thenApply((response) -> response.getHeader().getRevision());
 	}
 
 	private CompletableFuture<Long> send(DeleteRangeRequest request) {
+		this.nestedWrites.checkWrite(request.getKey(), request.getRangeEnd());
 		return this.timeouts.withTimeout(this.store.deleteRange(request)).thenApply(DeleteRangeResponse::getDeleted);
 	}
 

@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -31,6 +33,7 @@ import dev.kvserver.client.internal.read.StoreReader;
 import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.update.BufferedWrite;
 import dev.kvserver.client.internal.update.Change;
+import dev.kvserver.client.internal.update.NestedWrites;
 import dev.kvserver.client.internal.write.Expiry;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.Write;
@@ -78,6 +81,8 @@ public final class KvStm {
 
 	private final ClientScheduler scheduler;
 
+	private final NestedWrites nestedWrites;
+
 	/** The values that the conflict of the previous attempt has returned. */
 	private final Map<ByteString, RangeResponse> returned = new HashMap<>();
 
@@ -95,6 +100,9 @@ public final class KvStm {
 
 	private final Map<ByteString, BufferedWrite> writes = new LinkedHashMap<>();
 
+	/** The keys for which the function of an {@link #update} is running. */
+	private final Set<ByteString> updating = new HashSet<>();
+
 	private final List<KvOwnership> ownerships = new ArrayList<>();
 
 	/** The revision of the first read, or 0 before that read. */
@@ -111,6 +119,7 @@ public final class KvStm {
 		this.reader = parts.reader();
 		this.writer = parts.writer();
 		this.scheduler = parts.scheduler();
+		this.nestedWrites = parts.updates().nestedWrites();
 	}
 
 	/**
@@ -121,6 +130,9 @@ public final class KvStm {
 	 * again, for up to 30 seconds. So the function should have no side effects. It is not
 	 * called again after a failed request. After a timeout, the outcome of the
 	 * transaction is {@link KvException#isOutcomeUnknown() unknown}.
+	 * <p>
+	 * The function gets an {@link IllegalStateException} if it writes a key that it has
+	 * read through another call of the same client.
 	 * @param <R> the type of the result
 	 * @param client the client
 	 * @param function reads and writes through its argument, on the calling thread
@@ -147,7 +159,7 @@ public final class KvStm {
 		KvStm attempt = new KvStm(client);
 		for (int attempts = 1;; attempts++) {
 			try {
-				R result = function.apply(attempt);
+				R result = attempt.call(function);
 				if (!attempt.revisionLost && attempt.commit()) {
 					return result;
 				}
@@ -167,6 +179,10 @@ public final class KvStm {
 			}
 			attempt = attempt.next(backoff);
 		}
+	}
+
+	private <R extends @Nullable Object> R call(Function<KvStm, R> function) {
+		return this.nestedWrites.<R>call(this.stored.keySet(), () -> function.apply(this));
 	}
 
 	/**
@@ -261,7 +277,15 @@ public final class KvStm {
 	public <T> @Nullable T update(KvValues<T> values, String key, UnaryOperator<@Nullable T> function) {
 		ByteString name = name(values, key);
 		T before = get(values, key);
-		T after = function.apply(before);
+		checkNotUpdating(name);
+		this.updating.add(name);
+		T after;
+		try {
+			after = function.apply(before);
+		}
+		finally {
+			this.updating.remove(name);
+		}
 		BufferedWrite own = this.writes.get(name);
 		Change<?> change = values.change(name, before != null, (own != null) ? null : read(name), after, null);
 		BufferedWrite write = BufferedWrite.of(name, change, before != null, own);
@@ -301,7 +325,15 @@ public final class KvStm {
 		}
 	}
 
+	/** The result of the running update would silently replace a nested write. */
+	private void checkNotUpdating(ByteString key) {
+		if (this.updating.contains(key)) {
+			throw NestedWrites.refusal(key);
+		}
+	}
+
 	private void add(BufferedWrite write) {
+		checkNotUpdating(write.key());
 		this.writes.put(write.key(), write);
 	}
 
@@ -317,6 +349,7 @@ public final class KvStm {
 
 	private @Nullable KvEntry read(ByteString key) {
 		if (!this.stored.containsKey(key)) {
+			this.nestedWrites.checkRead(key);
 			RangeResponse response = Objects.requireNonNullElseGet(this.returned.get(key), () -> range(key));
 			KvEntry entry = (response.getKvsCount() > 0) ? KvEntry.of(response.getKvs(0)) : null;
 			this.stored.put(key, entry);
@@ -345,6 +378,7 @@ public final class KvStm {
 		if (this.writes.isEmpty() && this.ownerships.isEmpty()) {
 			return true;
 		}
+		this.writes.keySet().forEach(this.nestedWrites::checkWrite);
 		long bytes = this.live.values().stream().mapToLong((entry) -> entry.value().size()).sum();
 		if (this.returned.isEmpty() && bytes <= RETURNED_BYTES_MAX) {
 			this.requested = List.copyOf(this.stored.keySet());

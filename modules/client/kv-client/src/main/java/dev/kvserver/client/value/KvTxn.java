@@ -23,6 +23,7 @@ import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.internal.read.StoreReader;
 import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.update.BufferedWrite;
+import dev.kvserver.client.internal.update.NestedWrites;
 import dev.kvserver.client.internal.write.Expiry;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.Write;
@@ -69,6 +70,8 @@ public final class KvTxn {
 
 	private final ClientScheduler scheduler;
 
+	private final NestedWrites nestedWrites;
+
 	/** Each is created from the current entries of the compared keys. */
 	private final List<Function<Map<ByteString, KvEntry>, Compare>> conditions = new ArrayList<>();
 
@@ -85,6 +88,7 @@ public final class KvTxn {
 		this.reader = parts.reader();
 		this.writer = parts.writer();
 		this.scheduler = parts.scheduler();
+		this.nestedWrites = parts.updates().nestedWrites();
 	}
 
 	/**
@@ -179,10 +183,12 @@ public final class KvTxn {
 	}
 
 	private Result commit() {
+		List<BufferedWrite> writes = Stream.concat(this.success.writes.stream(), this.failure.writes.stream()).toList();
+		writes.forEach((write) -> this.nestedWrites.checkWrite(write.key()));
 		Map<ByteString, KvEntry> stored = new HashMap<>();
 		WriteEvidence evidence = new WriteEvidence(readCompared(stored), false);
 		List<Compare> compares = this.conditions.stream().map((condition) -> condition.apply(stored)).toList();
-		TxnResponse response = this.writer.execute(toWrite(compares, evidence));
+		TxnResponse response = this.writer.execute(toWrite(compares, writes, evidence));
 		Branch taken = response.getSucceeded() ? this.success : this.failure;
 		Map<ByteString, @Nullable KvEntry> read = new HashMap<>();
 		taken.reads.forEach((key, index) -> read.put(key,
@@ -190,8 +196,7 @@ public final class KvTxn {
 		return new Result(this.client, response.getSucceeded(), response.getHeader().getRevision(), read);
 	}
 
-	private Write toWrite(List<Compare> compares, WriteEvidence evidence) {
-		List<BufferedWrite> writes = Stream.concat(this.success.writes.stream(), this.failure.writes.stream()).toList();
+	private Write toWrite(List<Compare> compares, List<BufferedWrite> writes, WriteEvidence evidence) {
 		Write.Transaction txn = Write.expiring(BufferedWrite.deadlines(writes, this.scheduler.timer().now()),
 				(leases) -> request(compares, leases));
 		return isRecoverable() ? txn.atMostOnce(evidence) : txn.unrecoverable();

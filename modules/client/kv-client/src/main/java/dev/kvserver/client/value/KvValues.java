@@ -198,6 +198,7 @@ public final class KvValues<T> {
 	}
 
 	private long put(BufferedWrite write) {
+		this.updates.nestedWrites().checkWrite(write.key());
 		return this.unconditional.put(write);
 	}
 
@@ -246,7 +247,8 @@ public final class KvValues<T> {
 	 * To avoid conflicts, the updates of a key take turns, within a client and between
 	 * clients. If many update the same key, the function can receive the result of
 	 * another update whose write then fails. The result of the function is discarded in
-	 * that case. So the function should have no side effects.
+	 * that case. So the function should have no side effects. If it writes the same key
+	 * through this client, that call throws an {@link IllegalStateException}.
 	 * @param key the key
 	 * @param function receives the value, or {@code null} if there is none. It returns
 	 * the new value, or {@code null} to delete the key. If it throws an exception,
@@ -357,6 +359,7 @@ public final class KvValues<T> {
 	 * @return whether there was one; of several callers, only one gets {@code true}
 	 */
 	public boolean delete(String key) {
+		this.updates.nestedWrites().checkWrite(name(key));
 		if (this.companions != null) {
 			this.unconditional.delete(Keys.of(this.companions + key));
 		}

@@ -46,11 +46,16 @@ class TransactionsTests {
 
 	private final KvValues<Integer> numbers = KvValues.of(this.client, "n/", KvValuesTests.NUMBERS);
 
+	private final KvClient other = KvClient.builder(this.store).namespace("app/").requestTimeout(HOUR).build();
+
+	private final KvValues<Integer> ofOther = KvValues.of(this.other, "n/", KvValuesTests.NUMBERS);
+
 	private final AtomicInteger calls = new AtomicInteger();
 
 	@AfterEach
 	void close() {
 		this.client.close();
+		this.other.close();
 		this.server.close();
 	}
 
@@ -101,7 +106,7 @@ class TransactionsTests {
 			stm.require(hold);
 			stm.put(this.numbers, "b", number(stm, "a"));
 			// First a conflict, and then the loss.
-			return (this.calls.incrementAndGet() == 1) ? this.numbers.put("a", 2) : this.client.deleteAll("import");
+			return (this.calls.incrementAndGet() == 1) ? this.ofOther.put("a", 2) : this.client.deleteAll("import");
 		})).withMessageContaining("lost: [import]");
 		assertThat(this.calls).hasValue(2);
 		assertThat(KvTxn.begin(this.client).ifHeld(hold).then().put(this.numbers, "b", 1).commit().succeeded())
@@ -116,7 +121,7 @@ class TransactionsTests {
 		int sum = KvStm.atomically(this.client, (stm) -> {
 			int first = number(stm, "a");
 			if (this.calls.incrementAndGet() == 1) {
-				KvTxn.begin(this.client).then().put(this.numbers, "a", 7).put(this.numbers, "b", 3).commit();
+				KvTxn.begin(this.other).then().put(this.ofOther, "a", 7).put(this.ofOther, "b", 3).commit();
 			}
 			assertThat(first + number(stm, "b")).isEqualTo(10);
 			stm.put(this.numbers, "a", first - 1);
@@ -132,7 +137,7 @@ class TransactionsTests {
 		assertThatExceptionOfType(KvConflictException.class)
 			.isThrownBy(() -> KvStm.atomically(this.client, Duration.ZERO, (stm) -> {
 				stm.put(this.numbers, "b", stm.exists(this.numbers, "a") ? 1 : 0);
-				return this.numbers.put("a", 1);
+				return this.ofOther.put("a", 1);
 			}))
 			.withMessageContaining("[n/a]")
 			.matches((ex) -> !ex.isOutcomeUnknown());
@@ -145,7 +150,7 @@ class TransactionsTests {
 		int sum = KvStm.atomically(this.client, (stm) -> {
 			int first = number(stm, "a");
 			if (this.calls.incrementAndGet() == 1) {
-				this.store.compact(CompactionRequest.newBuilder().setRevision(this.numbers.put("b", 2)).build()).join();
+				this.store.compact(CompactionRequest.newBuilder().setRevision(this.ofOther.put("b", 2)).build()).join();
 			}
 			return first + number(stm, "b");
 		});

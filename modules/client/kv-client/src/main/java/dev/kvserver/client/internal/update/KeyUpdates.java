@@ -1,8 +1,10 @@
 package dev.kvserver.client.internal.update;
 
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.Keys;
@@ -40,6 +42,8 @@ public final class KeyUpdates {
 
 	private final boolean external;
 
+	private final NestedWrites nestedWrites = new NestedWrites();
+
 	public KeyUpdates(StoreReader reader, StoreWriter writer, Leases leases, KeyQueues queues,
 			ClientScheduler scheduler, String namespace, boolean external) {
 		this.reader = reader;
@@ -62,7 +66,7 @@ public final class KeyUpdates {
 	 */
 	public <R extends @Nullable Object> R run(ByteString key, Duration timeout,
 			Function<@Nullable KvEntry, Change<R>> function) {
-		Update<R> update = new Update<>(function, timeout, System::nanoTime, () -> newWriter(key));
+		Update<R> update = newUpdate(key, timeout, System::nanoTime, function);
 		while (!update.hasOutcome()) {
 			long arrivalNanos = System.nanoTime();
 			this.queues.run(key, update.timeoutNanos, (turn) -> {
@@ -80,8 +84,21 @@ public final class KeyUpdates {
 	 */
 	public <R extends @Nullable Object> CompletableFuture<R> submit(ByteString key, Duration timeout,
 			Function<@Nullable KvEntry, Change<R>> function) {
-		Update<R> update = new Update<>(function, timeout, this.scheduler.timer()::nanoTime, () -> newWriter(key));
+		Update<R> update = newUpdate(key, timeout, this.scheduler.timer()::nanoTime, function);
 		return this.queues.combine(key, update);
+	}
+
+	/** Returns the check that all writes of the application have to pass. */
+	public NestedWrites nestedWrites() {
+		return this.nestedWrites;
+	}
+
+	private <R extends @Nullable Object> Update<R> newUpdate(ByteString key, Duration timeout, LongSupplier clock,
+			Function<@Nullable KvEntry, Change<R>> function) {
+		this.nestedWrites.checkWrite(key);
+		Function<@Nullable KvEntry, Change<R>> checked = (entry) -> this.nestedWrites.call(Set.of(key),
+				() -> function.apply(entry));
+		return new Update<>(checked, timeout, clock, () -> newWriter(key));
 	}
 
 	private KeyWriter newWriter(ByteString key) {

@@ -44,8 +44,10 @@ class KeyQueuesTests {
 		KvValues<String> values = KvValues.of(this.client, "", KvCodec.text());
 		List<CompletableFuture<@Nullable String>> results = new ArrayList<>();
 		values.update("a", (none) -> {
-			results.add(values.updateAsync("a", (value) -> value + "2"));
-			results.add(values.updateAsync("a", (value) -> value + "3"));
+			assertThat(this.instances.start(() -> {
+				results.add(values.updateAsync("a", (value) -> value + "2"));
+				return results.add(values.updateAsync("a", (value) -> value + "3"));
+			})).succeedsWithin(LONG);
 			return "1";
 		});
 		assertThat(get(results.get(1))).isEqualTo("123");
@@ -58,7 +60,9 @@ class KeyQueuesTests {
 		KeyUpdates impatient = new KeyUpdates(parts.reader(), parts.writer(), parts.leases(),
 				new KeyQueues(Duration.ofMillis(1), parts.tracing()), parts.scheduler(), "", false);
 		impatient.run(KEY, LONG, (none) -> {
-			assertThat(impatient.submit(KEY, LONG, (any) -> Change.replace(KEY, true))).succeedsWithin(LONG);
+			assertThat(
+					this.instances.start(() -> impatient.submit(KEY, LONG, (any) -> Change.replace(KEY, true)).join()))
+				.succeedsWithin(LONG);
 			return Change.none(true);
 		});
 	}

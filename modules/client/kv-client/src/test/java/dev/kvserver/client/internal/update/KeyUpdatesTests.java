@@ -230,15 +230,21 @@ class KeyUpdatesTests {
 	}
 
 	@Test
-	void nestedUpdateDoesNotWaitForTheOuterOne() throws Exception {
+	void nestedUpdateDoesNotWaitForAFunctionThatWaitsForIt() {
 		KvClient patient = this.instances.client(this.store, (builder) -> builder.requestTimeout(Duration.ofDays(1)));
 		KvValues<String> texts = KvValues.of(patient, "", KvCodec.text());
-		Future<String> outer = this.instances.start(() -> requireNonNull(
-				texts.update("a", (value) -> (value != null) ? value + "2" : texts.update("a", (none) -> "1"))));
-		assertThat(get(outer)).isEqualTo("12");
-		assertThat(get(
-				texts.updateAsync("b", (value) -> (value != null) ? value + "2" : texts.update("b", (none) -> "1"))))
-			.isEqualTo("12");
+		String result = texts.update("a", (value) -> {
+			if (value == null) {
+				assertThat(this.instances
+					.start(() -> requireNonNull(texts.update("b", (any) -> texts.update("a", (none) -> "1")))))
+					.succeedsWithin(LONG);
+				assertThat(this.instances.start(
+						() -> requireNonNull(texts.updateAsync("c", (any) -> texts.update("a", (one) -> "2")).join())))
+					.succeedsWithin(LONG);
+			}
+			return value + "3";
+		});
+		assertThat(result).isEqualTo("23");
 	}
 
 	/** Starts updates of a key one by one, each when the previous one waits. */
