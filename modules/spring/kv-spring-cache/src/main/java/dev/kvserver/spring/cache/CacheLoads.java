@@ -278,6 +278,9 @@ final class CacheLoads {
 
 		final CacheMiss miss;
 
+		/** Its thread gave up before it called the loader, so another one takes over. */
+		volatile boolean interrupted;
+
 		private volatile @Nullable KvOwnership hold;
 
 		/** A load that has stopped waiting for its lock can end before it gets it. */

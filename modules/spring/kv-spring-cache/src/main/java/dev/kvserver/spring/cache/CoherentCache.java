@@ -3,12 +3,14 @@ package dev.kvserver.spring.cache;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import dev.kvserver.api.KvException;
 import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.spring.cache.CacheLoads.Load;
 import dev.kvserver.spring.cache.CacheLoads.Loaded;
@@ -255,9 +257,15 @@ final class CoherentCache implements Cache {
 			this.hits.increment();
 		}
 		try {
-			return (T) load.value.join().handOut(load == own);
+			return (T) await(load.value).handOut(load == own);
+		}
+		catch (InterruptedException ex) {
+			throw new ValueRetrievalException(key, valueLoader, KvException.interrupted(ex));
 		}
 		catch (CompletionException ex) {
+			if (load != own && load.interrupted) {
+				return get(key, valueLoader);
+			}
 			if (ex.getCause() instanceof Error error) {
 				throw error;
 			}
@@ -265,11 +273,20 @@ final class CoherentCache implements Cache {
 		}
 	}
 
+	/** Like {@code join()}, but an interrupt ends the wait. */
+	private static <T> T await(CompletableFuture<T> future) throws InterruptedException {
+		try {
+			return future.get();
+		}
+		catch (ExecutionException ex) {
+			throw new CompletionException(ex.getCause());
+		}
+	}
+
 	/** Calls the loader on this thread, and completes the load. */
 	private void load(Load load, Callable<?> loader, boolean waits) {
 		try {
-			LookupResult found = count(
-					waits ? this.parts.loads().claim(load).join() : findNow(load.miss.key(), load.miss.id()));
+			LookupResult found = count(waits ? claim(load) : findNow(load.miss.key(), load.miss.id()));
 			Loaded loaded = (found.value() != null) ? Loaded.found(found.value())
 					: fillOrReport(found.miss(), loader.call());
 			if (waits) {
@@ -281,6 +298,16 @@ final class CoherentCache implements Cache {
 		catch (Throwable ex) {
 			this.parts.loads().end(load);
 			load.value.completeExceptionally(new CompletionException(ex));
+		}
+	}
+
+	private LookupResult claim(Load load) {
+		try {
+			return await(this.parts.loads().claim(load));
+		}
+		catch (InterruptedException ex) {
+			load.interrupted = true;
+			throw KvException.interrupted(ex);
 		}
 	}
 

@@ -7,10 +7,12 @@ import java.math.BigDecimal;
 import java.net.URI;
 import java.time.Duration;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 
 import com.google.protobuf.ByteString;
@@ -34,6 +36,8 @@ import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.cache.FaultyConnection.State;
 import dev.kvserver.spring.cache.Instances.Instance;
 import dev.kvserver.testing.KeyLayoutPage;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.Cache;
@@ -182,6 +186,39 @@ class SharedValuesTests {
 		CompletableFuture<String> waiting = waitForLoad();
 		this.other.timer().skip(Duration.ofSeconds(30));
 		assertThat(waiting.join()).isEqualTo("two");
+	}
+
+	/** The first thread waits for the other instance, and the second for the first. */
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 1 })
+	void interruptOnlyEndsTheWaitOfItsThread(int interrupted) {
+		CompletableFuture<String> loaded = beginLoad(this.one);
+		List<Thread> threads = new ArrayList<>();
+		List<FutureTask<String>> calls = List.of(new FutureTask<>(this::getOrGiveUp),
+				new FutureTask<>(this::getOrGiveUp));
+		for (FutureTask<String> call : calls) {
+			Thread thread = new Thread(call);
+			threads.add(thread);
+			thread.start();
+			await().until(() -> this.one.client().getAll(this.prefix + "loads/").size() == 2
+					&& thread.getState() == Thread.State.WAITING);
+		}
+		threads.get(interrupted).interrupt();
+		assertThat(calls.get(interrupted)).succeedsWithin(Duration.ofMinutes(1)).isEqualTo("gave up");
+		loaded.complete("one");
+		assertThat(calls.get(1 - interrupted)).succeedsWithin(Duration.ofMinutes(1)).isEqualTo("one");
+		await("the release of the lock").until(() -> this.one.client().getAll(this.prefix + "loads/").isEmpty());
+	}
+
+	private String getOrGiveUp() {
+		try {
+			return requireNonNull(this.other.cache().get("a", () -> "two"));
+		}
+		catch (Cache.ValueRetrievalException ex) {
+			assertThat(ex).hasRootCauseInstanceOf(InterruptedException.class);
+			assertThat(Thread.interrupted()).isTrue();
+			return "gave up";
+		}
 	}
 
 	private CompletableFuture<String> beginLoad(Instance instance) {
