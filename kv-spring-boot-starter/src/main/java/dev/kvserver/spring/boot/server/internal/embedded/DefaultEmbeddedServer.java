@@ -14,15 +14,11 @@ import dev.kvserver.spring.boot.internal.sharing.SharedStoreCheck;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import io.grpc.ClientInterceptor;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
 
 /** Connects the beans of the client to the embedded server. */
 public final class DefaultEmbeddedServer implements EmbeddedServer {
-
-	private static final Log logger = LogFactory.getLog(DefaultEmbeddedServer.class);
 
 	private final KvServer server;
 
@@ -83,12 +79,13 @@ public final class DefaultEmbeddedServer implements EmbeddedServer {
 		if (hasOtherServers(this.server.options())) {
 			return null;
 		}
-		if (this.server.backupStatus() != null) {
-			logger.warn("The generated secret of sessions and encrypted values is not in the backups, so they cannot "
-					+ "be read after a restore. Set 'kv.encryption.secret'");
-		}
 		List<Path> files = secretFiles();
 		return files.isEmpty() ? GeneratedSecrets.ofProcess() : GeneratedSecrets.ofFile(files.get(0));
+	}
+
+	@Override
+	public boolean hasBackups() {
+		return this.server.options().store().backup() != null;
 	}
 
 	/** A member of a cluster has the file if it was a single server before. */

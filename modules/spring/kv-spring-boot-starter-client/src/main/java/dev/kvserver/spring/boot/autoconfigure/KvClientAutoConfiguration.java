@@ -101,7 +101,7 @@ public final class KvClientAutoConfiguration {
 		customizers.orderedStream().forEach((customizer) -> customizer.customize(builder));
 		KvClient client = builder.build();
 		ClientInternals.of(client).encryption().setLeftover(leftovers::contains);
-		if (EncryptionSecrets.mustBeRecorded(environment)) {
+		if (EncryptionSecrets.mustBeRecorded(environment, defaultSecret(store, details, context))) {
 			ClientInternals.of(client).encryption().expectUse();
 		}
 		return client;

@@ -16,7 +16,8 @@ public class KvEncryptionProperties implements KvPropertyGroup {
 	/**
 	 * Secret of sessions, shared caches and encrypted values: at least 32 random
 	 * characters, for example from 'openssl rand -base64 32'. By default, the keys are
-	 * derived from 'kv.cluster.secret', and a single embedded server generates a secret.
+	 * derived from 'kv.cluster.secret', and a single embedded server without backups
+	 * generates a secret.
 	 */
 	private @Nullable String secret;
 

@@ -23,4 +23,9 @@ public interface DefaultSecret {
 		return List.of();
 	}
 
+	/** Whether the store has backups, which outlast a generated secret. */
+	default boolean hasBackups() {
+		return false;
+	}
+
 }

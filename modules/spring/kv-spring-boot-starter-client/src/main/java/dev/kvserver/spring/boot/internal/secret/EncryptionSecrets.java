@@ -39,7 +39,8 @@ public final class EncryptionSecrets {
 
 	/**
 	 * Returns the current secret, followed by the previous ones. A secret that was
-	 * generated earlier is one of those for as long as its file exists.
+	 * generated earlier is one of those for as long as its file exists. With backups,
+	 * each secret must be configured.
 	 * @param environment the properties
 	 * @param generated provides the secret to use if none is configured
 	 * @param leftovers receives the fingerprint of a previous secret that only a file has
@@ -56,6 +57,9 @@ public final class EncryptionSecrets {
 				add(secrets, property, binder.bind(property, String.class).orElseGet(() -> ""));
 			}
 		}
+		if (secrets.isEmpty() && generated.hasBackups()) {
+			throw missingForBackups(generated);
+		}
 		if (secrets.isEmpty()) {
 			add(secrets, SECRET, generated.defaultSecret());
 		}
@@ -66,7 +70,7 @@ public final class EncryptionSecrets {
 							+ "variable KV_ENCRYPTION_SECRET.");
 		}
 		properties.getPreviousSecrets().forEach((previous) -> add(secrets, PREVIOUS, previous));
-		generated.secretFiles().forEach((file) -> addGenerated(secrets, file, leftovers));
+		generated.secretFiles().forEach((file) -> addGenerated(secrets, file, generated.hasBackups(), leftovers));
 		if (secrets.size() > ValueEncryption.SECRETS_MAX) {
 			throw new InvalidPropertiesException("There are more than " + ValueEncryption.SECRETS_MAX + " secrets.",
 					"Remove the oldest ones from '" + PREVIOUS + "'.");
@@ -77,11 +81,13 @@ public final class EncryptionSecrets {
 	/**
 	 * Whether the start records the secrets even if nothing uses them. Otherwise, an
 	 * instance without the secret could be the first, or the store could miss a rotation.
+	 * With backups, a generated secret has to fail the start, and not its first use.
 	 */
-	public static boolean mustBeRecorded(ConfigurableEnvironment environment) {
+	public static boolean mustBeRecorded(ConfigurableEnvironment environment, DefaultSecret generated) {
 		KvEncryptionProperties properties = properties(environment);
 		Binder binder = StorePropertySource.binderWithoutStore(environment);
 		return StringUtils.hasText(properties.getSecret())
+				|| (generated.hasBackups() && generated.secretFiles().stream().anyMatch(Files::exists))
 				|| properties.getPreviousSecrets().stream().anyMatch(StringUtils::hasText)
 				|| StringUtils.hasText(binder.bind("kv.cluster.previous-secret", String.class).orElseGet(() -> ""));
 	}
@@ -92,13 +98,34 @@ public final class EncryptionSecrets {
 			.bindOrCreate("kv.encryption", KvEncryptionProperties.class);
 	}
 
-	private static void addGenerated(List<String> secrets, Path file, Consumer<String> leftovers) {
+	private static InvalidPropertiesException missingForBackups(DefaultSecret generated) {
+		String action = generated.secretFiles()
+			.stream()
+			.filter(Files::exists)
+			.findFirst()
+			.map((file) -> "Set '" + SECRET + "' to the content of " + file + ", which has been the secret so far.")
+			.orElse(GENERATE + ", and set it as '" + SECRET + "'. If the data already has a secret, "
+					+ "as after a restore, set that one instead.");
+		return new InvalidPropertiesException(
+				"'kv.backup.location' is set, but '" + SECRET + "' is not. Sessions, "
+						+ "shared caches and encrypted values need a secret, and no backup contains a generated one.",
+				action + " Give it to all instances, for example in the environment variable KV_ENCRYPTION_SECRET, "
+						+ "and keep a copy on another machine.");
+	}
+
+	private static void addGenerated(List<String> secrets, Path file, boolean backups, Consumer<String> leftovers) {
 		if (!Files.exists(file)) {
 			return;
 		}
 		try {
 			String secret = ValueEncryption.requireStrong(Files.readString(file));
 			if (!secrets.contains(secret)) {
+				if (backups) {
+					throw new InvalidPropertiesException(
+							"Values may still need the generated secret in " + file + ", which no backup contains.",
+							"Add the content of that file to '" + PREVIOUS + "', and keep a copy on another machine. "
+									+ "If all values have been rewritten or have expired, delete the file instead.");
+				}
 				secrets.add(secret);
 				leftovers.accept(ValueEncryption.fingerprint(secret));
 				logger.warn("The generated secret in " + file + " is a previous secret now, which can still read and "
