@@ -96,12 +96,14 @@ final class RangeStream implements ReadBarrier.Reader {
 	public void ready() {
 		try {
 			this.caller = this.shared.authorizer().checkRead(this.credentials, this.request);
+			this.pinned = this.shared.store().view();
+			// The view may be newer than the permissions, and chunks cannot be recalled.
+			this.shared.authorizer().checkUnchanged(this.caller);
 		}
 		catch (EtcdException ex) {
 			failed(ex);
 			return;
 		}
-		this.pinned = this.shared.store().view();
 		readLater(this::sendFirst);
 	}
 

@@ -21,7 +21,7 @@ import static java.util.Objects.requireNonNull;
  * of them at once, and finds the matching events once for each distinct range. It reads
  * no more than the stream can take for all of them, so that they advance together.
  * Watchers that reach the position of the loop are synced. Watchers that are below the
- * compact revision are cancelled.
+ * compact revision, or have lost their permission, are cancelled.
  */
 final class CatchUp {
 
@@ -166,6 +166,10 @@ final class CatchUp {
 				cancel(watcher, view.compactRevision(), "");
 				continue;
 			}
+			if (watcher.isDenied()) {
+				cancel(watcher, watcher.cursor(), WatchRequests.PERMISSION_DENIED);
+				continue;
+			}
 			if (chosen.isEmpty() || isSimilar(watcher, chosen.get(0))) {
 				chosen.add(watcher);
 			}
@@ -253,7 +257,7 @@ final class CatchUp {
 	}
 
 	private void proceed(Watcher watcher) {
-		if (watcher.cursor() > this.loop.position()) {
+		if (watcher.cursor() > this.loop.position() && !watcher.isDenied()) {
 			this.loop.synced(watcher);
 		}
 		else {
