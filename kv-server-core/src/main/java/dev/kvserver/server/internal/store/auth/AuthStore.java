@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 
 import dev.kvserver.api.EtcdError;
@@ -33,7 +34,8 @@ import dev.kvserver.server.internal.store.storage.WriteBatch;
  */
 public final class AuthStore {
 
-	private static final Comparator<ByteString> KEY_ORDER = ByteString.unsignedLexicographicalComparator();
+	private static final Comparator<Permission> KEY_ORDER = Comparator.comparing(Permission::getKey,
+			ByteString.unsignedLexicographicalComparator());
 
 	private final TokenProvider tokens;
 
@@ -385,7 +387,8 @@ public final class AuthStore {
 	}
 
 	/**
-	 * Grants a permission, or changes the type of the one on the same range. Apply
+	 * Grants a permission in place of all on the same range. A role from a snapshot of
+	 * etcd can have several, since etcd only looks at the first one with that key. Apply
 	 * thread.
 	 * @param request the role and the permission
 	 * @param batch the batch that stores the change
@@ -399,25 +402,12 @@ public final class AuthStore {
 				EtcdError.INVALID_AUTH_MGMT);
 		Role role = existingRole(request.getName());
 		List<Permission> permissions = new ArrayList<>(role.getKeyPermissionList());
-		int position = skip(permissions, 0, (key) -> KEY_ORDER.compare(key, granted.getKey()) < 0);
-		if (position < permissions.size() && isOn(permissions.get(position), granted.getKey(), granted.getRangeEnd())) {
-			permissions.set(position, granted);
-		}
-		else {
-			// After all permissions on the same key. As in etcd, only the first of them
-			// is ever replaced.
-			permissions.add(skip(permissions, position, granted.getKey()::equals), granted);
-		}
+		Predicate<Permission> sameRange = (permission) -> isOn(permission, granted.getKey(), granted.getRangeEnd());
+		int replaced = Iterables.indexOf(permissions, sameRange::test);
+		permissions.removeIf(sameRange);
+		permissions.add((replaced >= 0) ? replaced : permissions.size(), granted);
+		permissions.sort(KEY_ORDER);
 		putRole(role.toBuilder().clearKeyPermission().addAllKeyPermission(permissions).build(), batch);
-	}
-
-	/** Returns the first position from an index on whose key does not match. */
-	private static int skip(List<Permission> permissions, int from, Predicate<ByteString> skipped) {
-		int position = from;
-		while (position < permissions.size() && skipped.test(permissions.get(position).getKey())) {
-			position++;
-		}
-		return position;
 	}
 
 	private static boolean isOn(Permission permission, ByteString key, ByteString rangeEnd) {

@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.store.auth;
 
 import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
@@ -149,6 +150,36 @@ class AuthStoreTests {
 	}
 
 	@Test
+	void aGrantReplacesTheOneOnItsRangeBesideOthersWithTheSameKey() {
+		this.store.addRole("r", this.batch);
+		grant("r", Permission.Type.READ, "cfg/", "");
+		grant("r", Permission.Type.READWRITE, "cfg/", "cfg0");
+		grant("r", Permission.Type.READ, "cfg/", "cfg0");
+		assertThat(this.store.current().role("r")).isEqualTo(
+				role(permission(Permission.Type.READ, "cfg/", ""), permission(Permission.Type.READ, "cfg/", "cfg0")));
+	}
+
+	/** Their order does not tell which one was granted last. */
+	@Test
+	void duplicatesFromEtcdAllCountUntilTheirRangeIsGrantedOrRevoked() {
+		Permission read = permission(Permission.Type.READ, "k", "l");
+		Role imported = role(read, permission(Permission.Type.READWRITE, "k", "l"), read);
+		AuthBuckets.put(this.batch, imported);
+		this.storage.write(this.batch);
+		this.store.load(this.storage);
+		assertThat(this.store.current().role("r")).isEqualTo(imported);
+		grant("r", Permission.Type.READ, "k", "l");
+		assertThat(this.store.current().role("r")).isEqualTo(role(read));
+		this.store.load(this.storage);
+		this.store.revokePermission(AuthRoleRevokePermissionRequest.newBuilder()
+			.setRole("r")
+			.setKey(utf8("k"))
+			.setRangeEnd(utf8("l"))
+			.build(), this.batch);
+		assertThat(this.store.current().role("r")).isEqualTo(role());
+	}
+
+	@Test
 	void unknownUsersHaveNoPermissions() {
 		enable();
 		AuthInfo ghost = new AuthInfo("ghost", this.store.current().revision());
@@ -247,13 +278,17 @@ class AuthStoreTests {
 	}
 
 	private void grant(String role, Permission.Type type, String key, String end) {
-		Permission permission = Permission.newBuilder()
-			.setPermType(type)
-			.setKey(utf8(key))
-			.setRangeEnd(utf8(end))
-			.build();
 		this.store.grantPermission(
-				AuthRoleGrantPermissionRequest.newBuilder().setName(role).setPerm(permission).build(), this.batch);
+				AuthRoleGrantPermissionRequest.newBuilder().setName(role).setPerm(permission(type, key, end)).build(),
+				this.batch);
+	}
+
+	private static Permission permission(Permission.Type type, String key, String end) {
+		return Permission.newBuilder().setPermType(type).setKey(utf8(key)).setRangeEnd(utf8(end)).build();
+	}
+
+	private static Role role(Permission... permissions) {
+		return Role.newBuilder().setName(utf8("r")).addAllKeyPermission(List.of(permissions)).build();
 	}
 
 	private static void assertRejected(EtcdError error, ThrowingCallable change) {

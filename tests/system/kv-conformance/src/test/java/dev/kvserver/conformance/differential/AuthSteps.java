@@ -1,8 +1,10 @@
 package dev.kvserver.conformance.differential;
 
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.conformance.grpc.Call;
@@ -93,7 +95,7 @@ final class AuthSteps {
 
 	private final Dice dice;
 
-	private final Map<String, Integer> grants = new HashMap<>();
+	private final Map<String, Set<Permission>> grants = new HashMap<>();
 
 	private int names;
 
@@ -117,15 +119,9 @@ final class AuthSteps {
 			case 8, 9 -> Call.of(AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName(role).build());
 			case 10 ->
 				Call.of(AuthGrpc.getRoleDeleteMethod(), AuthRoleDeleteRequest.newBuilder().setRole(role).build());
-			case 11, 12, 13 -> (this.grants.getOrDefault(role, 0) < GRANTS_MAX)
-					? Call.of(AuthGrpc.getRoleGrantPermissionMethod(), grant(role))
+			case 11, 12, 13 -> (granted(role).size() < GRANTS_MAX) ? grantOrRevoke(role)
 					: Call.of(AuthGrpc.getRoleDeleteMethod(), AuthRoleDeleteRequest.newBuilder().setRole(role).build());
-			case 14 -> Call.of(AuthGrpc.getRoleRevokePermissionMethod(),
-					AuthRoleRevokePermissionRequest.newBuilder()
-						.setRole(role)
-						.setKey(key())
-						.setRangeEnd(end())
-						.build());
+			case 14 -> revoke(role, key(), end());
 			case 15 -> Call.of(AuthGrpc.getUserGetMethod(), AuthUserGetRequest.newBuilder().setName(user).build());
 			case 16 -> Call.of(AuthGrpc.getRoleGetMethod(), AuthRoleGetRequest.newBuilder().setRole(role).build());
 			case 17 -> Call.of(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
@@ -134,10 +130,41 @@ final class AuthSteps {
 		};
 	}
 
-	/** Counts the permissions of each role. */
+	/**
+	 * Revokes a range instead of granting it again if it is not the first one with its
+	 * key. etcd would keep both grants, which is a listed difference.
+	 */
+	private Call grantOrRevoke(String role) {
+		AuthRoleGrantPermissionRequest grant = grant(role);
+		Permission range = on(grant.getPerm().getKey(), grant.getPerm().getRangeEnd());
+		boolean duplicate = granted(role).stream()
+			.filter((each) -> each.getKey().equals(range.getKey()))
+			.skip(1)
+			.anyMatch(range::equals);
+		return duplicate ? revoke(role, range.getKey(), range.getRangeEnd())
+				: Call.of(AuthGrpc.getRoleGrantPermissionMethod(), grant);
+	}
+
+	private static Call revoke(String role, ByteString key, ByteString end) {
+		return Call.of(AuthGrpc.getRoleRevokePermissionMethod(),
+				AuthRoleRevokePermissionRequest.newBuilder().setRole(role).setKey(key).setRangeEnd(end).build());
+	}
+
+	private Set<Permission> granted(String role) {
+		return this.grants.computeIfAbsent(role, (name) -> new LinkedHashSet<>());
+	}
+
+	private static Permission on(ByteString key, ByteString end) {
+		return Permission.newBuilder().setKey(key).setRangeEnd(end).build();
+	}
+
+	/** Notes the ranges of each role, in the order of their first grants. */
 	void observe(Call call, Outcome outcome) {
 		if (outcome.isOk() && call.request() instanceof AuthRoleGrantPermissionRequest grant) {
-			this.grants.merge(grant.getName(), 1, Integer::sum);
+			granted(grant.getName()).add(on(grant.getPerm().getKey(), grant.getPerm().getRangeEnd()));
+		}
+		else if (outcome.isOk() && call.request() instanceof AuthRoleRevokePermissionRequest revoke) {
+			granted(revoke.getRole()).remove(on(revoke.getKey(), revoke.getRangeEnd()));
 		}
 		else if (outcome.isOk() && call.request() instanceof AuthRoleDeleteRequest delete) {
 			this.grants.remove(delete.getRole());
