@@ -1,9 +1,11 @@
 package dev.kvserver.server;
 
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,6 +29,8 @@ import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TestCertificates;
+import dev.kvserver.server.tls.TlsMaterial;
+import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
@@ -53,6 +57,10 @@ class CertificateIdentityTests {
 
 	private static final TestCertificates CERTIFICATES = new TestCertificates();
 
+	/** The server's certificate would also be that of the user root. */
+	private static final TlsMaterial SERVER = CERTIFICATES.material(CERTIFICATES.client("root",
+			(builder) -> builder.addSanDnsName("localhost").addExtendedKeyUsageServerAuth()));
+
 	private static final String NO_USER = "etcdserver: user name is empty";
 
 	private static final String DENIED = "etcdserver: permission denied";
@@ -68,7 +76,7 @@ class CertificateIdentityTests {
 			.bcryptCost(4)
 			.build())
 		.port(Loopback.port()
-			.tls(CERTIFICATES.options().clientAuth(ClientAuthentication.OPTIONAL).plaintextToo(true).build())
+			.tls(TlsOptions.builder(() -> SERVER).clientAuth(ClientAuthentication.OPTIONAL).plaintextToo(true).build())
 			.build())
 		.build());
 
@@ -181,6 +189,21 @@ class CertificateIdentityTests {
 		assertThat(known.body()).contains("\"revision\":\"2\"");
 	}
 
+	/**
+	 * etcd's gateway calls the server with the server's certificate, and was only
+	 * recognized by the header that it derives from {@code Accept}.
+	 */
+	@Test
+	void gatewayDoesNotActAsTheServerForARequestWithoutAccept() throws Exception {
+		X509Bundle nameless = CERTIFICATES.issue("O=guest", (builder) -> builder.addExtendedKeyUsageClientAuth());
+		try (Socket socket = context(nameless).getSocketFactory()
+			.createSocket("localhost", this.server.server().port())) {
+			String request = "POST /v3/auth/user/list HTTP/1.0\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{}";
+			socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+			assertThat(socket.getInputStream()).asString(StandardCharsets.UTF_8).contains(" 400 ", NO_USER);
+		}
+	}
+
 	@Test
 	void otherPathsAcceptCertificates() throws Exception {
 		HttpRequest request = HttpRequest.newBuilder(uri("/version")).build();
@@ -209,10 +232,14 @@ class CertificateIdentityTests {
 	}
 
 	private static HttpClient http(@Nullable X509Bundle own) throws Exception {
+		return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(context(own)).build();
+	}
+
+	private static SSLContext context(@Nullable X509Bundle own) throws Exception {
 		SSLContext context = SSLContext.getInstance("TLS");
 		KeyManager[] keys = (own != null) ? own.toKeyManagerFactory().getKeyManagers() : new KeyManager[0];
 		context.init(keys, new TrustManager[] { CERTIFICATES.authority().toTrustManager() }, null);
-		return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(context).build();
+		return context;
 	}
 
 }

@@ -13,6 +13,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.authpb.Permission;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
@@ -36,6 +37,7 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
@@ -95,6 +97,44 @@ class KnownVulnerabilitiesTests {
 		assertThat(watch("k", "\0")).isEqualTo("rpc error: code = PermissionDenied desc = " + DENIED);
 		assertThat(watch("k", "l")).isEqualTo("rpc error: code = PermissionDenied desc = " + DENIED);
 		assertThat(watch("", "\0")).isEqualTo("rpc error: code = PermissionDenied desc = " + DENIED);
+	}
+
+	/**
+	 * Protobuf's encoders omit an empty field, and etcd took one that was sent for no
+	 * end.
+	 */
+	@Test
+	void rangeEndOfLengthZeroMeansASingleKey() throws Exception {
+		RangeRequest range = withEmptyEnd(RangeRequest.newBuilder()).setKey(AccessCells.utf8("k")).build();
+		assertThat(range.toByteArray()).containsExactly(0x0a, 1, 'k', 0x12, 0);
+		TestCall<?, WatchResponse> watch = TestCall.open(this.alice, WatchGrpc.getWatchMethod(),
+				WatchRequest.newBuilder()
+					.setCreateRequest(
+							withEmptyEnd(WatchCreateRequest.newBuilder()).setKey(range.getKey()).setStartRevision(1))
+					.build());
+		assertThat(watch.next().getCanceled()).isFalse();
+		KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(this.alice);
+		kv.put(PutRequest.newBuilder().setKey(range.getKey()).build());
+		assertThat(watch.next().getEventsList()).map((event) -> event.getKv().getKey()).containsExactly(range.getKey());
+		assertThat(kv.range(range).getCount()).isOne();
+		Compare.Builder withoutLease = withEmptyEnd(Compare.newBuilder()).setKey(range.getKey())
+			.setTarget(Compare.CompareTarget.LEASE)
+			.setLease(0);
+		TxnResponse txn = kv.txn(TxnRequest.newBuilder()
+			.addCompare(withoutLease)
+			.addSuccess(RequestOp.newBuilder().setRequestRange(range))
+			.build());
+		assertThat(txn.getSucceeded()).isTrue();
+		assertThat(txn.getResponses(0).getResponseRange().getCount()).isOne();
+		DeleteRangeRequest delete = withEmptyEnd(DeleteRangeRequest.newBuilder()).setKey(range.getKey()).build();
+		assertThat(kv.deleteRange(delete).getDeleted()).isOne();
+	}
+
+	private static <B extends Message.Builder> B withEmptyEnd(B request) {
+		int number = request.getDescriptorForType().findFieldByName("range_end").getNumber();
+		UnknownFieldSet.Field empty = UnknownFieldSet.Field.newBuilder().addLengthDelimited(ByteString.EMPTY).build();
+		request.setUnknownFields(UnknownFieldSet.newBuilder().addField(number, empty).build());
+		return request;
 	}
 
 	/** CVE-2026-44283. */
