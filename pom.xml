@@ -75,6 +75,7 @@
 		<jacoco.version>0.8.16</jacoco.version>
 		<jetcd.version>0.8.7</jetcd.version>
 		<jmh.version>1.37</jmh.version>
+		<jose4j.version>0.9.7</jose4j.version>
 		<!-- Version 1.10 has a notice that restricts who may use it. -->
 		<jqwik.version>1.9.3</jqwik.version>
 		<jraft.version>1.4.1</jraft.version>
@@ -208,6 +209,11 @@
 				<groupId>at.favre.lib</groupId>
 				<artifactId>bcrypt</artifactId>
 				<version>${bcrypt.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>org.bitbucket.b_c</groupId>
+				<artifactId>jose4j</artifactId>
+				<version>${jose4j.version}</version>
 			</dependency>
 			<dependency>
 				<groupId>org.rocksdb</groupId>

@@ -79,6 +79,11 @@
 			<classifier>linux-x86_64</classifier>
 		</dependency>
 		<dependency>
+			<!-- Unlike Nimbus, it needs no further library for EdDSA, and Spring Security does not use it. -->
+			<groupId>org.bitbucket.b_c</groupId>
+			<artifactId>jose4j</artifactId>
+		</dependency>
+		<dependency>
 			<groupId>org.jspecify</groupId>
 			<artifactId>jspecify</artifactId>
 		</dependency>

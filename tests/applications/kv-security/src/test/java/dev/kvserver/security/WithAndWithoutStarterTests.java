@@ -36,7 +36,7 @@ class WithAndWithoutStarterTests {
 	private static final String GRPC_STARTER = "spring-.*grpc-.*";
 
 	private static final String ALL_THAT_WE_BRING = OURS + "|" + GRPC_STARTER
-			+ "|(grpc|netty|proto|gson|guava|rocksdb).*";
+			+ "|(grpc|netty|proto|gson|guava|jose4j|rocksdb).*";
 
 	private static final String SECURITY = ".*security.*";
 

@@ -1,36 +1,30 @@
 package dev.kvserver.server.internal.store.auth;
 
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
-import java.security.Signature;
-import java.security.spec.MGF1ParameterSpec;
-import java.security.spec.PSSParameterSpec;
+import java.security.Key;
 import java.util.Arrays;
 
-import javax.crypto.Mac;
-
-import static java.util.Objects.requireNonNull;
+import org.jose4j.jwa.AlgorithmConstraints;
+import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.jwx.HeaderParameterNames;
+import org.jose4j.lang.IntegrityException;
+import org.jose4j.lang.JoseException;
 
 /**
- * Signature algorithms of JWTs (RFC 7518, RFC 8037), implemented by the JDK.
+ * Signature algorithms of JWTs (RFC 7518, RFC 8037), implemented by jose4j.
  */
 enum JwtAlgorithm {
 
-	RS256("RSA", "SHA256withRSA", 256), RS384("RSA", "SHA384withRSA", 384), RS512("RSA", "SHA512withRSA", 512),
-	PS256("RSA", "RSASSA-PSS", 256), PS384("RSA", "RSASSA-PSS", 384), PS512("RSA", "RSASSA-PSS", 512),
-	ES256("EC", "SHA256withECDSAinP1363Format", 256), ES384("EC", "SHA384withECDSAinP1363Format", 384),
-	ES512("EC", "SHA512withECDSAinP1363Format", 521), EDDSA("Ed25519", "Ed25519", 256),
-	HS256("HMAC", "HmacSHA256", 256), HS384("HMAC", "HmacSHA384", 384), HS512("HMAC", "HmacSHA512", 512);
+	RS256("RSA", 256), RS384("RSA", 384), RS512("RSA", 512), PS256("RSA", 256), PS384("RSA", 384), PS512("RSA", 512),
+	ES256("EC", 256), ES384("EC", 384), ES512("EC", 521), EDDSA("Ed25519", 256), HS256("HMAC", 256), HS384("HMAC", 384),
+	HS512("HMAC", 512);
 
 	private final String family;
 
-	private final String jcaName;
-
 	private final int bits;
 
-	JwtAlgorithm(String family, String jcaName, int bits) {
+	JwtAlgorithm(String family, int bits) {
 		this.family = family;
-		this.jcaName = jcaName;
 		this.bits = bits;
 	}
 
@@ -63,39 +57,35 @@ enum JwtAlgorithm {
 		return this.bits;
 	}
 
-	byte[] sign(JwtKeys keys, byte[] content) throws GeneralSecurityException {
-		if (isHmac()) {
-			return mac(keys, content);
-		}
-		Signature signature = signature();
-		signature.initSign(requireNonNull(keys.privateKey()));
-		signature.update(content);
-		return signature.sign();
+	/** Returns a token with the given claims in JSON. */
+	String sign(Key key, String claims) throws JoseException {
+		JsonWebSignature signature = signature(key);
+		signature.setAlgorithmHeaderValue(headerName());
+		signature.setHeader(HeaderParameterNames.TYPE, "JWT");
+		signature.setPayload(claims);
+		return signature.getCompactSerialization();
 	}
 
-	boolean verify(JwtKeys keys, byte[] content, byte[] signed) throws GeneralSecurityException {
-		if (isHmac()) {
-			return MessageDigest.isEqual(mac(keys, content), signed);
+	/**
+	 * Returns the claims of a token in JSON.
+	 * @throws JoseException unless the token was signed with this algorithm and key
+	 */
+	String verify(Key key, String token) throws JoseException {
+		JsonWebSignature signature = signature(key);
+		signature.setCompactSerialization(token);
+		// getPayload() does this, too, but a system property can turn that off.
+		if (!signature.verifySignature()) {
+			throw new IntegrityException("The signature is invalid");
 		}
-		Signature signature = signature();
-		signature.initVerify(requireNonNull(keys.publicKey()));
-		signature.update(content);
-		return signature.verify(signed);
+		return signature.getPayload();
 	}
 
-	private byte[] mac(JwtKeys keys, byte[] content) throws GeneralSecurityException {
-		Mac mac = Mac.getInstance(this.jcaName);
-		mac.init(requireNonNull(keys.secret()));
-		return mac.doFinal(content);
-	}
-
-	private Signature signature() throws GeneralSecurityException {
-		Signature signature = Signature.getInstance(this.jcaName);
-		if (this.jcaName.equals("RSASSA-PSS")) {
-			String hash = "SHA-" + this.bits;
-			signature.setParameter(
-					new PSSParameterSpec(hash, "MGF1", new MGF1ParameterSpec(hash), this.bits / Byte.SIZE, 1));
-		}
+	private JsonWebSignature signature(Key key) {
+		JsonWebSignature signature = new JsonWebSignature();
+		signature.setAlgorithmConstraints(new AlgorithmConstraints(ConstraintType.PERMIT, headerName()));
+		signature.setKey(key);
+		// etcd accepts shorter keys than RFC 7518 does. JwtKeys has checked their type.
+		signature.setDoKeyValidation(false);
 		return signature;
 	}
 

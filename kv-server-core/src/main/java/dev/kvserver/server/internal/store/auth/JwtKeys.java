@@ -10,9 +10,10 @@ import java.security.interfaces.ECKey;
 import java.security.interfaces.RSAPrivateCrtKey;
 import java.security.spec.RSAPublicKeySpec;
 
-import javax.crypto.SecretKey;
-import javax.crypto.spec.SecretKeySpec;
-
+import org.jose4j.jwa.AlgorithmFactoryFactory;
+import org.jose4j.keys.HmacKey;
+import org.jose4j.lang.IntegrityException;
+import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.internal.support.crypto.PemKeys;
@@ -21,10 +22,7 @@ import dev.kvserver.server.internal.support.crypto.PemKeys;
  * The keys that sign and verify tokens. With only a public key, tokens are verified but
  * not issued.
  */
-record JwtKeys(@Nullable PrivateKey privateKey, @Nullable PublicKey publicKey, @Nullable SecretKey secret) {
-
-	/** Signed at the start to check that the two keys belong together. */
-	private static final byte[] PROBE = new byte[1];
+record JwtKeys(@Nullable Key signing, Key verifying) {
 
 	/**
 	 * Reads keys as etcd does: from PEM, or as raw bytes for HMAC.
@@ -35,21 +33,36 @@ record JwtKeys(@Nullable PrivateKey privateKey, @Nullable PublicKey publicKey, @
 	 * if they do not belong together
 	 */
 	static JwtKeys of(JwtAlgorithm algorithm, byte[] privateKey, byte[] publicKey) {
-		if (algorithm.isHmac()) {
-			return new JwtKeys(null, null, new SecretKeySpec(privateKey, "HMAC"));
+		JwtKeys keys = read(algorithm, privateKey, publicKey);
+		// Loading the algorithms is slow, and must not be left to a network thread.
+		AlgorithmFactoryFactory.getInstance();
+		if (keys.signing != null) {
+			try {
+				algorithm.verify(keys.verifying, algorithm.sign(keys.signing, "{}"));
+			}
+			catch (IntegrityException ex) {
+				throw JwtOptions.invalid("pub-key", "the public key of priv-key", ex);
+			}
+			catch (JoseException ex) {
+				throw JwtOptions.invalid("priv-key", keyFile(algorithm), ex);
+			}
 		}
-		PublicKey configured = (publicKey.length > 0) ? publicKey(algorithm, publicKey) : null;
+		return keys;
+	}
+
+	private static JwtKeys read(JwtAlgorithm algorithm, byte[] privateKey, byte[] publicKey) {
+		if (algorithm.isHmac()) {
+			Key secret = new HmacKey(privateKey);
+			return new JwtKeys(secret, secret);
+		}
 		if (privateKey.length == 0) {
-			return new JwtKeys(null, configured, null);
+			return new JwtKeys(null, publicKey(algorithm, publicKey));
 		}
 		try {
 			PrivateKey signing = checked("priv-key", algorithm,
 					PemKeys.privateKey(text(privateKey), algorithm.family()));
-			JwtKeys keys = new JwtKeys(signing, (configured != null) ? configured : publicKeyOf(signing), null);
-			if (!algorithm.verify(keys, PROBE, algorithm.sign(keys, PROBE))) {
-				throw JwtOptions.invalid("pub-key", "the public key of priv-key");
-			}
-			return keys;
+			return new JwtKeys(signing,
+					(publicKey.length > 0) ? publicKey(algorithm, publicKey) : publicKeyOf(signing));
 		}
 		catch (GeneralSecurityException ex) {
 			throw JwtOptions.invalid("priv-key", keyFile(algorithm), ex);
@@ -91,14 +104,10 @@ record JwtKeys(@Nullable PrivateKey privateKey, @Nullable PublicKey publicKey, @
 		return "a PEM file with a key for " + algorithm;
 	}
 
-	boolean canSign() {
-		return this.privateKey != null || this.secret != null;
-	}
-
 	/** Does not contain the keys. */
 	@Override
 	public String toString() {
-		return canSign() ? "signing keys" : "a public key";
+		return (this.signing != null) ? "signing keys" : "a public key";
 	}
 
 }

@@ -11,6 +11,7 @@ import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 import dev.kvserver.api.EtcdError;
@@ -100,6 +101,15 @@ class JwtTokensTests {
 	@ValueSource(strings = { "", ".", "..", "...", "a.b.c", "e30.e30.", "e30.e30.AAAA", "bnVsbA.bnVsbA.AAAA" })
 	void malformedTokensAreInvalid(String token) throws IOException {
 		assertThat(hmac().find(token, 99)).isNull();
+	}
+
+	@Test
+	void headersOfTheWrongTypeAreInvalid() throws IOException {
+		String nested = "[".repeat(3_000) + "]".repeat(3_000);
+		for (String header : List.of("[]", "{\"alg\":1}", "{\"alg\":" + nested + "}",
+				"{\"alg\":\"HS256\",\"crit\":" + nested + "}")) {
+			assertThat(hmac().find(encode(header) + ".e30.AAAA", 99)).isNull();
+		}
 	}
 
 	@Test
