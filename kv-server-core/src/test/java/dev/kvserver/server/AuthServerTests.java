@@ -378,23 +378,24 @@ class AuthServerTests {
 		}
 	}
 
-	/**
-	 * As in etcd, changes of users only require the role root and not a current token.
-	 */
 	@Test
-	void anOldJsonWebTokenOfRootStillManages(@TempDir Path directory) throws Exception {
+	void jsonWebTokenOfRootManagesUntilItsPasswordChanges(@TempDir Path directory) throws Exception {
 		Path secret = Files.writeString(directory.resolve("secret"), "secret");
 		String option = "jwt,sign-method=HS256,priv-key=" + secret;
 		try (AuthServer server = AuthServer
 			.open(AuthOptions.builder().token(option).tokenTimeToLive(Duration.ofMinutes(5)).bcryptCost(4).build())) {
 			server.enable();
 			Channel old = server.login("root");
+			AuthGrpc.newBlockingStub(old).roleAdd(AuthRoleAddRequest.newBuilder().setName("first").build());
 			AuthGrpc.newBlockingStub(old)
 				.userChangePassword(
 						AuthUserChangePasswordRequest.newBuilder().setName("root").setPassword("new").build());
-			assertThat(read(old)).isEqualTo("INVALID_ARGUMENT: etcdserver: revision of auth store is old");
 			AuthRoleAddRequest add = AuthRoleAddRequest.newBuilder().setName("r").build();
-			assertThat(AuthServer.call(old, AuthGrpc.getRoleAddMethod(), add).isOk()).isTrue();
+			assertThat(List.of(read(old), description(AuthServer.call(old, AuthGrpc.getRoleAddMethod(), add)),
+					description(AuthServer.call(old, MaintenanceGrpc.getSnapshotMethod(),
+							SnapshotRequest.getDefaultInstance()))))
+				.containsOnly("UNAUTHENTICATED: etcdserver: invalid auth token");
+			assertThat(read(server.with(server.token("root", "new")))).isEqualTo("OK");
 		}
 	}
 

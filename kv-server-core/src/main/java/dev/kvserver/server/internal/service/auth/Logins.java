@@ -96,27 +96,26 @@ public final class Logins {
 			.setName(request.getName())
 			.setSimpleToken(this.random.get())
 			.build();
-		this.proposer.propose(InternalRaftRequest.newBuilder().setAuthenticate(login).build(),
-				Completion.of(
-						(response) -> logged(request, state.revision(), (AuthenticateResponse) response, completion),
-						completion::failed));
+		this.proposer.propose(InternalRaftRequest.newBuilder().setAuthenticate(login).build(), Completion
+			.of((response) -> logged(request, state, (AuthenticateResponse) response, completion), completion::failed));
 	}
 
-	private void logged(AuthenticateRequest request, long revision, AuthenticateResponse logged,
+	private void logged(AuthenticateRequest request, AuthState state, AuthenticateResponse logged,
 			Completion completion) {
-		if (this.auth.state().revision() != revision) {
+		if (this.auth.state().revision() != state.revision()) {
 			RequestStep.on(this.pool, completion, () -> check(request, completion));
 		}
 		else if (!logged.getToken().isEmpty()) {
 			completion.done(logged);
 		}
 		else {
-			RequestStep.on(this.pool, completion, () -> issue(request, logged, revision, completion));
+			RequestStep.on(this.pool, completion, () -> issue(request, logged, state, completion));
 		}
 	}
 
-	private void issue(AuthenticateRequest request, AuthenticateResponse logged, long revision, Completion completion) {
-		String token = this.auth.tokens().issue(request.getName(), revision, logged.getToken());
+	private void issue(AuthenticateRequest request, AuthenticateResponse logged, AuthState state,
+			Completion completion) {
+		String token = this.auth.tokens().issue(request.getName(), state, logged.getToken());
 		completion.done(logged.toBuilder().setToken(token).build());
 	}
 

@@ -166,7 +166,7 @@ public final class AuthState {
 
 	/**
 	 * Checks that a caller has the role {@code root}. As in etcd, the revision of its
-	 * identity is not checked.
+	 * identity is not checked; see {@link JwtTokens}.
 	 * @param info the caller
 	 * @throws dev.kvserver.api.EtcdException {@code USER_EMPTY}, {@code USER_NOT_FOUND}
 	 * or {@code PERMISSION_DENIED}

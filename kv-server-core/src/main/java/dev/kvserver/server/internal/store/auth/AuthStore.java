@@ -139,7 +139,7 @@ public final class AuthStore {
 		}
 		String token = credentials.token();
 		if (token != null) {
-			AuthInfo info = this.tokens.find(token, state.revision());
+			AuthInfo info = this.tokens.find(token, state);
 			if (info == null) {
 				throw EtcdError.INVALID_AUTH_TOKEN.exception();
 			}

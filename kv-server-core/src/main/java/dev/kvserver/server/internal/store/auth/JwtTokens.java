@@ -3,7 +3,9 @@ package dev.kvserver.server.internal.store.auth;
 import java.security.Key;
 import java.util.function.LongSupplier;
 
+import com.google.common.hash.Hashing;
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.authpb.User;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.jwt.MalformedClaimException;
 import org.jose4j.jwt.NumericDate;
@@ -13,13 +15,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * JSON Web Tokens that contain the user and the auth revision. The server does not store
- * them: they are valid until they expire, or until users and roles change. Corresponds to
- * etcd's {@code auth/jwt.go}.
+ * them: they give access to keys until they expire, or until users and roles change.
+ * Corresponds to etcd's {@code auth/jwt.go}.
+ * <p>
+ * Managing users does not need a current revision, or each change would need a new login.
+ * In etcd, a stolen token of root can therefore undo a change of its password. Here, a
+ * further claim ties the token to the password. etcd ignores that claim.
  */
 public final class JwtTokens implements TokenProvider {
 
 	/** Longer tokens are rejected before the signature is verified. */
 	private static final int LENGTH_MAX = 8 << 10;
+
+	private static final String PASSWORD_ID = "kvserver_password_id";
 
 	private final JwtOptions options;
 
@@ -31,13 +39,13 @@ public final class JwtTokens implements TokenProvider {
 	}
 
 	@Override
-	public @Nullable AuthInfo find(String token, long revision) {
+	public @Nullable AuthInfo find(String token, AuthState state) {
 		if (token.length() > LENGTH_MAX) {
 			return null;
 		}
 		try {
 			JwtClaims claims = JwtClaims.parse(this.options.algorithm().verify(this.options.keys().verifying(), token));
-			return isCurrent(claims) ? caller(claims) : null;
+			return isCurrent(claims) ? caller(claims, state) : null;
 		}
 		catch (JoseException | InvalidJwtException | MalformedClaimException | RuntimeException ex) {
 			// Clients can send anything, so this is not logged. jose4j throws unchecked
@@ -53,12 +61,21 @@ public final class JwtTokens implements TokenProvider {
 		return (expires == null || now.isBefore(expires)) && (starts == null || now.isOnOrAfter(starts));
 	}
 
-	private static @Nullable AuthInfo caller(JwtClaims claims) {
+	private static @Nullable AuthInfo caller(JwtClaims claims, AuthState state) {
 		if (claims.getClaimValue("username") instanceof String user
 				&& claims.getClaimValue("revision") instanceof Number revision) {
-			return new AuthInfo(user, (long) revision.doubleValue());
+			AuthInfo caller = new AuthInfo(user, (long) revision.doubleValue());
+			// A member that is behind the token may not know the new password yet.
+			boolean replaced = caller.revision() < state.revision() && claims.hasClaim(PASSWORD_ID)
+					&& !passwordId(state.user(user)).equals(claims.getClaimValue(PASSWORD_ID));
+			return replaced ? null : caller;
 		}
 		return null;
+	}
+
+	/** Does not help to guess the password, since it also hides the random salt. */
+	private static String passwordId(@Nullable User user) {
+		return (user != null) ? Hashing.sha256().hashBytes(user.getPassword().toByteArray()).toString() : "";
 	}
 
 	@Override
@@ -67,7 +84,7 @@ public final class JwtTokens implements TokenProvider {
 	}
 
 	@Override
-	public String issue(String user, long revision, String registered) {
+	public String issue(String user, AuthState state, String registered) {
 		Key key = this.options.keys().signing();
 		if (key == null) {
 			throw EtcdError.TOKEN_VERIFY_ONLY.exception();
@@ -75,8 +92,9 @@ public final class JwtTokens implements TokenProvider {
 		JwtClaims claims = new JwtClaims();
 		claims
 			.setExpirationTime(NumericDate.fromSeconds(this.epochSeconds.getAsLong() + this.options.ttl().toSeconds()));
-		claims.setClaim("revision", revision);
+		claims.setClaim("revision", state.revision());
 		claims.setClaim("username", user);
+		claims.setClaim(PASSWORD_ID, passwordId(state.user(user)));
 		try {
 			return this.options.algorithm().sign(key, claims.toJson());
 		}
@@ -87,7 +105,7 @@ public final class JwtTokens implements TokenProvider {
 
 	@Override
 	public void invalidate(String user) {
-		// The change of the user makes the revision in its tokens outdated.
+		// The change of the user makes the password id in its tokens outdated.
 	}
 
 	@Override

@@ -64,13 +64,13 @@ public final class SimpleTokens implements TokenProvider {
 	}
 
 	@Override
-	public @Nullable AuthInfo find(String token, long revision) {
+	public @Nullable AuthInfo find(String token, AuthState state) {
 		Token found = this.tokens.get(Digest.of(token));
 		if (found == null) {
 			return null;
 		}
 		found.usedAt = this.now;
-		return new AuthInfo(found.user, revision);
+		return new AuthInfo(found.user, state.revision());
 	}
 
 	@Override
@@ -89,7 +89,7 @@ public final class SimpleTokens implements TokenProvider {
 	}
 
 	@Override
-	public String issue(String user, long revision, String registered) {
+	public String issue(String user, AuthState state, String registered) {
 		return registered;
 	}
 

@@ -33,11 +33,11 @@ public sealed interface TokenProvider permits SimpleTokens, JwtTokens {
 	/**
 	 * Finds the user of a token. Any thread; does not block.
 	 * @param token the token of a caller
-	 * @param revision the current auth revision
+	 * @param state the current users
 	 * @return the user and the auth revision of its identity, or {@code null} if the
 	 * token is invalid or expired
 	 */
-	@Nullable AuthInfo find(String token, long revision);
+	@Nullable AuthInfo find(String token, AuthState state);
 
 	/**
 	 * Registers a login. Apply thread, on every member.
@@ -52,12 +52,12 @@ public sealed interface TokenProvider permits SimpleTokens, JwtTokens {
 	 * Creates the token for the client. Any thread but the apply thread; may take a
 	 * millisecond.
 	 * @param user the user
-	 * @param revision the auth revision at which the password was checked
+	 * @param state the users with which the password was checked
 	 * @param registered the result of {@link #login}
 	 * @return the token
 	 * @throws dev.kvserver.api.EtcdException {@code TOKEN_VERIFY_ONLY}
 	 */
-	String issue(String user, long revision, String registered);
+	String issue(String user, AuthState state, String registered);
 
 	/** Invalidates the stored tokens of a user. Apply thread. */
 	void invalidate(String user);

@@ -75,8 +75,8 @@ class AuthStoreTests {
 		this.store.enable(this.batch);
 		String token = this.store.login("root", "b", 2);
 		this.store.publish();
-		assertThat(this.store.tokens().find(token, 1)).isNotNull();
-		assertThat(this.store.tokens().find(old, 1)).isNull();
+		assertThat(this.store.tokens().find(token, this.store.state())).isNotNull();
+		assertThat(this.store.tokens().find(old, this.store.state())).isNull();
 	}
 
 	@Test

@@ -14,9 +14,12 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
+import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.authpb.User;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.testing.RsaKeys;
+import org.jose4j.keys.HmacKey;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +30,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class JwtTokensTests {
+
+	private static final AuthState LOGIN = state(7, "hash");
+
+	private static final AuthState LATER = state(99, "hash");
 
 	@TempDir
 	@SuppressWarnings("NullAway.Init")
@@ -42,11 +49,11 @@ class JwtTokensTests {
 		Path publicKey = pem("PUBLIC KEY", keys.getPublic().getEncoded());
 		TokenProvider signing = provider("sign-method=" + algorithm, "priv-key=" + privateKey, "pub-key=" + publicKey);
 		TokenProvider verifying = provider("sign-method=" + algorithm, "pub-key=" + publicKey);
-		String token = signing.issue("alice", 7, "");
-		assertThat(signing.find(token, 99)).isEqualTo(new AuthInfo("alice", 7));
-		assertThat(verifying.find(token, 99)).isEqualTo(new AuthInfo("alice", 7));
-		assertThat(verifying.find(tampered(token), 99)).isNull();
-		assertThatThrownBy(() -> verifying.issue("alice", 7, "")).isSameAs(EtcdError.TOKEN_VERIFY_ONLY.exception());
+		String token = signing.issue("alice", LOGIN, "");
+		assertThat(signing.find(token, LATER)).isEqualTo(new AuthInfo("alice", 7));
+		assertThat(verifying.find(token, LATER)).isEqualTo(new AuthInfo("alice", 7));
+		assertThat(verifying.find(tampered(token), LATER)).isNull();
+		assertThatThrownBy(() -> verifying.issue("alice", LOGIN, "")).isSameAs(EtcdError.TOKEN_VERIFY_ONLY.exception());
 	}
 
 	@ParameterizedTest
@@ -55,10 +62,10 @@ class JwtTokensTests {
 		Path secret = Files.write(this.directory.resolve("secret"), new byte[] { 9, 8, 7 });
 		Path other = Files.write(this.directory.resolve("other"), new byte[] { 9, 8, 6 });
 		TokenProvider tokens = provider("sign-method=" + algorithm, "priv-key=" + secret);
-		String token = tokens.issue("alice", 7, "");
-		assertThat(tokens.find(token, 99)).isEqualTo(new AuthInfo("alice", 7));
-		assertThat(tokens.find(tampered(token), 99)).isNull();
-		assertThat(provider("sign-method=" + algorithm, "priv-key=" + other).find(token, 99)).isNull();
+		String token = tokens.issue("alice", LOGIN, "");
+		assertThat(tokens.find(token, LATER)).isEqualTo(new AuthInfo("alice", 7));
+		assertThat(tokens.find(tampered(token), LATER)).isNull();
+		assertThat(provider("sign-method=" + algorithm, "priv-key=" + other).find(token, LATER)).isNull();
 	}
 
 	/** The example of RFC 7515, appendix A.1, which has no user. */
@@ -70,17 +77,35 @@ class JwtTokensTests {
 		String example = "eyJ0eXAiOiJKV1QiLA0KICJhbGciOiJIUzI1NiJ9"
 				+ ".eyJpc3MiOiJqb2UiLA0KICJleHAiOjEzMDA4MTkzODAsDQogImh0dHA6Ly9leGFtcGxlLmNvbS9pc19yb290Ijp0cnVlfQ"
 				+ ".dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk";
-		assertThat(tokens.find(example, 99)).isNull();
+		assertThat(tokens.find(example, LATER)).isNull();
 	}
 
 	@Test
 	void aTokenExpires() throws IOException {
 		TokenProvider tokens = hmac("ttl=1.5m");
-		String token = tokens.issue("alice", 7, "");
+		String token = tokens.issue("alice", LOGIN, "");
 		this.now.addAndGet(89);
-		assertThat(tokens.find(token, 99)).isNotNull();
+		assertThat(tokens.find(token, LATER)).isNotNull();
 		this.now.incrementAndGet();
-		assertThat(tokens.find(token, 99)).isNull();
+		assertThat(tokens.find(token, LATER)).isNull();
+	}
+
+	@Test
+	void aTokenEndsWithItsPasswordOrItsUser() throws IOException {
+		TokenProvider tokens = hmac();
+		String token = tokens.issue("alice", LOGIN, "");
+		assertThat(tokens.find(token, state(8, "next"))).isNull();
+		assertThat(tokens.find(token, LATER.withoutUser("alice"))).isNull();
+		assertThat(tokens.find(token, state(6, "previous"))).as("on a member that is behind").isNotNull();
+	}
+
+	@Test
+	void aTokenOfAnotherIssuerIsValidFromItsStart() throws Exception {
+		String token = JwtAlgorithm.HS256.sign(new HmacKey("secret".getBytes(StandardCharsets.UTF_8)),
+				"{\"username\":\"alice\",\"revision\":7,\"nbf\":1000001}");
+		assertThat(hmac().find(token, LATER)).isNull();
+		this.now.incrementAndGet();
+		assertThat(hmac().find(token, LATER)).isEqualTo(new AuthInfo("alice", 7));
 	}
 
 	/** A known attack: the header asks for no signature, or for another algorithm. */
@@ -91,16 +116,16 @@ class JwtTokensTests {
 		Path publicKey = Files.write(this.directory.resolve("public"), publicPem);
 		TokenProvider victim = provider("sign-method=RS256", "pub-key=" + publicKey);
 		TokenProvider forger = provider("sign-method=HS256", "priv-key=" + publicKey);
-		assertThat(victim.find(forger.issue("root", 7, ""), 99)).isNull();
+		assertThat(victim.find(forger.issue("root", LOGIN, ""), LATER)).isNull();
 		String claims = encode("{\"username\":\"root\",\"revision\":7,\"exp\":9000000000}");
-		assertThat(victim.find(encode("{\"alg\":\"none\",\"typ\":\"JWT\"}") + "." + claims + ".", 99)).isNull();
-		assertThat(victim.find(encode("{\"alg\":\"RS256\"}") + "." + claims + ".", 99)).isNull();
+		assertThat(victim.find(encode("{\"alg\":\"none\",\"typ\":\"JWT\"}") + "." + claims + ".", LATER)).isNull();
+		assertThat(victim.find(encode("{\"alg\":\"RS256\"}") + "." + claims + ".", LATER)).isNull();
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", ".", "..", "...", "a.b.c", "e30.e30.", "e30.e30.AAAA", "bnVsbA.bnVsbA.AAAA" })
 	void malformedTokensAreInvalid(String token) throws IOException {
-		assertThat(hmac().find(token, 99)).isNull();
+		assertThat(hmac().find(token, LATER)).isNull();
 	}
 
 	@Test
@@ -108,7 +133,7 @@ class JwtTokensTests {
 		String nested = "[".repeat(3_000) + "]".repeat(3_000);
 		for (String header : List.of("[]", "{\"alg\":1}", "{\"alg\":" + nested + "}",
 				"{\"alg\":\"HS256\",\"crit\":" + nested + "}")) {
-			assertThat(hmac().find(encode(header) + ".e30.AAAA", 99)).isNull();
+			assertThat(hmac().find(encode(header) + ".e30.AAAA", LATER)).isNull();
 		}
 	}
 
@@ -116,7 +141,7 @@ class JwtTokensTests {
 	void anRsaKeyContainsItsPublicKey() throws Exception {
 		Path rsa = pem("PRIVATE KEY", keys("RS256").getPrivate().getEncoded());
 		TokenProvider tokens = provider("sign-method=RS256", "priv-key=" + rsa);
-		assertThat(tokens.find(tokens.issue("alice", 7, ""), 99)).isEqualTo(new AuthInfo("alice", 7));
+		assertThat(tokens.find(tokens.issue("alice", LOGIN, ""), LATER)).isEqualTo(new AuthInfo("alice", 7));
 	}
 
 	@Test
@@ -148,6 +173,14 @@ class JwtTokensTests {
 		AuthOptions options = options("sign-method=HS256", "priv-key=" + secret);
 		assertThat(options + " " + TokenProvider.of(options, 1 << 20, this.now::get)).doesNotContain("topsecret");
 		assertThat(Credentials.of("topsecret", null)).asString().doesNotContain("topsecret");
+	}
+
+	private static AuthState state(long revision, String passwordHash) {
+		User alice = User.newBuilder()
+			.setName(ByteString.copyFromUtf8("alice"))
+			.setPassword(ByteString.copyFromUtf8(passwordHash))
+			.build();
+		return AuthState.of(true, revision, List.of(alice), List.of());
 	}
 
 	private void assertRejected(String message, String... parts) {

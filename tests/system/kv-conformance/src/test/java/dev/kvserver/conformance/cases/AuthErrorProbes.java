@@ -113,7 +113,7 @@ final class AuthErrorProbes {
 		return whileEnabled(server, () -> {
 			byte[] old = token(server, GUEST);
 			Call change = Call.of(AuthGrpc.getUserChangePasswordMethod(),
-					AuthUserChangePasswordRequest.newBuilder().setName(GUEST).setPassword("other").build());
+					AuthUserChangePasswordRequest.newBuilder().setName(ROOT).setPassword(ROOT).build());
 			server.ask(change, "token", token(server, ROOT));
 			server.ask(put(), "token", old);
 			return server.ask(get(), "token", old);

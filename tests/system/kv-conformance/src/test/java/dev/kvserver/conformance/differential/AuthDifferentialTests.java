@@ -23,6 +23,8 @@ import dev.kvserver.conformance.process.ServerUnderTest;
 import dev.kvserver.proto.etcdserverpb.AuthEnableRequest;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.AuthUserAddRequest;
+import dev.kvserver.proto.etcdserverpb.AuthUserChangePasswordRequest;
+import dev.kvserver.proto.etcdserverpb.AuthUserDeleteRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.kvserver.proto.etcdserverpb.AuthenticateRequest;
 import dev.kvserver.proto.etcdserverpb.AuthenticateResponse;
@@ -60,6 +62,8 @@ class AuthDifferentialTests {
 
 	private final Deque<String> context = new ArrayDeque<>();
 
+	private boolean signed;
+
 	@TempDir
 	@SuppressWarnings("NullAway.Init")
 	Path directory;
@@ -74,6 +78,7 @@ class AuthDifferentialTests {
 	@ParameterizedTest
 	@ValueSource(longs = { 11, 12 })
 	void jsonWebTokens(long seed) throws IOException {
+		this.signed = true;
 		Path secret = Files.writeString(this.directory.resolve("secret"), "a secret of both servers");
 		bothServersAnswerTheSame(seed, "jwt,sign-method=HS256,ttl=1h,priv-key=" + secret);
 	}
@@ -173,6 +178,12 @@ class AuthDifferentialTests {
 		Outcome rightOutcome = endless ? right.first(call) : right.run(call);
 		this.counts.merge(call.method().getBareMethodName() + " " + leftOutcome.code(), 1, Integer::sum);
 		this.steps.observe(call, leftOutcome);
+		if (leftOutcome.isOk() && call.request() instanceof AuthUserChangePasswordRequest change) {
+			endSignedToken(change.getName());
+		}
+		else if (leftOutcome.isOk() && call.request() instanceof AuthUserDeleteRequest delete) {
+			endSignedToken(delete.getName());
+		}
 		this.context.add(where + ": " + call + " -> " + leftOutcome);
 		if (this.context.size() > CONTEXT) {
 			this.context.remove();
@@ -183,6 +194,19 @@ class AuthDifferentialTests {
 					+ "\nreference: " + leftOutcome + "\ncandidate: " + rightOutcome);
 		}
 		return List.of(leftOutcome, rightOutcome);
+	}
+
+	/**
+	 * In etcd, a JWT outlives its password, which is a listed difference. The candidate
+	 * keeps getting it, and must answer as etcd does to an invalid one.
+	 */
+	private void endSignedToken(String user) {
+		if (this.signed) {
+			this.leftTokens.replace(user, "invalid");
+			if (System.getProperty("kv.candidate", "ours").equals("etcd")) {
+				this.rightTokens.replace(user, "invalid");
+			}
+		}
 	}
 
 }
