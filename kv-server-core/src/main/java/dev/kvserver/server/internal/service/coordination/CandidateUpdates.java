@@ -12,16 +12,33 @@ import dev.kvserver.proto.v3electionpb.LeaderKey;
 /** Changes the key of a candidate, unless it was deleted or replaced. */
 final class CandidateUpdates {
 
+	static final String NOT_LEADER = "election: not leader";
+
 	private CandidateUpdates() {
 	}
 
-	/** Sets another value; fails if the key was deleted or replaced. */
-	static CompletableFuture<ResponseHeader> proclaim(KvStore store, LeaderKey own, ByteString value) {
+	/**
+	 * Sets another value; fails if the key was deleted or replaced.
+	 * @param keepsLease whether a key that has a lease keeps it. If the client has named
+	 * none, etcd moves the key to a lease that nobody renews
+	 */
+	static CompletableFuture<ResponseHeader> proclaim(KvStore store, LeaderKey own, ByteString value,
+			boolean keepsLease) {
+		if (!keepsLease) {
+			return put(store, own, value, own.getLease());
+		}
+		return store.range(CoordinationCall.keysOnly(Requests.range(own.getKey()))).thenCompose((found) -> {
+			long lease = (found.getKvsCount() > 0) ? found.getKvs(0).getLease() : 0;
+			return put(store, own, value, (lease != 0) ? lease : own.getLease());
+		});
+	}
+
+	private static CompletableFuture<ResponseHeader> put(KvStore store, LeaderKey own, ByteString value, long lease) {
 		TxnRequest txn = Requests.txnIf(Requests.createdAt(own.getKey(), own.getRev()),
-				Requests.putOp(own.getKey(), value, own.getLease()));
+				Requests.putOp(own.getKey(), value, lease));
 		return store.txn(txn).thenApply((response) -> {
 			if (!response.getSucceeded()) {
-				throw new CoordinationException("election: not leader");
+				throw new CoordinationException(NOT_LEADER);
 			}
 			return response.getHeader();
 		});

@@ -2,8 +2,6 @@ package dev.kvserver.server.internal.service.coordination;
 
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
@@ -11,6 +9,7 @@ import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.PredecessorWait;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.server.internal.service.rpc.OpenCalls;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -51,6 +50,9 @@ abstract class CoordinationCall<T> {
 
 	abstract CompletableFuture<T> run();
 
+	/** Whether a call that fails leaves the queue, as one that is cancelled does. */
+	abstract boolean leavesOnFailure();
+
 	/**
 	 * Returns the given lease, or grants a new one. As in etcd, that is not renewed, so
 	 * clients that may have to wait for longer must use their own lease.
@@ -68,49 +70,51 @@ abstract class CoordinationCall<T> {
 		return request.toBuilder().setKeysOnly(true).build();
 	}
 
-	/** Waits to be first in the queue, unless the call is cancelled or drained. */
-	final CompletableFuture<Void> await(PredecessorWait waiting) {
+	/**
+	 * Waits to be first in the queue, unless the call is cancelled or drained.
+	 * @param lostMessage the error if the key was deleted meanwhile, as by the end of its
+	 * lease
+	 */
+	final CompletableFuture<ResponseHeader> await(QueuePosition position, String lostMessage) {
+		PredecessorWait waiting = new PredecessorWait(this.store, position.prefix(), position.createRevision());
 		this.turn = waiting;
 		CompletableFuture<Void> outcome = waiting.await();
 		if (this.cancelled) {
-			abort(waiting);
+			waiting.abort(cancellation());
 		}
 		this.calls.add(waiting, () -> waiting.abort(EtcdError.STOPPED.exception()));
-		return outcome.whenComplete((turn, failure) -> this.calls.remove(waiting));
+		return outcome.whenComplete((turn, failure) -> this.calls.remove(waiting))
+			.thenCompose((turn) -> position.verify(this.store, lostMessage));
 	}
 
 	final void cancel() {
 		this.cancelled = true;
 		PredecessorWait waiting = this.turn;
 		if (waiting != null) {
-			abort(waiting);
+			waiting.abort(cancellation());
 		}
 	}
 
-	private static void abort(PredecessorWait waiting) {
-		waiting.abort(new CancellationException("the call was cancelled"));
+	private static CancellationException cancellation() {
+		return new CancellationException("the call was cancelled");
 	}
 
 	/**
-	 * Returns the outcome after a cleanup, if one is needed. Failures of the cleanup are
-	 * ignored.
+	 * Returns the outcome of a wait, after leaving the queue if that is needed. A call
+	 * that has tried to leave always fails, since its client may still listen.
 	 */
-	static <T> CompletableFuture<T> undoing(CompletableFuture<T> outcome, Predicate<@Nullable Throwable> needed,
-			Supplier<CompletableFuture<?>> undo) {
-		CompletableFuture<T> result = new CompletableFuture<>();
-		Futures.onDone(outcome, (value, failure) -> {
-			if (needed.test(failure)) {
-				Futures.onDone(undo.get(), (undone, ignored) -> Futures.complete(result, value, failure));
+	final CompletableFuture<ResponseHeader> finish(QueuePosition position, CompletableFuture<ResponseHeader> outcome) {
+		CompletableFuture<ResponseHeader> result = new CompletableFuture<>();
+		Futures.onDone(outcome, (header, failure) -> {
+			if (this.cancelled || (failure != null && leavesOnFailure())) {
+				Throwable reason = (failure != null) ? failure : cancellation();
+				Futures.onDone(position.leave(this.store), (left, ignored) -> result.completeExceptionally(reason));
 			}
 			else {
-				Futures.complete(result, value, failure);
+				Futures.complete(result, header, failure);
 			}
 		});
 		return result;
-	}
-
-	final boolean isCancelled() {
-		return this.cancelled;
 	}
 
 	final KvStore store() {

@@ -56,8 +56,8 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 	@Override
 	public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> observer) {
 		KvStore store = this.stores.get();
-		CoordinationStatuses.respond(candidate(store, request.hasLeader(), request.getLeader())
-			.thenCompose((own) -> CandidateUpdates.proclaim(store, own, request.getValue()))
+		CoordinationStatuses.respond(candidate(store, request.hasLeader(), request.getLeader()).thenCompose(
+				(own) -> CandidateUpdates.proclaim(store, own, request.getValue(), request.getLeader().getLease() == 0))
 			.thenApply((header) -> ProclaimResponse.newBuilder().setHeader(header).build()), observer);
 	}
 

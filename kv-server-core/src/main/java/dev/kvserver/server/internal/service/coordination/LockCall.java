@@ -1,14 +1,12 @@
 package dev.kvserver.server.internal.service.coordination;
 
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.LockKeys;
-import dev.kvserver.api.internal.PredecessorWait;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -52,38 +50,24 @@ final class LockCall extends CoordinationCall<LockResponse> {
 			.addSuccess(oldest)
 			.addFailure(Requests.op(keysOnly(Requests.range(key))))
 			.addFailure(oldest)
+			.addFailure(Requests.op(PutRequest.newBuilder().setKey(key).setLease(id).setIgnoreValue(true).build()))
 			.build();
 	}
 
 	private CompletableFuture<LockResponse> entered(ByteString key, TxnResponse entered) {
 		long own = entered.getSucceeded() ? entered.getHeader().getRevision()
 				: entered.getResponses(0).getResponseRange().getKvs(0).getCreateRevision();
-		List<KeyValue> oldest = entered.getResponses(1).getResponseRange().getKvsList();
-		if (oldest.isEmpty() || oldest.get(0).getCreateRevision() == own) {
-			return undoing(CompletableFuture.completedFuture(response(entered.getHeader(), key)),
-					(failure) -> isCancelled() && entered.getSucceeded(), () -> release(key));
-		}
-		return undoing(
-				await(new PredecessorWait(store(), this.prefix, own)).thenCompose((turn) -> verifyOwnership(key)),
-				(failure) -> failure != null || isCancelled(), () -> release(key));
+		KeyValue oldest = entered.getResponses(1).getResponseRange().getKvs(0);
+		QueuePosition position = new QueuePosition(this.prefix, key, own, entered.getHeader().getRevision());
+		CompletableFuture<ResponseHeader> turn = (oldest.getCreateRevision() == own)
+				? CompletableFuture.completedFuture(entered.getHeader()) : await(position, "mutex: session is expired");
+		return finish(position, turn)
+			.thenApply((header) -> LockResponse.newBuilder().setHeader(header).setKey(key).build());
 	}
 
-	/** The lease may have expired during the wait, which deletes the key. */
-	private CompletableFuture<LockResponse> verifyOwnership(ByteString key) {
-		return store().range(keysOnly(Requests.range(key))).thenApply((found) -> {
-			if (found.getKvsCount() == 0) {
-				throw new CoordinationException("mutex: session is expired");
-			}
-			return response(found.getHeader(), key);
-		});
-	}
-
-	private CompletableFuture<DeleteRangeResponse> release(ByteString key) {
-		return store().deleteRange(Requests.delete(key));
-	}
-
-	private static LockResponse response(ResponseHeader header, ByteString key) {
-		return LockResponse.newBuilder().setHeader(header).setKey(key).build();
+	@Override
+	boolean leavesOnFailure() {
+		return true;
 	}
 
 }

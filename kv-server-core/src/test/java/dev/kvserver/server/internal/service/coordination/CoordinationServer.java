@@ -6,10 +6,13 @@ import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.proto.etcdserverpb.AlarmRequest;
+import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
@@ -72,6 +75,14 @@ final class CoordinationServer implements AutoCloseable {
 
 	void revoke(long id) {
 		LeaseGrpc.newBlockingStub(this.channel).leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build());
+	}
+
+	void raiseNoSpace() {
+		MaintenanceGrpc.newBlockingStub(this.channel)
+			.alarm(AlarmRequest.newBuilder()
+				.setAction(AlarmRequest.AlarmAction.ACTIVATE)
+				.setAlarm(AlarmType.NOSPACE)
+				.build());
 	}
 
 	/** Waits until there is a number of keys. */

@@ -87,6 +87,19 @@ class ElectionTests {
 	}
 
 	@Test
+	void proclaimingWithoutALeaseKeepsTheLeaseOfTheLeader() {
+		LeaderKey leader = this.server.election().campaign(campaign(this.server.lease(1), "a")).getLeader();
+		this.server.election()
+			.proclaim(ProclaimRequest.newBuilder()
+				.setLeader(leader.toBuilder().clearLease())
+				.setValue(utf8("b"))
+				.build());
+		KeyValue proclaimed = this.server.election().leader(NAME).getKv();
+		assertThat(proclaimed.getValue()).isEqualTo(utf8("b"));
+		assertThat(proclaimed.getLease()).isOne();
+	}
+
+	@Test
 	void resigningTwiceIsAllowed() {
 		CampaignResponse won = this.server.election().campaign(campaign(this.server.lease(1), "a"));
 		ResignRequest resign = ResignRequest.newBuilder().setLeader(won.getLeader()).build();

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.v3lockpb.LockRequest;
 import dev.kvserver.proto.v3lockpb.LockResponse;
@@ -15,6 +16,7 @@ import io.grpc.StatusRuntimeException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -44,6 +46,14 @@ class LockTests {
 		LockResponse held = this.server.lock().lock(request(this.server.lease(1)));
 		assertThat(this.server.lock().lock(request(1)).getKey()).isEqualTo(held.getKey());
 		assertThat(this.server.keys()).isOne();
+	}
+
+	@Test
+	void repeatedCallKeepsTheValueOfTheKey() {
+		ByteString key = this.server.lock().lock(request(this.server.lease(1))).getKey();
+		this.server.kv().put(Requests.put(key, utf8("owner"), 1));
+		this.server.lock().lock(request(1));
+		assertThat(this.server.kv().range(Requests.range(key)).getKvs(0).getValue()).isEqualTo(utf8("owner"));
 	}
 
 	@Test
@@ -83,6 +93,17 @@ class LockTests {
 		this.server.awaitKeys(2);
 		this.server.revoke(1);
 		assertThat(staying.get().getKey()).isEqualTo(utf8("l/3"));
+	}
+
+	@Test
+	void cancelledRetryDeletesItsKeyInAFullStore() throws Exception {
+		this.server.lock().lock(request(this.server.lease(1)));
+		this.server.kv().put(Requests.put(utf8("l/2"), ByteString.EMPTY, this.server.lease(2)));
+		ListenableFuture<LockResponse> retry = this.server.lockLater().lock(request(2));
+		await().until(() -> this.server.kv().range(Requests.range(utf8("l/2"))).getKvs(0).getVersion() == 2);
+		this.server.raiseNoSpace();
+		retry.cancel(true);
+		this.server.awaitKeys(1);
 	}
 
 	@Test

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Section 4.2 of the contract, over real connections. */
@@ -236,6 +237,31 @@ class GatewayTests {
 			server.awaitKeys(2);
 		}
 		server.awaitKeys(1);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "/v3/lock/lock", "/v3/election/campaign" })
+	void aRetryOutlastsTheOldConnection(String path) throws Exception {
+		this.server.post("/v3/lease/grant", "{\"ID\":1,\"TTL\":3600}");
+		this.server.post("/v3/lease/grant", "{\"ID\":2,\"TTL\":3600}");
+		this.server.post(path, "{\"name\":\"bA==\",\"lease\":1}");
+		String waiter = "{\"name\":\"bA==\",\"lease\":2}";
+		GatewayServer.Open old = this.server.open(path, waiter);
+		awaitWatchers(1);
+		try (GatewayServer.Open retry = this.server.open(path, waiter)) {
+			awaitWatchers(2);
+			old.close();
+			awaitWatchers(1);
+			this.server.post("/v3/lease/revoke", "{\"ID\":1}");
+			assertThat(retry.line()).contains("200");
+			assertThat(this.server.keys()).isOne();
+		}
+	}
+
+	private void awaitWatchers(int count) {
+		await().until(() -> this.server.send("GET", "/metrics", "")
+			.body()
+			.contains("\netcd_debugging_mvcc_watcher_total " + count));
 	}
 
 	@Test

@@ -8,6 +8,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -32,6 +33,8 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
@@ -53,10 +56,10 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.SnapshotRequest;
 import dev.kvserver.proto.etcdserverpb.SnapshotResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.proto.v3lockpb.LockRequest;
 import dev.kvserver.server.KvAdmin;
@@ -81,7 +84,6 @@ import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
-import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -329,7 +331,7 @@ class ForwardingTests {
 
 	@Test
 	void aWatcherThatDoesNotReadFallsBehindOnTheMember() throws InterruptedException {
-		Watching watch = new Watching(this.root, "slow");
+		ManualWatch watch = new ManualWatch(this.root, "slow");
 		long[] last = { 0 };
 		await().until(() -> {
 			last[0] = available(() -> put(this.root, "slow", ByteString.copyFrom(new byte[200_000])));
@@ -435,6 +437,27 @@ class ForwardingTests {
 		await().until(() -> queue.get().getCount() == 1);
 	}
 
+	@Test
+	void aRetryOfALockOutlastsTheOldCallOnAMember() {
+		LockRequest first = LockRequest.newBuilder().setName(text("retried")).setLease(lease()).build();
+		ByteString held = available(() -> LockGrpc.newBlockingStub(this.root).lock(first)).getKey();
+		LockRequest second = first.toBuilder().setLease(lease()).build();
+		RangeRequest key = Requests.range(LockKeys.key(text("retried/"), second.getLease()));
+		Supplier<List<Long>> versions = () -> available(() -> KVGrpc.newBlockingStub(this.root).range(key)).getKvsList()
+			.stream()
+			.map(KeyValue::getVersion)
+			.toList();
+		Channel member = with(plain(1), KNOWN, "root");
+		Future<?> old = LockGrpc.newFutureStub(member).lock(second);
+		await().until(versions::get, List.of(1L)::equals);
+		Future<?> retry = LockGrpc.newFutureStub(this.root).lock(second);
+		await().until(versions::get, List.of(2L)::equals);
+		old.cancel(true);
+		available(() -> KVGrpc.newBlockingStub(member).deleteRange(Requests.delete(held)));
+		assertThat(retry).succeedsWithin(Duration.ofMinutes(2));
+		assertThat(versions.get()).containsExactly(2L);
+	}
+
 	private long lease() {
 		LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(3_600).build();
 		return await().ignoreExceptions()
@@ -474,7 +497,7 @@ class ForwardingTests {
 		ServiceDefinitions services = ServerInternals.of(this.cluster.get(CLIENT))
 			.grpcServices(List.of(), (call, headers) -> "alice");
 		Channel channel = inProcess(services);
-		Watching watch = new Watching(channel, "a/watched");
+		ManualWatch watch = new ManualWatch(channel, "a/watched");
 		assertThat(outcome(() -> put(channel, "b"))).isEqualTo(EtcdError.PERMISSION_DENIED.text());
 		available(() -> put(channel, "a/watched"));
 		assertThat(watch.next().getEvents(0).getKv().getKey()).isEqualTo(text("a/watched"));
@@ -664,41 +687,6 @@ class ForwardingTests {
 
 	private static ByteString text(String text) {
 		return ByteString.copyFromUtf8(text);
-	}
-
-	/** A watch that only reads when it is told to. */
-	private static final class Watching extends ClientCall.Listener<WatchResponse> {
-
-		private final BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
-
-		private final BlockingQueue<Status> ends = new LinkedBlockingQueue<>();
-
-		private final ClientCall<WatchRequest, WatchResponse> call;
-
-		Watching(Channel channel, String key) throws InterruptedException {
-			this.call = channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
-			this.call.start(this, new Metadata());
-			this.call.sendMessage(WatchRequest.newBuilder()
-				.setCreateRequest(WatchCreateRequest.newBuilder().setKey(text(key)))
-				.build());
-			assertThat(next().getCanceled()).isFalse();
-		}
-
-		WatchResponse next() throws InterruptedException {
-			this.call.request(1);
-			return this.responses.take();
-		}
-
-		@Override
-		public void onMessage(WatchResponse response) {
-			this.responses.add(response);
-		}
-
-		@Override
-		public void onClose(Status status, Metadata trailers) {
-			this.ends.add(status);
-		}
-
 	}
 
 }

@@ -22,9 +22,13 @@ import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.MemberListRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.v3electionpb.CampaignRequest;
+import dev.kvserver.proto.v3electionpb.CampaignResponse;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
+import dev.kvserver.proto.v3electionpb.ResignRequest;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.proto.v3lockpb.LockRequest;
+import dev.kvserver.proto.v3lockpb.LockResponse;
+import dev.kvserver.proto.v3lockpb.UnlockRequest;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServiceDescriptor;
@@ -109,7 +113,16 @@ class OddRequestsTests {
 	}
 
 	private static void play(Recorder server, Call call) {
-		server.ask(call);
+		// A call that finds its key writes it again, unlike in etcd. So none is left.
+		for (Message response : server.ask(call).messages()) {
+			if (response instanceof LockResponse held) {
+				server.ask(LockGrpc.getUnlockMethod(), UnlockRequest.newBuilder().setKey(held.getKey()).build());
+			}
+			else if (response instanceof CampaignResponse won) {
+				server.ask(ElectionGrpc.getResignMethod(),
+						ResignRequest.newBuilder().setLeader(won.getLeader()).build());
+			}
+		}
 		if (call.request() instanceof LeaseGrantRequest grant) {
 			server.ask(LeaseGrpc.getLeaseRevokeMethod(), LeaseRevokeRequest.newBuilder().setID(grant.getID()).build());
 		}

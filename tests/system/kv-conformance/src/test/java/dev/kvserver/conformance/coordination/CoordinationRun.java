@@ -2,8 +2,10 @@ package dev.kvserver.conformance.coordination;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 import com.google.protobuf.Message;
@@ -13,6 +15,10 @@ import dev.kvserver.conformance.grpc.OpenCall;
 import dev.kvserver.conformance.grpc.Outcome;
 import dev.kvserver.proto.etcdserverpb.HashKVRequest;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
+import dev.kvserver.proto.v3electionpb.CampaignResponse;
+import io.grpc.Status;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Runs a history of elections and locks on two empty servers, step by step, and fails at
@@ -34,6 +40,9 @@ final class CoordinationRun {
 	private final Deque<String> newest = new ArrayDeque<>();
 
 	private final Map<String, Integer> counts = new TreeMap<>();
+
+	/** The clients whose campaigns have changed the value of an existing key. */
+	private final Set<Integer> proclaiming = new HashSet<>();
 
 	private int eventsCompared;
 
@@ -66,7 +75,8 @@ final class CoordinationRun {
 	}
 
 	private void take(Act act) {
-		List<Integer> ended = this.queues.take(act);
+		level(act);
+		Map<Integer, Queues.Waiting> ended = this.queues.take(act);
 		if (act instanceof Act.Lock lock) {
 			start(lock.client(), Requests.lock(lock.name(), lock.lease()));
 		}
@@ -90,12 +100,35 @@ final class CoordinationRun {
 		else {
 			ask(callOf(act));
 		}
-		ended.forEach(this::end);
+		ended.forEach(this::endWaiting);
 		compareEvents();
 		this.queues.observations().forEach(this::compareObservations);
 		if (!this.left.over().isEmpty() || !this.right.over().isEmpty()) {
 			throw new AssertionError("Clients " + this.left.over() + " | " + this.right.over() + " wait no longer");
 		}
+	}
+
+	/**
+	 * Where only one server writes in a step, this makes the same change on the other.
+	 */
+	private void level(Act act) {
+		this.queues.rewrittenByCandidate(act).ifPresent((key) -> this.left.ask(Requests.rewrite(key)).awaitEnd());
+		if (act instanceof Act.Campaign campaign) {
+			this.proclaiming.remove(campaign.client());
+			this.queues.entry(Queues.key(campaign.name(), campaign.lease()))
+				.filter((own) -> !own.value().equals(campaign.value()))
+				.ifPresent((own) -> this.proclaiming.add(campaign.client()));
+		}
+		else if (act instanceof Act.Cancel cancel) {
+			deleteKeptKey(cancel.client());
+		}
+		else if (act instanceof Act.Drop drop) {
+			deleteKeptKey(drop.client());
+		}
+	}
+
+	private void deleteKeptKey(int client) {
+		this.queues.keptByCandidate(client).ifPresent((key) -> this.right.ask(Requests.unlock(key)).awaitEnd());
 	}
 
 	private static Call callOf(Act act) {
@@ -128,18 +161,37 @@ final class CoordinationRun {
 		}
 	}
 
+	private void endWaiting(int client, Queues.Waiting call) {
+		if (!this.queues.winsOnlyOnEtcd(call)) {
+			end(client);
+			return;
+		}
+		assertThat(this.left.call(client).awaitEnd().code()).as("etcd's status").isEqualTo(Status.Code.OK);
+		String error = call.lock() ? "mutex: session is expired" : "election: not leader";
+		assertThat(this.right.call(client).awaitEnd()).isEqualTo(new Outcome(List.of(), Status.Code.UNKNOWN, error));
+		count("Unlike etcd, " + error);
+		this.left.forget(client);
+		this.right.forget(client);
+	}
+
 	private void end(int client) {
-		compare(this.left.call(client), this.right.call(client));
+		compare(this.left.call(client), this.right.call(client), this.proclaiming.contains(client));
 		this.left.forget(client);
 		this.right.forget(client);
 	}
 
 	private void ask(Call call) {
-		compare(this.left.ask(call), this.right.ask(call));
+		compare(this.left.ask(call), this.right.ask(call), false);
 	}
 
-	private void compare(OpenCall left, OpenCall right) {
+	private void compare(OpenCall left, OpenCall right, boolean proclaimed) {
 		Outcome leftOutcome = left.awaitEnd();
+		if (proclaimed && leftOutcome.isOk() && leftOutcome.message() instanceof CampaignResponse won) {
+			// The candidate reports the revision of that write, and etcd the one before.
+			CampaignResponse.Builder expected = won.toBuilder();
+			expected.getHeaderBuilder().setRevision(won.getHeader().getRevision() + 1);
+			leftOutcome = Outcome.ok(List.of(expected.build()));
+		}
 		compare(left.what(), leftOutcome, right.awaitEnd());
 		note("  " + left.what().method().getBareMethodName() + ": " + leftOutcome);
 		count(left.what().method().getBareMethodName() + " " + leftOutcome.code() + " " + leftOutcome.text());

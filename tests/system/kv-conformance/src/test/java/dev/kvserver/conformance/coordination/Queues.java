@@ -1,6 +1,5 @@
 package dev.kvserver.conformance.coordination;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -38,9 +37,9 @@ final class Queues {
 
 	/**
 	 * Applies a step.
-	 * @return the clients with waiting calls that end
+	 * @return the waiting calls that end, by their clients
 	 */
-	List<Integer> take(Act act) {
+	Map<Integer, Waiting> take(Act act) {
 		if (act instanceof Act.Grant grant) {
 			this.leases.add(grant.lease());
 		}
@@ -82,6 +81,34 @@ final class Queues {
 		else if (act instanceof Act.Drop drop) {
 			leave(drop.client());
 		}
+	}
+
+	/**
+	 * Returns the key that the next step writes again on the candidate, but not on etcd.
+	 */
+	Optional<String> rewrittenByCandidate(Act act) {
+		if (act instanceof Act.Campaign campaign) {
+			String key = key(campaign.name(), campaign.lease());
+			return entry(key).filter((own) -> own.value().equals(campaign.value())).map((own) -> key);
+		}
+		return (act instanceof Act.Lock lock)
+				? Optional.of(key(lock.name(), lock.lease())).filter(this.entries::containsKey) : Optional.empty();
+	}
+
+	/**
+	 * Returns the key that only etcd deletes if a client leaves, since another call has
+	 * written it.
+	 */
+	Optional<String> keptByCandidate(int client) {
+		return waiting(client).filter((call) -> {
+			Entry own = this.entries.get(call.key());
+			return own != null && own.modified() != call.entered() && (call.lock() || own.created() == call.created());
+		}).map(Waiting::key);
+	}
+
+	/** Whether etcd lets a call win although it has lost its place. */
+	boolean winsOnlyOnEtcd(Waiting call) {
+		return entry(call.key()).map((own) -> own.created() != call.created()).orElse(!call.lock());
 	}
 
 	/** Whether a call returns without waiting for others. */
@@ -154,12 +181,12 @@ final class Queues {
 			}
 			put(key, value, lease);
 		}
-		else if (!lock && !existing.value().equals(value)) {
-			put(key, value, lease);
+		else {
+			put(key, lock ? existing.value() : value, lease);
 		}
 		long created = entry(key).orElseThrow().created();
 		if (!olderThan(name, created).isEmpty()) {
-			this.waiting.put(client, new Waiting(name, key, created, lock));
+			this.waiting.put(client, new Waiting(name, key, created, this.revision, lock));
 		}
 	}
 
@@ -178,7 +205,8 @@ final class Queues {
 		this.revision++;
 		this.events++;
 		Entry before = this.entries.get(key);
-		this.entries.put(key, new Entry((before != null) ? before.created() : this.revision, lease, value));
+		this.entries.put(key,
+				new Entry((before != null) ? before.created() : this.revision, this.revision, lease, value));
 		this.observers.values().forEach((observer) -> observer.onPut(key));
 	}
 
@@ -194,14 +222,14 @@ final class Queues {
 		this.observers.values().forEach((observer) -> observer.onDeleted(deleted));
 	}
 
-	private List<Integer> endWaiting() {
-		List<Integer> ended = new ArrayList<>();
+	private Map<Integer, Waiting> endWaiting() {
+		Map<Integer, Waiting> ended = new TreeMap<>();
 		this.waiting.forEach((client, waiter) -> {
 			if (olderThan(waiter.name(), waiter.created()).isEmpty()) {
-				ended.add(client);
+				ended.put(client, waiter);
 			}
 		});
-		ended.forEach(this.waiting::remove);
+		ended.keySet().forEach(this.waiting::remove);
 		return ended;
 	}
 
@@ -235,10 +263,11 @@ final class Queues {
 	 * A key.
 	 *
 	 * @param created its create revision
+	 * @param modified its mod revision
 	 * @param lease its lease
 	 * @param value its value
 	 */
-	record Entry(long created, long lease, String value) {
+	record Entry(long created, long modified, long lease, String value) {
 
 	}
 
@@ -248,9 +277,10 @@ final class Queues {
 	 * @param name the name of the lock or election
 	 * @param key its key
 	 * @param created the create revision of the key
+	 * @param entered the revision at which the call wrote the key
 	 * @param lock whether it is for a lock, otherwise for an election
 	 */
-	record Waiting(String name, String key, long created, boolean lock) {
+	record Waiting(String name, String key, long created, long entered, boolean lock) {
 
 	}
 

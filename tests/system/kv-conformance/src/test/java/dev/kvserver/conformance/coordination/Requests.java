@@ -2,9 +2,11 @@ package dev.kvserver.conformance.coordination;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.conformance.grpc.Call;
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.v3electionpb.CampaignRequest;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3electionpb.LeaderKey;
@@ -36,6 +38,11 @@ final class Requests {
 
 	static Call lock(String name, long lease) {
 		return Call.of(LockGrpc.getLockMethod(), LockRequest.newBuilder().setName(bytes(name)).setLease(lease).build());
+	}
+
+	static Call rewrite(String key) {
+		return Call.of(KVGrpc.getPutMethod(),
+				PutRequest.newBuilder().setKey(bytes(key)).setIgnoreValue(true).setIgnoreLease(true).build());
 	}
 
 	static Call unlock(String key) {
