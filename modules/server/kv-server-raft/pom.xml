@@ -237,7 +237,7 @@
 						</relocation>
 						<relocation>
 							<pattern>org.slf4j.LoggerFactory</pattern>
-							<shadedPattern>dev.kvserver.server.internal.support.metrics.LimitedLogger</shadedPattern>
+							<shadedPattern>dev.kvserver.raft.internal.replacement.JRaftLoggers</shadedPattern>
 						</relocation>
 						<relocation>
 							<pattern>com.alipay.sofa.jraft</pattern>

@@ -18,9 +18,6 @@ import org.slf4j.spi.LoggingEventBuilder;
  * logged at most {@link LogLimit#LINES_MAX} times a minute, whatever its arguments, as
  * one line of limited length. Levels below INFO and the fluent API have no limits.
  * Thread-safe.
- * <p>
- * The factory methods are those of {@link LoggerFactory}, which this class replaces in
- * the jar of {@code kv-server-raft}: SOFAJRaft logs each request that it rejects.
  */
 public final class LimitedLogger extends LegacyAbstractLogger {
 
@@ -35,10 +32,18 @@ public final class LimitedLogger extends LegacyAbstractLogger {
 
 	private final transient LongSupplier nanos;
 
+	/** The level at which warnings are logged. */
+	private final Level warnings;
+
 	private final transient Map<String, LogLimit> limits = new ConcurrentHashMap<>();
 
 	/** Limits a logger, given the time in nanoseconds since an arbitrary moment. */
 	public LimitedLogger(Logger target, LongSupplier nanos) {
+		this(target, nanos, Level.WARN);
+	}
+
+	private LimitedLogger(Logger target, LongSupplier nanos, Level warnings) {
+		this.warnings = warnings;
 		this.name = target.getName();
 		this.target = target;
 		this.nanos = nanos;
@@ -55,8 +60,17 @@ public final class LimitedLogger extends LegacyAbstractLogger {
 	}
 
 	/**
-	 * Returns an ordinary logger, also in the jar in which this class replaces
-	 * {@link LoggerFactory}. For advice to the operator, which must not be shortened.
+	 * Creates a logger with limits of its own that logs warnings at the level INFO. They
+	 * only have their stack traces if DEBUG is enabled.
+	 */
+	public static Logger withoutWarnings(String name) {
+		return new LimitedLogger(LoggerFactory.getLogger(name), System::nanoTime, Level.INFO);
+	}
+
+	/**
+	 * Returns an ordinary logger, also in the jar of {@code kv-server-raft}, which
+	 * replaces {@link LoggerFactory}. For advice to the operator, which must not be
+	 * shortened.
 	 */
 	public static Logger withoutLimits(Class<?> type) {
 		return LoggerFactory.getLogger(type);
@@ -72,8 +86,9 @@ public final class LimitedLogger extends LegacyAbstractLogger {
 			return;
 		}
 		String text = MessageFormatter.basicArrayFormat(pattern, arguments);
-		this.target.atLevel(level)
-			.setCause(cause)
+		Level logged = (level == Level.WARN) ? this.warnings : level;
+		this.target.atLevel(logged)
+			.setCause((logged == level || isDebugEnabled()) ? cause : null)
 			.log((limited ? line(text) : text)
 					+ ((suppressed > 0) ? "; " + suppressed + " more were not reported" : ""));
 	}
@@ -116,7 +131,7 @@ public final class LimitedLogger extends LegacyAbstractLogger {
 
 	@Override
 	public boolean isWarnEnabled() {
-		return this.target.isWarnEnabled();
+		return this.target.isEnabledForLevel(this.warnings);
 	}
 
 	@Override

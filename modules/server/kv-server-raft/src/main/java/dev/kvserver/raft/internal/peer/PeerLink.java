@@ -41,6 +41,9 @@ public final class PeerLink {
 	/** The time before another handshake, which takes much processor time. */
 	private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+	/** How long a member may be unreachable without a warning. */
+	private static final long ABSENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
 	private final Settings peer;
 
 	private final InboundConnections inbound;
@@ -67,8 +70,14 @@ public final class PeerLink {
 	/** The URL of the last attempt to connect. Guarded by this. */
 	private @Nullable URI attempted;
 
-	/** Whether it was logged that the member cannot be reached, and still cannot be. */
-	private volatile boolean reported;
+	/** Whether an attempt has failed since the last connection. */
+	private volatile boolean unreachable;
+
+	/** When the absence of an unreachable member is worth a warning. Guarded by this. */
+	private long warningNanos;
+
+	/** The level at which the current absence of the member was logged, if it was. */
+	private volatile @Nullable Level reported;
 
 	/** Only changed while this is locked. */
 	private volatile @Nullable PeerConnection connection;
@@ -218,13 +227,19 @@ public final class PeerLink {
 	}
 
 	/**
-	 * Logs the first attempt that fails. That is normal for a member that has not been
-	 * seen yet. An application can start its log later than this member.
+	 * Logs the first attempt that fails, and warns if a known member stays away. A short
+	 * absence is normal, since a member reopens its data after a snapshot. An application
+	 * can start its log later than this member.
 	 */
 	private synchronized void reportUnreachable(String reason) {
-		Level level = this.process.isEmpty() ? Level.INFO : Level.WARN;
-		if (!this.reported && logger.isEnabledForLevel(level)) {
-			this.reported = true;
+		long now = System.nanoTime();
+		if (!this.unreachable) {
+			this.unreachable = true;
+			this.warningNanos = now + ABSENCE_NANOS;
+		}
+		Level level = (this.process.isEmpty() || now - this.warningNanos < 0) ? Level.INFO : Level.WARN;
+		if (this.reported != level && logger.isEnabledForLevel(level)) {
+			this.reported = level;
 			logger.atLevel(level)
 				.log("Member {} at {} cannot be reached: {}", Long.toHexString(this.peer.memberId()),
 						(this.attempted != null) ? this.attempted : "no known address", reason);
@@ -263,8 +278,9 @@ public final class PeerLink {
 		this.version = String.valueOf(response.get(PeerMethods.VERSION));
 		this.build = Build.decode(response.get(PeerMethods.BUILD));
 		this.process = String.valueOf(response.get(PeerMethods.PROCESS));
-		if (this.reported) {
-			this.reported = false;
+		this.unreachable = false;
+		if (this.reported != null) {
+			this.reported = null;
 			logger.info("Member {} is connected", Long.toHexString(this.peer.memberId()));
 		}
 		if (!this.peer.isSelf()) {
