@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
@@ -31,9 +32,13 @@ import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.ServerCredentials;
+import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.TlsServerCredentials;
@@ -62,6 +67,8 @@ class OtherServerTests {
 
 	private final Deque<Runnable> closers = new ArrayDeque<>();
 
+	private final List<ServerInterceptor> interceptors = new ArrayList<>();
+
 	@AfterEach
 	void close() {
 		this.closers.forEach(Runnable::run);
@@ -86,8 +93,40 @@ class OtherServerTests {
 			return range(channel, RANGE).getCode() == Status.Code.UNAVAILABLE;
 		});
 		assertThat(range(channel, RANGE.toBuilder().setKeysOnly(true).build()).isOk()).isTrue();
+		var other = TestCall.open(channel, WatchGrpc.getWatchMethod(),
+				WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder().setKey(KEY)).build());
+		assertThat(other.next().getCreated()).isTrue();
+		KVGrpc.newBlockingStub(channel)
+			.put(PutRequest.newBuilder().setKey(KEY).setValue(ByteString.copyFrom(new byte[10_000])).build());
+		assertThat(other.next().getEventsCount()).as("a small event").isOne();
+		putLargeValue(channel);
 		stalled.forEach(TestCall::cancel);
 		Waiting.await("free memory").until(() -> range(channel, RANGE).isOk());
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void watchersFallBehindWhileMemoryIsShort(boolean intercepted) throws Exception {
+		if (intercepted) {
+			this.interceptors.add(OtherServerTests::pass);
+		}
+		Channel channel = withLargeValue();
+		var watches = Stream.generate(() -> TestCall.open(channel, WatchGrpc.getWatchMethod(), watch()))
+			.limit(30)
+			.toList();
+		for (var watch : watches) {
+			assertThat(watch.next().getCreated()).isTrue();
+			assertThat(watch.next().getEvents(0).getKv().getVersion()).isOne();
+		}
+		putLargeValue(channel);
+		for (var watch : watches) {
+			assertThat(watch.next().getEvents(0).getKv().getVersion()).isEqualTo(2);
+		}
+	}
+
+	private static <Q, A> ServerCall.Listener<Q> pass(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		return next.startCall(call, headers);
 	}
 
 	@Test
@@ -161,9 +200,13 @@ class OtherServerTests {
 		int port = serve(KvServerOptions.builder().port(PortOptions.builder().maxBufferedBytes(4 << 20).build()),
 				InsecureServerCredentials.create());
 		Channel channel = connect(port, InsecureChannelCredentials.create());
+		putLargeValue(channel);
+		return channel;
+	}
+
+	private static void putLargeValue(Channel channel) {
 		KVGrpc.newBlockingStub(channel)
 			.put(PutRequest.newBuilder().setKey(KEY).setValue(ByteString.copyFrom(new byte[1 << 20])).build());
-		return channel;
 	}
 
 	private int serve(KvServerOptions.Builder options, ServerCredentials credentials) throws IOException {
@@ -172,7 +215,7 @@ class OtherServerTests {
 		Server other = NettyServerBuilder
 			.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), credentials)
 			.directExecutor()
-			.addServices(ServerInternals.of(server).grpcServices(List.of(), null).definitions())
+			.addServices(ServerInternals.of(server).grpcServices(this.interceptors, null).definitions())
 			.build()
 			.start();
 		this.closers.push(other::shutdownNow);

@@ -7,7 +7,9 @@ import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLSession;
 
 import com.google.protobuf.MessageLite;
+import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.server.internal.service.interceptor.ClosedCallInterceptor;
+import dev.kvserver.server.internal.service.rpc.WatchThrottle;
 import dev.kvserver.server.internal.service.watch.grpc.WatchMessages;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.shared.options.MemoryShare;
@@ -39,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * gRPC's API cannot discard what a client does not read. If such responses kept memory of
  * the engine's budget, one suspended client could make the application wait for any time.
  * So they have a budget of their own, and nothing waits for it: while it is used up, a
- * large response ends its call with a status after which clients try again.
+ * large response ends its call with a status after which clients try again. Watchers fall
+ * behind before that ({@link WatchThrottle}).
  */
 final class OtherServerInterceptor implements ServerInterceptor {
 
@@ -53,12 +56,15 @@ final class OtherServerInterceptor implements ServerInterceptor {
 
 	private final MemoryBudget unread;
 
+	private final WatchThrottle watches;
+
 	/** None unless the client port asks for certificates. */
 	private final @Nullable CertifiedNames names;
 
 	private OtherServerInterceptor(KvServerOptions options) {
 		this.messageBytesMax = options.port().maxMessageBytes();
 		this.unread = new MemoryBudget(MemoryPlan.of(options).bytes(MemoryShare.RESPONSES));
+		this.watches = new WatchThrottle(Math.max(1, this.unread.bytesMax() / 2));
 		TlsOptions tls = options.port().tls();
 		this.names = (tls != null && tls.clientAuth() != ClientAuthentication.NONE) ? new CertifiedNames(tls) : null;
 	}
@@ -73,7 +79,11 @@ final class OtherServerInterceptor implements ServerInterceptor {
 	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
-		LimitedCall<Q, A> limited = new LimitedCall<>(call, withCommonName(call.getAttributes()));
+		Attributes attributes = withCommonName(call.getAttributes());
+		if (WatchGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+			attributes = attributes.toBuilder().set(WatchThrottle.KEY, this.watches).build();
+		}
+		LimitedCall<Q, A> limited = new LimitedCall<>(call, attributes);
 		return new Events<>(next.startCall(limited, headers), limited);
 	}
 
@@ -92,6 +102,8 @@ final class OtherServerInterceptor implements ServerInterceptor {
 
 		private final Attributes attributes;
 
+		private final @Nullable WatchThrottle throttle;
+
 		private final AtomicLong unreadBytes = new AtomicLong();
 
 		private volatile boolean closed;
@@ -101,6 +113,7 @@ final class OtherServerInterceptor implements ServerInterceptor {
 		LimitedCall(ServerCall<Q, A> call, Attributes attributes) {
 			super(call);
 			this.attributes = attributes;
+			this.throttle = attributes.get(WatchThrottle.KEY);
 		}
 
 		@Override
@@ -139,6 +152,9 @@ final class OtherServerInterceptor implements ServerInterceptor {
 
 		private void sendCounted(A message, int bytes) {
 			OtherServerInterceptor.this.unread.take(bytes);
+			if (this.throttle != null) {
+				this.throttle.budget().take(bytes);
+			}
 			try {
 				super.sendMessage(message);
 			}
@@ -155,7 +171,11 @@ final class OtherServerInterceptor implements ServerInterceptor {
 		void releaseIfRead() {
 			if (this.unreadBytes.get() > 0
 					&& (this.ended || (!getMethodDescriptor().getType().serverSendsOneMessage() && isReady()))) {
-				OtherServerInterceptor.this.unread.release(this.unreadBytes.getAndSet(0));
+				long bytes = this.unreadBytes.getAndSet(0);
+				OtherServerInterceptor.this.unread.release(bytes);
+				if (this.throttle != null) {
+					this.throttle.budget().release(bytes);
+				}
 			}
 		}
 

@@ -30,8 +30,10 @@ import dev.kvserver.server.internal.service.rpc.CallMemory;
 import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.service.rpc.EncodedMessages;
 import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.service.rpc.WatchThrottle;
 import dev.kvserver.server.internal.support.loop.CallbackThreads;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.RequestMemory;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
@@ -383,12 +385,12 @@ public final class ExtensionThreads implements AutoCloseable {
 
 		/** Counts a queued response; a unary one only after its call has ended. */
 		private @Nullable RequestMemory count(A message) {
-			CallMemoryTracker port = this.events.tracker;
 			long bytes = size(message);
-			if (port == null || bytes <= RequestMemory.SMALL_BYTES) {
+			MemoryBudget budget = (bytes > RequestMemory.SMALL_BYTES) ? budget() : null;
+			if (budget == null) {
 				return null;
 			}
-			RequestMemory memory = new RequestMemory(port.memory().responses(), MemoryAccount.arrayBytes(bytes));
+			RequestMemory memory = new RequestMemory(budget, MemoryAccount.arrayBytes(bytes));
 			if (getMethodDescriptor().getType().serverSendsOneMessage()) {
 				this.events.context.addListener((ended) -> memory.take(), Runnable::run);
 			}
@@ -396,6 +398,15 @@ public final class ExtensionThreads implements AutoCloseable {
 				memory.take();
 			}
 			return memory;
+		}
+
+		private @Nullable MemoryBudget budget() {
+			WatchThrottle throttle = this.events.call.getAttributes().get(WatchThrottle.KEY);
+			if (throttle != null) {
+				return throttle.budget();
+			}
+			CallMemoryTracker port = this.events.tracker;
+			return (port != null) ? port.memory().responses() : null;
 		}
 
 		private static long size(Object message) {

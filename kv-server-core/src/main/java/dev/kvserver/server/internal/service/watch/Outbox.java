@@ -33,9 +33,12 @@ final class Outbox {
 		this.metrics = metrics;
 	}
 
-	/** Whether a stream is ready, and not in the middle of a {@link LargeRevision}. */
+	/**
+	 * Whether a stream is ready or has an open batch, and is not in the middle of a
+	 * {@link LargeRevision}.
+	 */
 	boolean isOpen(WatchStream stream) {
-		return stream.large() == null && isReady(stream);
+		return stream.large() == null && !stream.isBlocked() && (stream.batch() != null || isReady(stream));
 	}
 
 	/**
@@ -46,7 +49,7 @@ final class Outbox {
 		if (stream.isBlocked()) {
 			return false;
 		}
-		if (stream.batch() == null && !stream.sink().isReady()) {
+		if (!stream.sink().isReady()) {
 			stream.setBlocked(true);
 			return false;
 		}

@@ -15,13 +15,21 @@ public final class Candidates {
 	}
 
 	/**
+	 * Returns whether a second reference takes the place of this server.
+	 * @return {@code true} with {@code -Dkv.candidate=etcd}
+	 */
+	public static boolean areEtcd() {
+		return System.getProperty("kv.candidate", "ours").equals("etcd");
+	}
+
+	/**
 	 * Starts an empty server: this one, or a second reference with {@code
 	 * -Dkv.candidate=etcd}, which shows whether a case is valid.
 	 * @param durable whether this server stores its data in a directory
 	 * @return the running server
 	 */
 	public static ServerUnderTest start(boolean durable) {
-		if (System.getProperty("kv.candidate", "ours").equals("etcd")) {
+		if (areEtcd()) {
 			return EtcdProcess.startFast(EtcdBinary.reference());
 		}
 		return startOurs(durable, LONG_INTERVAL);
@@ -32,7 +40,7 @@ public final class Candidates {
 	 * @return the running server
 	 */
 	public static ServerUnderTest startNotifying() {
-		if (System.getProperty("kv.candidate", "ours").equals("etcd")) {
+		if (areEtcd()) {
 			return EtcdProcess.startFast(EtcdBinary.reference(), progressFlag());
 		}
 		return startOurs(true, SHORT_INTERVAL);
@@ -44,7 +52,7 @@ public final class Candidates {
 	 * @return the running server
 	 */
 	public static ServerUnderTest startWithTokens(String token) {
-		if (System.getProperty("kv.candidate", "ours").equals("etcd")) {
+		if (areEtcd()) {
 			return EtcdProcess.startFast(EtcdBinary.reference(), "--auth-token=" + token);
 		}
 		OursProcess ours = new OursProcess(false, LONG_INTERVAL, token);
@@ -61,7 +69,7 @@ public final class Candidates {
 	 * @return the member
 	 */
 	public static ServerUnderTest member(String name, String host, String initialCluster, boolean joining) {
-		if (System.getProperty("kv.candidate", "ours").equals("etcd")) {
+		if (areEtcd()) {
 			return EtcdProcess.member(name, host, initialCluster, joining);
 		}
 		MemberProcess ours = new MemberProcess(name, host, initialCluster, "127.0.0.1 localhost\n");
@@ -96,7 +104,7 @@ public final class Candidates {
 	 * @return the server, not started
 	 */
 	public static ServerUnderTest sampleApp(String... arguments) {
-		if (System.getProperty("kv.candidate", "ours").equals("etcd")) {
+		if (areEtcd()) {
 			return new EtcdProcess(EtcdBinary.reference());
 		}
 		return new SampleAppProcess(arguments);
@@ -109,7 +117,7 @@ public final class Candidates {
 	 * @return the server, not started
 	 */
 	public static ServerUnderTest sampleApp(List<String> flags, List<String> arguments) {
-		if (System.getProperty("kv.candidate", "ours").equals("etcd")) {
+		if (areEtcd()) {
 			return new EtcdProcess(EtcdBinary.reference(), flags.toArray(String[]::new));
 		}
 		return new SampleAppProcess(arguments.toArray(String[]::new));

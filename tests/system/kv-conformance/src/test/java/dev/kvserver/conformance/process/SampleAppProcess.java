@@ -31,6 +31,8 @@ public final class SampleAppProcess extends RestartableProcess {
 	/** Finds the port that the clients of a test use. */
 	private final Pattern portLine;
 
+	private List<String> javaOptions = List.of();
+
 	/**
 	 * Creates the application without starting it.
 	 * @param arguments further arguments
@@ -46,11 +48,17 @@ public final class SampleAppProcess extends RestartableProcess {
 	}
 
 	/** Creates an application whose {@link #port()} is that of Spring's gRPC server. */
-	static SampleAppProcess onSpringsServer(Duration progressInterval) {
+	public static SampleAppProcess onSpringsServer(Duration progressInterval) {
 		return new SampleAppProcess(SPRINGS_PORT,
 				List.of("--kv.server.grpc.expose-on-application-server=true", "--spring.grpc.server.address=127.0.0.1",
 						"--spring.grpc.server.port=0",
 						"--kv.server.watch.progress-notify-interval=" + progressInterval.toMillis() + "ms"));
+	}
+
+	/** Limits the heap to a size such as {@code 256m}. */
+	public SampleAppProcess withHeap(String size) {
+		this.javaOptions = List.of("-Xmx" + size);
+		return this;
 	}
 
 	@Override
@@ -66,6 +74,7 @@ public final class SampleAppProcess extends RestartableProcess {
 						"--kv.server.auth.bcrypt-cost=4", "--sample.coordination.enabled=false",
 						"--kv.server.interceptors.audit=false"));
 		command.addAll(1, classes());
+		command.addAll(1, this.javaOptions);
 		command.addAll(this.arguments);
 		run(command, READY, START_TIMEOUT);
 		servesOn(output().stream()

@@ -18,6 +18,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.service.rpc.EncodedMessages;
+import dev.kvserver.server.internal.service.rpc.WatchThrottle;
 import dev.kvserver.server.internal.service.watch.PartSink;
 import dev.kvserver.server.internal.service.watch.ResponseBatch;
 import dev.kvserver.server.internal.service.watch.ResponsePart;
@@ -52,6 +53,8 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
 	private final @Nullable CallMemoryTracker tracker = CallMemoryTracker.CURRENT.get();
 
+	private final @Nullable WatchThrottle throttle;
+
 	/** Whether the transport supports {@link EncodedMessages}. */
 	private final boolean takesMany;
 
@@ -70,6 +73,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 		this.call = call;
 		this.service = service;
 		call.setOnReadyThreshold(READY_BYTES);
+		this.throttle = call.getAttributes().get(WatchThrottle.KEY);
 		this.takesMany = Boolean.TRUE.equals(call.getAttributes().get(EncodedMessages.TAKEN));
 		this.wrapsParts = headers.containsKey(ResponseParts.WRAPPED) && headers.containsKey(ResponseParts.OF_REPLICA);
 		// Another replica must not get a message that its heap cannot hold.
@@ -114,11 +118,14 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
 	@Override
 	public boolean isReady() {
-		return this.call.isReady();
+		return this.call.isReady() && (this.throttle == null || this.throttle.admits(this.stream::ready));
 	}
 
 	@Override
 	public boolean isDrained() {
+		if (this.throttle != null) {
+			return this.call.isReady();
+		}
 		return this.tracker != null && this.tracker.isDrained();
 	}
 
