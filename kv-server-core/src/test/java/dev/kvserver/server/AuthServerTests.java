@@ -26,7 +26,6 @@ import dev.kvserver.proto.etcdserverpb.AuthRoleListRequest;
 import dev.kvserver.proto.etcdserverpb.AuthStatusRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserAddRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserChangePasswordRequest;
-import dev.kvserver.proto.etcdserverpb.AuthUserDeleteRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserGetRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserListRequest;
 import dev.kvserver.proto.etcdserverpb.AuthenticateRequest;
@@ -40,10 +39,6 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.SnapshotRequest;
 import dev.kvserver.proto.etcdserverpb.SnapshotResponse;
-import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
-import dev.kvserver.proto.etcdserverpb.WatchGrpc;
-import dev.kvserver.proto.etcdserverpb.WatchRequest;
-import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
@@ -126,37 +121,6 @@ class AuthServerTests {
 		call.sendMessage(SnapshotRequest.getDefaultInstance());
 		call.halfClose();
 		assertThat(end.get(1, TimeUnit.MINUTES).getDescription()).isEqualTo("etcdserver: user name is empty");
-	}
-
-	@Test
-	void watchThatBeganWithoutAuthIsCancelled() throws Exception {
-		TestCall<?, WatchResponse> watch = watch(this.auth.anonymous());
-		this.auth.enable();
-		WatchResponse end = watch.next();
-		assertThat(end.getCancelReason()).endsWith("etcdserver: permission denied");
-		assertThat(end.getCompactRevision()).as("the first revision that was not sent").isEqualTo(2);
-	}
-
-	@Test
-	void watchOutlivesItsTokenButNotItsUser() throws Exception {
-		this.auth.addUser("alice");
-		this.auth.grant("alice", Permission.Type.READ, "k", "");
-		this.auth.enable();
-		TestCall<?, WatchResponse> watch = watch(this.auth.login("alice"));
-		AuthGrpc.AuthBlockingStub root = AuthGrpc.newBlockingStub(this.auth.login("root"));
-		root.userChangePassword(AuthUserChangePasswordRequest.newBuilder().setName("alice").setPassword("new").build());
-		this.auth.server().store().put(PUT).join();
-		assertThat(watch.next().getEventsList()).hasSize(1);
-		root.userDelete(AuthUserDeleteRequest.newBuilder().setName("alice").build());
-		this.auth.server().store().put(PUT).join();
-		assertThat(watch.next().getCanceled()).isTrue();
-	}
-
-	private static TestCall<?, WatchResponse> watch(Channel caller) throws InterruptedException {
-		TestCall<?, WatchResponse> watch = TestCall.open(caller, WatchGrpc.getWatchMethod(),
-				WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder().setKey(utf8("k"))).build());
-		assertThat(watch.next().getCanceled()).isFalse();
-		return watch;
 	}
 
 	@Test

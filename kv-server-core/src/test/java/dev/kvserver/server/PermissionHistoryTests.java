@@ -22,7 +22,6 @@ import dev.kvserver.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserRevokeRoleRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
@@ -68,8 +67,6 @@ class PermissionHistoryTests {
 
 	private final Map<String, Channel> logins = new HashMap<>();
 
-	private final Map<Access, TestCall<?, WatchResponse>> watches = new HashMap<>();
-
 	private final List<String> history = new ArrayList<>();
 
 	private final Set<String> outcomes = new HashSet<>();
@@ -92,12 +89,9 @@ class PermissionHistoryTests {
 			change(random, access.user(), pick(random, ROLES), access.range());
 			checkRequests(access);
 			checkRequests(new Access(pick(random, USERS), pick(random, RANGES)));
-			checkWatches();
-			if (this.watches.size() < 2 && !this.watches.containsKey(access)) {
-				watch(access);
-			}
+			checkWatch(access);
 		}
-		assertThat(this.outcomes).as("each of four operations was allowed and denied").hasSize(8);
+		assertThat(this.outcomes).as("each of three operations was allowed and denied").hasSize(6);
 	}
 
 	private static <T> T pick(SplittableRandom random, List<T> values) {
@@ -178,40 +172,14 @@ class PermissionHistoryTests {
 		return status.isOk();
 	}
 
-	/** Each open watch either gets a new put, or is cancelled before it. */
-	private void checkWatches() throws InterruptedException {
-		for (Access access : List.copyOf(this.watches.keySet())) {
-			PutRequest put = PutRequest.newBuilder().setKey(access.range().key()).build();
-			long revision = this.server.server().store().put(put).join().getHeader().getRevision();
-			TestCall<?, WatchResponse> call = requireNonNull(this.watches.get(access));
-			WatchResponse response = call.next();
-			while (!response.getCanceled() && response.getEventsList()
-				.stream()
-				.noneMatch((event) -> event.getKv().getModRevision() == revision)) {
-				response = call.next();
-			}
-			check("event", access, Permission.Type.READ, !response.getCanceled());
-			if (response.getCanceled()) {
-				this.watches.remove(access);
-				call.cancel();
-			}
-		}
-	}
-
-	private void watch(Access access) throws InterruptedException {
+	private void checkWatch(Access access) throws InterruptedException {
 		WatchCreateRequest.Builder create = WatchCreateRequest.newBuilder()
 			.setKey(access.range().key())
 			.setRangeEnd(access.range().rangeEnd());
 		TestCall<?, WatchResponse> call = TestCall.open(channel(access.user()), WatchGrpc.getWatchMethod(),
 				WatchRequest.newBuilder().setCreateRequest(create).build());
-		boolean created = !call.next().getCanceled();
-		check("watch", access, Permission.Type.READ, created);
-		if (created) {
-			this.watches.put(access, call);
-		}
-		else {
-			call.cancel();
-		}
+		check("watch", access, Permission.Type.READ, !call.next().getCanceled());
+		call.cancel();
 	}
 
 	private void check(String operation, Access access, Permission.Type needed, boolean allowed) {

@@ -21,7 +21,7 @@ import static java.util.Objects.requireNonNull;
  * of them at once, and finds the matching events once for each distinct range. It reads
  * no more than the stream can take for all of them, so that they advance together.
  * Watchers that reach the position of the loop are synced. Watchers that are below the
- * compact revision, or have lost their permission, are cancelled.
+ * compact revision are cancelled.
  */
 final class CatchUp {
 
@@ -166,10 +166,6 @@ final class CatchUp {
 				cancel(watcher, view.compactRevision(), "");
 				continue;
 			}
-			if (watcher.isDenied()) {
-				cancel(watcher, watcher.cursor(), WatchRequests.PERMISSION_DENIED);
-				continue;
-			}
 			if (chosen.isEmpty() || isSimilar(watcher, chosen.get(0))) {
 				chosen.add(watcher);
 			}
@@ -257,7 +253,7 @@ final class CatchUp {
 	}
 
 	private void proceed(Watcher watcher) {
-		if (watcher.cursor() > this.loop.position() && !watcher.isDenied()) {
+		if (watcher.cursor() > this.loop.position()) {
 			this.loop.synced(watcher);
 		}
 		else {

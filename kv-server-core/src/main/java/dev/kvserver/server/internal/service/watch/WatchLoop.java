@@ -8,7 +8,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -81,8 +80,6 @@ public final class WatchLoop implements Agent, EventSink {
 
 	private final Queue<SlowWatcherQuery<?>> queries = new ConcurrentLinkedQueue<>();
 
-	private final AtomicBoolean permissionsChanged = new AtomicBoolean();
-
 	private final long watchersBytesMax;
 
 	private long position;
@@ -146,15 +143,6 @@ public final class WatchLoop implements Agent, EventSink {
 		if (this.queue.offer(view, batches)) {
 			this.wakeUp.run();
 		}
-	}
-
-	/**
-	 * Lets the loop cancel watchers that have lost their permission. Must be called
-	 * before later revisions are {@link #published}. Any thread; does not block.
-	 */
-	public void permissionsChanged() {
-		this.permissionsChanged.set(true);
-		this.wakeUp.run();
 	}
 
 	/**
@@ -241,10 +229,6 @@ public final class WatchLoop implements Agent, EventSink {
 	public int doWork() {
 		int work = takeSignals() + completeQueries();
 		StoreView target = this.queue.newest();
-		// Read after the target, so that no revision is newer than the permissions.
-		if (this.permissionsChanged.getAndSet(false)) {
-			checkPermissions();
-		}
 		work += deliver(target);
 		work += this.requests.handle();
 		work += this.catchUp.run(target);
@@ -255,21 +239,6 @@ public final class WatchLoop implements Agent, EventSink {
 			publishStats();
 		}
 		return work;
-	}
-
-	/** Denied watchers fall behind, since their stream may not take a response now. */
-	private void checkPermissions() {
-		for (WatchStream stream : this.streams) {
-			for (Watcher watcher : stream.watchers()) {
-				if (!stream.authorizer().stillAllows(watcher.range())) {
-					watcher.deny();
-					if (watcher.isSynced()) {
-						fallBehind(watcher, Math.max(watcher.liveFrom(), this.position + 1));
-					}
-				}
-			}
-			this.catchUp.enqueue(stream);
-		}
 	}
 
 	private void publishSentRevision() {

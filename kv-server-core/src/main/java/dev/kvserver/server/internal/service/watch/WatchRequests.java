@@ -32,7 +32,7 @@ public final class WatchRequests {
 		.setCreateRequest(WatchCreateRequest.newBuilder().setStartRevision(Long.MIN_VALUE).setWatchId(Long.MIN_VALUE))
 		.build();
 
-	static final String PERMISSION_DENIED = "rpc error: code = PermissionDenied desc = "
+	private static final String PERMISSION_DENIED = "rpc error: code = PermissionDenied desc = "
 			+ EtcdError.PERMISSION_DENIED.text();
 
 	/** The watch ID in responses that are not about a single watcher. */

@@ -53,9 +53,6 @@ final class Watcher {
 	/** Cancelled by the client or after a compaction. */
 	private boolean ended;
 
-	/** Has lost its permission, and stays behind until it is cancelled. */
-	private boolean denied;
-
 	/**
 	 * Has no start revision, and has not caught up with the changes since its request.
 	 */
@@ -180,14 +177,6 @@ final class Watcher {
 	/** The first revision to deliver live. Only valid while the watcher is synced. */
 	long liveFrom() {
 		return this.liveFrom;
-	}
-
-	boolean isDenied() {
-		return this.denied;
-	}
-
-	void deny() {
-		this.denied = true;
 	}
 
 	boolean isEnded() {

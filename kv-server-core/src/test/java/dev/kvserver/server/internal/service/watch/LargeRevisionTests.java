@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.service.watch;
 
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -90,23 +89,6 @@ class LargeRevisionTests {
 		List<WatchEvent> events = new StoredHistory(1, 1).read(view, revision, revision).revisions().get(0).events();
 		assertThat(events.subList(1, KEYS.size()))
 			.allSatisfy((event) -> assertThat(event.key()).isSameAs(view.sharedKey(event.key().clone())));
-	}
-
-	@Test
-	void watcherThatLosesItsPermissionOnlyGetsTheRestOfTheResponse() {
-		AtomicBoolean allowed = new AtomicBoolean(true);
-		Client limited = this.fixture.client((range) -> allowed.get() ? null : "denied");
-		limited.create(watchAll());
-		limited.unblock(1);
-		long revision = deleteKeys();
-		assertThat(limited.run()).isEmpty();
-		allowed.set(false);
-		this.fixture.loop.permissionsChanged();
-		limited.unblock();
-		assertThat(limited.run()).satisfiesExactly((rest) -> assertThat(rest.getEventsList()).hasSameSizeAs(KEYS),
-				(end) -> assertThat(end.getCompactRevision()).isEqualTo(revision + 1));
-		this.fixture.put("secret", "");
-		assertThat(limited.run()).isEmpty();
 	}
 
 	private long deleteKeys() {
