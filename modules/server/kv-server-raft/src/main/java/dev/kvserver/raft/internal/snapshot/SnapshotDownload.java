@@ -106,6 +106,10 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 			setError(RaftError.EIO, "%s", ex.getMessage());
 		}
 		catch (IOException | RuntimeException ex) {
+			if (!isCancelled()) {
+				logger.warn("The state of member {} was not received: {}", Long.toHexString(this.memberId),
+						ex.toString());
+			}
 			setError(isCancelled() ? RaftError.ECANCELED : RaftError.EINTERNAL, "%s", ex.getMessage());
 		}
 		finally {
