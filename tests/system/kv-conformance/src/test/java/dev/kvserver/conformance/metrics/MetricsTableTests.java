@@ -22,10 +22,13 @@ import org.hawkular.agent.prometheus.types.Metric;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * Checks each row of etcd's table of metrics (etcd-contract sections 5.2 and 5.5) on a
@@ -81,6 +84,7 @@ class MetricsTableTests {
 	@ParameterizedTest
 	@MethodSource("rows")
 	void nameTypeAndHelpAreEtcds(TableRow row) {
+		assumeTrue(existsOnThisSystem(row.name()), "Windows has no file descriptors");
 		assertThat(this.known).containsKey(row.name());
 		MetricFamily family = Objects.requireNonNull(this.known.get(row.name()));
 		assertThat(family.type().name().toLowerCase(Locale.ROOT)).isEqualTo(row.type());
@@ -130,12 +134,22 @@ class MetricsTableTests {
 		List<String> watched = rows().stream()
 			.filter(TableRow::watched)
 			.map(TableRow::name)
-			.filter((name) -> !WITHOUT_NUMBERS.contains(name))
+			.filter((name) -> !WITHOUT_NUMBERS.contains(name) && existsOnThisSystem(name))
 			.toList();
 		assertThat(watched).isNotEmpty();
 		assertThat(this.scraped.keySet()).containsAll(watched)
-			.contains("process_resident_memory_bytes", "process_cpu_seconds_total", "process_open_fds",
-					"process_max_fds", "process_start_time_seconds", "process_virtual_memory_bytes");
+			.contains("process_cpu_seconds_total", "process_start_time_seconds");
+	}
+
+	@Test
+	@EnabledOnOs(value = OS.LINUX, disabledReason = "The memory is read from /proc")
+	void memoryAndFilesOfTheProcessHaveNumbers() {
+		assertThat(this.scraped).containsKeys("process_resident_memory_bytes", "process_virtual_memory_bytes",
+				"process_open_fds", "process_max_fds");
+	}
+
+	private static boolean existsOnThisSystem(String name) {
+		return !name.startsWith("os_fd_") || !OS.WINDOWS.isCurrentOs();
 	}
 
 }
