@@ -52,6 +52,11 @@ public final class CorruptionErrors {
 		return new DamagedDataException(problem, OF_MEMBER, cause);
 	}
 
+	/** Whether a failure is one of {@link #ofServer} or {@link #atOffset}. */
+	public static boolean isDamage(StorageException failure) {
+		return failure instanceof DamagedDataException;
+	}
+
 	/** Returns the text of an error without the remedy for a server that should run. */
 	public static String problem(StorageException failure) {
 		return (failure instanceof DamagedDataException damage) ? damage.problem : String.valueOf(failure.getMessage());

@@ -253,7 +253,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 	}
 
 	/** Only reports the first failure, which is the cause of all others. */
-	private synchronized void fail(Throwable cause) {
+	synchronized void fail(Throwable cause) {
 		if (!this.failed) {
 			this.failed = true;
 			this.state.failed(cause);

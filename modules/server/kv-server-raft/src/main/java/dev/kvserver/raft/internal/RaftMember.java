@@ -154,6 +154,7 @@ final class RaftMember implements RaftConsensus {
 		EntryMemory memory = new EntryMemory(member.unappliedBytes(), this.log::storedIndex);
 		JRaftStateMachine machine = new JRaftStateMachine(state, this.proposals, this.incarnation, this.leadership,
 				this.peers, this.progress, member.limits().batchBytesMax(), memory, blocking);
+		this.log.onDamage(machine::fail);
 		this.node = new JRaftNode(member.identity(),
 				JRaftOptions.of(this.options, this.peers, machine,
 						this.options.existing() ? List.of() : MemberFiles.voters(state)),

@@ -79,6 +79,9 @@ public final class RaftLog implements LogStorage {
 	private Consumer<LogEntry> admission = (entry) -> {
 	};
 
+	private Consumer<StorageException> damageListener = (damage) -> {
+	};
+
 	private boolean closed;
 
 	private RaftLog(SegmentLog records, long cachedBytes, Executor executor) {
@@ -162,6 +165,14 @@ public final class RaftLog implements LogStorage {
 	 */
 	public void beforeAppend(Consumer<LogEntry> action) {
 		this.admission = action;
+	}
+
+	/**
+	 * Sets what learns that an entry is damaged, on the executor. SOFAJRaft does not
+	 * report that if it only needs the entry's term. Called before it opens the log.
+	 */
+	public void onDamage(Consumer<StorageException> action) {
+		this.damageListener = action;
 	}
 
 	private void found(long record, RaftLogChange content) {
@@ -285,8 +296,16 @@ public final class RaftLog implements LogStorage {
 		}
 		catch (StorageException ex) {
 			logger.error("Entry {} of the log cannot be read", index, ex);
+			if (CorruptionErrors.isDamage(ex) && isStillAt(index, record)) {
+				this.executor.execute(() -> this.damageListener.accept(CorruptionErrors.inMember(ex)));
+			}
 			return null;
 		}
+	}
+
+	/** The file of an entry can be deleted or closed while it is read. */
+	private synchronized boolean isStillAt(long index, long record) {
+		return !this.closed && this.positions.record(index) == record;
 	}
 
 	@Override

@@ -5,6 +5,7 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -86,6 +87,20 @@ class RaftLogTests {
 		assertThat(this.log.getEntry(1)).isSameAs(large);
 		append(2, 1, 1, 10);
 		assertThat(this.log.getEntry(1)).isNotSameAs(large).isEqualTo(large);
+	}
+
+	@Test
+	void damageIsReportedIfOnlyATermIsRead() throws IOException {
+		List<StorageException> reports = new ArrayList<>();
+		this.log.onDamage(reports::add);
+		append(1, 1, 1, 100_000);
+		append(2, 1, 1, 10);
+		try (Stream<Path> files = Files.list(this.directory)) {
+			Path first = files.filter((file) -> file.toString().endsWith(".log")).sorted().findFirst().orElseThrow();
+			Files.write(first, new byte[50_000], StandardOpenOption.WRITE);
+		}
+		assertThat(this.log.termOf(1)).isZero();
+		assertThat(reports).singleElement().asString().contains("is damaged", "Replace this member");
 	}
 
 	@Test
