@@ -198,9 +198,9 @@
 								<configuration>
 									<target>
 										<property name="app" value="${project.build.directory}/app" />
-										<exec executable="java" failonerror="true">
-											<arg line="-Djarmode=tools -jar ${project.build.directory}/${project.build.finalName}.jar" />
-											<arg line="extract --force --destination ${app}" />
+										<exec executable="java" dir="${project.build.directory}" failonerror="true">
+											<arg line="-Djarmode=tools -jar ${project.build.finalName}.jar" />
+											<arg line="extract --force --destination app" />
 										</exec>
 										<echo file="${app}/start">-Xmx512m -XX:TieredStopAtLevel=1 -Dspring.aot.enabled=true
 -XX:+UseG1GC -Xms64m -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:MaxHeapFreeRatio=50
