@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.transport.port;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -74,8 +75,9 @@ class PortLifecycleTests {
 	@Test
 	void severalAddressesAreServedAndListedInOrder() throws IOException {
 		this.server.close();
-		List<InetSocketAddress> addresses = List.of(new InetSocketAddress("127.0.0.1", Ports.reserve()),
-				new InetSocketAddress("127.0.0.1", Ports.reserve()));
+		InetAddress loopback = InetAddress.getLoopbackAddress();
+		List<InetSocketAddress> addresses = List.of(new InetSocketAddress(loopback, Ports.reserve()),
+				new InetSocketAddress(loopback, Ports.reserve()));
 		this.server = new OpenPort((options) -> options.addresses(addresses));
 		assertThat(this.server.port.addresses()).isEqualTo(addresses);
 		assertThat(this.server.port.port()).isEqualTo(addresses.get(0).getPort());
