@@ -106,6 +106,7 @@ class LockHistoryTests {
 		}
 	}
 
+	@SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
 	private void releaseNext() {
 		if (!this.requests.isEmpty()) {
 			CompletableFuture<KvOwnership> next = await("a holder").until(this::granted, (all) -> !all.isEmpty())

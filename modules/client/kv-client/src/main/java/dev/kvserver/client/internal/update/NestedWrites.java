@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NestedWrites {
 
+	@SuppressWarnings("ThreadLocalUsage") // each client has its own keys
 	private final ThreadLocal<@Nullable Scope> innermost = new ThreadLocal<>();
 
 	/**
