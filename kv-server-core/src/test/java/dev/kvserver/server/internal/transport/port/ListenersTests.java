@@ -219,7 +219,7 @@ class ListenersTests {
 			server.port.shutdown();
 			assertThat(http.readToEnd()).isEmpty();
 			assertThat(metrics.readToEnd()).isEmpty();
-			assertThatExceptionOfType(IOException.class).isThrownBy(() -> new RawConnection(address.getPort()).close());
+			OpenPort.awaitRefusal(address.getPort());
 		}
 	}
 

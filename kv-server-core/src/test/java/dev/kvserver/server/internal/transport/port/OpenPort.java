@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.transport.port;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -37,9 +38,12 @@ import dev.kvserver.server.internal.transport.http.VersionRoute;
 import dev.kvserver.server.internal.transport.http.VersionRoute.Versions;
 import dev.kvserver.server.internal.transport.http2.Http2Memory;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.testing.Waiting;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
+
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
  * An open port on loopback with the health service, {@link TestServices} and some HTTP
@@ -103,6 +107,13 @@ final class OpenPort implements AutoCloseable {
 
 	static InetSocketAddress loopback() {
 		return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+	}
+
+	/** Without epoll, the JDK only closes a socket in the next round of its selector. */
+	static void awaitRefusal(int port) {
+		Waiting.await("a refused connection")
+			.untilAsserted(() -> assertThatExceptionOfType(ConnectException.class)
+				.isThrownBy(() -> new RawConnection(port).close()));
 	}
 
 	RawConnection connect() throws IOException {

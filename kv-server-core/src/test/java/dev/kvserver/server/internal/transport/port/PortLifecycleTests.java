@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.transport.port;
 
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -227,7 +226,7 @@ class PortLifecycleTests {
 	void noConnectionIsAcceptedAfterShutdown() {
 		int port = this.server.port.port();
 		this.server.port.shutdown();
-		assertThatExceptionOfType(ConnectException.class).isThrownBy(() -> new RawConnection(port).close());
+		OpenPort.awaitRefusal(port);
 	}
 
 	@Test
