@@ -596,6 +596,10 @@
 			</build>
 		</profile>
 		<profile>
+			<!-- Its modules are in tests/pom.xml. With -pl, Maven would warn that the profile does not exist. -->
+			<id>all-modules</id>
+		</profile>
+		<profile>
 			<!-- Adds the tests that take long or run on real time, but need only a JDK. -->
 			<id>integration</id>
 			<properties>
