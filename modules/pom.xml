@@ -35,4 +35,17 @@
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>
 	</properties>
+
+	<build>
+		<plugins>
+			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-javadoc-plugin</artifactId>
+				<configuration>
+					<!-- This POM is not published, but javadoc:aggregate would skip its modules with it. -->
+					<skip>false</skip>
+				</configuration>
+			</plugin>
+		</plugins>
+	</build>
 </project>
