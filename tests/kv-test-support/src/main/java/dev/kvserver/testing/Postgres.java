@@ -1,6 +1,9 @@
 package dev.kvserver.testing;
 
 import java.io.File;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -53,6 +56,17 @@ public final class Postgres extends DatabaseServer {
 	@Override
 	public String url(String database, int proxyPort) {
 		return "jdbc:postgresql://127.0.0.1:" + proxyPort + "/" + database;
+	}
+
+	/**
+	 * The connection has PostgreSQL's usual isolation level, whatever the server's
+	 * default is, so that a test's own statements never fail by a conflict with the
+	 * store.
+	 */
+	@Override
+	public Connection connect(String database) throws SQLException {
+		String options = URLEncoder.encode("-c default_transaction_isolation=read\\ committed", StandardCharsets.UTF_8);
+		return DriverManager.getConnection(url(database) + "?options=" + options, USER, PASSWORD);
 	}
 
 	@Override
