@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.server.internal.store.key.KeyRange;
 
 /**
- * Checks whether the caller of a stream may read a range. Called once for each watcher,
- * when it is created (etcd-contract section 2.9).
+ * Checks whether the caller of a stream may read a range. Called for each watcher when it
+ * is created (etcd-contract section 2.9), and after each change of users and roles.
  */
 public interface WatchAuthorizer {
 
@@ -20,6 +20,16 @@ public interface WatchAuthorizer {
 	 * or {@code null} if it is allowed
 	 */
 	@Nullable String refusal(KeyRange range);
+
+	/**
+	 * Whether the caller may still read a range that was allowed. Called on the watch
+	 * thread; must not block.
+	 * @param range the range of an existing watcher
+	 * @return {@code false} if the caller has lost the permission
+	 */
+	default boolean stillAllows(KeyRange range) {
+		return refusal(range) == null;
+	}
 
 	/**
 	 * The user for whom the last range was allowed. Called on the watch thread.

@@ -72,6 +72,8 @@ public final class WatchLoop implements Agent, EventSink {
 
 	private final ProgressNotifier ticks;
 
+	private final DeniedStreams denied = new DeniedStreams();
+
 	private final Set<WatchStream> streams = new LinkedHashSet<>();
 
 	private final Queue<WatchStream> signals = new ConcurrentLinkedQueue<>();
@@ -143,6 +145,12 @@ public final class WatchLoop implements Agent, EventSink {
 		if (this.queue.offer(view, batches)) {
 			this.wakeUp.run();
 		}
+	}
+
+	/** Signals a change of users or roles. Any thread; does not block. */
+	public void permissionsChanged() {
+		this.denied.permissionsChanged();
+		this.wakeUp.run();
 	}
 
 	/**
@@ -227,6 +235,7 @@ public final class WatchLoop implements Agent, EventSink {
 
 	@Override
 	public int doWork() {
+		this.denied.run(this.streams, this.clock.nanoTime());
 		int work = takeSignals() + completeQueries();
 		StoreView target = this.queue.newest();
 		work += deliver(target);
@@ -276,7 +285,8 @@ public final class WatchLoop implements Agent, EventSink {
 
 	@Override
 	public long idleNanos() {
-		return this.ticks.idleNanos(this.clock.nanoTime());
+		long now = this.clock.nanoTime();
+		return Math.min(this.ticks.idleNanos(now), Math.max(1, this.denied.idleNanos(now)));
 	}
 
 	@Override
@@ -476,6 +486,7 @@ public final class WatchLoop implements Agent, EventSink {
 			remove(watcher);
 		}
 		this.ticks.remove(stream);
+		this.denied.remove(stream);
 		stream.end();
 		stream.sink().ended();
 		// Removed last: if ending the stream fails, for example without memory, it is

@@ -136,6 +136,9 @@ public final class WatchRequests {
 			return;
 		}
 		long id = (request.getWatchId() != 0) ? request.getWatchId() : stream.newId();
+		if (request.getStartRevision() != 0 && stream.sink().resumesAtCreation()) {
+			created.setHeader(this.writer.header(Math.min(revision, request.getStartRevision())));
+		}
 		this.writer.control(stream, created.setWatchId(id).build());
 		this.loop.add(new Watcher(stream, id, range, request, revision));
 	}

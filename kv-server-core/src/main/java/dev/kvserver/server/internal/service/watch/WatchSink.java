@@ -26,6 +26,15 @@ public interface WatchSink {
 	}
 
 	/**
+	 * Whether the client resumes a watcher at the revision of its {@code created}
+	 * response, even if it has asked for an earlier one.
+	 * @return {@code true} if that revision must not be above the start revision
+	 */
+	default boolean resumesAtCreation() {
+		return false;
+	}
+
+	/**
 	 * Sends responses in order.
 	 * @param batch at least one response; only valid during the call
 	 */
@@ -44,6 +53,11 @@ public interface WatchSink {
 	 * @param requests the number of requests, above 0
 	 */
 	void handled(int requests);
+
+	/** Called before the stream ends because its user has lost a permission. */
+	default void denied() {
+		// By default, the client gets the same error as when the server stops.
+	}
 
 	/**
 	 * Called once when the stream has ended, because the client has left or the server

@@ -97,6 +97,12 @@ public final class AuthState {
 		}
 	}
 
+	/** Whether a user that was identified earlier may read a range now. */
+	public boolean mayRead(String name, KeyRange range) {
+		ResolvedUser user = this.users.get(name);
+		return !this.enabled || (user != null && (user.root || KeyIntervals.contains(user.readable, range)));
+	}
+
 	/**
 	 * Checks that a caller may put or delete the keys of a range.
 	 * @param info the caller

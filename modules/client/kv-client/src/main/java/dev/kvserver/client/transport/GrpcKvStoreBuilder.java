@@ -194,6 +194,7 @@ public final class GrpcKvStoreBuilder {
 	ManagedChannel channel() {
 		NettyChannelBuilder builder = NettyChannelBuilder
 			.forTarget(EndpointsResolverProvider.target(this.endpoints), resolvedCredentials())
+			.userAgent("kv-client")
 			.defaultLoadBalancingPolicy(this.loadBalancing)
 			.maxInboundMessageSize((int) Math.min(Integer.MAX_VALUE, HeapLimit.BYTES))
 			.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) this.connectTimeout.toMillis())

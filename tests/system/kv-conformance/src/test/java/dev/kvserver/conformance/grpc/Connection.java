@@ -33,6 +33,9 @@ public final class Connection implements AutoCloseable {
 
 	private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
+	/** Without one, a watch of the past would get the response that jetcd needs. */
+	private static final String USER_AGENT = "kv-conformance";
+
 	private final ManagedChannel channel;
 
 	private final String token;
@@ -49,6 +52,7 @@ public final class Connection implements AutoCloseable {
 	public Connection(String host, int port) {
 		this.channel = NettyChannelBuilder.forAddress(host, port)
 			.usePlaintext()
+			.userAgent(USER_AGENT)
 			.maxInboundMessageSize(MESSAGE_BYTES_MAX)
 			.build();
 		this.token = "";
@@ -69,6 +73,7 @@ public final class Connection implements AutoCloseable {
 	public static Connection overTls(int port) throws SSLException {
 		return new Connection(NettyChannelBuilder.forAddress("127.0.0.1", port)
 			.sslContext(GrpcSslContexts.forClient().trustManager(InsecureTrustManagerFactory.INSTANCE).build())
+			.userAgent(USER_AGENT)
 			.maxInboundMessageSize(MESSAGE_BYTES_MAX)
 			.build(), "");
 	}

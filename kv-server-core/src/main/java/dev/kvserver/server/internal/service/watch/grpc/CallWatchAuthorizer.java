@@ -49,6 +49,12 @@ public final class CallWatchAuthorizer implements WatchAuthorizer {
 	}
 
 	@Override
+	public boolean stillAllows(KeyRange range) {
+		// There is no user yet if the watcher was created while auth was disabled.
+		return this.user.isEmpty() ? refusal(range) == null : this.authorizer.state().mayRead(this.user, range);
+	}
+
+	@Override
 	public String user() {
 		return this.user;
 	}

@@ -43,6 +43,12 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 	 */
 	private static final int READY_BYTES = 1 << 20;
 
+	/**
+	 * Uses UNAVAILABLE, so that the client resumes the watchers that are still allowed.
+	 */
+	private static final Status DENIED = Status.UNAVAILABLE
+		.withDescription("kvserver: the permissions of this stream have changed");
+
 	private final ServerCall<WatchRequest, InputStream> call;
 
 	private final WatchService service;
@@ -62,6 +68,8 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
 	private final boolean wrapsParts;
 
+	private final boolean jetcd;
+
 	private volatile @Nullable Status endStatus;
 
 	/* Only used by the thread of the watch loop. */
@@ -79,6 +87,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 		// Another replica must not get a message that its heap cannot hold.
 		this.takesParts = headers.containsKey(ResponseParts.OF_REPLICA) ? this.wrapsParts
 				: ResponseParts.areTakenBy(call);
+		this.jetcd = JetcdWatches.matches(headers);
 		this.stream = loop.open(this, authorizer);
 		call.request(1);
 	}
@@ -130,6 +139,11 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 	}
 
 	@Override
+	public boolean resumesAtCreation() {
+		return this.jetcd;
+	}
+
+	@Override
 	public String client() {
 		SocketAddress address = this.call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
 		if (address instanceof InetSocketAddress remote) {
@@ -172,13 +186,14 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 		return this.takesParts ? this : null;
 	}
 
-	/**
-	 * Not UNAVAILABLE: jetcd would resume at the revision of its {@code created}
-	 * response.
-	 */
 	@Override
 	public void abort() {
 		end(EtcdError.COMPACTED.status());
+	}
+
+	@Override
+	public void denied() {
+		this.endStatus = DENIED;
 	}
 
 	@Override

@@ -11,12 +11,6 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.StringValue;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.inspectpb.InspectGrpc;
@@ -35,11 +29,17 @@ import dev.kvserver.server.internal.service.interceptor.ExtensionThreads;
 import dev.kvserver.server.internal.service.interceptor.SlowCallLogger;
 import dev.kvserver.server.internal.service.lease.RevocationCondition;
 import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.service.watch.grpc.JetcdWatches;
 import dev.kvserver.server.internal.service.watch.grpc.ResponseParts;
 import dev.kvserver.server.internal.service.watch.grpc.WatchMessages;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.KvServerOptions;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the calls of clients to another member while this replica has none that can
@@ -193,6 +193,7 @@ public final class Forwarder implements AutoCloseable {
 			if (ResponseParts.areTakenBy(call)) {
 				sent.put(ResponseParts.WRAPPED, "true");
 			}
+			JetcdWatches.forward(headers, sent);
 			return sent;
 		}, routes, this.memory.get(), this.streams::remove);
 		if (!KvPort.isShortLived(call.getMethodDescriptor())) {
