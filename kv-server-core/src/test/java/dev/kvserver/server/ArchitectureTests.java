@@ -58,7 +58,7 @@ class ArchitectureTests {
 			"replication.journal", "replication.consensus", "replication.apply", "replication.log", "store.snapshot",
 			"store.auth", "store.mvcc", "store.lease", "store.storage", "store.bolt", "store.key", "support.tls",
 			"extension", "options", "backup", "tls", "support.loop", "support.memory", "support.metrics",
-			"support.crypto", "support.url", "support.proto", "report", "failure", "flags", "files");
+			"support.crypto", "support.url", "support.proto", "report", "failure", "flags");
 
 	/**
 	 * Packages with replicated state, which must be the same on all members and after a

@@ -20,11 +20,10 @@ import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
-
+import dev.kvserver.api.internal.DirectorySync;
 import dev.kvserver.api.internal.OwnerOnly;
 import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.internal.shared.files.DirectorySync;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The disk of the machine.

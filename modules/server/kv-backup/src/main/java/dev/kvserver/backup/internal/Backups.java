@@ -12,16 +12,15 @@ import java.util.List;
 import java.util.Set;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.DirectorySync;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.backup.BackupException;
 import dev.kvserver.backup.BackupKeys;
 import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.server.internal.shared.backup.StorePosition;
 import dev.kvserver.server.internal.shared.backup.TimedPosition;
-import dev.kvserver.server.internal.shared.files.DirectorySync;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists, verifies and restores backups. Needs no server, and never writes to the

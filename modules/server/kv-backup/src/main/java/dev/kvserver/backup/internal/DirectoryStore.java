@@ -21,9 +21,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import dev.kvserver.api.internal.DirectorySync;
 import dev.kvserver.backup.BackupException;
 import dev.kvserver.backup.BackupStore;
-import dev.kvserver.server.internal.shared.files.DirectorySync;
 import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;

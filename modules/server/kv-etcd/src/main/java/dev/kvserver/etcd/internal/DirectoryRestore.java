@@ -10,12 +10,12 @@ import java.util.stream.Stream;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import dev.kvserver.api.internal.DirectorySync;
 import dev.kvserver.backup.internal.Backups;
 import dev.kvserver.backup.internal.RestorePoint;
 import dev.kvserver.backup.internal.RestoredState;
 import dev.kvserver.etcd.internal.log.GoFiles;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.internal.shared.files.DirectorySync;
 import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.options.KvServerOptions;

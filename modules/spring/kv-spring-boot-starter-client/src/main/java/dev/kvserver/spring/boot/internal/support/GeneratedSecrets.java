@@ -10,8 +10,11 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Set;
 
+import dev.kvserver.api.internal.DirectorySync;
 import dev.kvserver.api.internal.OwnerOnly;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
+
+import static java.util.Objects.requireNonNull;
 
 /** Random secrets for applications that have configured none. Thread-safe. */
 public final class GeneratedSecrets {
@@ -38,6 +41,8 @@ public final class GeneratedSecrets {
 					// read locked bytes, so the lock lies beyond the secret.
 					channel.lock(Integer.MAX_VALUE, 1, false);
 					if (channel.size() == 0) {
+						// Nobody must read a secret whose file can still vanish.
+						DirectorySync.sync(requireNonNull(file.toAbsolutePath().getParent()));
 						channel.write(StandardCharsets.UTF_8.encode(generate() + "\n"));
 						channel.force(true);
 					}

@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.shared.files;
+package dev.kvserver.api.internal;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
