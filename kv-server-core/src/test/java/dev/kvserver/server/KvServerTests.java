@@ -1,5 +1,8 @@
 package dev.kvserver.server;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 
 import com.google.protobuf.ByteString;
@@ -12,9 +15,14 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.options.KvServerOptions;
 import io.grpc.StatusRuntimeException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -40,6 +48,21 @@ class KvServerTests {
 				assertThat(server.store().delete("b", TIMEOUT)).isTrue();
 				assertThat(server.store().get("b", TIMEOUT)).isNull();
 			}
+		}
+	}
+
+	@Test
+	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Symbolic links need a privilege")
+	@EnabledIfSystemProperty(named = "sun.jnu.encoding", matches = "UTF-8")
+	void dataDirectoryWithAnEmojiNeedsALink(@TempDir Path parent) throws IOException {
+		Path data = parent.resolve(Character.toString(0x1F600));
+		assertThatExceptionOfType(StorageException.class)
+			.isThrownBy(() -> KvServer.open(KvServerOptions.builder().dataDirectory(data).build()))
+			.withMessageContainingAll("emoji", "'kv.server.store.data-dir'", "symbolic link");
+		assertThat(data).doesNotExist();
+		Path link = Files.createSymbolicLink(parent.resolve("données"), Files.createDirectory(data));
+		try (KvServer server = KvServer.open(KvServerOptions.builder().dataDirectory(link).build())) {
+			assertThat(server.store().put("a", utf8("1"), TIMEOUT)).isEqualTo(2);
 		}
 	}
 

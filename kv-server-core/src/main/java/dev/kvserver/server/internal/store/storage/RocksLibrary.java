@@ -8,6 +8,7 @@ import java.util.List;
 
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
+import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.shared.failure.MissingLibraryException;
 import dev.kvserver.server.internal.shared.failure.NativeLibraryException;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +40,11 @@ public final class RocksLibrary {
 	 * @param database the directory of the database, which need not exist
 	 * @throws UnsupportedFormatException if the library is too old for this build or for
 	 * the files
+	 * @throws StorageException if the library cannot use the path
 	 */
 	public static void requireFor(Path database) {
 		MissingLibraryException.requireRocksDb("a data directory");
+		requireUsablePath(database.toAbsolutePath().normalize());
 		load();
 		Version writer = RocksVersion.writerOf(database);
 		if (writer != null && RocksVersion.running().compareTo(writer) < 0 && RocksFiles.hasUnknownFormat(database)) {
@@ -49,6 +52,17 @@ public final class RocksLibrary {
 					"RocksDB %s has written %s in a format that RocksDB %s on the class path cannot read."
 						.formatted(writer, database, RocksVersion.running()),
 					RocksVersion.remedy(writer));
+		}
+	}
+
+	/** RocksDB gets paths in JNI's modified UTF-8, and would look for another name. */
+	private static void requireUsablePath(Path database) {
+		if (database.toString().codePoints().anyMatch(Character::isSupplementaryCodePoint)) {
+			throw new StorageException("""
+					RocksDB cannot open %s, since the path has an emoji or another character above U+FFFF. Set \
+					'kv.server.store.data-dir' (the command: --data-dir), or with a database %s, to a path without \
+					one. That can be a symbolic link to this directory\
+					""".formatted(database, CopyDirectory.SETTING), null);
 		}
 	}
 
