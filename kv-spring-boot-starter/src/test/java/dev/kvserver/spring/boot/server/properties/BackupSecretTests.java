@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.util.FileSystemUtils;
@@ -23,6 +22,7 @@ import org.springframework.util.FileSystemUtils;
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Each test follows the advice of a refused start, and then loses the data. */
 @Tag("integration")
@@ -58,6 +58,17 @@ class BackupSecretTests {
 		assertThat(this.file).doesNotExist();
 		save(first.withPropertyValues(SECRET));
 		assertSurvivesALostDisk(first.withPropertyValues(SECRET));
+	}
+
+	@Test
+	void firstUseAfterTheStartIsRefusedAndStoresNothing() {
+		this.withBackups.run((context) -> {
+			long revision = context.getBean(KvServer.class).status().revision();
+			assertThatThrownBy(() -> new Cards(context.getBean(KvClient.class)).numbers.put("ada", "4111"))
+				.hasMessageContaining("'kv.backup.location' is set, but 'kv.encryption.secret' is not");
+			assertThat(context.getBean(KvServer.class).status().revision()).isEqualTo(revision);
+			assertThat(this.file).doesNotExist();
+		});
 	}
 
 	@Test
