@@ -2,6 +2,7 @@ package dev.kvserver.raft.internal;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -10,8 +11,8 @@ import ch.qos.logback.core.AppenderBase;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Collects the messages of a logger until it is closed. */
-final class LogMessages implements AutoCloseable {
+/** Collects the messages of a logger, each after its level, until it is closed. */
+public final class LogMessages implements AutoCloseable {
 
 	private final Queue<String> messages = new ConcurrentLinkedQueue<>();
 
@@ -19,7 +20,7 @@ final class LogMessages implements AutoCloseable {
 
 		@Override
 		protected void append(ILoggingEvent event) {
-			LogMessages.this.messages.add(event.getFormattedMessage());
+			LogMessages.this.messages.add(event.getLevel() + " " + event.getFormattedMessage());
 		}
 
 	};
@@ -33,19 +34,20 @@ final class LogMessages implements AutoCloseable {
 		this.logger.setLevel(level);
 	}
 
-	LogMessages(String category) {
+	public LogMessages(String category) {
 		this.logger = (Logger) LoggerFactory.getLogger(category);
 		this.before = this.logger.getLevel();
 		this.appender.start();
 		this.logger.addAppender(this.appender);
 	}
 
-	boolean contain(String text) {
-		return count(text) > 0;
+	/** Whether one message has all of these texts. */
+	public boolean contain(String... texts) {
+		return count(texts) > 0;
 	}
 
-	long count(String text) {
-		return this.messages.stream().filter((message) -> message.contains(text)).count();
+	long count(String... texts) {
+		return this.messages.stream().filter((message) -> Stream.of(texts).allMatch(message::contains)).count();
 	}
 
 	@Override

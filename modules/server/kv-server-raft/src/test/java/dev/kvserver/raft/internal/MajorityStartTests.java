@@ -76,7 +76,7 @@ class MajorityStartTests {
 		this.cluster.stop(1);
 		try (LogMessages messages = new LogMessages("dev.kvserver.raft.internal.server.NoLeaderWarning")) {
 			launch(2);
-			await("the reason").until(() -> messages.contain("its first start needs a leader"));
+			await("the reason").until(() -> messages.contain("INFO", "its first start needs a leader"));
 		}
 		assertThat(this.cluster.get(2).status().term()).isZero();
 		launch(1);

@@ -67,12 +67,17 @@ class NoMajorityTests {
 
 	@Test
 	void leaderAndFollowersNoticeASilentPartition(@TempDir Path directory) throws IOException {
-		try (ServerCluster cluster = new ServerCluster(directory, 3)) {
+		try (ServerCluster cluster = new ServerCluster(directory, 3);
+				LogMessages log = new LogMessages("dev.kvserver.raft.internal.server.NoLeaderWarning")) {
 			cluster.useProxies(Duration.ZERO).startAll();
 			List<Integer> all = cluster.running();
 			all.forEach(cluster::awaitService);
+			int leader = cluster.leader();
 			all.forEach((member) -> cluster.proxy(member).hold());
 			all.forEach((member) -> awaitRefusal(cluster.get(member).store(), "waiting for"));
+			await("a warning of the leader, which names both followers")
+				.until(() -> log.contain("WARN The cluster has no leader", cluster.url((leader + 1) % 3),
+						cluster.url((leader + 2) % 3)));
 			all.forEach((member) -> cluster.proxy(member).pass());
 			all.forEach(cluster::awaitService);
 		}

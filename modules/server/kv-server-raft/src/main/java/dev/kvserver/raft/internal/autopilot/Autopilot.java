@@ -60,6 +60,9 @@ import static java.util.Objects.requireNonNull;
  */
 public final class Autopilot implements AutoCloseable {
 
+	/** How long a new cluster can wait for its members without a warning. */
+	public static final long FORMING_NANOS = TimeUnit.MINUTES.toNanos(1);
+
 	private static final Logger logger = LimitedLogger.withoutLimits(Autopilot.class);
 
 	private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -334,7 +337,7 @@ public final class Autopilot implements AutoCloseable {
 	/** The polling loop of the autopilot thread. */
 	private final class Rounds implements Agent {
 
-		private final ClusterWarningLog clusterWarnings = new ClusterWarningLog();
+		private final ClusterWarningLog clusterWarnings = new ClusterWarningLog(System.nanoTime());
 
 		private final LeadershipRule leadership = new LeadershipRule();
 
@@ -402,7 +405,7 @@ public final class Autopilot implements AutoCloseable {
 			this.settled = report.isSettled();
 			Autopilot.this.status = report.status(all);
 			Autopilot.this.formats = report.formats();
-			this.clusterWarnings.update(Autopilot.this.status, all, System.nanoTime());
+			this.clusterWarnings.update(view, Autopilot.this.status, all, System.nanoTime());
 			return view;
 		}
 

@@ -62,8 +62,12 @@ final class ClusterReport {
 		if (this.leader != null && !isComplete()) {
 			clusterWarnings.add(missing());
 		}
-		((this.leader != null) ? withLeader() : withoutLeader())
-			.forEach((text) -> clusterWarnings.add(ClusterWarning.warning(text)));
+		if (this.leader != null) {
+			withLeader().forEach((text) -> clusterWarnings.add(ClusterWarning.warning(text)));
+		}
+		else {
+			withoutLeader().forEach((text) -> clusterWarnings.add(ClusterWarning.waiting(text)));
+		}
 		clusterWarnings.removeIf((clusterWarning) -> clusterWarning.text().isEmpty());
 		return clusterWarnings;
 	}

@@ -8,8 +8,18 @@ import org.slf4j.event.Level;
  *
  * @param level an error if writes are at stake, information if all goes as planned
  * @param text empty for nothing
+ * @param normalWhileForming whether it is to be expected until a new cluster has formed
  */
-record ClusterWarning(Level level, String text) {
+record ClusterWarning(Level level, String text, boolean normalWhileForming) {
+
+	ClusterWarning(Level level, String text) {
+		this(level, text, false);
+	}
+
+	/** Creates a warning that this replica waits, usually for the others. */
+	static ClusterWarning waiting(String text) {
+		return new ClusterWarning(Level.WARN, text, true);
+	}
 
 	static ClusterWarning warning(String text) {
 		return new ClusterWarning(Level.WARN, text);

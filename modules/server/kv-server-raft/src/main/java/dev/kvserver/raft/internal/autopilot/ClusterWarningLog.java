@@ -5,13 +5,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.report.KvClusterStatus;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
  * Logs persistent warnings at increasing intervals. Transient warnings are normal during
- * a restart or an election. Not thread-safe.
+ * a restart or an election, and so is waiting while a new cluster forms. Not thread-safe.
  */
 final class ClusterWarningLog {
 
@@ -23,15 +25,29 @@ final class ClusterWarningLog {
 
 	private final Map<String, NextWarning> due = new HashMap<>();
 
+	private final long startNanos;
+
 	private boolean warned;
 
-	void update(KvClusterStatus status, List<ClusterWarning> warnings, long nowNanos) {
+	private boolean forming = true;
+
+	ClusterWarningLog(long startNanos) {
+		this.startNanos = startNanos;
+	}
+
+	void update(ClusterView view, KvClusterStatus status, List<ClusterWarning> warnings, long nowNanos) {
+		if (this.forming && (nowNanos - this.startNanos >= Autopilot.FORMING_NANOS
+				|| view.replicas().stream().anyMatch(ReplicaState::getHasData))) {
+			this.forming = false;
+			this.due.clear();
+		}
 		this.due.keySet().retainAll(warnings.stream().map(ClusterWarning::subject).toList());
 		for (ClusterWarning warning : warnings) {
 			NextWarning next = this.due.computeIfAbsent(warning.subject(),
 					(absent) -> NextWarning.after(INTERVAL_MIN_NANOS, nowNanos));
 			if (nowNanos - next.nanos >= 0) {
-				logger.atLevel(warning.level()).log(warning.text());
+				Level level = (this.forming && warning.normalWhileForming()) ? Level.INFO : warning.level();
+				logger.atLevel(level).log(warning.text());
 				this.warned |= !status.complete();
 				this.due.put(warning.subject(),
 						NextWarning.after(Math.min(INTERVAL_MAX_NANOS, 4 * next.intervalNanos), nowNanos));

@@ -115,7 +115,7 @@ final class MemberLifecycle {
 		if (action instanceof StartAction.Refuse || action instanceof StartAction.Wait
 				|| action instanceof StartAction.Yield) {
 			clusterWarnings.add(new ClusterWarning((action instanceof StartAction.Refuse) ? Level.ERROR : Level.WARN,
-					action.reason()));
+					action.reason(), action instanceof StartAction.Wait));
 		}
 		clusterWarnings.add(ClusterWarning.warning(this.notOpened));
 		clusterWarnings.add(ClusterWarning.warning(this.notForced));

@@ -3,11 +3,13 @@ package dev.kvserver.raft.internal.server;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+import dev.kvserver.raft.internal.autopilot.Autopilot;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
  * Logs why a member of a cluster has no leader, at increasing intervals while this is the
@@ -28,6 +30,9 @@ final class NoLeaderWarning implements Agent {
 
 	private long dueNanos;
 
+	/** Messages before this time only have the level INFO. */
+	private long warningNanos;
+
 	/**
 	 * Creates the agent, which has to be woken up when the leader changes.
 	 * @param engine returns the current engine, {@code null} if there is none
@@ -46,9 +51,11 @@ final class NoLeaderWarning implements Agent {
 		else if (this.intervalNanos == 0) {
 			this.intervalNanos = INTERVAL_MIN_NANOS;
 			this.dueNanos = nowNanos + INTERVAL_MIN_NANOS;
+			boolean forming = current.consensus().leadership().term() == 0;
+			this.warningNanos = nowNanos + (forming ? Autopilot.FORMING_NANOS : 0);
 		}
 		else if (nowNanos - this.dueNanos >= 0) {
-			logger.warn(current.waitingReason());
+			logger.atLevel((nowNanos - this.warningNanos < 0) ? Level.INFO : Level.WARN).log(current.waitingReason());
 			this.intervalNanos = Math.min(INTERVAL_MAX_NANOS, 2 * this.intervalNanos);
 			this.dueNanos = nowNanos + this.intervalNanos;
 		}
