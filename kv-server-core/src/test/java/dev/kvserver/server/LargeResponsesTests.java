@@ -8,15 +8,19 @@ import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.RangeStreamResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.options.KvServerOptions;
+import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -105,6 +109,36 @@ class LargeResponsesTests {
 		}
 		assertThat(keys).isEqualTo(KEYS);
 		channel.shutdownNow();
+	}
+
+	/** The server cannot read the third chunk before the client asks for the second. */
+	@Test
+	void rangeStreamShowsOneRevisionWhileKeysChange() throws InterruptedException {
+		RangeResponse before = get(this.store.range(ALL.toBuilder().setKeysOnly(true).build()));
+		this.server.listen();
+		ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", this.server.port())
+			.flowControlWindow(1 << 16)
+			.usePlaintext()
+			.build();
+		TestCall<RangeRequest, RangeStreamResponse> call = new TestCall<>(
+				channel.newCall(KVGrpc.getRangeStreamMethod(), CallOptions.DEFAULT));
+		call.send(ALL);
+		call.halfClose();
+		RangeResponse.Builder streamed = RangeResponse.newBuilder();
+		int chunks = 0;
+		while (!streamed.hasHeader()) {
+			call.read(1);
+			streamed.mergeFrom(call.next().getRangeResponse());
+			chunks++;
+			get(this.store.deleteRange(Requests.delete(utf8("keyw"))));
+			get(this.store.put(Requests.put(utf8("keyx"), utf8("changed"), 0)));
+			get(this.store.put(Requests.put(utf8("keyy"), utf8("new"), 0)));
+		}
+		channel.shutdownNow();
+		assertThat(chunks).isGreaterThan(2);
+		assertThat(streamed.getKvsList()).map((each) -> each.getValue().size()).containsOnly(VALUE.size());
+		streamed.getKvsBuilderList().forEach(KeyValue.Builder::clearValue);
+		assertThat(streamed.build()).isEqualTo(before);
 	}
 
 	@Test

@@ -12,6 +12,17 @@ import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvOutageException;
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.PutResponse;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.RevocationCheck;
+import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.testing.DatabaseProxy;
+import dev.kvserver.testing.DatabaseServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,17 +32,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import dev.kvserver.api.KvException;
-import dev.kvserver.api.KvOutageException;
-import dev.kvserver.proto.etcdserverpb.Member;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.proto.etcdserverpb.PutResponse;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.options.ClusterOptions;
-import dev.kvserver.testing.DatabaseProxy;
-import dev.kvserver.testing.DatabaseServer;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -143,6 +143,15 @@ abstract class SharedStoreContract extends OnDatabase {
 		this.database.network(reader).thaw();
 		assertThat(await().ignoreExceptionsInstanceOf(KvOutageException.class)
 			.until(() -> get(reader, "large").getVersion(), (first) -> true)).isEqualTo(5);
+	}
+
+	@Test
+	void revocationHoldsAtOnceOnEachInstance() {
+		startInstance().listen();
+		KvServer behind = startInstance();
+		behind.listen();
+		DatabaseProxy network = this.database.network(behind);
+		RevocationCheck.verify(this.cluster, 1, network::freeze, network::thaw);
 	}
 
 	/** The last five bytes are the message after which PostgreSQL commits by itself. */

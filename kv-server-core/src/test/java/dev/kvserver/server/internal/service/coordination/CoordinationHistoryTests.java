@@ -14,6 +14,7 @@ import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.proto.v3electionpb.CampaignRequest;
+import dev.kvserver.proto.v3electionpb.CampaignResponse;
 import dev.kvserver.proto.v3lockpb.LockRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.service.rpc.OpenCalls;
@@ -28,9 +29,10 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A lock or an election never has two holders, and each waiting call gets its turn. The
- * calls share nothing but the store, like calls on different members, and the test
- * decides the order of their steps. Set {@code -Dkv.seed} to repeat one history.
+ * A lock or an election never has two holders, fencing tokens rise, and each waiting call
+ * gets its turn. The calls share nothing but the store, like calls on different members,
+ * and the test decides the order of their steps. Set {@code -Dkv.seed} to repeat one
+ * history.
  */
 class CoordinationHistoryTests {
 
@@ -51,6 +53,8 @@ class CoordinationHistoryTests {
 	private final List<Attempt> running = new ArrayList<>();
 
 	private final List<String> history = new ArrayList<>();
+
+	private long lastToken;
 
 	@AfterEach
 	void close() {
@@ -358,8 +362,18 @@ class CoordinationHistoryTests {
 				this.client.mayKeepKey = true;
 				return;
 			}
+			boolean repeated = this.client.holds;
 			this.client.holds = true;
 			assertThat(holders()).as("the winner is the only holder, and its lease lives").containsExactly(this.client);
+			long token = (this.outcome.join() instanceof CampaignResponse response) ? response.getLeader().getRev()
+					: queue().get(0).getCreateRevision();
+			if (repeated) {
+				assertThat(token).as("the token of the same hold").isEqualTo(CoordinationHistoryTests.this.lastToken);
+			}
+			else {
+				assertThat(token).as("the token of a new hold").isGreaterThan(CoordinationHistoryTests.this.lastToken);
+			}
+			CoordinationHistoryTests.this.lastToken = token;
 		}
 
 	}
