@@ -41,7 +41,10 @@ final class AuthServer implements AutoCloseable {
 	private AuthServer(KvServerOptions options, KvServerExtensions added) {
 		this.server = KvServer.open(options);
 		this.server.listen(added);
-		this.channel = NettyChannelBuilder.forAddress("127.0.0.1", this.server.port()).usePlaintext().build();
+		this.channel = NettyChannelBuilder.forAddress("127.0.0.1", this.server.port())
+			.usePlaintext()
+			.userAgent("test")
+			.build();
 	}
 
 	static AuthServer open() {

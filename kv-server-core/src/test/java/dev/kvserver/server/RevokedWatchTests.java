@@ -14,6 +14,8 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.proto.v3electionpb.ElectionGrpc;
+import dev.kvserver.proto.v3electionpb.LeaderRequest;
 import dev.kvserver.server.Loopback;
 import dev.kvserver.server.internal.support.loop.ManualClock;
 import dev.kvserver.server.options.AuthOptions;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Open watchers after a change of permissions, over real gRPC. */
@@ -35,6 +38,7 @@ class RevokedWatchTests {
 
 	private final AuthServer auth = AuthServer.open(KvServerOptions.builder()
 		.port(Loopback.PORT)
+		.electionService(true)
 		.clock(this.clock)
 		.auth(AuthOptions.builder().bcryptCost(4).build())
 		.build());
@@ -89,6 +93,27 @@ class RevokedWatchTests {
 			assertContinues(watch, 0);
 		}
 		assertContinues(watch, 60);
+	}
+
+	@Test
+	void observerEndsLikeOneThatNeverHadThePermission() throws Exception {
+		this.auth.grant("alice", Permission.Type.READ, "k/", "k0");
+		this.auth.enable();
+		TestCall<?, ?> observer = TestCall.open(this.auth.login("alice"), ElectionGrpc.getObserveMethod(),
+				LeaderRequest.newBuilder().setName(KEY).build());
+		await("its watcher").until(() -> this.auth.server().status().watches().watchers() == 1);
+		revokeAndPassTheGracePeriod();
+		assertThat(observer.status().getCode()).isEqualTo(Status.Code.OK);
+	}
+
+	/** Each new watcher takes a turn of the watch loop, which so sees each step. */
+	private void revokeAndPassTheGracePeriod() throws InterruptedException {
+		revokeRole();
+		Channel root = this.auth.login("root");
+		watch(root);
+		watch(root);
+		this.clock.advance(Duration.ofSeconds(10));
+		watch(root);
 	}
 
 	private void revokeRole() {

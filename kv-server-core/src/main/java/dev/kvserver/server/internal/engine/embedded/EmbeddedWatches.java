@@ -62,6 +62,9 @@ public final class EmbeddedWatches {
 
 		private volatile @Nullable WatchStream stream;
 
+		/** Only used by the thread of the watch loop. */
+		private EtcdError endError = EtcdError.STOPPED;
+
 		ListenerSink(KvStore.WatchListener listener, @Nullable CallMemoryTracker call) {
 			this.listener = listener;
 			this.call = call;
@@ -135,6 +138,11 @@ public final class EmbeddedWatches {
 		}
 
 		@Override
+		public void denied() {
+			this.endError = EtcdError.PERMISSION_DENIED;
+		}
+
+		@Override
 		public void ended() {
 			if (!this.closed) {
 				notifyEnd();
@@ -147,7 +155,7 @@ public final class EmbeddedWatches {
 
 		private void notifyEnd() {
 			try {
-				this.listener.onEnded(EtcdError.STOPPED.exception());
+				this.listener.onEnded(this.endError.exception());
 			}
 			catch (Throwable ex) {
 				logger.error("A watch listener has thrown an exception when its watch ended", ex);

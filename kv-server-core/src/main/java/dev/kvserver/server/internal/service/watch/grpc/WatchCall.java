@@ -193,7 +193,8 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
 	@Override
 	public void denied() {
-		this.endStatus = DENIED;
+		// jetcd has one watcher on each stream, and would repeat a refused one forever.
+		this.endStatus = this.jetcd ? EtcdError.PERMISSION_DENIED.status() : DENIED;
 	}
 
 	@Override
