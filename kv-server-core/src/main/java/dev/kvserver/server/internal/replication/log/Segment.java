@@ -64,8 +64,9 @@ record Segment(long number, long firstIndex, long term, long sizeBytes, int prev
 	 * Reads a first sector.
 	 * @param sector the sector, which may be incomplete
 	 * @param path the file; its name must match the content
+	 * @param fileBytes the actual size of the file
 	 */
-	static Segment of(ByteBuffer sector, Path path) {
+	static Segment of(ByteBuffer sector, Path path, long fileBytes) {
 		if (sector.limit() < Frame.SECTOR) {
 			throw CorruptionErrors.atOffset(path, sector.limit(), "it ends within its header");
 		}
@@ -73,7 +74,7 @@ record Segment(long number, long firstIndex, long term, long sizeBytes, int prev
 				sector.getInt(40));
 		boolean intact = sector.getLong(0) == MAGIC && sector.getInt(CHECK_AT) == Checksums.crc32c(sector, CHECK_AT)
 				&& FrameWriter.isBlank(sector, HEAD, Frame.SECTOR - HEAD);
-		if (!intact) {
+		if (!intact || !segment.hasPossibleSize(fileBytes)) {
 			throw CorruptionErrors.atOffset(path, 0, "its header is not valid");
 		}
 		if (!path.equals(segment.path(path.resolveSibling(".").normalize()))) {
@@ -81,6 +82,15 @@ record Segment(long number, long firstIndex, long term, long sizeBytes, int prev
 				.formatted(segment.number, segment.firstIndex));
 		}
 		return segment;
+	}
+
+	/**
+	 * The size limits what a recovery allocates, reads and writes. So it may only exceed
+	 * that of a file which has lost its end if it is a usual one.
+	 */
+	private boolean hasPossibleSize(long fileBytes) {
+		return this.sizeBytes > Frame.SECTOR && this.sizeBytes % Frame.SECTOR == 0
+				&& this.sizeBytes <= Math.max(fileBytes, SegmentLog.SEGMENT_BYTES_DEFAULT);
 	}
 
 }

@@ -42,7 +42,7 @@ final class SegmentReader implements AutoCloseable {
 		try {
 			ByteBuffer sector = ByteBuffer.allocate(Frame.SECTOR);
 			file.read(sector, 0);
-			return new SegmentReader(path, Segment.of(sector.flip(), path), file);
+			return new SegmentReader(path, Segment.of(sector.flip(), path, file.size()), file);
 		}
 		catch (Throwable ex) {
 			file.close();

@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.replication.log;
 
 import java.nio.file.Path;
+import java.util.BitSet;
 
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.CorruptionErrors;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 final class SegmentWalk {
 
 	private final SegmentReader reader;
+
+	/** The sectors at which a frame starts. */
+	private final BitSet starts = new BitSet();
 
 	/** The chain, the next index and the term after the last frame that was read. */
 	private int chain;
@@ -107,6 +111,14 @@ final class SegmentWalk {
 		if (frame.firstIndex() != this.nextIndex || frame.term() < this.term) {
 			throw damaged(this.end, "the frame there has index %d and term %d (expected: %d and at least %d)"
 				.formatted(frame.firstIndex(), frame.term(), this.nextIndex, this.term));
+		}
+		if (frame.kind() != FrameKind.SEAL && frame.end() == this.reader.segment().sizeBytes()) {
+			throw damaged(this.end, "the frame there leaves no space for the seal");
+		}
+		this.starts.set((int) (frame.position() / Frame.SECTOR));
+		if (frame.syncedTo() < 0 || !this.starts.get((int) (frame.syncedTo() / Frame.SECTOR))) {
+			throw damaged(this.end, "the frame there follows a sync up to offset %d, where no frame starts"
+				.formatted(frame.syncedTo()));
 		}
 		this.chain = frame.chain();
 		this.nextIndex += frame.count();

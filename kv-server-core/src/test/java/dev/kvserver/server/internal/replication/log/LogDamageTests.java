@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.replication.log;
 
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -365,6 +366,35 @@ class LogDamageTests {
 		disk.damage(foreign, other.content(foreign));
 		assertThatThrownBy(() -> recover(disk)).isInstanceOf(StorageException.class)
 			.hasMessageContaining(foreign.toString());
+	}
+
+	@Test
+	void impossibleSizeIsRefusedDespiteItsChecksum() {
+		for (long size : new long[] { -SECTOR, 0, SECTOR, SEGMENT + 1, 1L << 50 }) {
+			Segment segment = new Segment(1, 1, 1, size, 0);
+			SimulatedDisk disk = LogFixture.newDisk();
+			disk.damage(segment.path(LogFixture.DIRECTORY), segment.sector().array());
+			assertRefused(disk, segment.path(LogFixture.DIRECTORY), "its header is not valid");
+		}
+	}
+
+	@Test
+	void impossibleFrameIsRefusedDespiteItsChecksums() {
+		assertFirstFrameRefused(SEGMENT, 2, "where no frame starts");
+		assertFirstFrameRefused(SEGMENT, Integer.MAX_VALUE, "where no frame starts");
+		assertFirstFrameRefused(2 * SECTOR, 0, "no space for the seal");
+	}
+
+	private void assertFirstFrameRefused(int segmentBytes, int unsynced, String text) {
+		Segment segment = new Segment(1, 1, 1, segmentBytes, 0);
+		ByteBuffer content = ByteBuffer.allocate(segmentBytes).put(segment.sector());
+		ByteBuffer frame = content.slice();
+		new Frame(SECTOR, 0, FrameKind.TERM, 0, 0, 1, 1, 0, unsynced).putHead(frame);
+		frame.putInt(Frame.CHAIN_AT, Frame.chain(0, content.array(), SECTOR, 0));
+		frame.putInt(Frame.CHECK_AT, Frame.check(frame, 0, 1, SECTOR));
+		SimulatedDisk disk = LogFixture.newDisk();
+		disk.damage(segment.path(LogFixture.DIRECTORY), content.array());
+		assertRefused(disk, segment.path(LogFixture.DIRECTORY), text);
 	}
 
 	@Test
