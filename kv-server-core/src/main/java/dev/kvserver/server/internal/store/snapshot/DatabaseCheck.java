@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
 import com.google.protobuf.util.JsonFormat;
-
 import dev.kvserver.proto.authpb.Role;
 import dev.kvserver.proto.authpb.User;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
@@ -20,6 +19,7 @@ import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.leasepb.Lease;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.failure.RestoreException;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 
 /**
  * Checks and counts all entries of a database before it is imported.
@@ -156,7 +156,7 @@ final class DatabaseCheck {
 		return tombstone || value.length == 0 || stored.getModRevision() == main;
 	}
 
-	private static boolean isRevision(byte[] key) {
+	static boolean isRevision(byte[] key) {
 		boolean length = key.length == REVISION_BYTES
 				|| (key.length == REVISION_BYTES + 1 && key[REVISION_BYTES] == 't');
 		return length && key[Long.BYTES] == '_';
@@ -184,8 +184,19 @@ final class DatabaseCheck {
 		}
 		return switch (name) {
 			case MetaNames.SCHEDULED_COMPACT_REV, MetaNames.FINISHED_COMPACT_REV -> isRevision(value);
+			case MetaNames.REPLACED -> isHistory(text(value));
 			default -> true;
 		};
+	}
+
+	private static boolean isHistory(String text) {
+		try {
+			EpochHistory.decode(text);
+			return true;
+		}
+		catch (IllegalArgumentException ex) {
+			return false;
+		}
 	}
 
 	private void requireSupported(String version) {

@@ -126,9 +126,11 @@ public final class SnapshotMerge {
 
 	private void note(StoredChange.Table table, byte[] key, byte @Nullable [] value, Storage others) {
 		if (table == StoredChange.Table.KEY) {
+			if (value == null || !DatabaseCheck.isRevision(key)) {
+				throw DatabaseCheck.refusal(this.snapshot, "a change of a key has no revision or no content");
+			}
 			this.number++;
-			this.last.put(keyOf(key, requireNonNull(value)),
-					Revision.isTombstone(key) ? LastChanges.DELETED : this.number);
+			this.last.put(keyOf(key, value), Revision.isTombstone(key) ? LastChanges.DELETED : this.number);
 			this.progress.accept(key.length + (long) value.length);
 		}
 		else {

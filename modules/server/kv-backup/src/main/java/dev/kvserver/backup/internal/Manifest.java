@@ -2,6 +2,7 @@ package dev.kvserver.backup.internal;
 
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,8 +28,6 @@ import dev.kvserver.server.internal.shared.backup.TimedPosition;
 import dev.kvserver.server.internal.shared.backup.TimelineHead;
 import dev.kvserver.server.options.ClusterOptions;
 import org.jspecify.annotations.Nullable;
-
-import static java.util.Objects.requireNonNull;
 
 /**
  * What a timeline should contain. A timeline is a history without gaps. Its manifest is
@@ -195,12 +194,21 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 		}
 		BackupFormat format = new BackupFormat(Integer.parseInt(header.group(1)), header.group(2))
 			.requireSupport(FOLDER + name);
+		try {
+			return parse(name, format, content);
+		}
+		catch (IllegalArgumentException | DateTimeException ex) {
+			return null;
+		}
+	}
+
+	private static Manifest parse(String name, BackupFormat format, String content) {
 		Map<String, String> lines = Splitter.on('\n').omitEmptyStrings().withKeyValueSeparator('=').split(content);
-		Function<String, String> value = (key) -> requireNonNull(lines.get(key), key);
+		Function<String, String> value = (key) -> required(lines.get(key));
 		ToLongFunction<String> number = (key) -> Long.parseLong(value.apply(key));
 		List<BackupObject> snapshots = new ArrayList<>();
 		while (lines.containsKey("snapshot." + snapshots.size())) {
-			snapshots.add(requireNonNull(BackupObject.parse(value.apply("snapshot." + snapshots.size()))));
+			snapshots.add(required(BackupObject.parse(value.apply("snapshot." + snapshots.size()))));
 		}
 		TimedPosition end = new TimedPosition(
 				new StorePosition(number.applyAsLong("index"), number.applyAsLong("revision")),
@@ -218,6 +226,13 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 						? new Verified(Instant.parse(value.apply("verified")),
 								number.applyAsLong("verified-snapshot-index"), number.applyAsLong("repair-index"))
 						: null);
+	}
+
+	private static <T> T required(@Nullable T value) {
+		if (value == null) {
+			throw new IllegalArgumentException("a line is missing or invalid");
+		}
+		return value;
 	}
 
 	/**

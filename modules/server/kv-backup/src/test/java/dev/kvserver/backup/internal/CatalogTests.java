@@ -10,6 +10,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 
+import com.google.common.hash.Hashing;
 import dev.kvserver.api.Clock;
 import dev.kvserver.backup.BackupException;
 import dev.kvserver.backup.BackupKeys;
@@ -20,6 +21,7 @@ import dev.kvserver.server.internal.shared.backup.StorePosition;
 import dev.kvserver.server.internal.shared.backup.TimedPosition;
 import dev.kvserver.server.internal.shared.backup.TimelineHead;
 import dev.kvserver.server.options.ClusterOptions;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -191,6 +193,23 @@ class CatalogTests {
 		assertThat(manifest.newestSnapshot()).isEqualTo(snapshots.get(1));
 		assertThat(Manifest.parse(name(2), manifest.toText())).isNull();
 		assertThat(Manifest.parse(name(1), manifest.toText().replace("revision=10", "revision=11"))).isNull();
+	}
+
+	@Test
+	void aManifestWithAnInvalidLineIsDamagedDespiteItsChecksum() {
+		Manifest manifest = manifest(1, OLD, 0).with(List.of(snapshot(name(1), 5)));
+		String content = manifest.toText().replaceFirst("checksum=.*\n", "");
+		assertThat(parseWithChecksum(content)).isEqualTo(manifest);
+		assertThat(parseWithChecksum(content + "index=1\n")).isNull();
+		assertThat(parseWithChecksum(content.replaceFirst("parent=.*\n", ""))).isNull();
+		for (String key : List.of("epochs=", "index=", "written=", "response-time=", "snapshot.0=")) {
+			assertThat(parseWithChecksum(content.replace(key, key + "?"))).as(key).isNull();
+		}
+	}
+
+	private static @Nullable Manifest parseWithChecksum(String content) {
+		return Manifest.parse(name(1),
+				content + "checksum=" + Hashing.sha256().hashString(name(1) + content, StandardCharsets.UTF_8) + "\n");
 	}
 
 	private List<TimelineHead> readHeads(Timeline... timelines) {
