@@ -125,6 +125,30 @@ class CoordinationHistoryTests {
 		assertThat(queue()).isEmpty();
 	}
 
+	@ParameterizedTest
+	@EnumSource
+	void callThatIsCancelledWhileItEntersDoesNotWaitForTheHolder(Kind kind) {
+		enter(kind, 0);
+		start(kind, this.clients.get(1)).cancel();
+		settle();
+		assertThat(queue()).hasSize(1);
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void onlyACandidateKeepsItsPlaceWhenItsMemberStops(Kind kind) {
+		Attempt first = enter(kind, 0);
+		Attempt second = enter(kind, 1);
+		Attempt third = enter(kind, 2);
+		second.member.drain();
+		settle();
+		assertThat(second.outcome).isCompletedExceptionally();
+		enter(kind, 1);
+		first.client.release();
+		settle();
+		assertThat(holders()).containsExactly((kind == Kind.ELECTION) ? second.client : third.client);
+	}
+
 	private void play(Kind kind, List<Act> faults) {
 		Long only = Long.getLong("kv.seed");
 		((only != null) ? LongStream.of(only) : LongStream.range(0, 40)).forEach((seed) -> {
@@ -350,6 +374,7 @@ class CoordinationHistoryTests {
 			this.client.first = !queue.isEmpty() && queue.get(0).getLease() == this.client.lease;
 			if (this.outcome.isDone()) {
 				CoordinationHistoryTests.this.running.remove(this);
+				assertThat(this.member.size()).as("waits that outlast their call").isZero();
 				if (!this.outcome.isCompletedExceptionally()) {
 					won();
 				}

@@ -21,6 +21,7 @@ import dev.kvserver.server.internal.store.storage.WriteBatch;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -98,6 +99,7 @@ class AuthStoreTests {
 		assertRejected(EtcdError.REQUEST_TOO_LARGE, () -> addUser("x".repeat(32_769)));
 		assertRejected(EtcdError.USER_NOT_FOUND, () -> this.store.deleteUser("u", this.batch));
 		assertRejected(EtcdError.USER_NOT_FOUND, () -> this.store.grantRole("u", "r", this.batch));
+		assertRejected(EtcdError.REQUEST_TOO_LARGE, () -> this.store.addRole("x".repeat(32_769), this.batch));
 		assertRejected(EtcdError.ROLE_EMPTY, () -> this.store.addRole("", this.batch));
 		assertRejected(EtcdError.ROLE_NOT_FOUND, () -> this.store.deleteRole("r", this.batch));
 		addUser("u");
@@ -264,6 +266,19 @@ class AuthStoreTests {
 		assertThat(loaded.state().revision()).isEqualTo(7);
 		assertThat(loaded.state().user("u")).isEqualTo(user);
 		loaded.state().checkWrite(new AuthInfo("u", 7), KEY);
+	}
+
+	@Test
+	void rolesAndPermissionsAreSortedAsInEtcd() {
+		addUser("u");
+		for (String name : List.of("r", "q")) {
+			this.store.addRole(name, this.batch);
+			this.store.grantRole("u", name, this.batch);
+			grant("r", Permission.Type.READ, name, "");
+		}
+		assertThat(requireNonNull(this.store.current().user("u")).getRolesList()).containsExactly("q", "r");
+		assertThat(this.store.current().role("r"))
+			.isEqualTo(role(permission(Permission.Type.READ, "q", ""), permission(Permission.Type.READ, "r", "")));
 	}
 
 	private void enable() {

@@ -12,6 +12,7 @@ import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.internal.support.loop.ManualClock;
 
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Runs lessor, lease thread and log on the test's thread, with a manual clock. Proposals
@@ -96,6 +97,7 @@ final class ExpiryHarness {
 		int turns = 1;
 		while (this.expiry.doWork() != 0) {
 			turns++;
+			assertThat(turns).as("turns without a rest").isLessThan(10_000);
 		}
 		return turns;
 	}

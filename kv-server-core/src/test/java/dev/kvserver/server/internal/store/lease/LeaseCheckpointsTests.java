@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 import dev.kvserver.api.EtcdError;
@@ -158,6 +159,7 @@ class LeaseCheckpointsTests {
 		requireNonNull(this.log.poll()).outcome.accept(EtcdError.TOO_MANY_REQUESTS.exception());
 		renew(1);
 		this.checkpoints.onClose();
+		assertThat(this.late).hasSize(2);
 		renew(1);
 		assertThat(this.late).containsExactly(EtcdError.TOO_MANY_REQUESTS.exception(), EtcdError.STOPPED.exception(),
 				EtcdError.STOPPED.exception());
@@ -212,6 +214,49 @@ class LeaseCheckpointsTests {
 		assertThat(remainingSeconds(2)).isEqualTo(700);
 	}
 
+	@Test
+	void threadSleepsUntilARoundIsDueOrItIsNeeded() {
+		grant(1, 1_000);
+		AtomicInteger wakeUps = new AtomicInteger();
+		this.lessor.onChange(wakeUps::incrementAndGet);
+		pass(Duration.ofNanos(this.checkpoints.idleNanos() - 1));
+		assertThat(this.log).isEmpty();
+		pass(Duration.ofNanos(1));
+		assertThat(this.checkpoints.idleNanos()).isEqualTo(Long.MAX_VALUE);
+		applyOne();
+		assertThat(wakeUps).hasValue(1);
+		renew(1);
+		assertThat(wakeUps).hasValue(2);
+	}
+
+	@Test
+	void shortLeaseOnlyRunsDownOverRestartsIfThoseAreCovered() {
+		grant(1, LeaseCheckpoints.INTERVAL_SECONDS);
+		pass(Duration.ofSeconds(100));
+		assertThat(this.log).isEmpty();
+		this.checkpoints.coverShortLeases();
+		pass(Duration.ofSeconds(100));
+		applyAll();
+		restart(true);
+		assertThat(remainingSeconds(1)).isEqualTo(100);
+	}
+
+	@Test
+	void checkpointThatIsAppliedAfterItsTimeoutDoesNotUndoARenewal() {
+		grant(1, 1_000);
+		pass(INTERVAL);
+		Entry delayed = this.log.remove();
+		delayed.outcome.accept(EtcdError.TIMEOUT.exception());
+		this.log.add(new Entry(delayed.ids, delayed.seconds, (failure) -> {
+		}));
+		renew(1);
+		turn();
+		applyAll();
+		assertThat(renew(1)).as("a later renewal, which needs no entry").isEqualTo(1_000);
+		restart(true);
+		assertThat(remainingSeconds(1)).isEqualTo(1_000);
+	}
+
 	private void grant(long id, long ttlSeconds) {
 		WriteBatch batch = this.storage.newBatch();
 		this.lessor.grant(id, ttlSeconds, batch);
@@ -252,8 +297,8 @@ class LeaseCheckpointsTests {
 	}
 
 	private void turn() {
-		while (this.checkpoints.doWork() > 0) {
-			// Until there is nothing to do.
+		for (int turns = 0; this.checkpoints.doWork() > 0; turns++) {
+			assertThat(turns).as("turns without a rest").isLessThan(1_000);
 		}
 	}
 

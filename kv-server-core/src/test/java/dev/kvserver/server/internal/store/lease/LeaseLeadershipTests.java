@@ -98,6 +98,32 @@ class LeaseLeadershipTests {
 		assertThat(this.harness.expiredAtNanos).hasSize(99 + 101 - 2);
 	}
 
+	@Test
+	void formerLeaderForgetsItsDeadlinesAndItsRevocations() {
+		this.harness.grant(7, 10);
+		this.harness.grant(8, 20);
+		this.harness.turn();
+		this.harness.advance(Duration.ofSeconds(11));
+		this.harness.turn();
+		this.harness.expiry.follow();
+		assertThat(this.harness.expiry.idleNanos()).isEqualTo(Long.MAX_VALUE);
+	}
+
+	@Test
+	void leaderThatIsElectedAgainEndsEachLeaseAtItsNewTime() {
+		this.harness.grant(1, 10);
+		this.harness.turn();
+		this.harness.advance(Duration.ofSeconds(8));
+		this.harness.grant(2, 5);
+		this.harness.grant(3, 2);
+		this.harness.turn();
+		this.harness.advance(Duration.ofSeconds(1));
+		this.harness.expiry.lead(0);
+		this.harness.advance(Duration.ofSeconds(5).plus(TICK));
+		this.harness.turn();
+		assertThat(this.harness.proposed).containsExactly(new long[] { 3, 2 });
+	}
+
 	private void renew(long id) {
 		long ttl = this.harness.lessor.renew(id, this.harness.clock.nanoTime(),
 				(late, failure) -> this.outcomes.add((failure != null) ? failure.getMessage() : Long.toString(late)));

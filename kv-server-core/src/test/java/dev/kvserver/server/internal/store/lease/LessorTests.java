@@ -267,6 +267,30 @@ class LessorTests {
 		assertThat(this.lessor.idsByRemaining(0)).containsExactly(1, 3, 4, 2);
 	}
 
+	@Test
+	void readersSeeThatAKeyWasDetached() {
+		this.lessor.grant(7, 10, this.batch);
+		this.lessor.attach(7, key("a"));
+		this.lessor.attach(7, key("b"));
+		this.lessor.publish();
+		this.lessor.detach(7, key("a"));
+		assertThat(this.lessor.attachedKeys(7)).containsExactly(key("b"));
+		this.lessor.publish();
+		assertThat(lease(7).keys()).containsExactly(key("b")).hasSize(lease(7).keyCount());
+	}
+
+	@Test
+	void keyThatIsAttachedAfterTheKeysWereCheckedIsNoticed() {
+		this.lessor.grant(7, 10, this.batch);
+		for (String added : List.of("a", "b", "c", "d")) {
+			this.lessor.publish();
+			long checked = Lease.hash(lease(7).describeKeys());
+			this.lessor.checkKeys(7, checked);
+			this.lessor.attach(7, key(added));
+			assertRefused(EtcdError.LEASE_KEYS_CHANGED, () -> this.lessor.checkKeys(7, checked));
+		}
+	}
+
 	private Lessor reloaded() {
 		Lessor lessor = new Lessor(2, true);
 		lessor.load(this.storage);
