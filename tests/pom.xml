@@ -45,6 +45,7 @@
 				<module>manual/kv-recipes</module>
 				<module>performance/kv-comparison</module>
 				<module>system/kv-browser</module>
+				<module>system/kv-fuzz</module>
 				<module>system/kv-statefulset</module>
 			</modules>
 		</profile>

@@ -100,6 +100,7 @@ jobs:
           name: logs-${{ matrix.stage }}
           path: |
             target/ci/*.log
+            target/fuzz
             */target/*-reports
             */*/target/*-reports
             */*/*/target/*-reports

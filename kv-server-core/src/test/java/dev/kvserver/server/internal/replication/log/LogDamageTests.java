@@ -373,7 +373,7 @@ class LogDamageTests {
 		for (long size : new long[] { -SECTOR, 0, SECTOR, SEGMENT + 1, 1L << 50 }) {
 			Segment segment = new Segment(1, 1, 1, size, 0);
 			SimulatedDisk disk = LogFixture.newDisk();
-			disk.damage(segment.path(LogFixture.DIRECTORY), segment.sector().array());
+			disk.damage(segment.path(LogFixture.DIRECTORY), ByteBuffer.allocate(SECTOR).put(segment.sector()).array());
 			assertRefused(disk, segment.path(LogFixture.DIRECTORY), "its header is not valid");
 		}
 	}
@@ -387,8 +387,8 @@ class LogDamageTests {
 
 	private void assertFirstFrameRefused(int segmentBytes, int unsynced, String text) {
 		Segment segment = new Segment(1, 1, 1, segmentBytes, 0);
-		ByteBuffer content = ByteBuffer.allocate(segmentBytes).put(segment.sector());
-		ByteBuffer frame = content.slice();
+		ByteBuffer content = ByteBuffer.allocate(segmentBytes);
+		ByteBuffer frame = content.put(segment.sector()).slice();
 		new Frame(SECTOR, 0, FrameKind.TERM, 0, 0, 1, 1, 0, unsynced).putHead(frame);
 		frame.putInt(Frame.CHAIN_AT, Frame.chain(0, content.array(), SECTOR, 0));
 		frame.putInt(Frame.CHECK_AT, Frame.check(frame, 0, 1, SECTOR));
