@@ -29,6 +29,7 @@ import tools.jackson.databind.deser.AbstractDeserializer;
 import tools.jackson.databind.deser.SettableBeanProperty;
 import tools.jackson.databind.deser.ValueInstantiator;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.jdk.JDKKeyDeserializer;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedField;
 import tools.jackson.databind.introspect.AnnotatedMember;
@@ -44,6 +45,7 @@ import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.PropertyWriter;
 import tools.jackson.databind.ser.bean.BeanSerializerBase;
 import tools.jackson.databind.ser.impl.UnknownSerializer;
+import tools.jackson.databind.ser.jdk.JDKKeySerializers;
 
 import org.springframework.util.ClassUtils;
 
@@ -167,7 +169,25 @@ final class ClassCheck {
 					}
 				}
 			}
+			if (type.isMapLikeType()) {
+				checkKey(type.getKeyType(), holder);
+			}
 			visit(type.getContentType(), holder);
+		}
+
+		/** Jackson would pass the result of {@code toString()} to a constructor. */
+		private void checkKey(JavaType key, @Nullable AnnotatedMember holder) {
+			String name = key.getRawClass().getName();
+			boolean custom = holder != null && (this.annotations.findKeySerializer(this.config, holder) != null
+					|| this.annotations.findKeyDeserializer(this.config, holder) != null);
+			if (custom || name.startsWith("java.") || ClassCheck.this.unchecked.contains(name)) {
+				return;
+			}
+			if (this.writing.findKeySerializer(key, null) instanceof JDKKeySerializers.Default
+					&& this.reading.findKeyDeserializer(key, null) instanceof JDKKeyDeserializer) {
+				this.problems.add("As the key of a map, a " + name + " is written with toString(). Annotate the "
+						+ "field or the method that has its text with @JsonKey");
+			}
 		}
 
 		/** Returns whether the JSON tells the subtype. */

@@ -22,6 +22,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonKey;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -91,7 +92,8 @@ class ClassCheckTests {
 				with(new Open(), (it) -> it.set("a", 1)), new Row(1, 2), with(new Fields(), (it) -> it.count = 1),
 				new Login(), new Narrow(new Reading(1)), with(new Names(), (it) -> it.add("a")),
 				with(new MendedCart(), (it) -> it.getItems().add("a")), new Nothing(), new Signed(Sign.MINUS),
-				with(new Boxed(), (it) -> it.setActive(true)));
+				with(new Boxed(), (it) -> it.setActive(true)),
+				new MendedStock(Map.of(new MendedSku("a"), Map.of(Sign.MINUS, Map.of(new UUID(1, 2), 1)))));
 	}
 
 	@ParameterizedTest
@@ -115,6 +117,7 @@ class ClassCheckTests {
 				arguments(with(new Page(), (it) -> it.total = 1), "'total'"),
 				arguments(new Wide(new Reading(1)), "@JsonTypeInfo"),
 				arguments(new Keyed(Map.of(new Item("a", 1), 1)), "Key deserializer"),
+				arguments(new Stock(Map.of(new Sku("a"), 1)), "@JsonKey"),
 				arguments(new Zoo(with(new Cat(), (it) -> it.lives = 1)), "'lives'"),
 				arguments(new Unlisted(new Kind(1)), "knows no subtype"), arguments(DataSize.ofBytes(1), "DataSize"),
 				arguments(ResponseEntity.ok("a"), "Jackson"),
@@ -497,6 +500,18 @@ class ClassCheckTests {
 	}
 
 	record Wide(Measured measured) {
+	}
+
+	record Sku(String text) {
+	}
+
+	record Stock(Map<Sku, Integer> counts) {
+	}
+
+	record MendedSku(@JsonKey String text) {
+	}
+
+	record MendedStock(Map<MendedSku, Map<Sign, Map<UUID, Integer>>> counts) {
 	}
 
 	record Keyed(Map<Item, Integer> counts) {
