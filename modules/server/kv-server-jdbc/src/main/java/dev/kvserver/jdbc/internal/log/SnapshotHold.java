@@ -68,7 +68,7 @@ public final class SnapshotHold implements AutoCloseable {
 
 	private void release() {
 		try {
-			this.table.delete(this.id);
+			this.table.release(this.id);
 		}
 		catch (SQLException | StorageException ex) {
 			logger.debug("The snapshot stays held for a while", ex);

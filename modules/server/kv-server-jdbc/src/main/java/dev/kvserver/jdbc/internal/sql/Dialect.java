@@ -93,6 +93,12 @@ enum Dialect {
 			return "UTC_TIMESTAMP()";
 		}
 
+		/** InnoDB fetches each column that a query names, before any condition. */
+		@Override
+		String lazyPayload() {
+			return "(SELECT p.payload FROM kv_log p WHERE p.seq = l.seq)";
+		}
+
 		/**
 		 * A read that locks sees the newest row at each level of isolation. Without the
 		 * derived table, an insert would first copy the whole log.
@@ -170,6 +176,14 @@ enum Dialect {
 	 * {@link #server()}.
 	 */
 	abstract String append();
+
+	/**
+	 * Returns an expression for the payload of the row {@code l} of the log, which costs
+	 * nothing unless it is evaluated.
+	 */
+	String lazyPayload() {
+		return "payload";
+	}
 
 	/** Returns a condition that shows that the tables are being restored. */
 	String restoring() {

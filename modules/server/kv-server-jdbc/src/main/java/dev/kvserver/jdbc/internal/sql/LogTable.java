@@ -70,8 +70,8 @@ public final class LogTable implements SharedLog {
 		Collections.addAll(parameters, ownId, known.seq(), known.seq() + 1, known.totalBytes() + PAGE_BYTES,
 				known.seq());
 		String select = "SELECT seq, id, previous_id, total_bytes, " + dialect.server() + ", "
-				+ "CASE WHEN id <> ? AND seq > ? AND (seq = ? OR total_bytes <= ?) THEN payload END, "
-				+ dialect.waitsForStandby() + " FROM kv_log WHERE seq >= ? AND " + dialect.primary()
+				+ "CASE WHEN id <> ? AND seq > ? AND (seq = ? OR total_bytes <= ?) THEN " + dialect.lazyPayload()
+				+ " END, " + dialect.waitsForStandby() + " FROM kv_log l WHERE seq >= ? AND " + dialect.primary()
 				+ " ORDER BY seq LIMIT " + PAGE_ROWS;
 		return this.connection.queryAfter(first, select, StoredRow::of, parameters.toArray());
 	}

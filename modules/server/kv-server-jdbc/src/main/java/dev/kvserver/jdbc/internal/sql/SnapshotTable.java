@@ -22,14 +22,26 @@ import dev.kvserver.server.internal.store.storage.Storage;
 /**
  * Copies of the store, each as of one row of the log. A snapshot is written in parts,
  * each in a transaction of its own. It counts once its header exists, and as long as its
- * row is in the log, which rules out one of a history that the database has lost. All
- * methods block.
+ * row is in the log, which rules out one of a history that the database has lost.
+ * <p>
+ * No statement reads or changes more than a few megabytes. InnoDB fetches each column
+ * that a query names before it filters, so a payload is only selected by its primary key.
+ * MySQL writes deleted rows to its binary log, and Group Replication refuses a large
+ * transaction, so rows are deleted in steps. All methods block.
  */
 public final class SnapshotTable {
 
 	private static final int PART_BYTES = 1 << 20;
 
-	private static final int DELETED_ROWS_MAX = 10_000;
+	private static final int DELETED_ROWS_MAX = 1_000;
+
+	/** What one statement deletes from the log, besides its first row. */
+	private static final long DELETED_BYTES_MAX = 4 << 20;
+
+	private static final String DELETE_PART = "DELETE FROM kv_snapshot WHERE id = ? AND part = ?";
+
+	/** The database can go back between any two statements, and lose a snapshot. */
+	private static final String IF_KEPT = " AND " + exists("kv_snapshot WHERE id = ? AND part = 0");
 
 	/**
 	 * The number of a part without content, whose writer loads the snapshot of its row.
@@ -66,7 +78,9 @@ public final class SnapshotTable {
 		}
 		catch (SQLException | StorageException ex) {
 			// Otherwise repeated attempts could fill the database.
-			delete(id);
+			for (int part = 1; part <= parts; part++) {
+				this.connection.execute(DELETE_PART, id, part);
+			}
 			throw ex;
 		}
 		insert(id, 0, position, header.toBuilder().setParts(parts).build());
@@ -107,9 +121,12 @@ public final class SnapshotTable {
 	 */
 	public @Nullable Snapshot newest() throws SQLException {
 		return Iterables.getFirst(this.connection.query("""
-				SELECT s.id, s.seq, s.row_id, l.total_bytes, s.checksum, s.payload, s.created, %s
-				FROM kv_snapshot s JOIN kv_log l ON l.seq = s.seq AND l.id = s.row_id
-				WHERE s.part = 0 ORDER BY s.seq DESC LIMIT 1""".formatted(this.connection.dialect().now()),
+				SELECT id, seq, row_id, total_bytes, checksum,
+				(SELECT p.payload FROM kv_snapshot p WHERE p.id = h.id AND p.part = 0), created, %s
+				FROM (SELECT id, seq, row_id, checksum, created,
+				(SELECT l.total_bytes FROM kv_log l WHERE l.seq = s.seq AND l.id = s.row_id) AS total_bytes
+				FROM kv_snapshot s WHERE part = 0) AS h
+				WHERE total_bytes IS NOT NULL ORDER BY seq DESC LIMIT 1""".formatted(this.connection.dialect().now()),
 				this::snapshot), null);
 	}
 
@@ -128,14 +145,15 @@ public final class SnapshotTable {
 	/** Creates or renews the hold with an id on a snapshot and the rows after it. */
 	public void hold(long id, Snapshot held) throws SQLException {
 		if (this.connection.execute(
-				"UPDATE kv_snapshot SET created = " + this.connection.dialect().now() + " WHERE id = ?", id) == 0) {
+				"UPDATE kv_snapshot SET created = " + this.connection.dialect().now() + " WHERE id = ? AND part = ?",
+				id, HOLD) == 0) {
 			insert(id, HOLD, held.position(), SnapshotPart.getDefaultInstance());
 		}
 	}
 
-	/** Deletes the hold or the snapshot with an id. */
-	public void delete(long id) throws SQLException {
-		this.connection.execute("DELETE FROM kv_snapshot WHERE id = ?", id);
+	/** Deletes the hold with an id. */
+	public void release(long id) throws SQLException {
+		this.connection.execute(DELETE_PART, id, HOLD);
 	}
 
 	/** Whether an instance is still loading an earlier snapshot than this one. */
@@ -182,14 +200,45 @@ public final class SnapshotTable {
 	/** Deletes the rows of the log and the snapshots that a later snapshot replaces. */
 	public void deleteBefore(Snapshot kept) throws SQLException {
 		requireParts(kept.id(), kept.header().getParts());
-		long end = kept.position().seq();
-		for (long seq = this.connection.number("SELECT MIN(seq) FROM kv_log"); seq < end; seq += DELETED_ROWS_MAX) {
-			// The database can go back between any two statements.
+		for (List<LogPosition> rows = replacedRows(0, kept); !rows.isEmpty();) {
+			long first = rows.get(0).seq();
+			long last = Iterables.getLast(rows).seq();
+			// If the database has lost the previous step, this one would leave a gap.
 			this.connection.execute(
-					"DELETE FROM kv_log WHERE seq < ? AND EXISTS (SELECT 1 FROM kv_snapshot WHERE id = ? AND part = 0)",
-					Math.min(end, seq + DELETED_ROWS_MAX), kept.id());
+					"DELETE FROM kv_log WHERE seq BETWEEN ? AND ? AND NOT " + exists("kv_log WHERE seq = ?") + IF_KEPT,
+					first, last, first - 1, kept.id());
+			rows = replacedRows(last, kept);
 		}
-		this.connection.execute("DELETE FROM kv_snapshot WHERE seq < (SELECT MIN(seq) FROM kv_log)");
+		for (PartRange replaced : replacedParts(kept)) {
+			for (int part = replaced.first(); part <= replaced.last(); part++) {
+				this.connection.execute(DELETE_PART + IF_KEPT, replaced.id(), part, kept.id());
+			}
+		}
+	}
+
+	/** Returns as many rows after a given one as one statement may delete. */
+	private List<LogPosition> replacedRows(long after, Snapshot kept) throws SQLException {
+		List<LogPosition> rows = this.connection.query(
+				"SELECT seq, id, total_bytes FROM kv_log WHERE seq > ? AND seq < ? ORDER BY seq LIMIT "
+						+ DELETED_ROWS_MAX,
+				(row) -> new LogPosition(row.getLong(1), row.getLong(2), row.getLong(3)), after, kept.position().seq());
+		return rows.stream()
+			.takeWhile((row) -> row.totalBytes() - rows.get(0).totalBytes() <= DELETED_BYTES_MAX)
+			.toList();
+	}
+
+	private List<PartRange> replacedParts(Snapshot kept) throws SQLException {
+		return this.connection.query("SELECT id, MIN(part), MAX(part) FROM kv_snapshot WHERE seq < ? GROUP BY id",
+				(row) -> new PartRange(row.getLong(1), row.getInt(2), row.getInt(3)), kept.position().seq());
+	}
+
+	/** In MySQL, a deletion can only read its own table through a derived one. */
+	private static String exists(String rows) {
+		return "EXISTS (SELECT 1 FROM (SELECT id FROM " + rows + " LIMIT 1) AS found_row)";
+	}
+
+	/** What the table has of a snapshot, complete or not, or of a hold. */
+	private record PartRange(long id, int first, int last) {
 	}
 
 	/**
