@@ -17,6 +17,9 @@ import java.util.stream.Stream;
  */
 public final class Postgres extends DatabaseServer {
 
+	/** The connections that PgBouncer has for each name of a database. */
+	public static final int PGBOUNCER_POOL_SIZE = 4;
+
 	static final String SYNCHRONOUS_STANDBYS = "SELECT COUNT(*) FROM pg_stat_replication WHERE sync_state = 'sync'";
 
 	private final List<String> settings;
@@ -136,11 +139,15 @@ public final class Postgres extends DatabaseServer {
 		execute(systemDatabase(), "SELECT pg_promote()");
 	}
 
-	/** Starts PgBouncer in transaction mode, and returns its port. */
-	public int startPgBouncer() {
+	/**
+	 * Starts PgBouncer in transaction mode, and returns its port.
+	 * @param aliases further lines for its section of databases
+	 */
+	public int startPgBouncer(String... aliases) {
 		int port = Ports.reserve();
 		String configuration = """
 				[databases]
+				%s
 				* = host=127.0.0.1 port=%d
 				[pgbouncer]
 				listen_addr = 127.0.0.1
@@ -149,11 +156,12 @@ public final class Postgres extends DatabaseServer {
 				auth_type = plain
 				auth_file = %s
 				pool_mode = transaction
-				default_pool_size = 4
+				default_pool_size = %d
 				server_round_robin = 1
 				server_login_retry = 1
 				ignore_startup_parameters = extra_float_digits
-				""".formatted(port(), port, write("users", "\"%s\" \"%s\"\n".formatted(USER, PASSWORD)));
+				""".formatted(String.join("\n", aliases), port(), port,
+				write("users", "\"%s\" \"%s\"\n".formatted(USER, PASSWORD)), PGBOUNCER_POOL_SIZE);
 		this.poolers.add(spawn(List.of("/usr/sbin/pgbouncer", write("pgbouncer-" + port + ".ini", configuration))));
 		Waiting.await("PgBouncer")
 			.ignoreExceptionsInstanceOf(SQLException.class)

@@ -5,15 +5,19 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.SQLInvalidAuthorizationSpecException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.kvserver.api.KvException;
@@ -45,19 +49,52 @@ class PooledConnectionTests extends OnPostgres {
 		});
 		KvServer instance = startInstance();
 
+		long beginNanos = System.nanoTime();
 		this.database.execute("ALTER USER %s PASSWORD 'next'".formatted(user));
 		this.database.network(instance).cut();
 		await().until(() -> instance.health().reason().contains("password authentication failed"));
 		assertThatThrownBy(() -> StoreTable.hasStore(database(instance), 5))
-			.hasCauseInstanceOf(SQLInvalidAuthorizationSpecException.class);
-		assertThat(server.log().lines().filter((line) -> line.contains("failed for user \"" + user))).hasSizeBetween(1,
-				5);
+			.hasMessageContaining("password authentication failed");
+		// Four short pauses are followed by those of a second.
+		assertThat(server.log().lines().filter((line) -> line.contains("failed for user \"" + user)).count())
+			.isBetween(1L, 5 + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beginNanos));
 
 		template.join().setPassword("next");
 		await().ignoreExceptionsInstanceOf(StorageException.class)
 			.until(() -> StoreTable.hasStore(database(instance), 5));
 		this.cluster.awaitReady(instance);
 		assertThat(put(instance, "key", "")).isEqualTo(2);
+	}
+
+	@Test
+	@Tag("failovers")
+	void exhaustedPgBouncerIsExplainedAndAnAliasAvoidsIt() throws SQLException {
+		int port = server.startPgBouncer(
+				"shop_kv = host=127.0.0.1 port=%d dbname=%s".formatted(server.port(), this.database.name()));
+		this.database.redirect(port);
+		KvServer sharing = startInstance();
+		this.database.rewriteUrls((url) -> url.replace(this.database.name(), "shop_kv"));
+		KvServer aliased = startInstance();
+
+		List<Connection> transactions = new ArrayList<>();
+		try {
+			for (int i = 0; i < Postgres.PGBOUNCER_POOL_SIZE; i++) {
+				transactions.add(DriverManager.getConnection(server.url(this.database.name(), port),
+						DatabaseServer.USER, DatabaseServer.PASSWORD));
+				try (Statement statement = transactions.get(i).createStatement()) {
+					statement.execute("BEGIN");
+				}
+			}
+			for (String timeout : List.of("has not answered in time", "has not completed a login in time")) {
+				await().untilAsserted(() -> assertThat(sharing.health().reason()).contains(timeout, "PgBouncer"));
+			}
+			assertThat(put(aliased, "key", "")).isEqualTo(2);
+		}
+		finally {
+			for (Connection transaction : transactions) {
+				transaction.close();
+			}
+		}
 	}
 
 	@Test
@@ -185,7 +222,8 @@ class PooledConnectionTests extends OnPostgres {
 	}
 
 	private long backends() {
-		return this.database.number("SELECT COUNT(*) FROM pg_stat_activity WHERE application_name = 'kv-server'");
+		return this.database.number("SELECT COUNT(*) FROM pg_stat_activity WHERE application_name = 'kv-server' "
+				+ "AND datname = current_database()");
 	}
 
 	private static JdbcDatabase database(KvServer instance) {

@@ -60,7 +60,7 @@ final class DatabaseLoop implements Agent {
 
 	private final FailoverWait failover;
 
-	private final RoundBackoff backoff;
+	private final RoundBackoff backoff = new RoundBackoff();
 
 	private final LogMetrics appends = new LogMetrics();
 
@@ -95,7 +95,6 @@ final class DatabaseLoop implements Agent {
 		this.outbox = outbox;
 		this.questions = questions;
 		this.reads = reads;
-		this.backoff = new RoundBackoff(log.connection().pacesLogins());
 		// Renewals have waited too, so the time of all leases has to start again.
 		this.failover = new FailoverWait(follower.log(), () -> follower.restartLeases(0));
 	}
@@ -298,7 +297,7 @@ final class DatabaseLoop implements Agent {
 		this.inDoubt = true;
 		this.contact.failed();
 		long nowNanos = this.clock.nanoTime();
-		this.nextRoundNanos = nowNanos + this.backoff.pauseNanos(ex, beginNanos, nowNanos);
+		this.nextRoundNanos = nowNanos + this.backoff.pauseNanos(beginNanos, nowNanos);
 		if (!reason.equals(this.failure) && !this.stopped) {
 			logger.warn("The database {} cannot be used. This is tried again: {}", this.log.location(), reason);
 		}

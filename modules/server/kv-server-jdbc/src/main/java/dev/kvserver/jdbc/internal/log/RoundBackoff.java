@@ -1,7 +1,5 @@
 package dev.kvserver.jdbc.internal.log;
 
-import java.sql.SQLException;
-import java.sql.SQLInvalidAuthorizationSpecException;
 import java.util.concurrent.TimeUnit;
 
 import com.google.common.primitives.Longs;
@@ -16,15 +14,8 @@ final class RoundBackoff {
 
 	private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-	/** Many refused logins can lock the account. */
-	private static final long LOGIN_PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
-
-	private static final long LOGIN_PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
-
 	/** For how long a statement or a login that hangs can hold up another instance. */
 	private static final long HANGING_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
-
-	private final boolean loginsPaced;
 
 	private boolean failing;
 
@@ -36,30 +27,16 @@ final class RoundBackoff {
 
 	private long longestRoundNanos;
 
-	/** If the pool keeps the pauses between logins, they are not added a second time. */
-	RoundBackoff(boolean loginsPaced) {
-		this.loginsPaced = loginsPaced;
-	}
-
 	/** Returns the pause after a failed round with the given beginning. */
-	long pauseNanos(SQLException failure, long beginNanos, long nowNanos) {
+	long pauseNanos(long beginNanos, long nowNanos) {
 		boolean first = !this.failing;
 		this.failing = true;
 		this.sinceNanos = first ? nowNanos : this.sinceNanos;
 		long failingNanos = nowNanos - this.sinceNanos;
-		long pause;
-		if (failure instanceof SQLInvalidAuthorizationSpecException) {
-			pause = Longs.constrainToRange(failingNanos, LOGIN_PAUSE_NANOS_MIN, LOGIN_PAUSE_NANOS_MAX);
-		}
-		else {
-			// Often only the connection is broken.
-			pause = first ? 0 : Longs.constrainToRange(failingNanos / 4, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
-		}
+		// Often only the connection is broken.
+		long pause = first ? 0 : Longs.constrainToRange(failingNanos / 4, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
 		this.longestPauseNanos = Math.max(this.longestPauseNanos, pause);
 		this.longestRoundNanos = Math.max(this.longestRoundNanos, nowNanos - beginNanos);
-		if (this.loginsPaced) {
-			pause = Math.min(pause, PAUSE_NANOS_MAX);
-		}
 		this.nextRoundNanos = nowNanos + pause;
 		return pause;
 	}

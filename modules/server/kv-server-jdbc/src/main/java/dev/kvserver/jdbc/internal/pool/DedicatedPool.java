@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface DedicatedPool {
 
+	/** Such a pooler is silent while the application holds all of its connections. */
+	String TIMEOUT_ADVICE = "If it is behind a pooler such as PgBouncer, give the store a pool of its own there";
+
 	/** Returns the URL, with its secrets; {@code null} if only a connection can tell. */
 	@Nullable String url();
 

@@ -4,7 +4,6 @@ import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -17,29 +16,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Logs in for a pool, and tries until that succeeds. HikariCP opens all connections on
- * one thread, which a login that hangs would block for ever. It would also repeat a wrong
- * password ten times within five seconds, and then every five. JDBC's timeout for logins
- * is no remedy, since it is one for the whole JVM, and drivers can ignore it.
+ * one thread, which a login that hangs would block for ever. JDBC's timeout for logins is
+ * no remedy, since it is one for the whole JVM, and drivers can ignore it.
  * <p>
  * So each attempt has its own thread. One that takes long goes on beside the next, and
  * the first connection wins. One thread at a time may ask for a connection.
  */
-public final class PacedLogins implements DataSource {
+final class PacedLogins implements DataSource {
 
 	private static final long PAUSE_MILLIS_MIN = 100;
 
+	/** Leases wait for the slowest instance, and HikariCP would pause five seconds. */
 	private static final long PAUSE_MILLIS_MAX = 1_000;
-
-	private static final long REFUSED_MILLIS_MIN = 2_000;
 
 	private static final long PATIENCE_MILLIS_MIN = 5_000;
 
 	private static final long PATIENCE_MILLIS_MAX = 10_000;
-
-	private static final long REFUSED_MILLIS_MAX = 30_000;
-
-	/** The codes of MySQL and MariaDB, which come without the standard's state. */
-	private static final Set<Integer> LOCKED_ACCOUNT = Set.of(3118, 3955, 4150, 4151);
 
 	private final Callable<Connection> login;
 
@@ -51,12 +43,6 @@ public final class PacedLogins implements DataSource {
 
 	PacedLogins(Callable<Connection> login) {
 		this.login = login;
-	}
-
-	/** Whether a failure is an invalid authorization, or a locked account. */
-	public static boolean isRefusal(@Nullable SQLException failure) {
-		return failure != null && (String.valueOf(failure.getSQLState()).startsWith("28")
-				|| LOCKED_ACCOUNT.contains(failure.getErrorCode()));
 	}
 
 	/** Returns why the last login has failed, {@code null} if it has not. */
@@ -75,9 +61,7 @@ public final class PacedLogins implements DataSource {
 			await(CompletableFuture.anyOf(first, failed), patienceMillis);
 			if (failed.isDone()) {
 				this.failure = failed.join();
-				pauseMillis = isRefusal(this.failure)
-						? Longs.constrainToRange(2 * pauseMillis, REFUSED_MILLIS_MIN, REFUSED_MILLIS_MAX)
-						: Longs.constrainToRange(2 * pauseMillis, PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX);
+				pauseMillis = Longs.constrainToRange(2 * pauseMillis, PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX);
 				await(first, pauseMillis);
 			}
 			else {

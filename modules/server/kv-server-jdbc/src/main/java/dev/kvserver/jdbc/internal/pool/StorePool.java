@@ -145,8 +145,8 @@ public final class StorePool extends HikariDataSource implements DedicatedPool {
 							failure);
 				}
 				if (abandoned.getAsBoolean() || System.nanoTime() - beginNanos > WAIT_NANOS_MAX) {
-					throw new SQLTimeoutException(
-							"The database has not completed a login in time" + ((ex.getCause() != null)
+					throw new SQLTimeoutException("The database has not completed a login in time. " + TIMEOUT_ADVICE
+							+ ((ex.getCause() != null)
 									? ". The last failure of a connection was: " + ex.getCause().getMessage() : ""));
 				}
 			}

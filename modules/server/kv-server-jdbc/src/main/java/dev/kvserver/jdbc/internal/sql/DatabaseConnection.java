@@ -1,10 +1,10 @@
 package dev.kvserver.jdbc.internal.sql;
 
+import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLInvalidAuthorizationSpecException;
 import java.sql.SQLTimeoutException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -19,7 +19,6 @@ import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.jdbc.internal.pool.DedicatedPool;
-import dev.kvserver.jdbc.internal.pool.PacedLogins;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.shared.failure.DatabaseAccessException;
 import dev.kvserver.server.internal.support.metrics.Counter;
@@ -219,6 +218,10 @@ public final class DatabaseConnection {
 		}
 		catch (SQLException ex) {
 			reusable = autoCommit && (Dialect.isMissingTable(ex) || Dialect.isCancelled(ex));
+			if (ex.getCause() instanceof SocketTimeoutException) {
+				throw new SQLTimeoutException("The database has not answered in time. " + DedicatedPool.TIMEOUT_ADVICE,
+						ex.getSQLState(), ex);
+			}
 			throw ex;
 		}
 		catch (StorageException ex) {
@@ -241,9 +244,7 @@ public final class DatabaseConnection {
 		}
 		catch (SQLException ex) {
 			// A pool reports its own timeout, with the driver's failure as the cause.
-			SQLException reason = (ex.getCause() instanceof SQLException cause) ? cause : ex;
-			throw PacedLogins.isRefusal(reason)
-					? new SQLInvalidAuthorizationSpecException(reason.getMessage(), reason.getSQLState(), ex) : reason;
+			throw (ex.getCause() instanceof SQLException cause) ? cause : ex;
 		}
 		catch (RuntimeException ex) {
 			throw ofDriver(ex);
@@ -253,11 +254,6 @@ public final class DatabaseConnection {
 	/** Wrapping drivers also report broken connections with unchecked exceptions. */
 	private static SQLException ofDriver(RuntimeException failure) {
 		return new SQLException("The driver has failed with " + failure, failure);
-	}
-
-	/** Whether the data source keeps its own pauses between logins. */
-	public boolean pacesLogins() {
-		return this.pool != null;
 	}
 
 	private Settings adjust(Connection connection) throws SQLException {

@@ -42,21 +42,25 @@ final class DatabaseSimulation implements AutoCloseable {
 
 	private long lastMemberId;
 
-	DatabaseSimulation(long seed) {
+	DatabaseSimulation(long seed, boolean synchronous) {
 		this.random = new SplittableRandom(seed);
-		this.database = new SimulatedDatabase(this.time, this.random);
+		this.database = new SimulatedDatabase(this.time, this.random, synchronous);
 		this.clients = new SimulatedClients(this.time, this.database, this::anyInstance);
 		for (int i = 0; i <= seed % 4; i++) {
 			add();
 		}
-		repeat(between(100, 700), this.clients::put);
-		repeat(between(100, 700), this.clients::read);
+		repeat(between(100, 700), () -> this.clients.put(anyInstance()));
+		repeat(between(100, 700), () -> this.clients.read(anyInstance()));
 		repeat(between(500, 2_000), this.clients::askForReceipt);
 		repeat(50, () -> engines().forEach((engine) -> this.holders.forEach((holder) -> holder.observe(engine))));
 	}
 
 	SimulatedDatabase database() {
 		return this.database;
+	}
+
+	SimulatedClients clients() {
+		return this.clients;
 	}
 
 	List<SimulatedInstance> instances() {
@@ -85,10 +89,12 @@ final class DatabaseSimulation implements AutoCloseable {
 		return Collections.max(this.instances, Comparator.comparingLong(SimulatedInstance::leadingTerm));
 	}
 
-	private void add() {
+	/** Starts a further instance. */
+	SimulatedInstance add() {
 		SimulatedInstance instance = new SimulatedInstance(++this.lastMemberId, this.time);
 		this.instances.add(instance);
 		instance.start(this.database, this.scheduler);
+		return instance;
 	}
 
 	/** Kills an instance, and starts a new one. */

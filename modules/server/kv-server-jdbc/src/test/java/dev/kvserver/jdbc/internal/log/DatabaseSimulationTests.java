@@ -42,13 +42,22 @@ class DatabaseSimulationTests {
 		return Share.SMALL;
 	}
 
+	/** Eight seeds in a row have each number of instances with each kind of standby. */
 	private void simulate(Consumer<DatabaseSimulation> faults) {
-		Simulations.run(share(), 4, (seed) -> simulate(seed, faults));
+		Simulations.run(share(), 4, (seed) -> simulate(seed, (seed + seed / 4) % 2 == 1, faults));
+	}
+
+	private void simulateWithSynchronousStandby(Consumer<DatabaseSimulation> faults) {
+		Simulations.run(share(), 4, (seed) -> simulate(seed, true, faults));
+	}
+
+	private void simulateWithAsynchronousStandby(Consumer<DatabaseSimulation> faults) {
+		Simulations.run(share(), 4, (seed) -> simulate(seed, false, faults));
 	}
 
 	/** Returns the number of statements. */
-	private static int simulate(long seed, Consumer<DatabaseSimulation> faults) {
-		try (DatabaseSimulation run = new DatabaseSimulation(seed)) {
+	private static int simulate(long seed, boolean synchronous, Consumer<DatabaseSimulation> faults) {
+		try (DatabaseSimulation run = new DatabaseSimulation(seed, synchronous)) {
 			run.pass(run.between(2_000, 4_000));
 			faults.accept(run);
 			run.recover();
@@ -63,8 +72,8 @@ class DatabaseSimulationTests {
 
 	@Test
 	void aSeedRepeatsARun() {
-		assertThat(simulate(2, DatabaseSimulationTests::mixFaults))
-			.isEqualTo(simulate(2, DatabaseSimulationTests::mixFaults));
+		assertThat(simulate(2, true, DatabaseSimulationTests::mixFaults))
+			.isEqualTo(simulate(2, true, DatabaseSimulationTests::mixFaults));
 	}
 
 	private static void mixFaults(DatabaseSimulation run) {
@@ -94,11 +103,47 @@ class DatabaseSimulationTests {
 
 	@Test
 	void writeThatTheStandbyLacksIsNeverAcknowledged() {
-		simulate((run) -> {
+		simulateWithSynchronousStandby((run) -> {
 			run.grantAndKeepAlive(5);
 			run.database().set(Condition.NO_STANDBY);
 			run.pass(run.between(2_000, 10_000));
 			run.database().failOver();
+		});
+	}
+
+	@Test
+	void failoverRepeatsNoRevisionThatOnlyADelayedInstanceKnows() {
+		simulateWithAsynchronousStandby((run) -> {
+			List<SimulatedInstance> unaware = run.instances();
+			SimulatedInstance delayed = run.add();
+			run.pass(1_000);
+			unaware.forEach((each) -> each.pause(500));
+			run.pass(100);
+			int replicated = run.database().durableRows();
+			run.clients().put(delayed);
+			run.pass(100);
+			delayed.pause(run.between(1_000, 5_000));
+			run.database().restore(replicated);
+			run.database().failOver();
+			unaware.forEach(run.clients()::put);
+			run.pass(6_000);
+		});
+	}
+
+	@Test
+	void readOnAnInstanceThatIsPagesBehindMissesNoWrite() {
+		simulateWithAsynchronousStandby((run) -> {
+			SimulatedInstance writer = run.anyInstance();
+			SimulatedInstance behind = run.add();
+			run.pass(1_000);
+			int rows = run.between(3, 5) * SimulatedDatabase.PAGE_ROWS;
+			behind.pause(10L * rows + 100);
+			for (int i = 0; i < rows; i++) {
+				run.clients().put(writer);
+				run.pass(10);
+			}
+			run.clients().read(behind);
+			run.pass(1_000);
 		});
 	}
 
@@ -256,10 +301,25 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void attemptsBackOffAndMuchFurtherAfterARefusedLogin() {
+	void writesAndLeasesContinueSoonAfterRefusedLogins() {
+		simulate((run) -> {
+			Holder living = run.grantAndKeepAlive(3);
+			Holder dead = run.grant(5);
+			run.database().set(Condition.LOGIN_REFUSED);
+			run.pass(35_000);
+			long before = run.clients().acknowledgedMillis();
+			run.database().set(Condition.HEALTHY);
+			run.expect("a write", 2_000, () -> run.clients().acknowledgedMillis() > before);
+			run.expect("the end of a lease", 10_000, dead::hasEnded);
+			assertThat(living.hasEnded()).isFalse();
+		});
+	}
+
+	@Test
+	void attemptsBackOff() {
 		simulate((run) -> {
 			assertThat(attemptsInTheSecondMinute(run, Condition.DOWN)).isBetween(25, 60);
-			assertThat(attemptsInTheSecondMinute(run, Condition.LOGIN_REFUSED)).isBetween(1, 3);
+			assertThat(attemptsInTheSecondMinute(run, Condition.LOGIN_REFUSED)).isBetween(25, 60);
 		});
 	}
 

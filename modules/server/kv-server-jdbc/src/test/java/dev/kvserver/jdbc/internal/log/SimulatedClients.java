@@ -74,25 +74,27 @@ final class SimulatedClients {
 		});
 	}
 
-	private void propose(InternalRaftRequest.Builder request, BiConsumer<Message, LogPosition> check) {
-		this.anyInstance.get()
-			.call((engine) -> engine.consensus()
-				.proposer()
-				.propose(request.build(),
-						acknowledgement(engine, (response) -> check.accept(response, engine.consensus().position()))));
+	private void propose(SimulatedInstance instance, InternalRaftRequest.Builder request,
+			BiConsumer<Message, LogPosition> check) {
+		instance.call((engine) -> engine.consensus()
+			.proposer()
+			.propose(request.build(),
+					acknowledgement(engine, (response) -> check.accept(response, engine.consensus().position()))));
 	}
 
-	void put() {
+	void put(SimulatedInstance instance) {
 		ByteString key = ByteString.copyFromUtf8("key-" + ++this.lastId);
-		propose(InternalRaftRequest.newBuilder().setPut(PutRequest.newBuilder().setKey(key)), (response, row) -> {
-			long revision = ((PutResponse) response).getHeader().getRevision();
-			require(this.writes.put(revision, new Write(key, revision, row)) == null, "a revision was given out twice");
-		});
+		propose(instance, InternalRaftRequest.newBuilder().setPut(PutRequest.newBuilder().setKey(key)),
+				(response, row) -> {
+					long revision = ((PutResponse) response).getHeader().getRevision();
+					require(this.writes.put(revision, new Write(key, revision, row)) == null,
+							"a revision was given out twice");
+				});
 	}
 
-	void read() {
+	void read(SimulatedInstance instance) {
 		Map.Entry<Long, Write> last = this.writes.lastEntry();
-		this.anyInstance.get().call((engine) -> engine.consensus().readIndex(ReadBarrier.Reader.of(() -> {
+		instance.call((engine) -> engine.consensus().readIndex(ReadBarrier.Reader.of(() -> {
 			require(last == null || isKept(last.getValue(), engine), "a read has missed an acknowledged write");
 			require(this.database.hasDurableWrites(engine.consensus().position()),
 					"a read has seen a write that the standby lacks");
@@ -145,8 +147,9 @@ final class SimulatedClients {
 		Holder(int ttlSeconds) {
 			this.ttlMillis = 1_000L * ttlSeconds;
 			this.promisedUntilMillis = now() + this.ttlMillis;
-			propose(InternalRaftRequest.newBuilder()
-				.setLeaseGrant(LeaseGrantRequest.newBuilder().setID(this.id).setTTL(ttlSeconds)),
+			propose(SimulatedClients.this.anyInstance.get(),
+					InternalRaftRequest.newBuilder()
+						.setLeaseGrant(LeaseGrantRequest.newBuilder().setID(this.id).setTTL(ttlSeconds)),
 					(response, row) -> this.grantedRow = row.seq());
 		}
 

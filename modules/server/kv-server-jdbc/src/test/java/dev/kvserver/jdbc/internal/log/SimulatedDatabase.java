@@ -13,8 +13,9 @@ import dev.kvserver.proto.databasepb.LogCheckpoint;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 
 /**
- * The log in a primary with a synchronous standby. As in PostgreSQL, a commit whose wait
- * for the standby is cancelled stays visible, and a later commit makes it durable.
+ * The log in a primary with a standby. If that is synchronous, a commit whose wait for it
+ * is cancelled stays visible, as in PostgreSQL, and a later commit makes it durable.
+ * Otherwise each commit counts as durable, and a test says which ones a failover loses.
  */
 final class SimulatedDatabase {
 
@@ -22,11 +23,13 @@ final class SimulatedDatabase {
 
 	private static final int TIMEOUT_MILLIS = 1_000 * DatabaseLog.TIMEOUT_SECONDS;
 
-	private static final int PAGE_ROWS = 50;
+	static final int PAGE_ROWS = 50;
 
 	private final SimulatedTime time;
 
 	private final SplittableRandom random;
+
+	private final boolean synchronous;
 
 	private final List<SharedLog.Row> rows = new ArrayList<>(
 			List.of(new SharedLog.Row(FIRST_ROW, Batch.getDefaultInstance())));
@@ -42,9 +45,10 @@ final class SimulatedDatabase {
 
 	private int statements;
 
-	SimulatedDatabase(SimulatedTime time, SplittableRandom random) {
+	SimulatedDatabase(SimulatedTime time, SplittableRandom random, boolean synchronous) {
 		this.time = time;
 		this.random = random;
+		this.synchronous = synchronous;
 	}
 
 	void set(Condition next) {
@@ -101,7 +105,7 @@ final class SimulatedDatabase {
 	private void commit(Batch batch, long expectedServer, boolean replicated) {
 		if (expectedServer == this.server) {
 			this.rows.add(new SharedLog.Row(new LogPosition(this.rows.size() + 1L, ++this.lastId, 0), batch));
-			if (replicated && this.condition != Condition.NO_STANDBY) {
+			if (!this.synchronous || (replicated && this.condition != Condition.NO_STANDBY)) {
 				this.durableRows = this.rows.size();
 			}
 		}
@@ -136,7 +140,7 @@ final class SimulatedDatabase {
 		if (this.condition == Condition.FULL) {
 			throw new SQLException("no space left");
 		}
-		if (this.condition == Condition.NO_STANDBY) {
+		if (this.synchronous && this.condition == Condition.NO_STANDBY) {
 			client.block(this.random.nextInt(2_000));
 			commit(batch, expectedServer, false);
 			throw new SQLException("the wait for the standby was cancelled");
@@ -200,7 +204,7 @@ final class SimulatedDatabase {
 
 		@Override
 		public boolean waitsForStandby() {
-			return true;
+			return SimulatedDatabase.this.synchronous;
 		}
 
 		private void send() throws SQLException {
