@@ -12,6 +12,7 @@
 	<description>Lets all instances of an application share one store through the application's database</description>
 
 	<properties>
+		<p6spy-starter.version>2.0.0</p6spy-starter.version>
 		<spring-cloud.version>5.1.1</spring-cloud.version>
 	</properties>
 
@@ -84,6 +85,12 @@
 		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-test-support</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>com.github.gavlyukovskiy</groupId>
+			<artifactId>p6spy-spring-boot-starter</artifactId>
+			<version>${p6spy-starter.version}</version>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import com.github.gavlyukovskiy.boot.jdbc.decorator.DecoratedDataSource;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
@@ -155,6 +156,17 @@ class ApplicationsPoolTests {
 		shop.getBean(RefreshScope.class).refreshAll();
 		await().until(() -> count(OF_STORE + " AND usename <> 'refreshed'") == 0);
 		assertBothWork(shop);
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { Shop.class, Qualified.class })
+	void startsWithTheStarterOfP6Spy(Class<?> beans) {
+		ApplicationContext shop = start(beans, "decorator.datasource.enabled=true",
+				"store.pool.jdbc-url=" + postgres.url(this.database), "store.pool.username=" + Postgres.USER,
+				"store.pool.password=" + Postgres.PASSWORD);
+		assertThat(shop.getBean("dataSource")).isInstanceOf(DecoratedDataSource.class);
+		assertBothWork(shop);
+		assertThat(count(" FROM kv_store")).isOne();
 	}
 
 	@ParameterizedTest

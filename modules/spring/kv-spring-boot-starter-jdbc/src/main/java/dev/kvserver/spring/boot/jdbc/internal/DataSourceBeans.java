@@ -37,9 +37,13 @@ public final class DataSourceBeans {
 	private static final Pattern EMBEDDED = Pattern
 		.compile("(?i)jdbc:([\\w-]+:)*(h2|hsqldb|derby):(?!(tcp|ssl|hsqls?|https?):|//).*");
 
-	/** Other subclasses exist to change the login, the schema or the role. */
-	private static final Set<Class<?>> NEUTRAL = Set.of(DelegatingDataSource.class, LazyConnectionDataSourceProxy.class,
-			TransactionAwareDataSourceProxy.class);
+	/**
+	 * The last one is that of p6spy's starter. Other subclasses exist to change the
+	 * login, the schema or the role.
+	 */
+	private static final Set<String> NEUTRAL = Set.of(DelegatingDataSource.class.getName(),
+			LazyConnectionDataSourceProxy.class.getName(), TransactionAwareDataSourceProxy.class.getName(),
+			"com.github.gavlyukovskiy.boot.jdbc.decorator.DecoratedDataSource");
 
 	/** What a proxy of another library can be asked for, from the outside inwards. */
 	private static final List<Class<? extends DataSource>> WRAPPED = List.of(AbstractRoutingDataSource.class,
@@ -74,7 +78,7 @@ public final class DataSourceBeans {
 		}
 		if (source instanceof DelegatingDataSource wrapper) {
 			DataSource target = origin(requireNonNull(wrapper.getTargetDataSource()));
-			if (NEUTRAL.contains(wrapper.getClass()) || isEmbedded(target)) {
+			if (NEUTRAL.contains(wrapper.getClass().getName()) || isEmbedded(target)) {
 				return target;
 			}
 			if (target instanceof HikariDataSource) {
