@@ -327,7 +327,7 @@ groups:
           summary: The backups of {{ $labels.instance }} have a lasting problem, or fail repeatedly.
           description: /actuator/kv, the console and the log have the reason.
 
-  - name: kv-server-sessions
+  - name: kv-server-budgets
     rules:
       - alert: KvLoginsEvicted
         expr: sum by (job) (increase(kv_session_evicted_logins_total[15m])) > 0
@@ -335,4 +335,11 @@ groups:
           severity: warning
         annotations:
           summary: Users of {{ $labels.job }} were logged out, since the sessions have reached their limit.
-          description: Raise kv.client.budgets.sessions, shorten the timeout of sessions, or keep less in them.
+          description: Enlarge the store or kv.client.budgets.sessions, or make sessions smaller or shorter.
+      - alert: KvBudgetRefusals
+        expr: sum by (job, feature) (increase(kv_budget_refusals_total[15m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: The store had no room for writes to the {{ $labels.feature }} of {{ $labels.job }}.
+          description: Delete data such as failed items, enlarge the store, or raise the limit in kv.client.budgets.

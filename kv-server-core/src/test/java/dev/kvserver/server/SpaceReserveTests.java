@@ -110,6 +110,20 @@ class SpaceReserveTests {
 	}
 
 	@Test
+	void historyIsNotReportedAsOtherData() {
+		try (KvServer server = open()) {
+			KvStore store = server.store();
+			store.put("a/large", ByteString.copyFrom(new byte[50_000]), TIMEOUT);
+			store.put("other", ByteString.copyFrom(new byte[100_000]), TIMEOUT);
+			IntStream.range(0, 300).forEach((change) -> store.put("changing", ByteString.EMPTY, TIMEOUT));
+			RangeRequest count = Requests.prefix(Keys.of("a/")).setCountOnly(true).setReportSpace(true).build();
+
+			assertThat(store.range(count).join().getSpaceReport().getLimitsList()).hasSize(2)
+				.allSatisfy((limit) -> assertThat(limit.getOtherBytes()).isBetween(100_000L, 103_000L));
+		}
+	}
+
+	@Test
 	void logNamesTheLargestPrefixes() {
 		try (KvServer server = open();
 				Logged log = new Logged("dev.kvserver.server.internal.service.kv.SpaceReporter")) {

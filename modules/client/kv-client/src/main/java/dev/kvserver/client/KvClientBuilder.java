@@ -110,7 +110,7 @@ public final class KvClientBuilder {
 	 * Limits the space that HTTP sessions take in the store. Near the limit, sessions are
 	 * evicted.
 	 * @param bytes at least 1 MB, of which at most three quarters of the store apply; by
-	 * default, a fixed share of the store
+	 * default, what other data leaves of those, or 3/16 of an etcd
 	 * @return this builder
 	 */
 	public KvClientBuilder sessionBudgetBytes(long bytes) {
@@ -121,7 +121,7 @@ public final class KvClientBuilder {
 	 * Limits the space that the values of shared caches take in the store. Near the
 	 * limit, old values are evicted.
 	 * @param bytes at least 1 MB, of which at most three quarters of the store apply; by
-	 * default, a fixed share of the store
+	 * default, 3/16 of the store
 	 * @return this builder
 	 */
 	public KvClientBuilder cacheBudgetBytes(long bytes) {
@@ -132,7 +132,7 @@ public final class KvClientBuilder {
 	 * Limits the space that rate limits take in the store. At the limit, new names are
 	 * refused.
 	 * @param bytes at least 1 MB, of which at most three quarters of the store apply; by
-	 * default, a fixed share of the store
+	 * default, 3/16 of the store
 	 * @return this builder
 	 */
 	public KvClientBuilder rateLimitBudgetBytes(long bytes) {
@@ -140,10 +140,10 @@ public final class KvClientBuilder {
 	}
 
 	/**
-	 * Limits the space that all queues together take in the store. At the limit, new
-	 * items are refused.
+	 * Limits the space that all queues together take in the store. From three quarters of
+	 * the limit, only workers can add items.
 	 * @param bytes at least 1 MB, of which at most three quarters of the store apply; by
-	 * default, a fixed share of the store
+	 * default, 3/16 of the store
 	 * @return this builder
 	 */
 	public KvClientBuilder queueBudgetBytes(long bytes) {

@@ -144,6 +144,11 @@ class FloodTests {
 			this.serving.add(instance);
 		}
 		Instance first = this.serving.get(0);
+		if (SHORT) {
+			// Own data takes the share that the rate limits of a long flood would fill.
+			double share = await("a limit").until(() -> first.budget("limit", "caches"), (bytes) -> bytes > 0);
+			this.users.work(first, "import/" + (long) share);
+		}
 		this.users.logInEarly(first);
 		this.users.settle(first);
 		await("a leader").until(() -> leads(first));

@@ -157,6 +157,8 @@ class ShopApplication {
 
 		private final KvValues<Long> counters;
 
+		private final KvValues<String> articles;
+
 		private final KvQueue<String> orders;
 
 		private final Map<String, CompletableFuture<KvOwnership>> holders = new ConcurrentHashMap<>();
@@ -165,6 +167,7 @@ class ShopApplication {
 			this.locks = locks;
 			this.leadership = leadership;
 			this.counters = kv.values("counters/", Long.class);
+			this.articles = kv.values("articles/", String.class);
 			this.orders = queues.queue("orders", kv.codec(String.class));
 		}
 
@@ -195,6 +198,12 @@ class ShopApplication {
 		@PostMapping("/add/{order}")
 		void add(@PathVariable String order) {
 			this.orders.add(order);
+		}
+
+		@PostMapping("/import/{bytes}")
+		void importArticles(@PathVariable int bytes) {
+			String text = "x".repeat(100_000);
+			IntStream.range(0, bytes / text.length()).forEach((id) -> this.articles.put(Integer.toString(id), text));
 		}
 
 		@PostMapping("/backlog")

@@ -12,6 +12,7 @@ import dev.kvserver.proto.extensionpb.SpaceLimit;
 import dev.kvserver.proto.extensionpb.SpaceReport;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.store.key.KeyRange;
+import dev.kvserver.server.internal.store.mvcc.Footprint;
 import dev.kvserver.server.internal.store.mvcc.HistorySize;
 import dev.kvserver.server.internal.store.mvcc.KeyCost;
 import dev.kvserver.server.internal.store.mvcc.LargestPrefixes;
@@ -63,12 +64,14 @@ final class SpaceReporter {
 		SpaceReport.Builder report = SpaceReport.newBuilder();
 		for (HeapQuota.Limit limit : heap.limits()) {
 			KeyCost cost = KeyCost.of(keyLength, limit.holdsValues());
+			long rangeBytes = keys * cost.heapBytes() + (cost.storedInHeap() ? bytes : 0);
 			report.addLimitsBuilder()
 				.setResource(SpaceLimit.Resource.HEAP)
 				.setCapacityBytes(limit.bytesMax())
 				.setUsedBytes(
 						heap.bytes(limit) - (this.compactsEarly ? history.obsoleteHeapBytes(limit.holdsValues()) : 0))
-				.setRangeBytes(keys * cost.heapBytes() + (cost.storedInHeap() ? bytes : 0))
+				.setRangeBytes(rangeBytes)
+				.setOtherBytes(Math.max(0, liveHeapBytes(limit) - rangeBytes))
 				.setBytesPerKey((int) cost.heapBytes())
 				.setHoldsValues(cost.storedInHeap());
 		}
@@ -77,6 +80,7 @@ final class SpaceReporter {
 			.setRangeBytes(keys * storedPerKey + bytes)
 			.setBytesPerKey((int) storedPerKey)
 			.setHoldsValues(true);
+		stored.setOtherBytes(Math.max(0, history.liveBytes() - stored.getRangeBytes()));
 		if (this.quota.bytesMax() != Long.MAX_VALUE) {
 			report.addLimits(stored.setResource(SpaceLimit.Resource.QUOTA)
 				.setCapacityBytes(this.quota.bytesMax())
@@ -98,6 +102,16 @@ final class SpaceReporter {
 			warn();
 		}
 		return report.build();
+	}
+
+	/** Returns the heap of the current keys, and of leases, users and watches. */
+	private long liveHeapBytes(HeapQuota.Limit limit) {
+		Footprint before = this.store.footprint();
+		long all = this.quota.heap().bytes(limit);
+		// A commit or a compaction between these reads must not pass for live data.
+		long ofStore = Math.max(before.heapBytes(limit.holdsValues()),
+				this.store.footprint().heapBytes(limit.holdsValues()));
+		return before.liveHeapBytes(limit.holdsValues()) + Math.max(0, all - ofStore);
 	}
 
 	/** Logs the largest prefixes on another thread, once in each minute. */

@@ -8,12 +8,19 @@ package dev.kvserver.server.internal.store.mvcc;
  * @param memoryHeapBytes the heap that the store takes with such a storage
  * @param indexBytes the heap that it takes with a storage on a disk
  * @param liveIndexBytes the part of that which no compaction frees
+ * @param liveMemoryHeapBytes the part of {@code memoryHeapBytes} that no compaction frees
  */
-public record Footprint(long sizeBytes, long memoryHeapBytes, long indexBytes, long liveIndexBytes) {
+public record Footprint(long sizeBytes, long memoryHeapBytes, long indexBytes, long liveIndexBytes,
+		long liveMemoryHeapBytes) {
 
 	/** Returns the heap of the store, with the values in memory or on a disk. */
 	public long heapBytes(boolean withValues) {
 		return withValues ? this.memoryHeapBytes : this.indexBytes;
+	}
+
+	/** Returns the part of {@link #heapBytes} that no compaction frees. */
+	public long liveHeapBytes(boolean withValues) {
+		return withValues ? this.liveMemoryHeapBytes : this.liveIndexBytes;
 	}
 
 }

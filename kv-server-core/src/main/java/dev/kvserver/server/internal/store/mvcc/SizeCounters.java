@@ -24,6 +24,9 @@ final class SizeCounters {
 	/** The heap that a storage in memory takes for all changes. */
 	private long storedHeapBytes;
 
+	/** The part of it that no compaction frees. */
+	private long liveStoredHeapBytes;
+
 	/** The heap that it would need for the deletions of all live keys. */
 	private long reservedBytes;
 
@@ -59,6 +62,7 @@ final class SizeCounters {
 		if (key.isLive()) {
 			this.liveIndexBytes += sign * key.liveHeapBytes();
 			this.liveStoredBytes += sign * key.liveStoredBytes();
+			this.liveStoredHeapBytes += sign * MemoryStorage.heapBytesOf((int) key.liveStoredBytes());
 			this.reservedBytes += sign * KeyCost.deletionBytes(key.key().length);
 		}
 	}
@@ -88,7 +92,8 @@ final class SizeCounters {
 
 	Footprint footprint(Storage storage) {
 		return new Footprint(this.storedBytes + this.changes * MemoryStorage.OVERHEAD_BYTES,
-				this.indexBytes + this.reservedBytes + storedHeapBytes(storage), this.indexBytes, this.liveIndexBytes);
+				this.indexBytes + this.reservedBytes + storedHeapBytes(storage), this.indexBytes, this.liveIndexBytes,
+				this.liveIndexBytes + this.reservedBytes + this.liveStoredHeapBytes);
 	}
 
 }

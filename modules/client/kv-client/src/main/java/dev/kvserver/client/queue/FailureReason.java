@@ -21,40 +21,42 @@ import org.jspecify.annotations.Nullable;
  */
 record FailureReason(Instant time, String instance, String reason) implements KvQueue.Failure {
 
-	static final int BYTES_MAX = 4096;
+	static final int BYTES_MAX = 512;
 
-	private static final int CAUSES_MAX = 6;
+	/** What an exception and its root cause share. */
+	private static final int EXCEPTIONS_BYTES_MAX = 360;
 
-	/** A long message must leave room for the causes. */
-	private static final int LINE_CHARS_MAX = 500;
+	private static final int INSTANCE_BYTES_MAX = 100;
 
 	private static final Pattern LAYOUT = Pattern.compile("time=(\\d{1,15})\ninstance=([^\n]*)\n\n");
 
-	/** Lists an exception and its causes, followed by the stack of the last cause. */
+	/** Names an exception, its root cause, and where that was thrown. */
 	static String describe(Throwable failure, boolean withMessages) {
 		List<Throwable> chain = new ArrayList<>(List.of(failure));
 		for (Throwable cause = failure.getCause(); cause != null && !chain.contains(cause); cause = cause.getCause()) {
 			chain.add(cause);
 		}
 		Throwable root = chain.get(chain.size() - 1);
-		if (chain.size() > CAUSES_MAX) {
-			chain.subList(CAUSES_MAX - 1, chain.size() - 1).clear();
-		}
-		return chain.stream()
-			.map((each) -> line(withMessages ? each.toString() : each.getClass().getName()))
+		List<Throwable> named = (chain.size() > 1) ? List.of(failure, root) : chain;
+		return named.stream()
+			.map((each) -> withMessages ? each.toString() : each.getClass().getName())
+			.map((text) -> line(text, EXCEPTIONS_BYTES_MAX / named.size()))
 			.collect(Collectors.joining("\nCaused by: "))
-				+ Stream.of(root.getStackTrace()).map((frame) -> "\n\tat " + frame).collect(Collectors.joining());
+				+ Stream.of(root.getStackTrace()).findFirst().map((frame) -> "\n\tat " + frame).orElse("");
 	}
 
-	private static String line(String text) {
-		return ((text.length() > LINE_CHARS_MAX) ? text.substring(0, LINE_CHARS_MAX) + "..." : text).replaceAll("\\R",
-				" ");
+	private static String line(String text, int bytesMax) {
+		return cut(text, bytesMax).toStringUtf8().replaceAll("\\R", " ");
 	}
 
-	/** Cuts the text after the last character that fits. */
 	ByteString encode() {
-		String text = "time=" + this.time.toEpochMilli() + "\ninstance=" + line(this.instance) + "\n\n" + this.reason;
-		ByteBuffer bytes = ByteBuffer.allocate(BYTES_MAX);
+		String head = "time=" + this.time.toEpochMilli() + "\ninstance=" + line(this.instance, INSTANCE_BYTES_MAX);
+		return cut(head + "\n\n" + this.reason, BYTES_MAX);
+	}
+
+	/** Cuts a text after the last character that fits. */
+	private static ByteString cut(String text, int bytesMax) {
+		ByteBuffer bytes = ByteBuffer.allocate(bytesMax);
 		StandardCharsets.UTF_8.newEncoder()
 			.onMalformedInput(CodingErrorAction.REPLACE)
 			.encode(CharBuffer.wrap(text), bytes, true);

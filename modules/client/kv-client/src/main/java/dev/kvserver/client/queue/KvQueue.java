@@ -111,10 +111,14 @@ public final class KvQueue<T> {
 
 	/**
 	 * Adds an item at the end of the queue, and returns when the item is stored.
+	 * <p>
+	 * The last quarter of the limit of the queues is kept for workers. The caller is a
+	 * worker while it holds a claim that its thread has taken from any queue of the same
+	 * {@link KvQueues}.
 	 * @param item the item
 	 * @return the id of the item, which is unique in this queue
-	 * @throws KvException if the queues have reached their limit, or a request fails. If
-	 * the outcome is {@link KvException#isOutcomeUnknown() unknown}, the item is added
+	 * @throws KvException if the queues have no room for the caller, or a request fails.
+	 * If the outcome is {@link KvException#isOutcomeUnknown() unknown}, the item is added
 	 * once or not at all
 	 */
 	public String add(T item) {
@@ -130,7 +134,21 @@ public final class KvQueue<T> {
 	 * @return its id, which is unique in this queue
 	 */
 	public String add(T item, Duration delay) {
-		return this.items.add(this.codec.encode(requireNonNull(item, "item")), delay);
+		boolean byWorker = this.consumers.stream().anyMatch(QueueConsumer::isWorkingOnCurrentThread);
+		return this.items.add(this.codec.encode(requireNonNull(item, "item")), delay, byWorker);
+	}
+
+	/**
+	 * Adds an item like {@link #add(Object, Duration)}, for a worker whose work continues
+	 * on another thread.
+	 * @param item the item
+	 * @param delay the delay; 0 or less for none
+	 * @param claim while it is held, the item can use the room that is kept for workers.
+	 * It does not fence the write
+	 * @return the id of the item, which is unique in this queue
+	 */
+	public String add(T item, Duration delay, KvClaim<?> claim) {
+		return this.items.add(this.codec.encode(requireNonNull(item, "item")), delay, claim.isHeld());
 	}
 
 	/**
@@ -392,7 +410,8 @@ public final class KvQueue<T> {
 	/**
 	 * Reads why an item was given up.
 	 * @param id the id of one of the {@link #failed()} items
-	 * @return {@code null} if there is no such item, or if it has no reason
+	 * @return {@code null} if there is no such item, or if its reason was not stored, as
+	 * in queues that are nearly full
 	 */
 	public @Nullable Failure failure(String id) {
 		return this.items.reason(Keys.of(id));
@@ -419,9 +438,9 @@ public final class KvQueue<T> {
 
 		/**
 		 * The exception that ended the last attempt, or that the codec threw. The text
-		 * has the causes and a stack trace, and is cut at about 4 KB. There is no
-		 * exception if the last worker has died, or has only closed its claim. The text
-		 * is then a sentence with the number of attempts.
+		 * also has the root cause and where that was thrown, in at most 512 bytes. There
+		 * is no exception if the last worker has died, or has only closed its claim. The
+		 * text is then a sentence with the number of attempts.
 		 */
 		String reason();
 

@@ -22,6 +22,8 @@ final class QueueConsumer {
 
 	private final ClientScheduler scheduler;
 
+	private final Thread thread = Thread.currentThread();
+
 	private final Semaphore signals = new Semaphore(0);
 
 	/** Whether the time to wait is above 0. Only used by the thread itself. */
@@ -143,6 +145,12 @@ final class QueueConsumer {
 
 	CompletableFuture<Void> ended() {
 		return this.ended;
+	}
+
+	/** Whether the current thread is this one, and still holds its claim. */
+	boolean isWorkingOnCurrentThread() {
+		OwnedKey claim = this.ownership;
+		return this.thread == Thread.currentThread() && claim != null && claim.isHeld();
 	}
 
 	/** Whether the claim was closed, or acknowledged. */

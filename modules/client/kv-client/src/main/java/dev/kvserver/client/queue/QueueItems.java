@@ -25,6 +25,7 @@ import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.budget.WriteCost;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.read.StoreReader;
@@ -96,6 +97,9 @@ final class QueueItems {
 	 * How far ahead delayed items are read. An idle worker reads again after that time.
 	 */
 	private static final long LOOKAHEAD_MILLIS = 60_000;
+
+	/** Reasons may take half of the room that producers leave to the workers. */
+	private static final double REASONS_SHARE = (Budgets.PRODUCERS_SHARE + 1) / 2;
 
 	private final StoreReader reader;
 
@@ -219,20 +223,21 @@ final class QueueItems {
 		return this.reader.range(Requests.range(this.format.key()));
 	}
 
-	String add(ByteString value, Duration delay) {
+	/** A worker gets further room, since it may have to add an item to finish one. */
+	String add(ByteString value, Duration delay, boolean byWorker) {
 		if (this.budget.isHalfFull()) {
 			this.markers.sweep();
 		}
 		String id;
 		do {
-			id = tryAdd(value, delay);
+			id = tryAdd(value, delay, byWorker ? 1 : Budgets.PRODUCERS_SHARE);
 		}
 		while (id == null);
 		return id;
 	}
 
 	/** Returns {@code null} if the marker was changed or deleted after it was read. */
-	private @Nullable String tryAdd(ByteString value, Duration delay) {
+	private @Nullable String tryAdd(ByteString value, Duration delay, double limitShare) {
 		RangeResponse read = readFormat();
 		long formatRevision = this.format.check(read);
 		long revision = read.getHeader().getRevision();
@@ -246,7 +251,7 @@ final class QueueItems {
 			.build();
 		Write write = Write.of(put)
 			.atMostOnce(new WriteEvidence(revision, true))
-			.within(this.budget, WriteCost.ofNewKey(key.size() + value.size()));
+			.within(this.budget, WriteCost.ofNewKey(key.size() + value.size()).upTo(limitShare));
 		return this.writer.execute(write).getSucceeded() ? id.toStringUtf8() : null;
 	}
 
@@ -566,12 +571,13 @@ final class QueueItems {
 	boolean fail(QueueConsumer consumer, Claimed claimed, FailureReason reason) throws InterruptedException {
 		KvEntry item = claimed.item();
 		ByteString reasonKey = reasonKey(claimed.id());
+		ByteString text = reason.encode();
+		// If the worker of the last attempt has got this far, its reason is better.
+		TxnRequest put = Requests.txnIf(Requests.notModifiedAfter(reasonKey, item.modRevision()),
+				Requests.putOp(reasonKey, text, 0));
+		WriteCost cost = WriteCost.ofNewKey(reasonKey.size() + text.size()).upTo(REASONS_SHARE);
 		try {
-			// If the worker of the last attempt has got this far, its reason is better.
-			consumer.await(this.writer.background()
-				.submit(Write.of(Requests.txnIf(Requests.notModifiedAfter(reasonKey, item.modRevision()),
-						Requests.putOp(reasonKey, reason.encode(), 0)))
-					.idempotent()));
+			consumer.await(this.writer.background().submit(Write.of(put).idempotent().within(this.budget, cost)));
 		}
 		catch (KvException ex) {
 			logger.debug("A failed item of the queue '{}' may have no reason", this.name, ex);

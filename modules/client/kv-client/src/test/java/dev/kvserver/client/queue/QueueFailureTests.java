@@ -77,12 +77,11 @@ class QueueFailureTests {
 		String id = this.queue.add("x".repeat(1536 * 1024 - 300));
 		Throwable failure = new IOException("root");
 		for (int i = 0; i < 20; i++) {
-			failure = new IllegalStateException("long\n".repeat(1_000), failure);
+			failure = new IllegalStateException("long \u20ac\n".repeat(1_000), failure);
 		}
 		next(this.queue).fail(failure);
 		assertThat(reason(id)).contains("Caused by: java.io.IOException: root\n");
-		assertThat(requireNonNull(this.client.get("a/reasons/" + id)).value().size())
-			.isEqualTo(FailureReason.BYTES_MAX);
+		assertThat(requireNonNull(this.client.get("a/reasons/" + id)).value().size()).isLessThanOrEqualTo(512);
 	}
 
 	@Test

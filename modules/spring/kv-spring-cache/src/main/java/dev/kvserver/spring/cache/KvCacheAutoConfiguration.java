@@ -3,9 +3,7 @@ package dev.kvserver.spring.cache;
 import java.util.function.Function;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
-import dev.kvserver.spring.boot.internal.sharing.BudgetedFeature;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
@@ -62,13 +60,6 @@ public final class KvCacheAutoConfiguration {
 	@ConditionalOnMissingBean(name = "kvCacheFeature")
 	static SharedFeature kvCacheFeature() {
 		return new SharedFeature("caches", (beans) -> beans.has(KvCacheManager.class));
-	}
-
-	@Bean
-	@ConditionalOnMissingBean(name = "kvCacheBudget")
-	static BudgetedFeature kvCacheBudget(ObjectProvider<KvCacheManager> managers) {
-		return new BudgetedFeature(BudgetKind.CACHES,
-				(beans) -> managers.stream().anyMatch(KvCacheManager::sharesValues));
 	}
 
 	/** Also for a manager that the application creates itself. */

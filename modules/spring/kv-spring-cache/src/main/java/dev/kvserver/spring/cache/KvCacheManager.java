@@ -117,7 +117,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		this.formats = (name) -> format;
 	}
 
-	boolean sharesValues() {
+	private boolean sharesValues() {
 		return this.properties.isShared() || this.properties.getCaches()
 			.values()
 			.stream()

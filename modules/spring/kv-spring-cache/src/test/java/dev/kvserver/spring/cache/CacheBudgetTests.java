@@ -58,8 +58,8 @@ class CacheBudgetTests {
 		Cache other = start().cache();
 		assertThat(other.get(0)).isNull();
 		assertThat(other.get(last, String.class)).isEqualTo(VALUE);
-		assertThat(one.client().getAll(this.instances.properties().getPrefix() + "values/")).hasSizeBetween(30, 40);
-		one.client().put("values/a", ByteString.copyFrom(new byte[QUOTA_BYTES / 6]));
+		assertThat(one.client().getAll(this.instances.properties().getPrefix() + "values/")).hasSizeBetween(6, 10);
+		one.client().put("values/a", ByteString.copyFrom(new byte[QUOTA_BYTES / 3 * 2]));
 	}
 
 	@Test

@@ -8,11 +8,9 @@ import java.util.List;
 import java.util.Objects;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
-import dev.kvserver.spring.boot.internal.sharing.BudgetedFeature;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
@@ -78,12 +76,6 @@ public final class KvSessionAutoConfiguration {
 	@ConditionalOnMissingBean(name = "kvSessionFeature")
 	static SharedFeature kvSessionFeature() {
 		return new SharedFeature("HTTP sessions", (beans) -> beans.has(SessionStore.class));
-	}
-
-	@Bean
-	@ConditionalOnMissingBean(name = "kvSessionBudget")
-	static BudgetedFeature kvSessionBudget() {
-		return new BudgetedFeature(BudgetKind.SESSIONS, (beans) -> beans.has(SessionStore.class));
 	}
 
 	private static List<String> packages(BeanFactory beans) {

@@ -94,6 +94,8 @@ class BudgetOnEtcdTests {
 			.hasCauseInstanceOf(OverBudgetException.class)
 			.hasMessageContaining("compact the history");
 		this.client.put("values/a", "still has room");
+		assertThat(requireNonNull(this.budget.figures()).limitBytes()).as("the default, whatever etcd holds")
+			.isEqualTo(QUOTA_BYTES / 8 * 7 / 16 * 3);
 	}
 
 	@Test

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
@@ -106,11 +106,12 @@ public final class Budget {
 	private Runnable cancelTimer = () -> {
 	};
 
-	Budget(StoreReader reader, ClientScheduler scheduler, BudgetKind kind, String prefix, LongUnaryOperator limit) {
+	Budget(StoreReader reader, ClientScheduler scheduler, BudgetKind kind, String prefix,
+			ToLongFunction<SpaceLimit> limit) {
 		this.scheduler = scheduler;
 		this.kind = kind;
 		this.prefix = prefix;
-		this.gauge = new SpaceGauge(reader.background(), prefix, limit);
+		this.gauge = new SpaceGauge(reader.background(), kind, prefix, limit);
 		this.usage = new Usage(List.of(SpaceGauge.quota(INITIAL_CAPACITY_BYTES).build()), 0, limit);
 		this.staleNanos = System.nanoTime();
 	}

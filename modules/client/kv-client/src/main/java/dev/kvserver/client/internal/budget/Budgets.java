@@ -1,29 +1,34 @@
 package dev.kvserver.client.internal.budget;
 
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 import dev.kvserver.client.internal.read.StoreReader;
 import dev.kvserver.client.internal.runtime.ClientScheduler;
+import dev.kvserver.proto.extensionpb.SpaceLimit;
 
 /** The budgets of a client, for its features, its meters and the console. Thread-safe. */
 public final class Budgets {
 
-	/** The part of the store that the features divide. No limit is larger. */
-	private static final double FEATURES_SHARE = 0.75;
+	/** The part of the limit of the queues that producers can fill. */
+	public static final double PRODUCERS_SHARE = 0.75;
+
+	/** The part of the store that caches, rate limits and queues each get by default. */
+	static final double FIXED_SHARE = 3.0 / 16;
+
+	/** Sessions fill the store up to this part. No limit is larger. */
+	private static final double SHARE_MAX = 0.75;
+
+	private static final double SESSIONS_SHARE_MIN = 0.1;
 
 	private final StoreReader reader;
 
 	private final ClientScheduler scheduler;
 
 	private final Map<BudgetKind, Long> limits = new ConcurrentHashMap<>();
-
-	private volatile Set<BudgetKind> declared = Set.of();
 
 	/** Guarded by this, like the listeners. */
 	private final List<Budget> budgets = new ArrayList<>();
@@ -35,32 +40,19 @@ public final class Budgets {
 		this.scheduler = scheduler;
 	}
 
-	/** Names the features that the application has, when it starts. */
-	public void declare(Set<BudgetKind> features) {
-		this.declared = Set.copyOf(features);
-	}
-
-	/** Replaces the default limit of a feature. The other limits stay as they are. */
+	/** Replaces the default limit of a feature. */
 	public void setLimit(BudgetKind kind, long bytes) {
 		this.limits.put(kind, bytes);
 	}
 
-	/**
-	 * Returns the limit of a feature in a store of a size. One that was not declared gets
-	 * the share that it would have had, and takes nothing from the others.
-	 */
-	long limitBytes(BudgetKind kind, long capacityBytes) {
-		long all = (long) (FEATURES_SHARE * capacityBytes);
-		Set<BudgetKind> features = EnumSet.of(kind);
-		features.addAll(this.declared);
-		long share = all / features.size();
-		if (features.contains(BudgetKind.SESSIONS)) {
-			// Sessions get what the absent features leave, since nobody can load them
-			// again.
-			long least = all / BudgetKind.values().length;
-			share = (kind == BudgetKind.SESSIONS) ? all - least * (features.size() - 1) : least;
-		}
-		return Math.max(1, Math.min(all, this.limits.getOrDefault(kind, share)));
+	/** Returns the limit of a feature in a resource that was measured for its keys. */
+	long limitBytes(BudgetKind kind, SpaceLimit resource) {
+		long capacity = resource.getCapacityBytes();
+		long most = (long) (SHARE_MAX * capacity);
+		long byDefault = (kind == BudgetKind.SESSIONS)
+				? Math.max((long) (SESSIONS_SHARE_MIN * capacity), most - resource.getOtherBytes())
+				: (long) (FIXED_SHARE * capacity);
+		return Math.max(1, Math.min(most, this.limits.getOrDefault(kind, byDefault)));
 	}
 
 	/** Returns the only budget of a feature's keys with a prefix. Sends no request. */
@@ -70,7 +62,7 @@ public final class Budgets {
 				return known;
 			}
 		}
-		Budget budget = new Budget(this.reader, this.scheduler, kind, prefix, (capacity) -> limitBytes(kind, capacity));
+		Budget budget = new Budget(this.reader, this.scheduler, kind, prefix, (resource) -> limitBytes(kind, resource));
 		this.budgets.add(budget);
 		this.listeners.forEach((listener) -> listener.accept(budget));
 		return budget;

@@ -2,7 +2,7 @@ package dev.kvserver.client.internal.budget;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongUnaryOperator;
+import java.util.function.ToLongFunction;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.DaemonThreads;
@@ -34,6 +34,12 @@ final class SpaceGauge {
 	/** etcd holds its whole file against the quota, including pages that are free. */
 	private static final double USABLE_QUOTA = 7.0 / 8;
 
+	/**
+	 * etcd cannot tell live data from history, so the other three features are taken to
+	 * use their whole shares.
+	 */
+	private static final double ASSUMED_OTHERS_SHARE = 3 * Budgets.FIXED_SHARE;
+
 	/** The metadata of a key in etcd's database. */
 	private static final int BYTES_PER_KEY = 64;
 
@@ -54,7 +60,10 @@ final class SpaceGauge {
 
 	private final RangeRequest request;
 
-	private final LongUnaryOperator limit;
+	private final ToLongFunction<SpaceLimit> limit;
+
+	/** From this part of the limit, an error of the estimate could evict or refuse. */
+	private final double nearShare;
 
 	/** The last one that was received. */
 	private volatile StatusResponse status = StatusResponse.getDefaultInstance();
@@ -83,8 +92,9 @@ final class SpaceGauge {
 
 	private long nextReadNanos = System.nanoTime();
 
-	SpaceGauge(StoreReader reader, String prefix, LongUnaryOperator limit) {
+	SpaceGauge(StoreReader reader, BudgetKind kind, String prefix, ToLongFunction<SpaceLimit> limit) {
 		this.limit = limit;
+		this.nearShare = Usage.EVICTED_FROM * ((kind == BudgetKind.QUEUES) ? Budgets.PRODUCERS_SHARE : 1);
 		this.reader = reader;
 		this.request = Requests.prefix(ByteString.copyFromUtf8(prefix)).setCountOnly(true).setReportSpace(true).build();
 	}
@@ -105,7 +115,8 @@ final class SpaceGauge {
 
 	/** Returns a write together with the growth that no measurement has seen yet. */
 	synchronized WriteCost withUnmeasured(WriteCost write) {
-		return new WriteCost(write.newKeys() + this.addedKeys, write.bytes() + this.addedBytes, write.replacedBytes());
+		return new WriteCost(write.newKeys() + this.addedKeys, write.bytes() + this.addedBytes, write.replacedBytes(),
+				write.limitShare());
 	}
 
 	CompletableFuture<Usage> measure() {
@@ -158,11 +169,11 @@ final class SpaceGauge {
 	}
 
 	private synchronized boolean needsRead(SpaceLimit estimated) {
-		long limitBytes = this.limit.applyAsLong(estimated.getCapacityBytes());
+		long limitBytes = this.limit.applyAsLong(estimated);
 		boolean grown = this.unreadBytes > UNREAD_MAX * limitBytes
 				|| this.estimatedKeys > (1 + UNREAD_MAX) * this.readKeys;
 		return (estimated.getUsedBytes() > limitBytes / 2 && grown)
-				|| (estimated.getRangeBytes() > Usage.EVICTED_FROM * limitBytes
+				|| (estimated.getRangeBytes() > this.nearShare * limitBytes
 						&& System.nanoTime() - this.nextReadNanos >= 0);
 	}
 
@@ -206,7 +217,11 @@ final class SpaceGauge {
 		long own = (inUse > 0) ? Math.min(estimatedBytes, inUse) : estimatedBytes;
 		boolean known = status.getDbSizeQuota() > 0;
 		long quotaBytes = known ? status.getDbSizeQuota() : ASSUMED_QUOTA_BYTES;
-		return quota((long) (USABLE_QUOTA * quotaBytes)).setUsedBytes(known ? inUse : own).setRangeBytes(own).build();
+		long capacity = (long) (USABLE_QUOTA * quotaBytes);
+		return quota(capacity).setUsedBytes(known ? inUse : own)
+			.setRangeBytes(own)
+			.setOtherBytes((long) (ASSUMED_OTHERS_SHARE * capacity))
+			.build();
 	}
 
 }

@@ -3,7 +3,7 @@ package dev.kvserver.client.internal.budget;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.LongUnaryOperator;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
@@ -17,9 +17,9 @@ import dev.kvserver.proto.extensionpb.SpaceLimit;
  *
  * @param resources what limits the store, at least the heap or the quota
  * @param keys the number of the feature's keys
- * @param limit returns the limit of the feature for the capacity of a resource
+ * @param limit returns the limit of the feature in a resource
  */
-record Usage(List<SpaceLimit> resources, long keys, LongUnaryOperator limit) {
+record Usage(List<SpaceLimit> resources, long keys, ToLongFunction<SpaceLimit> limit) {
 
 	/** The rest of the limit takes the writes that arrive during an eviction. */
 	static final double EVICTED_FROM = 0.9;
@@ -32,7 +32,7 @@ record Usage(List<SpaceLimit> resources, long keys, LongUnaryOperator limit) {
 	}
 
 	long limitBytes(SpaceLimit resource) {
-		return this.limit.applyAsLong(resource.getCapacityBytes());
+		return this.limit.applyAsLong(resource);
 	}
 
 	/** Which part of the limit is used; above 1 if it is exceeded. */
@@ -66,10 +66,11 @@ record Usage(List<SpaceLimit> resources, long keys, LongUnaryOperator limit) {
 
 	/** Returns the resource in which a write would exceed the limit, or {@code null}. */
 	@Nullable SpaceLimit overLimit(WriteCost write) {
-		return divided().filter(
-				(resource) -> growth(resource, write) > Math.max(0, limitBytes(resource) - resource.getRangeBytes()))
-			.findFirst()
-			.orElse(null);
+		return divided().filter((resource) -> growth(resource, write) > room(resource, write)).findFirst().orElse(null);
+	}
+
+	private long room(SpaceLimit resource, WriteCost write) {
+		return Math.max(0, (long) (write.limitShare() * limitBytes(resource)) - resource.getRangeBytes());
 	}
 
 	/**
@@ -94,11 +95,12 @@ record Usage(List<SpaceLimit> resources, long keys, LongUnaryOperator limit) {
 
 	/** Whether the store would be nearly full before an eviction begins. */
 	boolean isCrowded(SpaceLimit resource) {
-		return othersBytes(resource) + EVICTED_FROM * limitBytes(resource) > BudgetBounds.BUDGETED_SHARE
+		return outsideBytes(resource) + EVICTED_FROM * limitBytes(resource) > BudgetBounds.BUDGETED_SHARE
 				* resource.getCapacityBytes();
 	}
 
-	private static long othersBytes(SpaceLimit resource) {
+	/** Includes the history that counts against the resource. */
+	private static long outsideBytes(SpaceLimit resource) {
 		return Math.max(0, resource.getUsedBytes() - resource.getRangeBytes());
 	}
 
@@ -113,10 +115,17 @@ record Usage(List<SpaceLimit> resources, long keys, LongUnaryOperator limit) {
 		String own = "They take %d KB of the store's %s, and their budget is %d KB. ".formatted(
 				resource.getRangeBytes() >> 10, resource.getResource().name().toLowerCase(Locale.ROOT),
 				limitBytes(resource) >> 10);
+		if (kind == BudgetKind.QUEUES) {
+			own += "Its last quarter is kept for the workers. ";
+		}
 		if (isCrowded(resource)) {
-			return own + "Other keys and history take " + 100 * othersBytes(resource) / resource.getCapacityBytes()
+			return own + "Other keys and history take " + 100 * outsideBytes(resource) / resource.getCapacityBytes()
 					+ " % of the store. Delete keys and compact the history, lower 'kv.client.budgets', or raise "
 					+ enlarge;
+		}
+		if (kind == BudgetKind.SESSIONS) {
+			return own + "If they need more, raise " + enlarge + ", delete other data, or set '" + kind.property()
+					+ "' (up to three quarters of the store)";
 		}
 		return own + "If they need more, raise '" + kind.property() + "' (up to three quarters of the store), or "
 				+ enlarge;

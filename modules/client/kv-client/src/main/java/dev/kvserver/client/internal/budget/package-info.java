@@ -1,7 +1,7 @@
 /**
  * Internal: the limits of sessions, the values of shared caches, rate limits and queues.
  * <p>
- * Start with {@code Budget}, which admits writes. {@code Budgets} divides the store,
+ * Start with {@code Budget}, which admits writes. {@code Budgets} has the limits,
  * {@code SpaceGauge} measures a prefix, {@code Usage} compares that with the limit, and a
  * feature's {@code Evictor} deletes what is worth least. Instances do not coordinate:
  * each of them reads the same sizes from the store, and comes to the same decisions.

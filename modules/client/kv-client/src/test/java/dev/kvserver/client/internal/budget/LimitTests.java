@@ -3,13 +3,11 @@ package dev.kvserver.client.internal.budget;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.EnumSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.DaemonThreads;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,12 +21,14 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.write.Write;
+import dev.kvserver.client.queue.KvClaim;
 import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.extensionpb.SpaceLimit;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
@@ -37,6 +37,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The limits of features in a small store. */
 class LimitTests {
@@ -65,23 +66,69 @@ class LimitTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "SESSIONS, SESSIONS, 12", "SESSIONS CACHES, SESSIONS, 9", "SESSIONS CACHES, CACHES, 3",
-			"SESSIONS CACHES QUEUES, SESSIONS, 6", "SESSIONS CACHES QUEUES RATE_LIMITS, SESSIONS, 3",
-			"SESSIONS, QUEUES, 3", "QUEUES, QUEUES, 12", "CACHES QUEUES, QUEUES, 6" })
-	void defaultLimitIsAFixedShare(String declared, BudgetKind kind, int sixteenths) {
-		this.budgets.declare(Stream.of(declared.split(" ", -1)).map(BudgetKind::valueOf).collect(Collectors.toSet()));
-		queue(this.client).add(ITEM);
-		assertThat(this.budgets.limitBytes(kind, 16)).isEqualTo(sixteenths);
+	@CsvSource({ "SESSIONS, 0, 120", "SESSIONS, 50, 70", "SESSIONS, 110, 16", "SESSIONS, 200, 16", "CACHES, 0, 30",
+			"RATE_LIMITS, 50, 30", "QUEUES, 110, 30" })
+	void onlyTheDefaultOfSessionsFollowsOtherData(BudgetKind kind, long otherBytes, long limitBytes) {
+		SpaceLimit store = SpaceGauge.quota(160).setOtherBytes(otherBytes).build();
+		assertThat(this.budgets.limitBytes(kind, store)).isEqualTo(limitBytes);
+		this.budgets.setLimit(kind, 100);
+		assertThat(this.budgets.limitBytes(kind, store)).isEqualTo(100);
+	}
+
+	@Test
+	void floodBesideOwnDataIsEvicted() {
+		IntStream.range(0, 30).forEach((key) -> this.client.put("values/" + key, ITEM));
+		Budget sessions = sessions();
+		IntStream.range(100, 200).forEach((key) -> write(sessions, key, ITEM.length()));
+		assertThat(this.client.getAll("sessions/")).as("most of the 32 that fit").hasSizeBetween(25, 36);
+	}
+
+	@Test
+	void onlyTheHolderOfAClaimAddsToFullQueues() throws Exception {
+		KvQueues queues = new KvQueues(this.client, KvQueues.DEFAULT_PREFIX, Duration.ofDays(1));
+		KvQueue<String> orders = queues.queue("orders", KvCodec.text());
+		KvQueue<String> invoices = queues.queue("invoices", KvCodec.text());
+		await("a measurement").until(() -> this.budgets.all().get(0).figures() != null);
+		fill(orders);
+		KvClaim<String> claim = orders.take();
+
+		assertThatThrownBy(CompletableFuture.supplyAsync(() -> invoices.add(ITEM), DaemonThreads.ASYNC)::join)
+			.hasCauseInstanceOf(OverBudgetException.class);
+		CompletableFuture.supplyAsync(() -> invoices.add(ITEM, Duration.ZERO, claim), DaemonThreads.ASYNC).join();
+		fill(invoices);
+		assertThat(invoices.size()).as("a quarter of the limit").isEqualTo(4);
+
+		claim.acknowledge();
+		assertThatExceptionOfType(OverBudgetException.class).isThrownBy(() -> invoices.add(ITEM));
+		assertThatExceptionOfType(OverBudgetException.class).isThrownBy(() -> invoices.add(ITEM, Duration.ZERO, claim));
+	}
+
+	@Test
+	void reasonsLeaveRoomForWorkers() throws Exception {
+		this.budgets.setLimit(BudgetKind.QUEUES, 40_000);
+		KvQueue<String> queue = new KvQueues(this.client, KvQueues.DEFAULT_PREFIX, Duration.ofDays(1)).queue("mails",
+				KvCodec.text(), 1);
+		await("a measurement").until(() -> this.budgets.all().get(0).figures() != null);
+		assertThatExceptionOfType(OverBudgetException.class)
+			.isThrownBy(() -> IntStream.range(0, 1_000).forEach((item) -> queue.add("x")));
+		long failing = queue.size() - 1;
+		for (long item = 0; item < failing; item++) {
+			queue.take().fail(new IllegalStateException(ITEM));
+		}
+
+		assertThat(queue.statistics().failed()).isEqualTo(failing);
+		assertThat(this.client.getAll("queues/mails/reasons/")).hasSizeBetween(1, 15);
+		queue.add("x", Duration.ZERO, queue.take());
 	}
 
 	@Test
 	void fullQueueRefusesOnlyNewItems() throws Exception {
 		KvQueue<String> queue = queue(this.client);
 		fill(queue);
-		assertThat(queue.size()).isBetween(60L, 68L);
+		assertThat(queue.size()).isBetween(11L, 13L);
 		queue.take().close();
 		await("the retry").until(() -> queue.delayed().list().count() == 1);
-		while (queue.size() > 50) {
+		while (queue.size() > 8) {
 			assertThat(queue.take().acknowledge()).isTrue();
 		}
 		queue.add(ITEM);
@@ -92,15 +139,14 @@ class LimitTests {
 		try (KvClient low = builder().queueBudgetBytes(MEGABYTE).build();
 				KvClient high = builder().queueBudgetBytes(2 * MEGABYTE).build()) {
 			fill(queue(low));
-			assertThat(queue(low).size()).isBetween(20L, 23L);
+			assertThat(queue(low).size()).isBetween(15L, 18L);
 			fill(queue(high));
-			assertThat(queue(high).size()).isBetween(40L, 45L);
+			assertThat(queue(high).size()).isBetween(30L, 35L);
 		}
 	}
 
 	@Test
 	void backlogNeitherEvictsNorRefusesSessions() {
-		this.budgets.declare(EnumSet.of(BudgetKind.SESSIONS, BudgetKind.QUEUES));
 		Budget sessions = sessions();
 		IntStream.range(0, 40).forEach((key) -> write(sessions, key, ITEM.length()));
 		fill(queue(this.client));
@@ -137,7 +183,8 @@ class LimitTests {
 	}
 
 	@Test
-	void ownDataEvictsNothing() {
+	void ownDataEvictsNothingFromALimitThatIsSet() {
+		this.budgets.setLimit(BudgetKind.SESSIONS, 3 * MEGABYTE);
 		Budget sessions = sessions();
 		write(sessions, 0, MEGABYTE);
 		IntStream.range(0, 55).forEach((key) -> this.client.put("values/" + key, ITEM));

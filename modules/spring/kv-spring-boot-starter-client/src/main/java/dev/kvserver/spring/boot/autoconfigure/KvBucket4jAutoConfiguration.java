@@ -7,9 +7,7 @@ import io.github.bucket4j.distributed.proxy.AsyncProxyManager;
 import io.github.bucket4j.distributed.proxy.ProxyManager;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.spring.boot.internal.ratelimit.KvProxyManager;
-import dev.kvserver.spring.boot.internal.sharing.BudgetedFeature;
 import dev.kvserver.spring.boot.internal.sharing.ConditionalOnMissingOrWrappingBean;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
@@ -65,12 +63,6 @@ public final class KvBucket4jAutoConfiguration {
 		return new SharedFeature(KvProxyManager.FEATURE,
 				(beans) -> Stream.of(ProxyManager.class, AsyncProxyManager.class, AbstractProxyManagerBuilder.class)
 					.anyMatch((type) -> beans.isAutoConfigured(type) && beans.injects(type)));
-	}
-
-	@Bean
-	@ConditionalOnMissingBean(name = "kvRateLimitBudget")
-	static BudgetedFeature kvRateLimitBudget() {
-		return new BudgetedFeature(BudgetKind.RATE_LIMITS, kvRateLimitFeature().declared());
 	}
 
 }

@@ -20,7 +20,6 @@ import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
 import dev.kvserver.spring.boot.internal.secret.EncryptionSecrets;
 import dev.kvserver.spring.boot.internal.secret.SecretCheck;
 import dev.kvserver.spring.boot.internal.sharing.SharedStoreCheck;
-import dev.kvserver.spring.boot.internal.sharing.StoreDivision;
 import dev.kvserver.spring.boot.internal.support.MessageRuntimeHints;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import dev.kvserver.spring.boot.properties.KvEncryptionProperties;
@@ -105,12 +104,6 @@ public final class KvClientAutoConfiguration {
 			ClientInternals.of(client).encryption().expectUse();
 		}
 		return client;
-	}
-
-	@Bean
-	@ConditionalOnMissingBean
-	StoreDivision kvStoreDivision(ConfigurableListableBeanFactory beans) {
-		return new StoreDivision(beans);
 	}
 
 	@Bean

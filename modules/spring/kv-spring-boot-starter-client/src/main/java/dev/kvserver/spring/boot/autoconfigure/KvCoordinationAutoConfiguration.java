@@ -7,16 +7,13 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.concurrency.KvLockListener;
 import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.internal.runtime.ProcessIdentity;
 import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.spring.boot.internal.coordination.LockLifecycle;
 import dev.kvserver.spring.boot.internal.leader.KvLeaderOnlyBeanPostProcessor;
 import dev.kvserver.spring.boot.internal.leader.LeadershipLifecycle;
-import dev.kvserver.spring.boot.internal.sharing.BudgetedFeature;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
-import dev.kvserver.spring.boot.listener.KvQueueListener;
 import dev.kvserver.spring.boot.properties.KvLeaderProperties;
 import dev.kvserver.spring.boot.properties.KvLockProperties;
 
@@ -89,16 +86,8 @@ public final class KvCoordinationAutoConfiguration {
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 	@ConditionalOnMissingBean(name = "kvQueueLifecycle")
 	@ConditionalOnSingleCandidate(KvQueues.class)
-	LockLifecycle kvQueueLifecycle(ObjectProvider<KvQueues> queues) {
-		// Injecting the bean itself would count as a use of queues.
-		return new LockLifecycle(queues.getObject()::releaseAll);
-	}
-
-	@Bean
-	@ConditionalOnMissingBean(name = "kvQueueBudget")
-	static BudgetedFeature kvQueueBudget() {
-		return new BudgetedFeature(BudgetKind.QUEUES,
-				(beans) -> beans.injects(KvQueues.class) || beans.hasMethodWith(KvQueueListener.class.getName()));
+	LockLifecycle kvQueueLifecycle(KvQueues queues) {
+		return new LockLifecycle(queues::releaseAll);
 	}
 
 	@Bean

@@ -149,29 +149,29 @@ public class KvClientProperties implements KvPropertyGroup {
 
 		/**
 		 * Space that HTTP sessions may take in the store, from 1MB to three quarters of
-		 * the store. Near the limit, sessions are evicted. Defaults to a fixed share of
-		 * the store.
+		 * the store. Near the limit, sessions are evicted. Defaults to what other data
+		 * leaves of three quarters of the store, but at least a tenth of the store. On
+		 * etcd, defaults to 3/16 of the store.
 		 */
 		private @Nullable DataSize sessions;
 
 		/**
 		 * Space that the values of shared caches may take in the store, from 1MB to three
-		 * quarters of the store. Near the limit, old values are evicted. Defaults to a
-		 * fixed share of the store.
+		 * quarters of the store. Near the limit, old values are evicted. Defaults to 3/16
+		 * of the store.
 		 */
 		private @Nullable DataSize caches;
 
 		/**
 		 * Space that rate limits may take in the store, from 1MB to three quarters of the
-		 * store. At the limit, new names are refused. Defaults to a fixed share of the
-		 * store.
+		 * store. At the limit, new names are refused. Defaults to 3/16 of the store.
 		 */
 		private @Nullable DataSize rateLimits;
 
 		/**
 		 * Space that all queues together may take in the store, from 1MB to three
-		 * quarters of the store. At the limit, new items are refused. Defaults to a fixed
-		 * share of the store.
+		 * quarters of the store. From three quarters of the limit, only workers can add
+		 * items. Defaults to 3/16 of the store.
 		 */
 		private @Nullable DataSize queues;
 

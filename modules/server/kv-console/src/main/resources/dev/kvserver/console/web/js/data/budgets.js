@@ -4,6 +4,9 @@ import { count } from '../core/format.js';
 /** @type {Record<string, string | undefined>} */
 const LABELS = { sessions: 'Sessions', caches: 'Caches', 'rate-limits': 'Rate limits', queues: 'Queues' };
 
+/** Beyond this part of their limit, queues only take the items of workers. */
+const PRODUCERS_SHARE = 0.75;
+
 /**
  * Returns the label of a budget, the share of it that is used, a tone and a text for its state, and its counts as a
  * text. The tone and the state are empty while there is room. A limit of 0 leaves no room.
@@ -17,7 +20,7 @@ export function describeBudget(budget) {
 	return {
 		label: LABELS[kind] ?? kind,
 		share,
-		...stateOf(share, evicts),
+		...stateOf(kind === 'queues' ? share / PRODUCERS_SHARE : share, evicts),
 		counts: evicts ? `${count(eviction_count, 'eviction')}, ${refused}` : refused,
 	};
 }
@@ -27,7 +30,7 @@ export function describeBudget(budget) {
  * @param {boolean} evicts
  */
 function stateOf(share, evicts) {
-	if (share === 1) {
+	if (share >= 1) {
 		return { tone: 'bad', state: 'full' };
 	}
 	// An eviction begins at 90 %, and leaves a little less.

@@ -94,7 +94,7 @@ class BucketTests {
 	@Test
 	void newNamesEndAtTheBudgetAndNoLimitIsReset() {
 		KvServerOptions small = KvServerOptions.builder()
-			.store(StoreOptions.builder().quotaBytes(40_000).build())
+			.store(StoreOptions.builder().quotaBytes(160_000).build())
 			.earlyCompaction(true)
 			.build();
 		try (KvServer full = KvServer.open(small); KvClient own = instance(full.store(), Duration.ZERO)) {
@@ -291,7 +291,7 @@ class BucketTests {
 	@Test
 	void withoutExpiryTheBudgetHoldsAndNewNamesReturn() {
 		KvServerOptions small = KvServerOptions.builder()
-			.store(StoreOptions.builder().quotaBytes(40_000).build())
+			.store(StoreOptions.builder().quotaBytes(160_000).build())
 			.earlyCompaction(true)
 			.build();
 		AtomicLong nanos = new AtomicLong();
@@ -324,7 +324,7 @@ class BucketTests {
 	@Test
 	void aFloodOfBucketsWithInitialTokensLeavesRoomWhenItHasExpired() {
 		KvServerOptions small = KvServerOptions.builder()
-			.store(StoreOptions.builder().quotaBytes(40_000).build())
+			.store(StoreOptions.builder().quotaBytes(160_000).build())
 			.earlyCompaction(true)
 			.clock(this.clock)
 			.build();

@@ -1,6 +1,5 @@
-package dev.kvserver.spring.boot.internal.sharing;
+package dev.kvserver.spring.boot.autoconfigure;
 
-import io.github.bucket4j.distributed.proxy.ProxyManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -9,11 +8,6 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.BudgetKind;
-import dev.kvserver.client.queue.KvQueues;
-import dev.kvserver.client.value.KvCodec;
-import dev.kvserver.spring.boot.autoconfigure.KvBucket4jAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -23,28 +17,11 @@ import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The beans and the properties of an application decide the limits of its features. */
-class StoreDivisionTests {
+/** The properties of an application set the limits of its features. */
+class BudgetPropertiesTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(InMemoryServer.class, KvClientAutoConfiguration.class,
-				KvCoordinationAutoConfiguration.class, KvBucket4jAutoConfiguration.class))
-		.withBean(BudgetedFeature.class, () -> new BudgetedFeature(BudgetKind.SESSIONS, (beans) -> true));
-
-	@Test
-	void featureThatNoBeanAsksForTakesNothingFromSessions() {
-		this.runner.run((context) -> {
-			context.getBean(KvQueues.class).queue("late", KvCodec.text()).add("item");
-			assertThat(limit(context, BudgetKind.SESSIONS) / limit(context, BudgetKind.QUEUES)).isEqualTo(4);
-		});
-	}
-
-	@Test
-	void injectedFeaturesHaveTheirSharesBeforeTheirFirstUse() {
-		this.runner.withBean(Shop.class)
-			.run((context) -> assertThat(limit(context, BudgetKind.SESSIONS) / limit(context, BudgetKind.QUEUES))
-				.isEqualTo(2));
-	}
+		.withConfiguration(AutoConfigurations.of(InMemoryServer.class, KvClientAutoConfiguration.class));
 
 	@ParameterizedTest
 	@EnumSource
@@ -64,9 +41,6 @@ class StoreDivisionTests {
 		Budget budget = ClientInternals.of(context.getBean(KvClient.class)).budgets().get(kind, "empty/");
 		await("a measurement").until(() -> budget.figures() != null);
 		return requireNonNull(budget.figures()).limitBytes();
-	}
-
-	record Shop(KvQueues queues, ProxyManager<String> buckets) {
 	}
 
 }
