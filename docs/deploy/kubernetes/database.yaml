@@ -58,9 +58,12 @@ spec:
             secretKeyRef: {name: app-database, key: encryption}
         - name: JAVA_TOOL_OPTIONS # each pod has all data of the store in its heap
           value: -XX:MaxRAMPercentage=50
+        - name: KV_SERVER_STORE_QUOTA # about a sixth of the heap; lower it before you lower the memory
+          value: 90MB
         # For 100,000 sessions, add org.rocksdb:rocksdbjni to the application, and keep the values on the node's disk.
         # Add the volume "copy" below, and request "ephemeral-storage: 2Gi". See docs/operate/database-size.md.
         # - {name: KV_SERVER_STORE_JDBC_COPYDIR, value: /var/cache/kv}
+        # - {name: KV_SERVER_STORE_JDBC_KEYQUOTA, value: 130MB} # and raise the quota above to 1GB
         # - {name: KV_SERVER_MEMORY, value: 320MB}
         # - {name: MALLOC_ARENA_MAX, value: "2"}
         lifecycle:

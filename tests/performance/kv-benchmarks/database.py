@@ -17,6 +17,7 @@ from common import (COMMAND, GO, build_command, cpu_seconds, free_port, load, me
 from members import ENTRY, Member
 
 KILOBYTE = {'value': 1024}
+QUOTA = f'--quota-backend-bytes={2 << 30}'  # as in etcd, which takes a heap of 5 GB
 
 
 class Postgres:
@@ -62,7 +63,7 @@ class Postgres:
 
     def instance(self, *flags):
         server = self.serve(lambda url: [
-            COMMAND, f'--database-url=jdbc:postgresql://127.0.0.1:{self.port}/postgres', '--database-user=kv',
+            COMMAND, f'--database-url=jdbc:postgresql://127.0.0.1:{self.port}/postgres', '--database-user=kv', QUOTA,
             f'--listen-client-urls={url}', f'--advertise-client-urls={url}', '--log-level=error', *flags])
         server.await_read()
         return server

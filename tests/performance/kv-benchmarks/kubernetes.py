@@ -14,7 +14,7 @@ from contextlib import closing, contextmanager
 from pathlib import Path
 
 from common import COMMAND, GO, ROOT, add_servers, cpu_seconds, free_port, megabytes, output, running, servers
-from database import Postgres
+from database import QUOTA, Postgres
 from members import Cluster
 
 API_SERVER = ROOT / 'tests' / 'system' / 'kv-conformance' / 'target' / 'kubernetes' / 'bin' / 'kube-apiserver'
@@ -142,7 +142,7 @@ def load(plane, given):
 def on_database(given):
     """The load on two instances of the command that share PostgreSQL. One is killed during the changes."""
     with closing(Postgres()) as database:
-        flags = [f'--database-url=jdbc:postgresql://127.0.0.1:{database.port}/postgres', '--database-user=kv']
+        flags = [f'--database-url=jdbc:postgresql://127.0.0.1:{database.port}/postgres', '--database-user=kv', QUOTA]
         with closing(ControlPlane(Cluster('KV Server', COMMAND, 2, flags), given.key)) as plane:
             plane.start()
             with plane.nodes(given, '-repeat') as nodes:

@@ -39,6 +39,11 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 				"not together with database, whose own backups contain the data");
 		Checks.require(copyDirectory() == null || database() != null, "copyDirectory", copyDirectory(),
 				"only together with database");
+		Checks.require(quotaBytes() >= 0 || database() == null, "quotaBytes", quotaBytes(),
+				"a limit, since each server on a database has to hold it");
+		Checks.notNegative(keyQuotaBytes(), "keyQuotaBytes");
+		Checks.require(keyQuotaBytes() == 0 || database() != null, "keyQuotaBytes", keyQuotaBytes(),
+				"only together with database");
 		Checks.notNegative(blockCacheBytes(), "blockCacheBytes");
 		Checks.require(discardedBranches().stream().allMatch(EpochHistory.BRANCH.asMatchPredicate()),
 				"discardedBranches", discardedBranches(), "names from the log, such as 5f3a9c01d2e4b687-29");
@@ -96,11 +101,25 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 	}
 
 	/**
-	 * The space the data can use before writes are refused with NOSPACE; 0 for the
-	 * default, etcd's 2 GiB; negative for no limit.
+	 * The space the data can use before writes are refused with NOSPACE; 0, the default,
+	 * for etcd's 2 GiB; negative for no limit.
+	 * <p>
+	 * A {@link #database()} stores its quota, which is 44 MiB at first, and 0 adopts
+	 * that. It counts the heap that the data and its history take in memory. The lowest
+	 * setting of the running servers applies, once all of them can hold it.
 	 */
 	public long quotaBytes() {
 		return this.values.quotaBytes;
+	}
+
+	/**
+	 * The part of the quota of a {@link #database()} that the data can use without its
+	 * values. A server with a {@link #copyDirectory()} only needs heap for this part. It
+	 * is stored and changed like the quota; 0, the default, adopts the stored one, which
+	 * is the whole quota at first.
+	 */
+	public long keyQuotaBytes() {
+		return this.values.keyQuotaBytes;
 	}
 
 	/** Memory of RocksDB's block cache. Default 64 MiB. */
@@ -133,7 +152,8 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 	protected List<?> namesAndValues() {
 		return Arrays.asList("dataDirectory", dataDirectory(), "walDirectory", walDirectory(), "restore", restore(),
 				"quotaBytes", quotaBytes(), "blockCacheBytes", blockCacheBytes(), "backup", backup(),
-				"discardedBranches", discardedBranches(), "database", database(), "copyDirectory", copyDirectory());
+				"discardedBranches", discardedBranches(), "database", database(), "copyDirectory", copyDirectory(),
+				"keyQuotaBytes", keyQuotaBytes());
 	}
 
 	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
@@ -149,7 +169,9 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 
 		private @Nullable RestoreOptions restore;
 
-		private long quotaBytes = QUOTA_BYTES_DEFAULT;
+		private long quotaBytes;
+
+		private long keyQuotaBytes;
 
 		private long blockCacheBytes = 64L * 1024 * 1024;
 
@@ -193,6 +215,12 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 		/** Sets {@link StoreOptions#quotaBytes()}. */
 		public Builder quotaBytes(long value) {
 			this.quotaBytes = value;
+			return this;
+		}
+
+		/** Sets {@link StoreOptions#keyQuotaBytes()}. */
+		public Builder keyQuotaBytes(long value) {
+			this.keyQuotaBytes = value;
 			return this;
 		}
 

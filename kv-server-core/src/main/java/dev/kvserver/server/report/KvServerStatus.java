@@ -102,8 +102,8 @@ public interface KvServerStatus {
 
 		/**
 		 * The allocated size, to which the quota applies unless history is compacted
-		 * early. For a store in a database, it is the size of the data and its history,
-		 * wherever the instance keeps its copy.
+		 * early. For a store in a database, it is what counts against the quota, wherever
+		 * the instance keeps its copy.
 		 */
 		long size();
 
@@ -112,13 +112,6 @@ public interface KvServerStatus {
 
 		/** The quota; {@code Long.MAX_VALUE} for none. */
 		long quota();
-
-		/**
-		 * The instance whose heap keeps a store in a database smaller than another
-		 * instance could hold, as a text for the operator with its name and member id.
-		 * Empty if there is none, and for all other stores.
-		 */
-		String limitedBy();
 
 	}
 

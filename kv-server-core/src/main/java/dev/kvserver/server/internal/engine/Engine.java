@@ -289,6 +289,16 @@ public final class Engine implements AutoCloseable {
 				membership().version().now().toString(), this.data.format().build());
 	}
 
+	/** Returns the size with the history, which the alerts compare with the quota. */
+	long sizeBytes() {
+		return (heap().quota() != null) ? heap().replicatedBytes(true) : this.data.storage().sizeBytes();
+	}
+
+	/** Returns the part of that size which no defragmentation frees. */
+	long sizeInUseBytes() {
+		return (this.data instanceof OpenedData.OnDisk) ? store().sizeInUseBytes() : sizeBytes();
+	}
+
 	public SpaceQuota quota() {
 		return this.space.quota();
 	}

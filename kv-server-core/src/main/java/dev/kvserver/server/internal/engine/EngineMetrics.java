@@ -175,11 +175,9 @@ public final class EngineMetrics {
 		this.registry.gauge("etcd_server_quota_backend_bytes", "Current backend storage quota size in bytes.",
 				() -> (quotaBytes < 0) ? quotaBytes : this.engine.quota().reportedBytes());
 		this.registry.gauge("etcd_mvcc_db_total_size_in_bytes",
-				"Total size of the underlying database physically allocated in bytes.",
-				() -> this.engine.data().sizeBytes(this.engine.store()));
+				"Total size of the underlying database physically allocated in bytes.", this.engine::sizeBytes);
 		this.registry.gauge("etcd_mvcc_db_total_size_in_use_in_bytes",
-				"Total size of the underlying database logically in use in bytes.",
-				() -> this.engine.data().sizeInUseBytes(this.engine.store()));
+				"Total size of the underlying database logically in use in bytes.", this.engine::sizeInUseBytes);
 		this.registry.gauge("etcd_debugging_mvcc_keys_total", "Total number of keys.",
 				() -> this.engine.store().view().keyCount());
 		this.registry.gauge("etcd_debugging_mvcc_current_revision", "The current revision of store.",

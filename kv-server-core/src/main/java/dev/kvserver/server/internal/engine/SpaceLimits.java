@@ -32,20 +32,17 @@ record SpaceLimits(SpaceQuota quota, QuotaAlarm alarm, @Nullable DiskAlarm diskA
 		boolean early = options.earlyCompaction();
 		AlarmStore alarms = state.alarms();
 		QuotaAlarm alarm = new QuotaAlarm(alarms, consensus.proposer(), data.memberId(), early);
-		LongSupplier size = early ? () -> state.store().historySize().liveBytes() : () -> data.sizeBytes(state.store());
+		LongSupplier size = early ? () -> state.store().historySize().liveBytes() : () -> data.storage().sizeBytes();
 		boolean byLeader = authority == SpaceAuthority.LEADER;
 		Runnable noAlarm = () -> {
 		};
-		SpaceQuota quota = new SpaceQuota(options.store().quotaBytes(), size,
-				(byLeader || authority == SpaceAuthority.NOBODY) ? noAlarm : alarm, heap);
+		// The quota of a store in a database is a limit of the heap.
+		SpaceQuota quota = new SpaceQuota((heap.quota() != null) ? -1 : options.store().quotaBytes(), size,
+				byLeader ? noAlarm : alarm, heap);
 		BooleanSupplier reported = switch (authority) {
 			case SERVER -> quota::isOutOfSpace;
 			case EACH_MEMBER -> () -> false;
 			case LEADER -> () -> !quota.shortage().isEmpty();
-			case NOBODY -> () -> {
-				quota.refresh();
-				return quota.isOutOfSpace() || !quota.shortage().isEmpty();
-			};
 		};
 		alarms.setTemporary(() -> reported.getAsBoolean() ? alarm.member() : null);
 		if (!(data instanceof OpenedData.OnDisk files)) {

@@ -65,7 +65,8 @@ final class StateLoader {
 			}
 		});
 		HeapQuota heap = this.resources.heap();
-		heap.limit(List.of(new HeapQuota.Limit(heap.bytesMax(), this.data.storage().isInHeap(), "")));
+		heap.limit(
+				List.of(new HeapQuota.Limit(heap.bytesMax(), this.data.storage().isInHeap(), HeapQuota.Source.HEAP)));
 		StoreHeapUsage withValues = new StoreHeapUsage(store, true);
 		StoreHeapUsage index = new StoreHeapUsage(store, false);
 		heap.countPerLimit((limit) -> (limit.holdsValues() ? withValues : index).bytes(limit.bytesMax()));

@@ -98,8 +98,7 @@ public final class StatusReader {
 	}
 
 	private static KvServerStatus.Space space(Engine engine) {
-		return new Reports.Space(engine.data().sizeBytes(engine.store()), engine.data().sizeInUseBytes(engine.store()),
-				engine.quota().bytesMax(), engine.heap().fullest().limitedBy());
+		return new Reports.Space(engine.sizeBytes(), engine.sizeInUseBytes(), engine.quota().declaredBytes());
 	}
 
 	/** Returns the number of revisions that the watch thread has not processed yet. */

@@ -26,7 +26,6 @@ import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 /** Instances that keep the values in a directory, alone and beside others. */
@@ -48,67 +47,48 @@ class CopyDirectoryTests extends OnPostgres {
 			fill(first, 50);
 			awaitSnapshot();
 			put(first, "last", "in the log");
-			assertThat(heap(first).getHoldsValues()).isFalse();
-			assertThat(heap(first).getRangeBytes()).isLessThan(1 << 20);
+			assertThat(keyQuota(first).getHoldsValues()).isFalse();
+			assertThat(keyQuota(first).getRangeBytes()).isLessThan(1 << 20);
 		}
 		assertThat(this.directory.resolve("a").toFile().list()).containsExactly("disposable-copy.lock");
 		KvServer second = withCopy("a");
 		second.admin().defragment(second.options().name());
 		assertThat(value(second, "key199")).isEqualTo(QUARTER_MEGABYTE);
 		assertThat(value(second, "last")).isEqualTo("in the log");
-		Throwable refusal = catchThrowable(() -> inMemory(SMALL));
-		assertThat(refusal).hasMessageContainingAll("too small", "copy-dir");
-		long advised = Long.parseLong(refusal.toString().replaceFirst(".*raise that to (\\d+)MB.*", "$1"));
-		assertThat(inMemory(advised).status().keys()).isEqualTo(201);
+		assertThatThrownBy(() -> inMemory(SMALL)).hasMessageContainingAll("too small", "quota of 160 MB");
+		assertThat(inMemory(LARGE).status().keys()).isEqualTo(201);
 	}
 
 	@Test
-	void instanceWithoutACopyLimitsTheOthersUntilItLeaves() {
-		KvServer old = inMemory(SMALL);
+	void quotaRisesWhenTheLastInstanceWithoutACopyHasLeft() {
+		KvServer old = start(SMALL, (store) -> store.quotaBytes(23 << 20));
 		fill(old, 15);
 		addSmallKeys(old, 2_000);
+
 		KvServer next = withCopy("a");
-		assertThat(heap(next).getUsedBytes()).isCloseTo(heap(old).getUsedBytes(), withinPercentage(1));
-		assertThat(heap(next).toBuilder().clearUsedBytes().build())
-			.isEqualTo(heap(old).toBuilder().clearUsedBytes().build());
-		assertThat(next.status().space().limitedBy()).contains(old.options().name(), "23 MB", "directory");
+
+		assertThat(next.status().space().size()).isCloseTo(old.status().space().size(), withinPercentage(1));
 		assertThatThrownBy(() -> fill(next, 40)).hasMessageContaining("database space exceeded");
-		assertThat(heap(old).getUsedBytes()).isLessThan(24 << 20);
+		assertThat(limits(old).get(0).getUsedBytes()).isLessThan(24 << 20);
 		old.close();
-		assertThat(heap(next).getHoldsValues()).isFalse();
+		await().until(() -> next.status().space().quota() == 160 << 20);
 		fill(next, 40);
-		assertThat(next.status().space().limitedBy()).isEmpty();
 	}
 
 	@Test
-	void rollbackNeedsNoLargerHeapUnlessTheDataHasGrown() {
-		KvServer old = inMemory(SMALL);
-		fill(old, 14);
-		long size = heap(old).getCapacityBytes();
+	void rollbackLowersTheQuotaWhileTheDataFits() {
 		KvServer next = withCopy("a");
-		old.close();
-		assertThat(heap(next).getHoldsValues()).isFalse();
-		IntStream.range(0, 4).forEach((round) -> fill(next, 14));
-		awaitSnapshot();
-		try (KvServer back = inMemory(SMALL)) {
-			put(back, "still", "accepted");
-			assertThat(heap(next).getHoldsValues()).isTrue();
-			assertThat(heap(next).getCapacityBytes()).isEqualTo(size);
-		}
-		assertThat(heap(next).getHoldsValues()).isFalse();
-		fill(next, 20);
-		assertThatThrownBy(() -> inMemory(SMALL)).hasMessageContaining("too small");
+		fill(next, 14);
+
+		put(start(SMALL, (store) -> store.quotaBytes(23 << 20)), "still", "accepted");
+
+		assertThat(limits(next)).extracting(SpaceLimit::getCapacityBytes).containsExactly(23L << 20);
 	}
 
 	@Test
-	void smallHeapWithACopyJoinsALargeOneWithoutLoweringTheSize() {
-		KvServer old = inMemory(LARGE);
-		long size = heap(old).getCapacityBytes();
-		fill(old, 50);
-		KvServer next = withCopy("a");
-		assertThat(heap(old).getCapacityBytes()).isEqualTo(heap(next).getCapacityBytes()).isEqualTo(size);
-		old.close();
-		assertThat(heap(next).getCapacityBytes() >> 20).isEqualTo(23);
+	void quotaAboveTheHeapNeedsAQuotaForTheKeys() {
+		assertThatThrownBy(() -> start(SMALL, (store) -> store.copyDirectory(this.directory).quotaBytes(1 << 30)))
+			.hasMessageContainingAll("too small", "key-quota", "at most 23MB");
 	}
 
 	@Test
@@ -117,22 +97,8 @@ class CopyDirectoryTests extends OnPostgres {
 		KvServer small = withCopy("a");
 		assertThatThrownBy(() -> addSmallKeys(large, 250_000)).hasMessageContaining("database space exceeded");
 		large.close();
-		assertThat(heap(small).getUsedBytes()).isBetween(20L << 20, 25L << 20);
+		assertThat(keyQuota(small).getUsedBytes()).isBetween(20L << 20, 25L << 20);
 		assertThat(small.health().reason()).doesNotContain("too small");
-	}
-
-	@Test
-	void largeInstanceWithoutACopyTakesNoRoomFromABudget() {
-		KvServer small = withCopy("a");
-		addSmallKeys(small, 10_000);
-		fill(small, 1);
-		SpaceLimit index = heap(small);
-		KvServer large = inMemory(LARGE);
-		List<SpaceLimit> together = limits(large);
-		assertThat(limits(small)).contains(index);
-		small.close();
-		assertThat(together).contains(index);
-		assertThat(together.get(0).getCapacityBytes()).isEqualTo(heap(large).getCapacityBytes());
 	}
 
 	@Test
@@ -163,28 +129,19 @@ class CopyDirectoryTests extends OnPostgres {
 		fill(large, 70);
 		addSmallKeys(large, 125);
 		deletePrefix(large, "key");
-		assertThat(heap(small).getRangeBytes()).isZero();
+		assertThat(keyQuota(small).getRangeBytes()).isZero();
 		put(large, "still", "accepted");
 		put(small, "also", "accepted");
 	}
 
 	@Test
-	void instanceWithTheFullerHeapIsNamed() {
-		KvServer large = inMemory(LARGE);
-		KvServer small = withCopy("a");
-		addSmallKeys(large, 2_000);
-		assertThat(large.status().space().limitedBy()).startsWith(small.options().name()).contains("23 MB");
-		fill(large, 5);
-		assertThat(large.status().space().limitedBy()).startsWith(large.options().name());
-	}
-
-	@Test
 	void indexThatDoesNotFitIsRefused() {
-		try (KvServer large = start(LARGE, (store) -> store.copyDirectory(this.directory.resolve("a")))) {
+		try (KvServer large = start(LARGE,
+				(store) -> store.copyDirectory(this.directory.resolve("a")).quotaBytes(160 << 20))) {
 			IntStream.range(0, 180).forEach((i) -> put(large, i + QUARTER_MEGABYTE, ""));
 			awaitSnapshot();
 		}
-		assertThatThrownBy(() -> withCopy("a")).hasMessageContaining("too small").hasMessageNotContaining("copy-dir");
+		assertThatThrownBy(() -> withCopy("a")).hasMessageContainingAll("too small", "under a larger quota");
 	}
 
 	@Test
@@ -217,9 +174,11 @@ class CopyDirectoryTests extends OnPostgres {
 
 	@Test
 	void restoreOfAnIndexThatDoesNotFitIsRefused() {
-		KvServer source = start(LARGE, (store) -> store.copyDirectory(this.directory.resolve("a")));
+		KvServer source = start(LARGE,
+				(store) -> store.copyDirectory(this.directory.resolve("a")).quotaBytes(160 << 20));
 		IntStream.range(0, 180).forEach((i) -> put(source, i + QUARTER_MEGABYTE, ""));
-		assertThatThrownBy(() -> restoreOnASmallHeap(source)).hasMessageContainingAll("too small", "restored file");
+		assertThatThrownBy(() -> restoreOnASmallHeap(source)).hasMessageContainingAll("too small", "restored file",
+				"key-quota");
 	}
 
 	@ParameterizedTest
@@ -296,8 +255,7 @@ class CopyDirectoryTests extends OnPostgres {
 		source.saveSnapshot(file);
 		source.close();
 		this.database.execute("TRUNCATE kv_store, kv_log, kv_snapshot");
-		return start(SMALL,
-				(store) -> store.copyDirectory(this.directory.resolve("a")).restore(RestoreOptions.of(file)));
+		return start(SMALL, (store) -> copy(store, "a").restore(RestoreOptions.of(file)));
 	}
 
 	private Path createFile(String name) throws IOException {
@@ -311,7 +269,17 @@ class CopyDirectoryTests extends OnPostgres {
 	}
 
 	private KvServer withCopy(String name) {
-		return start(SMALL, (store) -> store.copyDirectory(this.directory.resolve(name)));
+		return start(SMALL, (store) -> copy(store, name));
+	}
+
+	private StoreOptions.Builder copy(StoreOptions.Builder store, String name) {
+		return store.copyDirectory(this.directory.resolve(name)).quotaBytes(160 << 20).keyQuotaBytes(23 << 20);
+	}
+
+	private static SpaceLimit keyQuota(KvServer instance) {
+		SpaceLimit limit = limits(instance).get(1);
+		assertThat(limit.getResource()).isEqualTo(SpaceLimit.Resource.KEY_QUOTA);
+		return limit;
 	}
 
 	private KvServer inMemory(long megabytes) {

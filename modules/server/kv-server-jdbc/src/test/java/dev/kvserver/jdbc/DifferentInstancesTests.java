@@ -24,12 +24,11 @@ import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.extensionpb.SpaceLimit;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.OtherRelease;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.access.ServerInternals;
-import dev.kvserver.server.internal.shared.options.MemoryPlan;
-import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.testing.DatabaseServer;
@@ -42,7 +41,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Instances with other heaps or releases, and the ways into a database. */
+/** Instances with other settings or releases, and the ways into a database. */
 class DifferentInstancesTests extends OnPostgres {
 
 	private static final String LARGE = "x".repeat(1 << 20);
@@ -54,10 +53,10 @@ class DifferentInstancesTests extends OnPostgres {
 	private static final Build NEW = new Build("3.0", 1, 2, 2);
 
 	@Test
-	void smallestHeapLimitsTheWritesOfAllInstances() {
+	void quotaOfOneInstanceLimitsTheWritesOfAllInstances() {
 		KvServer large = startInstance();
-		KvServer small = startSmall();
-		long capacity = MemoryPlan.of(small.options()).bytes(MemoryShare.DATA);
+		KvServer small = startInstance((database, options) -> options.memoryBytes(64 << 20)
+			.store(options.build().store().toBuilder().quotaBytes(18 << 20).build()));
 		assertThat(value(large, "key")).isEmpty();
 
 		List<CompletableFuture<PutResponse>> writes = IntStream.range(0, 40)
@@ -66,7 +65,7 @@ class DifferentInstancesTests extends OnPostgres {
 
 		assertFails(writes.get(39), EtcdError.NO_SPACE);
 		assertThat(value(small, "key0")).isEqualTo(LARGE);
-		assertThat(small.status().space().size()).isLessThan(capacity + (3 << 20));
+		assertThat(small.status().space().size()).isLessThan(21 << 20);
 		assertThat(large.status().alarms()).extracting(AlarmMember::getAlarm).containsExactly(AlarmType.NOSPACE);
 
 		TxnRequest.Builder copies = TxnRequest.newBuilder();
@@ -77,20 +76,6 @@ class DifferentInstancesTests extends OnPostgres {
 		large.admin().compact();
 		await().until(() -> large.status().alarms().isEmpty());
 		assertThatExceptionOfType(EtcdException.class).isThrownBy(() -> join(large.store().txn(copies.build())));
-
-		small.close();
-		assertThat(value(large, "key")).isEmpty();
-		for (int i = 8; large.status().space().size() < capacity + capacity / 4 + (1 << 20); i++) {
-			put(large, "key" + i, LARGE);
-		}
-		assertThat(large.status().alarms()).isEmpty();
-		assertThatExceptionOfType(StorageException.class).isThrownBy(this::startSmall)
-			.withMessageContainingAll("too small", "-Xmx");
-		put(large, "still", "accepted");
-	}
-
-	private KvServer startSmall() {
-		return startInstance((database, options) -> options.memoryBytes(MemoryPlan.SMALL_BYTES));
 	}
 
 	@Test
@@ -222,7 +207,13 @@ class DifferentInstancesTests extends OnPostgres {
 			Path file = source.saveSnapshot(work.resolve("snapshot.db")).file();
 			source.close();
 			try (KvServer writer = startInstance((database, options) -> options.name("fixture")
-				.store(options.build().store().toBuilder().restore(RestoreOptions.of(file)).build()))) {
+				.store(options.build()
+					.store()
+					.toBuilder()
+					.quotaBytes(30 << 20)
+					.keyQuotaBytes(20 << 20)
+					.restore(RestoreOptions.of(file))
+					.build()))) {
 				put(writer, "in the log", "2");
 				join(writer.store().leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(600).build()));
 				join(writer.store().leaseKeepAlive(7));
@@ -234,6 +225,8 @@ class DifferentInstancesTests extends OnPostgres {
 					Files.readString(directory.resolve("rows.sql")));
 			try (KvServer reader = startInstance()) {
 				assertThat(value(reader, "in the snapshot")).isEqualTo("1");
+				assertThat(limits(reader)).extracting(SpaceLimit::getCapacityBytes)
+					.containsExactly(30L << 20, 20L << 20);
 				assertThat(value(reader, "in the log")).isEqualTo("2");
 				assertThat(join(reader.store().leaseKeepAlive(7)).getTTL()).isEqualTo(600);
 			}

@@ -54,11 +54,7 @@ abstract class OnPostgres extends OnDatabase {
 			.number("SELECT COUNT(*) FROM kv_snapshot WHERE part = 0 AND created > now() - INTERVAL '1 hour'") > 0);
 	}
 
-	/** Returns the limit from which clients derive their budgets. */
-	static SpaceLimit heap(KvServer instance) {
-		return limits(instance).get(0);
-	}
-
+	/** Returns the limits from which clients derive their budgets. */
 	static List<SpaceLimit> limits(KvServer instance) {
 		RangeRequest request = Requests.prefix(ByteString.copyFromUtf8("key"))
 			.setCountOnly(true)

@@ -17,8 +17,8 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * Measures the tables about sessions in docs/operate/database-size.md. Each argument is
- * {@code wal}, or a row such as {@code 512m,heap} or {@code 512m,copy}, which properties
- * can follow after further commas.
+ * {@code wal}, or a row such as {@code 512m,heap,106MB} or {@code 512m,copy,106MB} with
+ * the quota that the heap has to hold, which properties can follow after further commas.
  */
 public final class DatabaseSessions {
 
@@ -45,7 +45,7 @@ public final class DatabaseSessions {
 		try (Processes processes = processes("512m")) {
 			String url = processes.postgres();
 			JdbcBackend.createTables(url);
-			Instance instance = start(processes, profile, url, List.of());
+			Instance instance = start(processes, profile, url, List.of("kv.server.store.quota=106MB"));
 			for (String action : List.of("login", "click", "change")) {
 				long before = walBytes(url);
 				instance.ask("visitors " + action);
@@ -63,9 +63,14 @@ public final class DatabaseSessions {
 	private static void capacity(List<String> row) throws Exception {
 		try (Processes processes = processes(row.get(0))) {
 			String url = processes.postgres();
-			List<String> properties = new ArrayList<>(row.subList(2, row.size()));
+			List<String> properties = new ArrayList<>(row.subList(3, row.size()));
 			if (row.get(1).equals("copy")) {
 				properties.add("kv.server.store.jdbc.copy-dir=" + processes.newDirectory());
+				Collections.addAll(properties, "kv.server.store.quota=2GB",
+						"kv.server.store.jdbc.key-quota=" + row.get(2));
+			}
+			else {
+				properties.add("kv.server.store.quota=" + row.get(2));
 			}
 			for (String action : List.of("fill", "count")) {
 				long beginNanos = System.nanoTime();

@@ -59,7 +59,7 @@ enum SetUp {
 		List<Instance> instances = new ArrayList<>();
 		for (int i = 0; i < 3; i++) {
 			instances.add(processes.application((this == DATABASE_KV) ? "kv" : "jdbc", NO_PORT, SECRET,
-					"spring.datasource.url=" + url));
+					"spring.datasource.url=" + url, "kv.server.store.quota=216MB"));
 		}
 		return instances;
 	}

@@ -2,7 +2,6 @@ package dev.kvserver.server.internal.engine.startup;
 
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
-import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.FreeSpace;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
@@ -33,30 +32,8 @@ public sealed interface OpenedData {
 		return identity().memberId();
 	}
 
-	/** Returns the size with the history, which the quota and the alerts compare. */
-	default long sizeBytes(MvccStore store) {
-		return storage().sizeBytes();
-	}
-
-	/** Returns the part of that size which no defragmentation frees. */
-	default long sizeInUseBytes(MvccStore store) {
-		return store.sizeInUseBytes();
-	}
-
 	/** Data that is in memory, or in files that no later start reads. */
 	record Disposable(Storage storage, MemberIdentity identity, FormatLevel format) implements OpenedData {
-
-		/** The files differ between the instances, which have to agree on the limit. */
-		@Override
-		public long sizeBytes(MvccStore store) {
-			return this.storage.isInHeap() ? this.storage.sizeBytes() : store.footprint().sizeBytes();
-		}
-
-		@Override
-		public long sizeInUseBytes(MvccStore store) {
-			return sizeBytes(store);
-		}
-
 	}
 
 	/**

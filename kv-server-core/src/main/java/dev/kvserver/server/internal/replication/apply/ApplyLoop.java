@@ -348,18 +348,6 @@ public final class ApplyLoop implements Agent, CommitSink {
 		}
 	}
 
-	/**
-	 * Frees the memory of all history during a replay. Unlike a compaction, this fails no
-	 * later transaction that reads an earlier revision, so each entry still has the same
-	 * effect as on other members. Such reads have wrong results, though. The store must
-	 * therefore serve nobody until it is compacted at the current revision or above.
-	 */
-	public void discardHistory() {
-		removeCompacted();
-		this.store.discardHistory();
-		removeCompacted();
-	}
-
 	private void compactSome() {
 		StoreView view = this.store.view();
 		List<Runnable> finished = this.store.compactSome();

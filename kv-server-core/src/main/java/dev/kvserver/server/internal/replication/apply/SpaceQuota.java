@@ -70,11 +70,21 @@ public final class SpaceQuota {
 	}
 
 	/**
+	 * Returns the quota that users see. In a database, it is a limit of the heap.
+	 * @return bytes; {@code Long.MAX_VALUE} for no limit
+	 */
+	public long declaredBytes() {
+		HeapQuota.Limit shared = this.memory.quota();
+		return (shared != null) ? shared.bytesMax() : this.bytesMax;
+	}
+
+	/**
 	 * Returns the limit as etcd reports it.
 	 * @return bytes; the default if there is no limit
 	 */
 	public long reportedBytes() {
-		return (this.bytesMax == Long.MAX_VALUE) ? StoreOptions.QUOTA_BYTES_DEFAULT : this.bytesMax;
+		long declared = declaredBytes();
+		return (declared == Long.MAX_VALUE) ? StoreOptions.QUOTA_BYTES_DEFAULT : declared;
 	}
 
 	/** Returns the size that counts against the quota. */

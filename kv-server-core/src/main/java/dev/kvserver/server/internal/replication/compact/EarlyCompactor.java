@@ -178,8 +178,9 @@ public final class EarlyCompactor implements Agent {
 						+ "increase {}. If less is enough, lower 'kv.server.compaction.retention'",
 				(heap ? now.obsoleteHeapBytes(limit.holdsValues()) : now.obsoleteBytes()) >> 10,
 				(heap ? limit.bytesMax() : this.limits.quotaBytes()) >> 10,
-				heap ? "the store can use on the heap" : "the quota allows",
-				heap ? "the heap (-Xmx) or 'kv.server.memory'" : "'kv.server.store.quota'");
+				(heap && limit.source() == HeapQuota.Source.HEAP) ? "the store can use on the heap"
+						: "the quota allows",
+				heap ? limit.source().setting() : "'kv.server.store.quota'");
 	}
 
 	private void compact(long at) {

@@ -66,7 +66,7 @@ final class SpaceReporter {
 			KeyCost cost = KeyCost.of(keyLength, limit.holdsValues());
 			long rangeBytes = keys * cost.heapBytes() + (cost.storedInHeap() ? bytes : 0);
 			report.addLimitsBuilder()
-				.setResource(SpaceLimit.Resource.HEAP)
+				.setResource(resource(limit))
 				.setCapacityBytes(limit.bytesMax())
 				.setUsedBytes(
 						heap.bytes(limit) - (this.compactsEarly ? history.obsoleteHeapBytes(limit.holdsValues()) : 0))
@@ -102,6 +102,14 @@ final class SpaceReporter {
 			warn();
 		}
 		return report.build();
+	}
+
+	private static SpaceLimit.Resource resource(HeapQuota.Limit limit) {
+		return switch (limit.source()) {
+			case HEAP -> SpaceLimit.Resource.HEAP;
+			case QUOTA -> SpaceLimit.Resource.QUOTA;
+			case KEY_QUOTA -> SpaceLimit.Resource.KEY_QUOTA;
+		};
 	}
 
 	/** Returns the heap of the current keys, and of leases, users and watches. */

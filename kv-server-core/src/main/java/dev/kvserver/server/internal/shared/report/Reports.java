@@ -55,8 +55,7 @@ public final class Reports {
 	}
 
 	/** The size of the data. */
-	public record Space(long size, long inUse, long quota,
-			String limitedBy) implements dev.kvserver.server.report.KvServerStatus.Space {
+	public record Space(long size, long inUse, long quota) implements dev.kvserver.server.report.KvServerStatus.Space {
 
 	}
 

@@ -64,9 +64,6 @@ final class Compaction {
 	/** The highest revision that was scheduled during the active compaction, or -1. */
 	private long next = -1;
 
-	/** The revision below which history was discarded, so that it has no hash. */
-	private long discarded = Long.MIN_VALUE;
-
 	/** The first key of the next step. */
 	private byte[] position = {};
 
@@ -94,14 +91,6 @@ final class Compaction {
 	/** Continues a compaction that was interrupted by a stop of the server. */
 	void resume(long revision) {
 		this.active = revision;
-	}
-
-	/** Begins a removal that no reader is told of. No other one may be active. */
-	void discard(long revision) {
-		this.active = revision;
-		this.discarded = revision;
-		this.published = true;
-		skipHash();
 	}
 
 	void schedule(long revision, long previous, @Nullable Runnable whenDone) {
@@ -139,7 +128,7 @@ final class Compaction {
 			return;
 		}
 		this.published = true;
-		if (this.previous == NOT_HASHED || this.previous < this.discarded) {
+		if (this.previous == NOT_HASHED) {
 			skipHash();
 			return;
 		}

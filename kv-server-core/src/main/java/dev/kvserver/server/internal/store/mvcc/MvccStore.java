@@ -433,14 +433,6 @@ public final class MvccStore implements AutoCloseable {
 		compact(next, null);
 	}
 
-	/**
-	 * Lets {@link #compactSome} remove all history, but keeps the compact revision. Apply
-	 * thread; no compaction may be active.
-	 */
-	public void discardHistory() {
-		this.compaction.discard(this.revision);
-	}
-
 	/** Whether {@link #compactSome} has anything to do. Apply thread. */
 	public boolean isCompacting() {
 		return this.compaction.isReady();

@@ -9,6 +9,7 @@ import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,8 +18,8 @@ import org.slf4j.LoggerFactory;
  * all keys, data in memory, leases, users and watches. It includes the memory for
  * deleting all keys at once.
  * <p>
- * Servers that share their data can keep the values in different places. Then there is a
- * {@link Limit} for each kind of server, and the heap is full when either is reached.
+ * For a store in a database, the {@link Limit} is its quota and not the share of this
+ * server. The keys can have a second one, and the store is full when either is reached.
  * <p>
  * Where a limit is below the share of this server, what only this server holds takes the
  * difference first, and just the rest counts against the limit.
@@ -42,7 +43,7 @@ public final class HeapQuota {
 	/** Creates a limit of so many bytes. */
 	public HeapQuota(long bytesMax) {
 		this.shareBytes = bytesMax;
-		this.limits = List.of(new Limit(bytesMax, true, ""));
+		this.limits = List.of(new Limit(bytesMax, true, Source.HEAP));
 	}
 
 	/**
@@ -63,13 +64,19 @@ public final class HeapQuota {
 		this.local = bytes;
 	}
 
-	/** Replaces the limits, of which there must be at least one. */
+	/** Replaces the limits, of which there must be at least one. A quota is the first. */
 	public void limit(List<Limit> limits) {
 		this.limits = List.copyOf(limits);
 	}
 
 	public List<Limit> limits() {
 		return this.limits;
+	}
+
+	/** Returns the quota of a store in a database, {@code null} for any other store. */
+	public @Nullable Limit quota() {
+		Limit first = this.limits.get(0);
+		return (first.source() == Source.QUOTA) ? first : null;
 	}
 
 	/** Returns the limit of which the largest part is used. */
@@ -99,8 +106,13 @@ public final class HeapQuota {
 	 * @param holdsValues whether it keeps the values in its heap
 	 */
 	public long totalBytes(boolean holdsValues) {
-		Limit own = highest((limit) -> (limit.holdsValues() == holdsValues) ? 1 : 0);
-		return replicatedBytes(own) + this.local.getAsLong();
+		return replicatedBytes(holdsValues) + this.local.getAsLong();
+	}
+
+	/** Returns the approximate bytes that all servers have, with or without values. */
+	public long replicatedBytes(boolean withValues) {
+		Limit nearest = highest((limit) -> (limit.holdsValues() == withValues) ? 1 : 0);
+		return replicatedBytes(new Limit(nearest.bytesMax(), withValues, nearest.source()));
 	}
 
 	private long replicatedBytes(Limit limit) {
@@ -147,23 +159,49 @@ public final class HeapQuota {
 
 	private void log(boolean now, long used, Limit limit) {
 		if (now) {
-			logger.warn("Keys, leases and watches use {} MB of the heap, and the limit is {} MB. Writes that need "
-					+ "memory are rejected until keys are deleted and compacted, or the server gets more memory{}",
-					used >> 20, limit.bytesMax() >> 20, limit.limitedBy().isEmpty() ? "" : ". " + limit.limitedBy());
+			logger.warn(
+					"Keys, leases and watches use {} MB, and the limit is {} MB. Writes that need "
+							+ "memory are rejected until keys are deleted and compacted, or you raise {}",
+					used >> 20, limit.bytesMax() >> 20, limit.source().setting());
 		}
 		else {
-			logger.info("The heap has memory for further keys again. Writes are accepted");
+			logger.info("The store has room for further keys again. Writes are accepted");
 		}
 	}
 
 	/**
-	 * The heap that the data may take on one kind of server.
+	 * The heap that the data may take.
 	 *
 	 * @param bytesMax the limit in bytes
 	 * @param holdsValues whether the values count, or only their index
-	 * @param limitedBy describes the server whose heap keeps the limit low, or is empty
+	 * @param source what sets the limit
 	 */
-	public record Limit(long bytesMax, boolean holdsValues, String limitedBy) {
+	public record Limit(long bytesMax, boolean holdsValues, Source source) {
+	}
+
+	/** What sets a limit. */
+	public enum Source {
+
+		/** The memory of this server. */
+		HEAP("the heap (-Xmx) or 'kv.server.memory'"),
+
+		/** The quota of a store in a database. */
+		QUOTA("'kv.server.store.quota' (the command: --quota-backend-bytes)"),
+
+		/** The quota for the keys of such a store. */
+		KEY_QUOTA("'kv.server.store.jdbc.key-quota' (the command: --database-key-quota-bytes)");
+
+		private final String setting;
+
+		Source(String setting) {
+			this.setting = setting;
+		}
+
+		/** Returns what a user changes, for messages. */
+		public String setting() {
+			return this.setting;
+		}
+
 	}
 
 }

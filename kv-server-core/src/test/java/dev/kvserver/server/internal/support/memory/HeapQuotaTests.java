@@ -19,7 +19,7 @@ class HeapQuotaTests {
 	void watchesCountAgainstTheOwnShareAndKeysAgainstTheLimit() {
 		this.memory.count(this.keys::get);
 		this.memory.countLocal(this.watches::get);
-		this.memory.limit(List.of(new HeapQuota.Limit(40, true, "another server")));
+		this.memory.limit(List.of(new HeapQuota.Limit(40, true, HeapQuota.Source.QUOTA)));
 		this.keys.set(10);
 		this.watches.set(120);
 		assertThat(this.memory.isFull()).isFalse();
@@ -37,7 +37,8 @@ class HeapQuotaTests {
 	@Test
 	void serverReportsTheUseOfItsOwnKind() {
 		this.memory.countPerLimit((limit) -> limit.holdsValues() ? 900 : 30);
-		this.memory.limit(List.of(new HeapQuota.Limit(1000, true, ""), new HeapQuota.Limit(160, false, "")));
+		this.memory.limit(List.of(new HeapQuota.Limit(1000, true, HeapQuota.Source.QUOTA),
+				new HeapQuota.Limit(160, false, HeapQuota.Source.KEY_QUOTA)));
 		assertThat(this.memory.totalBytes(true)).isEqualTo(900);
 		assertThat(this.memory.totalBytes(false)).isEqualTo(30);
 	}

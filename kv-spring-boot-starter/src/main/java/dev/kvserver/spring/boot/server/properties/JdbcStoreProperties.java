@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.server.properties;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
+import org.springframework.util.unit.DataSize;
 
 /**
  * Properties of a store in a relational database.
@@ -53,6 +54,13 @@ public class JdbcStoreProperties {
 	 * anew at each start. Requires 'org.rocksdb:rocksdbjni'.
 	 */
 	private @Nullable String copyDir;
+
+	/**
+	 * Part of 'kv.server.store.quota' that the data can take without its values. An
+	 * instance with 'kv.server.store.jdbc.copy-dir' only needs heap for this part. The
+	 * store keeps the last value, at first the whole quota.
+	 */
+	private @Nullable DataSize keyQuota;
 
 	public @Nullable String getUrl() {
 		return this.url;
@@ -108,6 +116,14 @@ public class JdbcStoreProperties {
 
 	public void setCopyDir(@Nullable String copyDir) {
 		this.copyDir = StringUtils.hasText(copyDir) ? copyDir : null;
+	}
+
+	public @Nullable DataSize getKeyQuota() {
+		return this.keyQuota;
+	}
+
+	public void setKeyQuota(@Nullable DataSize keyQuota) {
+		this.keyQuota = keyQuota;
 	}
 
 	/** When the tables are created. */

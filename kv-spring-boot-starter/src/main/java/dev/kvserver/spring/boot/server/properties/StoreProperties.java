@@ -85,9 +85,11 @@ public class StoreProperties {
 
 	/**
 	 * Maximum size of the data (etcd: --quota-backend-bytes). When it is exceeded, writes
-	 * are refused and an alarm is raised. Unlimited when negative.
+	 * are refused and an alarm is raised. Defaults to 2GB, and is unlimited when
+	 * negative. A store in a database keeps its last quota, at first 44MB, and each
+	 * instance must be able to hold it.
 	 */
-	private DataSize quota = DataSize.ofGigabytes(2);
+	private @Nullable DataSize quota;
 
 	/**
 	 * When to sync writes to disk (etcd: --unsafe-no-fsync). A power failure can lose the
@@ -180,11 +182,11 @@ public class StoreProperties {
 		this.blockCacheSize = blockCacheSize;
 	}
 
-	public DataSize getQuota() {
+	public @Nullable DataSize getQuota() {
 		return this.quota;
 	}
 
-	public void setQuota(DataSize quota) {
+	public void setQuota(@Nullable DataSize quota) {
 		this.quota = quota;
 	}
 
@@ -231,6 +233,8 @@ public class StoreProperties {
 			.set("wal-dir", this.walDir, (options, path) -> options.walDirectory(Path.of(path)))
 			.set("jdbc.copy-dir", (database != null) ? this.jdbc.getCopyDir() : null,
 					(options, path) -> options.copyDirectory(Path.of(path)))
+			.set("jdbc.key-quota", (database != null) ? this.jdbc.getKeyQuota() : null,
+					(options, size) -> options.keyQuotaBytes(size.toBytes()))
 			.set("restore-from", this.restoreFrom, (options, path) -> options.restore(RestoreOptions.of(Path.of(path))))
 			.set("restore-bump-revision", this.restoreBumpRevision, this::bumpRevision)
 			.get()

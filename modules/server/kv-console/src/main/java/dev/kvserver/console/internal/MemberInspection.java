@@ -148,7 +148,8 @@ final class MemberInspection {
 	private Resources resources(KvServerStatus status) {
 		KvServerStatus.Space space = status.space();
 		Runtime runtime = Runtime.getRuntime();
-		HeapQuota.Limit limit = this.engine.heap().fullest();
+		// The quota for the keys, if there is one. The other gauge shows the whole quota.
+		HeapQuota.Limit limit = this.engine.heap().highest((each) -> each.holdsValues() ? 0 : 1);
 		return Resources.newBuilder()
 			.setDatabaseBytes(space.size())
 			.setInUseBytes(space.inUse())

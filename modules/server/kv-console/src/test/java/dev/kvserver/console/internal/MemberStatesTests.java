@@ -71,7 +71,7 @@ class MemberStatesTests {
 			.map((id) -> Member.newBuilder().setID(id).setIsLearner(id == 4).build())
 			.toList();
 		return new Reports.KvServerStatus("m1", "3.7.0", 7, 1, leaderId, 1, 0, 1, 1, 1, 0, 0, members, lags, responding,
-				List.of(), new Reports.Space(0, 0, 0, ""), WatchStats.NONE, 0);
+				List.of(), new Reports.Space(0, 0, 0), WatchStats.NONE, 0);
 	}
 
 	private static MemberStatus polled(long id, boolean healthy, long appliedIndex) {

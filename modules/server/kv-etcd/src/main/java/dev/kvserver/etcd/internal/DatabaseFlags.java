@@ -43,6 +43,9 @@ final class DatabaseFlags {
 			}
 		}
 		if (isUsed(values)) {
+			if (values.number(EtcdFlag.QUOTA_BACKEND_BYTES) < 0) {
+				throw new FlagException("--quota-backend-bytes cannot be negative with --database-url");
+			}
 			values.put(EtcdFlag.LISTEN_PEER_URLS, List.of());
 		}
 	}
@@ -61,7 +64,10 @@ final class DatabaseFlags {
 	/** Returns the place of the data, without connecting. */
 	static StoreOptions.Builder store(FlagValues values) throws FlagException {
 		String copy = values.text(EtcdFlag.DATABASE_COPY_DIR);
-		return StoreOptions.builder().database(database(values)).copyDirectory(copy.isEmpty() ? null : Path.of(copy));
+		return StoreOptions.builder()
+			.database(database(values))
+			.copyDirectory(copy.isEmpty() ? null : Path.of(copy))
+			.keyQuotaBytes(values.number(EtcdFlag.DATABASE_KEY_QUOTA_BYTES));
 	}
 
 	/**

@@ -66,9 +66,11 @@ class DatabaseFlagsTests {
 		FlagValues values = new FlagValues();
 		values.set(EtcdFlag.DATABASE_URL, URL);
 		values.set(EtcdFlag.DATABASE_COPY_DIR, "copy");
+		values.set(EtcdFlag.DATABASE_KEY_QUOTA_BYTES, "1000");
 		DatabaseFlags.check(values);
 		KvServerOptions options = ServerOptions.of(values, null, null);
 		assertThat(options.store().copyDirectory()).isEqualTo(Path.of("copy"));
+		assertThat(options.store().keyQuotaBytes()).isEqualTo(1000);
 		assertThat(options.compactionPolicy()).isEqualTo(new CompactionPolicy.Periodic(Duration.ofMinutes(5)));
 		values.set(EtcdFlag.AUTO_COMPACTION_RETENTION, "0");
 		assertThat(ServerOptions.of(values, null, null).compactionPolicy()).isEqualTo(new CompactionPolicy.None());
@@ -80,6 +82,7 @@ class DatabaseFlagsTests {
 			--database-copy-dir=a | --database-copy-dir requires --database-url
 			+ --data-dir=a | cannot be combined with --data-dir, since all data is in the database
 			+ --initial-cluster=a=http://a:1,b=http://b:1 | cannot be combined with --initial-cluster, since
+			+ --quota-backend-bytes=-1 | --quota-backend-bytes cannot be negative
 			+ --autopilot | cannot be combined with --autopilot, since
 			+ --listen-peer-urls=http://localhost:2380 | cannot be combined with --listen-peer-urls, since
 			+ --backup-location=file:a | cannot be combined with --backup-location, since the backups of the database

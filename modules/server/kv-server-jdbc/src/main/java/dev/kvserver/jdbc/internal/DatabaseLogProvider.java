@@ -122,7 +122,7 @@ final class DatabaseLogProvider implements LogProvider {
 		logMinRevision(revision, this.database.minRevision());
 		// The engine closes the consensus first, so this sees the last row.
 		context.closer().add(() -> this.losses.remember(consensus.position(), history(parts)));
-		return new OpenedLog(parts, consensus, new InstanceTasks(consensus), SpaceAuthority.NOBODY);
+		return new OpenedLog(parts, consensus, new InstanceTasks(consensus), SpaceAuthority.SERVER);
 	}
 
 	private static EpochHistory history(ConsensusParts parts) {

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
-import dev.kvserver.jdbc.internal.log.HeapCapacity;
+import dev.kvserver.jdbc.internal.log.QuotaCheck;
 import dev.kvserver.jdbc.internal.log.ReplacedSnapshotException;
 import dev.kvserver.jdbc.internal.sql.DatabaseConnection;
 import dev.kvserver.jdbc.internal.sql.LogPosition;
@@ -14,6 +14,8 @@ import dev.kvserver.jdbc.internal.sql.LogTable;
 import dev.kvserver.jdbc.internal.sql.SnapshotTable;
 import dev.kvserver.jdbc.internal.sql.StoreTable;
 import dev.kvserver.proto.databasepb.Batch;
+import dev.kvserver.proto.databasepb.LogCheckpoint;
+import dev.kvserver.proto.databasepb.Quota;
 import dev.kvserver.proto.databasepb.SnapshotHeader;
 import dev.kvserver.proto.databasepb.SnapshotPart;
 import dev.kvserver.server.failure.RestoreException;
@@ -96,6 +98,8 @@ final class StoreLoader {
 
 	private void writeFirstSnapshot(@Nullable RestoreOptions restore, Storage storage, LogPosition position)
 			throws SQLException {
+		QuotaCheck check = new QuotaCheck(this.options);
+		Quota quota = check.requireFirstQuota();
 		try (WriteBatch level = storage.newBatch()) {
 			if (restore != null) {
 				restore(restore, storage);
@@ -106,12 +110,12 @@ final class StoreLoader {
 			}
 		}
 		try (Storage.Pinned content = storage.pin()) {
-			HeapCapacity capacity = HeapCapacity.of(this.options);
-			SnapshotHeader header = SnapshotContent.measure(content, capacity)
+			SnapshotHeader header = SnapshotContent.measure(content, check)
+				.setCheckpoint(LogCheckpoint.newBuilder().setQuota(quota))
 				.setFormatLevel(FormatLevel.read(storage))
 				.setWriter(this.build.version())
 				.build();
-			capacity.requireRestored(header);
+			QuotaCheck.requireRestored(header);
 			new SnapshotTable(this.connection).write(content, position, header);
 		}
 	}
@@ -145,18 +149,15 @@ final class StoreLoader {
 	void load(SnapshotTable.Snapshot snapshot, Storage target) throws SQLException {
 		SnapshotTable table = new SnapshotTable(this.connection);
 		SnapshotHeader header = snapshot.header();
-		HeapCapacity capacity = HeapCapacity.of(this.options);
-		capacity.requireSnapshot(header, 0);
-		SnapshotContent content = new SnapshotContent(target, capacity.holdsHistory(header));
-		for (int part = header.getParts(); part > 0; part--) {
+		new QuotaCheck(this.options).requireSnapshot(header);
+		for (int part = 1; part <= header.getParts(); part++) {
 			SnapshotPart entries = table.read(snapshot, part);
 			if (entries == null) {
 				SnapshotTable.Snapshot newer = table.newest();
 				throw (newer != null && newer.id() != snapshot.id()) ? new ReplacedSnapshotException()
 						: table.damage(snapshot.position(), part, "is missing");
 			}
-			content.add(entries);
-			capacity.requireSnapshot(header, content.heapBytes());
+			SnapshotContent.add(entries, target);
 		}
 	}
 

@@ -34,7 +34,7 @@ final class PatroniPair implements AutoCloseable {
 	CommandProcess newInstance(int instance) {
 		String url = "jdbc:postgresql://127.0.0.1:%d,127.0.0.1:%d/shop?targetServerType=primary"
 			.formatted(primary().port(), standby().port());
-		return new CommandProcess(this.network + (instance + 1), ProxiedPostgres.flags(url));
+		return ProxiedPostgres.withQuotaOfEtcd(this.network + (instance + 1), ProxiedPostgres.flags(url));
 	}
 
 	void startDatabase() {

@@ -56,8 +56,14 @@ public final class ProxiedPostgres implements AutoCloseable {
 			// The checks read the whole history.
 			flags.addAll(List.of("--database-copy-dir=copy", "--auto-compaction-retention=0"));
 		}
-		// With less heap, a watcher catches up in smaller steps than on etcd.
-		return new CommandProcess(this.network + (instance + 1), flags).withHeap("2g");
+		return withQuotaOfEtcd(this.network + (instance + 1), flags);
+	}
+
+	/** The status shows the quota, and the checks keep the whole history. */
+	static CommandProcess withQuotaOfEtcd(String host, List<String> flags) {
+		List<String> all = new ArrayList<>(flags);
+		all.add("--quota-backend-bytes=" + (2L << 30));
+		return new CommandProcess(host, all).withHeap("6g");
 	}
 
 	/** Returns the flags for a database of the tests. */

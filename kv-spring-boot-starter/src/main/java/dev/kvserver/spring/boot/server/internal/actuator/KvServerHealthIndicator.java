@@ -91,9 +91,6 @@ public final class KvServerHealthIndicator extends AbstractHealthIndicator {
 		builder.withDetail("leader", leader(status.leaderId()))
 			.withDetail("revision", status.revision())
 			.withDetail("dbSize", status.space().size());
-		if (!status.space().limitedBy().isEmpty()) {
-			builder.withDetail("limitedBy", status.space().limitedBy());
-		}
 		if (status.leaderId() == 0) {
 			builder.down();
 		}

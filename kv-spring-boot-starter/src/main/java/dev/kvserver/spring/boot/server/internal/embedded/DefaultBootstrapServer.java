@@ -169,7 +169,13 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	private static KvServerOptions restoringIntoMemory(KvServerOptions options) {
 		RestoreOptions snapshot = Objects.requireNonNull(options.store().restore());
 		RestoreOptions restore = snapshot.toBuilder().backup(snapshot.from().toString()).build();
-		StoreOptions store = options.store().toBuilder().database(null).copyDirectory(null).restore(restore).build();
+		StoreOptions store = options.store()
+			.toBuilder()
+			.database(null)
+			.copyDirectory(null)
+			.keyQuotaBytes(0)
+			.restore(restore)
+			.build();
 		return options.toBuilder().store(store).build();
 	}
 
@@ -312,12 +318,24 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 					"Set 'kv.server.store.jdbc.copy-dir' beside 'spring.config.import' or in an environment variable. "
 							+ "The files of profiles and a StoreOptions bean come too late.");
 		}
+		// Each start would change the quota of all instances for a moment.
+		if (ofContext != null && (isOverridden(this.declared.quotaBytes(), next.store().quotaBytes())
+				|| isOverridden(this.declared.keyQuotaBytes(), next.store().keyQuotaBytes()))) {
+			throw new InvalidPropertiesException(
+					"The quota has changed after the KV server was opened to import configuration.",
+					"Set 'kv.server.store.quota' and 'kv.server.store.jdbc.key-quota' in one place only, or in "
+							+ "environment variables. The files of profiles and a StoreOptions bean come too late.");
+		}
 		if (!Objects.equals(this.declared.backup(), next.store().backup())) {
 			throw new InvalidPropertiesException(
 					"The settings of the backups have changed after the KV server was opened to import configuration.",
 					"Set 'kv.backup.*' beside 'spring.config.import' or in environment variables. "
 							+ "The files of profiles and customizers come too late.");
 		}
+	}
+
+	private static boolean isOverridden(long earlyBytes, long finalBytes) {
+		return earlyBytes != 0 && earlyBytes != finalBytes;
 	}
 
 	private static @Nullable Path directory(StoreOptions store) {

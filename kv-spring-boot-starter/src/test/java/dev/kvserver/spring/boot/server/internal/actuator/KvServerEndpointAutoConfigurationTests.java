@@ -286,7 +286,7 @@ class KvServerEndpointAutoConfigurationTests {
 	}
 
 	private static KvServerStatus.Space space(long size) {
-		return new Reports.Space(size, size, 10_000, "");
+		return new Reports.Space(size, size, 10_000);
 	}
 
 }

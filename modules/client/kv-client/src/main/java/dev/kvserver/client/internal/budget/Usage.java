@@ -109,12 +109,14 @@ record Usage(List<SpaceLimit> resources, long keys, ToLongFunction<SpaceLimit> l
 		if (resource.getResource() == SpaceLimit.Resource.DISK) {
 			return "The server's disk is nearly full. Delete keys and compact the history, or enlarge the disk";
 		}
-		String enlarge = (resource.getResource() == SpaceLimit.Resource.HEAP)
-				? "the server's heap (-Xmx) or 'kv.server.memory'"
-				: "'kv.server.store.quota' (etcd: --quota-backend-bytes)";
+		String enlarge = switch (resource.getResource()) {
+			case HEAP -> "the server's heap (-Xmx) or 'kv.server.memory'";
+			case KEY_QUOTA -> "'kv.server.store.jdbc.key-quota' (the command: --database-key-quota-bytes)";
+			default -> "'kv.server.store.quota' (etcd: --quota-backend-bytes)";
+		};
 		String own = "They take %d KB of the store's %s, and their budget is %d KB. ".formatted(
-				resource.getRangeBytes() >> 10, resource.getResource().name().toLowerCase(Locale.ROOT),
-				limitBytes(resource) >> 10);
+				resource.getRangeBytes() >> 10,
+				resource.getResource().name().toLowerCase(Locale.ROOT).replace('_', ' '), limitBytes(resource) >> 10);
 		if (kind == BudgetKind.QUEUES) {
 			own += "Its last quarter is kept for the workers. ";
 		}

@@ -63,7 +63,8 @@ public enum EtcdFlag {
 	MAX_WALS(MEMBER, UINT, "5", "Maximum number of log files to keep; 0 for no limit."),
 	MEMORY_MLOCK(MEMBER, BOOLEAN, "false", "Whether to lock the database in memory."),
 	QUOTA_BACKEND_BYTES(MEMBER, INT64, "0",
-			"Size of the data in bytes above which writes are rejected; 0 for 2 GiB, negative for no limit."),
+			"Size of the data in bytes above which writes are rejected; 0 for 2 GiB, negative for no limit. "
+					+ "On a database, 0 keeps the last quota, at first 44 MiB."),
 	BACKEND_BBOLT_FREELIST_TYPE(MEMBER, TEXT, "", "Representation of free pages: array or map."),
 	BACKEND_BATCH_INTERVAL(MEMBER, DURATION, "0s", "Maximum time between commits of the database."),
 	BACKEND_BATCH_LIMIT(MEMBER, INT, "0", "Maximum number of writes between commits of the database."),
@@ -203,6 +204,9 @@ public enum EtcdFlag {
 			"Revision to which a lower one is raised, after the database was restored while no instance ran."),
 	DATABASE_COPY_DIR(OWN, TEXT, "",
 			"Directory for a disposable copy of the values, which then take no heap. It must have no other files."),
+
+	DATABASE_KEY_QUOTA_BYTES(OWN, UINT64, "0",
+			"Part of the quota for the data without its values, which a copy leaves in the heap; 0 keeps the last."),
 
 	RESTORE_FROM(OWN, TEXT, "", "With --autopilot or --database-url, a snapshot to restore if there is no data."),
 

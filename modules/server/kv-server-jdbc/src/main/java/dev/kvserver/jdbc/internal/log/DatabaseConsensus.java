@@ -27,7 +27,6 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.rpc.RequestStep;
-import dev.kvserver.server.internal.shared.failure.DatabaseStoreException;
 import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
@@ -101,15 +100,13 @@ public final class DatabaseConsensus implements Consensus {
 
 	private static Instance describe(ConsensusParts parts) {
 		KvServerOptions options = parts.options();
-		return Instance.newBuilder()
+		return QuotaCheck.describe(options)
 			.setMember(Member.newBuilder()
 				.setID(parts.data().memberId())
 				.setName(options.name())
 				.addAllClientURLs(options.advertisedUrls()))
 			.setBuild(parts.state().format().build().encode())
 			.setVersion(options.version())
-			.setCapacityBytes(HeapCapacity.of(options).bytes())
-			.setHasCopy(HeapCapacity.of(options).hasCopy())
 			.build();
 	}
 
@@ -124,12 +121,6 @@ public final class DatabaseConsensus implements Consensus {
 	 */
 	public void join(long minRevision) throws SQLException {
 		this.loop.join(minRevision);
-		if (this.follower.size().lacksHistory()) {
-			throw new DatabaseStoreException(
-					"This instance has no room for the history of the store, which could not be "
-							+ "compacted. Check 'etcdctl alarm list', or increase the heap (-Xmx)",
-					null);
-		}
 	}
 
 	@Override

@@ -11,7 +11,6 @@ import dev.kvserver.jdbc.internal.sql.SnapshotTable;
 import dev.kvserver.proto.databasepb.Batch;
 import dev.kvserver.proto.databasepb.Instance;
 import dev.kvserver.proto.databasepb.SnapshotHeader;
-import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
 import dev.kvserver.server.failure.StorageException;
@@ -41,7 +40,7 @@ final class LogFollower {
 
 	private final LeaseQuestions questions;
 
-	private final StoreSize size;
+	private final StoreQuota quota;
 
 	private final List<LogEntry> entries = new ArrayList<>();
 
@@ -49,7 +48,7 @@ final class LogFollower {
 
 	private volatile LogPosition position;
 
-	/** The instances that the members and the limit of the heap were last set for. */
+	/** The instances that the members and the quota were last set for. */
 	private @Nullable Map<Long, Instance> listed;
 
 	/** Whether other instances have written since the last row of this one. */
@@ -65,11 +64,11 @@ final class LogFollower {
 		this.position = loaded.position();
 		this.pending = pending;
 		this.questions = questions;
-		this.size = new StoreSize(parts, loaded.header(), log.instances());
+		this.quota = new StoreQuota(parts, log, loaded.position().seq());
 	}
 
-	StoreSize size() {
-		return this.size;
+	StoreQuota quota() {
+		return this.quota;
 	}
 
 	LogState log() {
@@ -97,11 +96,7 @@ final class LogFollower {
 						"The data is intact. Upgrade this instance.");
 			}
 			Batch counting = this.log.accept(row.position().seq(), row.batch());
-			if (row.batch().getCompactRevision() != 0) {
-				compactAt(row.batch().getCompactRevision());
-			}
-			this.size.report(row.batch());
-			changed |= updateMembers();
+			changed |= updateMembers(row.position().seq());
 			boolean written = take(counting);
 			changed |= written;
 			this.unconfirmed |= written;
@@ -114,17 +109,8 @@ final class LogFollower {
 		}
 		flush();
 		this.consistent = true;
-		this.size.applied();
+		this.quota.applied(this.position.seq());
 		return changed;
-	}
-
-	/** Frees the memory at once, since the size of the store is about to fall. */
-	private void compactAt(long revision) {
-		add(InternalRaftRequest.newBuilder()
-			.setCompaction(CompactionRequest.newBuilder().setRevision(revision))
-			.build(), false);
-		flush();
-		this.parts.apply().removeCompacted();
 	}
 
 	private boolean take(Batch row) {
@@ -211,9 +197,9 @@ final class LogFollower {
 		this.renewals.clear();
 	}
 
-	/** Shows the instances as members, and adapts the size of the store. */
+	/** Shows the instances as members, and follows the quota. */
 	@SuppressWarnings("ReferenceEquality") // each change replaces the map
-	private boolean updateMembers() {
+	private boolean updateMembers(long row) {
 		Map<Long, Instance> instances = this.log.instances();
 		if (instances == this.listed) {
 			return false;
@@ -221,7 +207,7 @@ final class LogFollower {
 		this.listed = instances;
 		this.parts.state().membership().replace(instances.values().stream().map(Instance::getMember).toList());
 		flush();
-		this.size.list(instances);
+		this.quota.update(row);
 		return true;
 	}
 
@@ -242,7 +228,7 @@ final class LogFollower {
 		}
 		FormatLevel format = this.parts.state().format();
 		return new PinnedLog(this.parts.data().storage().pin(), this.position,
-				this.size.beginSnapshot()
+				this.quota.beginSnapshot()
 					.setFormatLevel(format.active())
 					.setWriter(format.build().version())
 					.setCheckpoint(this.log.checkpoint())

@@ -12,6 +12,7 @@ import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.databasepb.Batch;
 import dev.kvserver.proto.databasepb.Instance;
 import dev.kvserver.proto.databasepb.LogCheckpoint;
+import dev.kvserver.proto.databasepb.Quota;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 
 import static java.util.Objects.requireNonNull;
@@ -30,6 +31,7 @@ import static java.util.Objects.requireNonNull;
  * <li>A decision about a lease does not count if the lease was renewed since the previous
  * row of the leader, which may not have known of that.
  * <li>The format level only rises if every listed instance wants that.
+ * <li>An instance only joins if it can hold the quota, which follows {@link Quotas}.
  * </ul>
  * Uses neither a clock nor random numbers. Only {@link #instances()} is thread-safe.
  */
@@ -56,7 +58,10 @@ final class LogState {
 
 	private long serverSince;
 
+	private Quota quota;
+
 	LogState(LogCheckpoint checkpoint) {
+		this.quota = Quotas.with(Quotas.DEFAULT, checkpoint.getQuota());
 		this.server = checkpoint.getServer();
 		this.serverSince = checkpoint.getServerSince();
 		this.term = checkpoint.getTerm();
@@ -75,7 +80,12 @@ final class LogState {
 			.addAllRenewed(this.renewed)
 			.setServer(this.server)
 			.setServerSince(this.serverSince)
+			.setQuota(this.quota)
 			.build();
+	}
+
+	Quota quota() {
+		return this.quota;
 	}
 
 	long term() {
@@ -116,7 +126,7 @@ final class LogState {
 			.setMinRevision(row.getMinRevision());
 		// A writer that has seen a later row follows a history that the database has
 		// lost.
-		if (row.getSeen() >= seq || ((previous != null) ? row.getSeen() < previous : !row.hasJoin())) {
+		if (row.getSeen() >= seq || ((previous != null) ? row.getSeen() < previous : !mayJoin(row))) {
 			return counting.build();
 		}
 		this.lastRows.put(writer, seq);
@@ -138,7 +148,14 @@ final class LogState {
 		if (previous != null) {
 			acceptRequests(row, counting);
 		}
+		if (row.hasJoin() || row.getLeaveCount() > 0) {
+			this.quota = Quotas.next(this.quota, this.instances.values());
+		}
 		return counting.build();
+	}
+
+	private boolean mayJoin(Batch row) {
+		return row.hasJoin() && Quotas.admits(this.quota, row.getJoin());
 	}
 
 	private void acceptRequests(Batch row, Batch.Builder counting) {

@@ -124,17 +124,15 @@ final class SnapshotWriter implements Agent {
 		}
 	}
 
-	/** Whether the log has outgrown a snapshot, or most of its data was deleted. */
+	/** Whether the log has outgrown a snapshot, or the data or the quota has shrunk. */
 	private boolean isDue(SnapshotTable.Snapshot newest) {
 		LogPosition from = newest.position();
 		LogPosition to = this.follower.position();
 		long logBytes = to.totalBytes() - from.totalBytes() + (to.seq() - from.seq()) * ROW_BYTES;
-		long dataBytes = this.follower.size().snapshotBytes();
+		long dataBytes = this.follower.quota().snapshotBytes();
 		long savedBytes = newest.header().getSizeBytes();
-		// A start can leave out history, but not keys that it sees deleted later.
-		long peakBytes = Math.max(newest.header().getDataBytes(), this.follower.size().peakBytes());
 		return logBytes > Math.max(LOG_BYTES_MIN, savedBytes) || savedBytes > LOG_BYTES_MIN + 2 * dataBytes
-				|| peakBytes > LOG_BYTES_MIN + 2 * this.follower.size().dataBytes(false);
+				|| this.follower.quota().hasShrunkSince(from.seq());
 	}
 
 	@Override

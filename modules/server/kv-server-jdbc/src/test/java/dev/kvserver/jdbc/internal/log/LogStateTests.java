@@ -40,6 +40,7 @@ class LogStateTests {
 		return Instance.newBuilder()
 			.setMember(Member.newBuilder().setID(id))
 			.setBuild(new Build("test", 1, level, level).encode())
+			.setCapacityBytes(100 << 20)
 			.build();
 	}
 
@@ -127,6 +128,47 @@ class LogStateTests {
 			.containsExactly(InternalRaftRequest.newBuilder().setNoOp(true).build());
 		append(row(3).addLeave(3));
 		assertThat(append(row(1).addDecisions(rise)).getDecisionsList()).containsExactly(rise);
+	}
+
+	@Test
+	void instanceDoesNotJoinIfARiseOfTheQuotaHasOvertakenIt() {
+		Batch.Builder late = join(3, 50, 0);
+		append(join(4, 100, 80));
+
+		append(late);
+
+		assertThat(this.log.instances()).containsOnlyKeys(1L, 2L, 4L);
+		assertThat(this.log.quota().getBytes()).isEqualTo(80 << 20);
+	}
+
+	@Test
+	void quotaDoesNotRiseAboveAnInstanceThatHasJustJoined() {
+		Batch.Builder late = join(4, 100, 80);
+		append(join(3, 50, 0));
+
+		append(late);
+
+		assertThat(this.log.quota()).isEqualTo(Quotas.DEFAULT);
+		append(row(1).addLeave(3));
+		assertThat(this.log.quota().getBytes()).isEqualTo(80 << 20);
+	}
+
+	@Test
+	void lowestSettingAppliesInAnyOrderAndOutlastsItsInstance() {
+		append(join(3, 100, 80));
+		append(join(4, 100, 60));
+		append(join(5, 100, 80));
+		assertThat(this.log.quota().getBytes()).isEqualTo(60 << 20);
+
+		append(row(1).addLeave(4).addLeave(3).addLeave(5));
+
+		assertThat(new LogState(this.log.checkpoint()).quota().getBytes()).isEqualTo(60 << 20);
+	}
+
+	private Batch.Builder join(long id, long capacityMegabytes, long quotaMegabytes) {
+		return row(id).setJoin(instance(id, 2).toBuilder()
+			.setCapacityBytes(capacityMegabytes << 20)
+			.setSetting(Quotas.of(quotaMegabytes << 20, 0)));
 	}
 
 	@Test

@@ -216,6 +216,16 @@ class SharedDatabaseTests {
 	}
 
 	@Test
+	void importRefusesAQuotaThatAProfileOverrides(@TempDir Path directory) throws IOException {
+		Files.writeString(directory.resolve("application.properties"),
+				"kv.server.store.quota=20MB\nspring.config.import=kv:");
+		Files.writeString(directory.resolve("application-prod.properties"), "kv.server.store.quota=30MB");
+		assertThatException().isThrownBy(
+				() -> start("spring.profiles.active=prod", "spring.config.additional-location=" + directory.toUri()))
+			.withStackTraceContaining("The quota has changed after");
+	}
+
+	@Test
 	void allReplicasCanRestoreTheSameSnapshot(@TempDir Path directory) throws IOException {
 		Path snapshot = directory.resolve("snapshot.db");
 		try (KvServer source = KvServer.open(KvServerOptions.builder().build());

@@ -11,11 +11,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -34,7 +31,7 @@ import org.springframework.session.SessionRepository;
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A web instance, and the same application as a job in a JVM with a small heap. */
+/** A web instance, and the same application as a job in a JVM with another heap. */
 @Tag("database")
 class SmallJobTests {
 
@@ -49,13 +46,8 @@ class SmallJobTests {
 			"--spring.datasource.url=" + postgres.url(postgres.createDatabase()),
 			"--spring.datasource.username=" + Postgres.USER, "--spring.datasource.password=" + Postgres.PASSWORD);
 
-	/** Has the memory of a server in a heap of 1 GB. */
 	@AutoClose
-	private final ConfigurableApplicationContext web = SpringApplication.run(Shop.class, Stream
-		.concat(this.settings.stream(),
-				Stream.of("--spring.main.web-application-type=servlet", "--kv.server.memory=512MB",
-						"--spring.security.user.password=pw", "--management.endpoint.health.show-details=always"))
-		.toArray(String[]::new));
+	private final ConfigurableApplicationContext web = startWeb();
 
 	private final List<Process> jobs = new ArrayList<>();
 
@@ -65,35 +57,44 @@ class SmallJobTests {
 	}
 
 	@Test
-	void guestsKeepTheirSessionsAndBothRemediesWork(@TempDir Path logs) throws Exception {
-		SessionRepository<?> sessions = this.web.getBean(SessionRepository.class);
-		List<String> guests = Stream.generate(() -> addGuest(sessions)).limit(1_000).toList();
-
+	void smallJobIsRefusedAndEachRemedyWorks(@TempDir Path logs) throws Exception {
 		String refusal = runJob(logs, SMALL);
-		assertThat(refusal).contains("APPLICATION FAILED TO START", "too small").doesNotContain(DONE);
+		assertThat(refusal).contains("APPLICATION FAILED TO START", "too small", "quota of 44 MB").doesNotContain(DONE);
 
 		assertThat(runJob(logs, SMALL, "--kv.server.mode=external",
 				"--kv.client.endpoints=127.0.0.1:" + this.web.getBean(KvServer.class).port()))
 			.contains(DONE);
 		assertThat(this.web.getBean(KvClient.class).get("report")).isNotNull();
-		assertThat(get("/actuator/health/kv").body()).contains("\"instances\":1").doesNotContain("limitedBy");
+		assertThat(get("/actuator/health/kv").body()).contains("\"instances\":1");
 
-		Gauge budget = this.web.getBean(MeterRegistry.class).get("kv.budget.limit").tag("feature", "sessions").gauge();
-		double before = budget.value();
-		assertThat(runJob(logs, refusal.replaceFirst("(?s).*Start it with (-Xmx\\d+m).*", "$1"))).contains(DONE);
-		await("a smaller budget").until(() -> get("/visits").statusCode() == 200 && budget.value() < before * 3 / 4);
-		assertThat(get("/actuator/health/kv").body()).contains("\"UP\"", "\"limitedBy\":\"job (member ");
-		assertThat(guests).allMatch((id) -> sessions.findById(id) != null);
+		assertThat(runJob(logs, refusal.replaceFirst("(?s).*start it with (-Xmx\\d+m).*", "$1"))).contains(DONE);
+		assertThat(
+				runJob(logs, SMALL, refusal.replaceFirst("(?s).*to at most (\\d+MB).*", "--kv.server.store.quota=$1")))
+			.contains(DONE);
+		await("a lower quota").until(() -> this.web.getBean(KvServer.class).status().space().quota() < 24 << 20);
 	}
 
 	@Test
-	void jobStartsAloneOnAHistoryThatWouldFillItsHeap(@TempDir Path logs) throws Exception {
-		String value = "x".repeat(1 << 18);
-		IntStream.range(0, 400).forEach((i) -> this.web.getBean(KvClient.class).put("changing", value));
-		assertThat(this.web.getBean(KvServer.class).status().space().size()).isGreaterThan(100 << 20);
+	void applicationStartsAgainAfterALargeJobHasRunAlone(@TempDir Path logs) throws Exception {
+		SessionRepository<?> sessions = this.web.getBean(SessionRepository.class);
+		List<String> guests = Stream.generate(() -> addGuest(sessions)).limit(600).toList();
 		this.web.close();
 
-		assertThat(runJob(logs, SMALL)).contains(DONE);
+		assertThat(runJob(logs, "-Xmx1g")).contains(DONE);
+
+		try (ConfigurableApplicationContext again = startWeb()) {
+			SessionRepository<?> loaded = again.getBean(SessionRepository.class);
+			assertThat(guests).allMatch((id) -> loaded.findById(id) != null);
+		}
+	}
+
+	/** Starts an instance with the memory of a server in a heap of 256 MB. */
+	private ConfigurableApplicationContext startWeb() {
+		return SpringApplication.run(Shop.class, Stream
+			.concat(this.settings.stream(),
+					Stream.of("--spring.main.web-application-type=servlet", "--kv.server.memory=128MB",
+							"--spring.security.user.password=pw", "--management.endpoint.health.show-details=always"))
+			.toArray(String[]::new));
 	}
 
 	private static <S extends Session> String addGuest(SessionRepository<S> sessions) {

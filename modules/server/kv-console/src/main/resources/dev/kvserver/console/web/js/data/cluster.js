@@ -13,8 +13,9 @@ const ALARMS = {
 
 /** @type {Record<string, string>} */
 const ALARMS_WITH_DATABASE = {
-	NOSPACE: 'The quota or the heap of an instance is full, so only reads and deletions are accepted. Delete keys and '
-		+ 'compact, or raise the limit in all instances. The alarm then ends by itself.',
+	NOSPACE: 'The quota is reached, so only reads and deletions are accepted. Delete keys and compact, or raise '
+		+ 'kv.server.store.quota (--quota-backend-bytes) in all instances. If only the heap of the store is full, '
+		+ 'raise kv.server.store.jdbc.key-quota (--database-key-quota-bytes). The alarm then ends by itself.',
 	CORRUPT: 'An instance was reported to have other data, so reads and writes are refused. Restart it, which loads '
 		+ 'the data from the database, and then disarm the alarm.',
 };

@@ -1,0 +1,133 @@
+package dev.kvserver.jdbc.internal.log;
+
+import java.util.function.LongUnaryOperator;
+
+import dev.kvserver.proto.databasepb.Instance;
+import dev.kvserver.proto.databasepb.Quota;
+import dev.kvserver.proto.databasepb.SnapshotHeader;
+import dev.kvserver.server.internal.shared.failure.DatabaseStoreException;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
+import dev.kvserver.server.internal.support.memory.HeapQuota.Source;
+import dev.kvserver.server.options.KvServerOptions;
+
+/**
+ * Fails the start of an instance whose heap is too small, with a
+ * {@link DatabaseStoreException} that names the remedies. Immutable.
+ */
+public final class QuotaCheck {
+
+	private final KvServerOptions options;
+
+	private final Instance self;
+
+	public QuotaCheck(KvServerOptions options) {
+		this.options = options;
+		this.self = describe(options).build();
+	}
+
+	/** Begins the description of an instance with its memory and its setting. */
+	static Instance.Builder describe(KvServerOptions options) {
+		return Instance.newBuilder()
+			.setCapacityBytes(capacityBytes(options))
+			.setHasCopy(options.store().copyDirectory() != null)
+			.setSetting(Quotas.of(options.store().quotaBytes(), options.store().keyQuotaBytes()));
+	}
+
+	private static long capacityBytes(KvServerOptions options) {
+		return MemoryPlan.of(options).bytes(MemoryShare.DATA);
+	}
+
+	/** Returns the quota of a store that this instance creates, if it can hold that. */
+	public Quota requireFirstQuota() {
+		requireQuota(Quotas.DEFAULT);
+		return Quotas.with(Quotas.DEFAULT, this.self.getSetting());
+	}
+
+	/** Requires room for the own setting, or without one, for the stored quota. */
+	void requireQuota(Quota stored) {
+		if (Quotas.admits(stored, this.self)) {
+			return;
+		}
+		Quota quota = Quotas.with(stored, this.self.getSetting());
+		throw new DatabaseStoreException("""
+				The heap of this instance is too small for the store's quota of %s. Either set %s to at most %dMB \
+				(%d bytes), which applies to all instances, or %s. A job can instead use a running instance, with \
+				'kv.server.mode=external' and 'kv.client.endpoints'""".formatted(Quotas.describe(quota),
+				(this.self.getHasCopy() ? Source.KEY_QUOTA : Source.QUOTA).setting(),
+				this.self.getCapacityBytes() >> 20, this.self.getCapacityBytes(),
+				adviseHeap(Quotas.heapBytes(quota, this.self.getHasCopy()))), null);
+	}
+
+	/** Whether this instance can load data that takes so much of its heap. */
+	public boolean canLoad(long usedBytes) {
+		return !Quotas.isFarAbove(usedBytes, this.self.getCapacityBytes());
+	}
+
+	/**
+	 * Refuses a snapshot before it fills the heap. Its quota alone is no reason, since a
+	 * later row can have lowered that.
+	 */
+	public void requireSnapshot(SnapshotHeader header) {
+		requireData(this.self.getHasCopy() ? header.getIndexBytes() : header.getHeapBytes(),
+				header.getCheckpoint().getQuota());
+	}
+
+	/** Refuses data that was written under a larger quota than this instance holds. */
+	void requireData(long usedBytes, Quota stored) {
+		if (canLoad(usedBytes)) {
+			return;
+		}
+		requireQuota(stored);
+		throw new DatabaseStoreException("""
+				The heap of this instance is too small for the data and history that were stored under a larger \
+				quota, which take at least %d MB. With the lower quota, %s. Lower the heap when the store has been \
+				within that quota for a minute""".formatted(usedBytes >> 20,
+				adviseHeap(Math.max(usedBytes, Quotas.heapBytes(stored, this.self.getHasCopy())))), null);
+	}
+
+	/** Refuses the content of a file that is too large for the quota of a new store. */
+	public static void requireRestored(SnapshotHeader header) {
+		Quota quota = header.getCheckpoint().getQuota();
+		if (Quotas.isFarAbove(header.getHeapBytes(), header.getIndexBytes(), quota)) {
+			boolean keys = header.getHeapBytes() <= quota.getBytes();
+			throw new DatabaseStoreException("""
+					The quota of %s is too small for the restored file. Raise %s above %dMB. The history in the file \
+					counts, too. To leave it out, run 'etcdctl compact --physical' with the current revision before \
+					'etcdctl snapshot save'""".formatted(Quotas.describe(quota),
+					(keys ? Source.KEY_QUOTA : Source.QUOTA).setting(),
+					(keys ? header.getIndexBytes() : header.getHeapBytes()) >> 20), null);
+		}
+	}
+
+	private String adviseHeap(long neededBytes) {
+		long memory = megabytesFor(neededBytes,
+				(bytes) -> capacityBytes(this.options.toBuilder().memoryBytes(bytes).build()));
+		return """
+				start it with -Xmx%dm (the command: -Xmx%dm). If you set 'kv.server.memory' (the command: \
+				--memory-bytes), raise that to %dMB""".formatted(heapFor(memory, MemoryPlan::inApplication),
+				heapFor(memory, MemoryPlan::inOwnProcess), memory);
+	}
+
+	/** Some garbage collectors keep up to a ninth of the heap empty. */
+	private long heapFor(long memoryMegabytes, LongUnaryOperator share) {
+		return megabytesFor(memoryMegabytes << 20, (heap) -> share.applyAsLong(heap - heap / 9));
+	}
+
+	/** Searches the megabytes of which a share has so many bytes. */
+	private long megabytesFor(long bytes, LongUnaryOperator share) {
+		long tooFew = this.options.memoryBytes() >> 20;
+		long enough = Integer.MAX_VALUE;
+		while (enough - tooFew > 1) {
+			long middle = (tooFew + enough) / 2;
+			if (share.applyAsLong(middle << 20) < bytes) {
+				tooFew = middle;
+			}
+			else {
+				enough = middle;
+			}
+		}
+		return enough;
+	}
+
+}

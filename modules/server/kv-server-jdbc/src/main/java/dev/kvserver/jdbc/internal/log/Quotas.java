@@ -1,0 +1,81 @@
+package dev.kvserver.jdbc.internal.log;
+
+import java.util.Collection;
+import java.util.function.ToLongFunction;
+
+import dev.kvserver.proto.databasepb.Instance;
+import dev.kvserver.proto.databasepb.Quota;
+
+/**
+ * The rule for the quota of a store: the lowest setting of the listed instances applies,
+ * but the quota only rises if all of them can hold it. Without a setting, it stays.
+ * <p>
+ * If the last start decided, an old instance that restarts late in a rollout would undo
+ * the change. And if a refused rise failed the start, a dead instance would block it
+ * while no leader runs to remove it. So settings are part of the list of instances, and
+ * the rule is applied after each change of that list. The data plays no part in it.
+ */
+final class Quotas {
+
+	/** An application with a heap of 256 MB holds this with any garbage collector. */
+	static final Quota DEFAULT = of(44 << 20, Long.MAX_VALUE);
+
+	private Quotas() {
+	}
+
+	static Quota of(long bytes, long keyBytes) {
+		return Quota.newBuilder().setBytes(bytes).setKeyBytes(keyBytes).build();
+	}
+
+	/** Replaces those numbers of a quota that a setting has. */
+	static Quota with(Quota quota, Quota setting) {
+		return quota.toBuilder().mergeFrom(setting).build();
+	}
+
+	/** Returns the quota that follows the current one, with these instances. */
+	static Quota next(Quota current, Collection<Instance> listed) {
+		Quota wanted = with(current, of(lowest(listed, Quota::getBytes), lowest(listed, Quota::getKeyBytes)));
+		return listed.stream().allMatch((instance) -> holds(instance, wanted)) ? wanted : lower(current, wanted);
+	}
+
+	private static long lowest(Collection<Instance> listed, ToLongFunction<Quota> number) {
+		return listed.stream().map(Instance::getSetting).mapToLong(number).filter((set) -> set != 0).min().orElse(0);
+	}
+
+	/** Returns the lower one of each of the two numbers. */
+	static Quota lower(Quota one, Quota other) {
+		return of(Math.min(one.getBytes(), other.getBytes()), Math.min(one.getKeyBytes(), other.getKeyBytes()));
+	}
+
+	/** Whether an instance may join. It then also holds the {@link #next} quota. */
+	static boolean admits(Quota current, Instance joining) {
+		return holds(joining, with(current, joining.getSetting()));
+	}
+
+	static boolean holds(Instance instance, Quota quota) {
+		return heapBytes(quota, instance.getHasCopy()) <= instance.getCapacityBytes();
+	}
+
+	/** Returns the heap that a full store takes on an instance. */
+	static long heapBytes(Quota quota, boolean hasCopy) {
+		return hasCopy ? Math.min(quota.getBytes(), quota.getKeyBytes()) : quota.getBytes();
+	}
+
+	/**
+	 * Whether data is larger than it can have become under a limit. A full store still
+	 * takes locks, deletions, and the writes that were under way.
+	 */
+	static boolean isFarAbove(long usedBytes, long limitBytes) {
+		return usedBytes - limitBytes > limitBytes / 3 + (8 << 20);
+	}
+
+	static boolean isFarAbove(long heapBytes, long indexBytes, Quota quota) {
+		return isFarAbove(heapBytes, quota.getBytes()) || isFarAbove(indexBytes, quota.getKeyBytes());
+	}
+
+	static String describe(Quota quota) {
+		return (quota.getBytes() >> 20) + " MB" + ((quota.getKeyBytes() < quota.getBytes())
+				? " (" + (quota.getKeyBytes() >> 20) + " MB for the keys)" : "");
+	}
+
+}
