@@ -87,10 +87,12 @@ class FloodTests {
 	void onThreeMembers(@TempDir Path directory) throws Exception {
 		String members = "m1=http://%1$s1:23800,m2=http://%1$s2:23800,m3=http://%1$s3:23800".formatted(this.network);
 		for (int member = 1; member <= 3; member++) {
+			// A short flood would take too long to fill the default limit of sessions.
 			start("member-" + member, member, "--kv.server.name=m" + member, "--kv.cluster.members=" + members,
 					"--kv.server.listen.addresses=" + this.network + member + ":23790",
 					"--kv.server.store.data-dir=" + directory.resolve("m" + member),
-					"--kv.server.store.quota=" + (SHORT ? "48MB" : "96MB"));
+					"--kv.server.store.quota=" + (SHORT ? "48MB" : "96MB"),
+					"--kv.client.budgets.sessions=" + (SHORT ? "9MB" : ""));
 		}
 		flood("member-3-restarted");
 	}
