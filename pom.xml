@@ -63,8 +63,7 @@
 		<archunit.version>1.5.1</archunit.version>
 		<bucket4j.version>8.21.0</bucket4j.version>
 		<bucket4j-lettuce.version>8.19.0</bucket4j-lettuce.version>
-		<!-- PooledConnectionTests fails with 4.3.0: its failover logs in during a statement, and the store waits if that hangs. -->
-		<aws-jdbc-wrapper.version>2.6.0</aws-jdbc-wrapper.version>
+		<aws-jdbc-wrapper.version>4.3.0</aws-jdbc-wrapper.version>
 		<aws-sdk.version>2.61.7</aws-sdk.version>
 		<bcrypt.version>0.10.2</bcrypt.version>
 		<blockhound.version>1.0.18.RELEASE</blockhound.version>

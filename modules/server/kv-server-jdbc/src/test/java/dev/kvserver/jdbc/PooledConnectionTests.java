@@ -121,8 +121,23 @@ class PooledConnectionTests extends OnPostgres {
 		assertThat(metric(instance, FAILURES)).isZero();
 	}
 
+	/** Without plugins and a timeout, it is a login of the pool that hangs. */
 	@Test
 	void loginThatHangsInAWrappingDriverIsOvertaken() throws IOException {
+		this.database.configurePools((config) -> {
+			config.addDataSourceProperty("wrapperPlugins", "");
+			config.addDataSourceProperty("socketTimeout", "0");
+		});
+		assertRecoveryFromAHangingLogin();
+	}
+
+	@Test
+	@Tag("failovers")
+	void loginThatHangsInTheFailoverOfAWrappingDriverIsGivenUp() throws IOException {
+		assertRecoveryFromAHangingLogin();
+	}
+
+	private void assertRecoveryFromAHangingLogin() throws IOException {
 		this.database.rewriteUrls((url) -> url.replace("jdbc:", "jdbc:aws-wrapper:") + "?sslmode=disable");
 		KvServer instance = startInstance();
 		put(instance, "key", "kept");

@@ -42,6 +42,12 @@ public final class StorePool extends HikariDataSource implements DedicatedPool {
 	private static final Map<String, String> POSTGRESQL = Map.of("ApplicationName", NAME, "targetServerType", "primary",
 			"hostRecheckSeconds", "0", "cancelSignalTimeout", "1", "tcpKeepAlive", "true");
 
+	/**
+	 * The failover of AWS's wrapper logs in during a statement, where neither its timeout
+	 * nor an abort reaches the new socket. The wrapper takes milliseconds.
+	 */
+	private static final Map<String, String> AWS_WRAPPER = Map.of("connectTimeout", "10000", "socketTimeout", "10000");
+
 	private final @Nullable String url;
 
 	private final PacedLogins logins;
@@ -78,6 +84,9 @@ public final class StorePool extends HikariDataSource implements DedicatedPool {
 		properties.putAll(template.getDataSourceProperties());
 		if (address.contains(":postgresql:")) {
 			properties.putAll(POSTGRESQL);
+		}
+		if (address.contains(":aws-wrapper:")) {
+			AWS_WRAPPER.forEach(properties::putIfAbsent);
 		}
 		try {
 			// HikariCP logs the URL if it has to look for the driver.
