@@ -112,6 +112,9 @@ func (l *Logs) PersistedRequests(lg *zap.Logger) ([]model.EtcdRequest, error) {
 }
 
 func (l *Logs) read(segments map[string]*os.File) (entries []*raftpb.Entry, err error) {
+	if len(l.segments) == instances {
+		return readDatabase()
+	}
 	apply := applyMember
 	if len(l.segments) == 1 {
 		apply = applySingle

@@ -56,6 +56,9 @@ func Scenarios(t *testing.T) (all []scenarios.TestScenario) {
 			// Each call chooses other options for the servers.
 			all = append(all, with(scenarios.Exploratory(t)[i], f))
 		}
+		if scenario.Cluster.ClusterSize == 1 && !*reference {
+			all = append(all, onDatabase(scenario)...)
+		}
 	}
 	if !*list {
 		return all
