@@ -169,7 +169,7 @@ class SharesTests {
 	private static void fill(KvQueue<String> queue, int itemBytes) {
 		assertThatExceptionOfType(KvException.class)
 			.isThrownBy(() -> IntStream.range(0, 10_000).forEach((item) -> queue.add("x".repeat(itemBytes))))
-			.withMessageContaining("kept for the workers");
+			.withMessageContaining("kept for workers");
 	}
 
 	private static <S extends Session> String visit(SessionRepository<S> sessions, int bytes, boolean logsIn) {

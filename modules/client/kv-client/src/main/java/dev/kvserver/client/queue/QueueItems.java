@@ -98,8 +98,11 @@ final class QueueItems {
 	 */
 	private static final long LOOKAHEAD_MILLIS = 60_000;
 
-	/** Reasons may take half of the room that producers leave to the workers. */
-	private static final double REASONS_SHARE = (Budgets.PRODUCERS_SHARE + 1) / 2;
+	/** Reasons and short queues may take half of the room that producers leave. */
+	private static final double EXTENDED_SHARE = (Budgets.PRODUCERS_SHARE + 1) / 2;
+
+	/** Below this part of the limit, a producer does not count the keys of its queue. */
+	private static final double UNCOUNTED_SHARE = 0.9 * Budgets.PRODUCERS_SHARE;
 
 	private final StoreReader reader;
 
@@ -230,10 +233,22 @@ final class QueueItems {
 		}
 		String id;
 		do {
-			id = tryAdd(value, delay, byWorker ? 1 : Budgets.PRODUCERS_SHARE);
+			id = tryAdd(value, delay, byWorker ? 1 : producersShare(value));
 		}
 		while (id == null);
 		return id;
+	}
+
+	/**
+	 * A queue with at most a quarter of all keys has not caused the backlog. Its items may
+	 * come from a listener of the long queue that works on another thread.
+	 */
+	private double producersShare(ByteString value) {
+		if (this.budget.wouldAdmit(WriteCost.ofNewKey(value.size()).upTo(UNCOUNTED_SHARE))) {
+			return Budgets.PRODUCERS_SHARE;
+		}
+		long keys = this.reader.range(Requests.prefix(Keys.of(this.prefix)).setCountOnly(true).build()).getCount();
+		return (keys <= this.budget.keyCount() / 4) ? EXTENDED_SHARE : Budgets.PRODUCERS_SHARE;
 	}
 
 	/** Returns {@code null} if the marker was changed or deleted after it was read. */
@@ -575,7 +590,7 @@ final class QueueItems {
 		// If the worker of the last attempt has got this far, its reason is better.
 		TxnRequest put = Requests.txnIf(Requests.notModifiedAfter(reasonKey, item.modRevision()),
 				Requests.putOp(reasonKey, text, 0));
-		WriteCost cost = WriteCost.ofNewKey(reasonKey.size() + text.size()).upTo(REASONS_SHARE);
+		WriteCost cost = WriteCost.ofNewKey(reasonKey.size() + text.size()).upTo(EXTENDED_SHARE);
 		try {
 			consumer.await(this.writer.background().submit(Write.of(put).idempotent().within(this.budget, cost)));
 		}

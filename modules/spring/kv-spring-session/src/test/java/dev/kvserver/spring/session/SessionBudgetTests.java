@@ -48,11 +48,7 @@ class SessionBudgetTests {
 		.earlyCompaction(true)
 		.build());
 
-	private final KvClient client = KvClient.builder(this.server.store())
-		.namespace("shop/")
-		.requestTimeout(Duration.ofMinutes(1))
-		.secrets(() -> List.of(GeneratedSecrets.ofProcess()))
-		.build();
+	private final KvClient client = application("shop/");
 
 	private SessionStore store = store(Duration.ofMinutes(30));
 
@@ -81,6 +77,23 @@ class SessionBudgetTests {
 		assertThat(existing(user, returned, late)).containsExactly(user, late);
 		assertThat(this.store.cleanup().evictedLogins()).isZero();
 		assertThat(this.store.budget().refusalCount()).isZero();
+	}
+
+	@Test
+	void floodOfAnotherApplicationEvictsNoLogin() {
+		try (KvClient shop = application("orders/"); KvClient blog = application("blog/")) {
+			SessionStore users = store(shop, Duration.ofMinutes(30));
+			this.store = users;
+			String[] logins = Stream.generate(() -> logIn(visit(SMALL)))
+				.limit(QUOTA_BYTES / 2 / SMALL)
+				.toArray(String[]::new);
+			this.store = store(blog, Duration.ofMinutes(30));
+			flood(SMALL, this::visit);
+			this.store = users;
+			await("the lower limit").until(users.budget()::figures,
+					(figures) -> figures != null && figures.usedBytes() > 0.9 * figures.limitBytes());
+			await("all logins").during(Duration.ofSeconds(1)).until(() -> existing(logins).size() == logins.length);
+		}
 	}
 
 	@Test
@@ -172,8 +185,20 @@ class SessionBudgetTests {
 		assertThat(this.client.get(this.store.keys().data("lost0"))).isNull();
 	}
 
+	private KvClient application(String namespace) {
+		return KvClient.builder(this.server.store())
+			.namespace(namespace)
+			.requestTimeout(Duration.ofMinutes(1))
+			.secrets(() -> List.of(GeneratedSecrets.ofProcess()))
+			.build();
+	}
+
 	private SessionStore store(Duration timeout) {
-		return new SessionStore(this.client, new SessionSettings("sessions/a/", timeout, SaveMode.ON_SET_ATTRIBUTE,
+		return store(this.client, timeout);
+	}
+
+	private static SessionStore store(KvClient client, Duration timeout) {
+		return new SessionStore(client, new SessionSettings("sessions/a/", timeout, SaveMode.ON_SET_ATTRIBUTE,
 				new KvSerialization(null), UuidSessionIdGenerator.getInstance(), new PrincipalIndex(), false));
 	}
 

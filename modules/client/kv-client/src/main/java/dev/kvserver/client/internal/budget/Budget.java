@@ -184,7 +184,7 @@ public final class Budget {
 				return CompletableFuture.failedFuture(refusal(full));
 			}
 			boolean overdue = System.nanoTime() - write.deadlineNanos() > 0;
-			if ((full != null && !evicts) || (!overdue && (full != null || isTooFarAhead()))) {
+			if ((full != null && !evicts) || (!overdue && (full != null || isTooFarAhead(write.cost())))) {
 				if (evicts) {
 					this.wanted = this.wanted.max(write.cost());
 				}
@@ -209,10 +209,13 @@ public final class Budget {
 	}
 
 	/**
-	 * The own size does not count, or small writes could keep a large one waiting.
+	 * The own size does not count, or small writes could keep a large one waiting. Where
+	 * room is kept for others, measurements get more frequent towards it, so that sixteen
+	 * instances together only take one write each from it.
 	 */
-	private boolean isTooFarAhead() {
-		return share(this.admitted.minus(this.counted)) >= UNMEASURED_MAX;
+	private boolean isTooFarAhead(WriteCost write) {
+		double room = (write.limitShare() < 1) ? Math.max(0, write.limitShare() - this.usage.fill()) : 1;
+		return share(this.admitted.minus(this.counted)) > UNMEASURED_MAX * room;
 	}
 
 	/** The caller gets a copy, whose cancellation cannot skip the accounting. */
@@ -249,6 +252,11 @@ public final class Budget {
 	/** Whether the last measurement has found more than half of the budget in use. */
 	public boolean isHalfFull() {
 		return this.usage.fill() > 0.5;
+	}
+
+	/** The number of keys that the last measurement has found. */
+	public long keyCount() {
+		return this.usage.keys();
 	}
 
 	/** Whether {@link #admit} would find room now. */
@@ -321,7 +329,8 @@ public final class Budget {
 		if (resource == null) {
 			return CompletableFuture.completedFuture(0L);
 		}
-		return feature.evict(new Shortage(resource, now.limitBytes(resource), now.keys())).thenApply((evicted) -> {
+		boolean urgent = now.overLimit(largest) != null || !now.isOnlySqueezed(resource);
+		return feature.evict(new Shortage(resource, now.limitBytes(resource), now.keys(), urgent)).thenApply((evicted) -> {
 			this.evictions.add(evicted);
 			if (evicted > 0 && this.warnings.tryAcquire()) {
 				logger.warn("The least valuable {} are evicted. {}", name(), now.describe(this.kind, resource));
@@ -364,8 +373,9 @@ public final class Budget {
 	 * @param resource the resource in which the feature has reached its limit
 	 * @param limitBytes that limit
 	 * @param keys the number of all keys with the feature's prefix
+	 * @param urgent {@code false} if no write waits, and other data has only just lowered the limit
 	 */
-	public record Shortage(SpaceLimit resource, long limitBytes, long keys) {
+	public record Shortage(SpaceLimit resource, long limitBytes, long keys, boolean urgent) {
 
 		/** A batch ends with the entry by which it frees so much, or earlier. */
 		public long excessBytes() {

@@ -93,6 +93,12 @@ record Usage(List<SpaceLimit> resources, long keys, ToLongFunction<SpaceLimit> l
 		return (full != null) ? full : overLimit(write);
 	}
 
+	/** Whether nothing would be evicted if other data took an eighth of the store less. */
+	boolean isOnlySqueezed(SpaceLimit resource) {
+		long lessBytes = Math.max(0, resource.getOtherBytes() - resource.getCapacityBytes() / 8);
+		return fill(resource.toBuilder().setOtherBytes(lessBytes).build()) <= EVICTED_FROM;
+	}
+
 	/** Whether the store would be nearly full before an eviction begins. */
 	boolean isCrowded(SpaceLimit resource) {
 		return outsideBytes(resource) + EVICTED_FROM * limitBytes(resource) > BudgetBounds.BUDGETED_SHARE
@@ -118,7 +124,7 @@ record Usage(List<SpaceLimit> resources, long keys, ToLongFunction<SpaceLimit> l
 				resource.getRangeBytes() >> 10,
 				resource.getResource().name().toLowerCase(Locale.ROOT).replace('_', ' '), limitBytes(resource) >> 10);
 		if (kind == BudgetKind.QUEUES) {
-			own += "Its last quarter is kept for the workers. ";
+			own += "Its last quarter is kept for workers, which have to pass their claim to add from another thread. ";
 		}
 		if (isCrowded(resource)) {
 			return own + "Other keys and history take " + 100 * outsideBytes(resource) / resource.getCapacityBytes()
@@ -126,7 +132,7 @@ record Usage(List<SpaceLimit> resources, long keys, ToLongFunction<SpaceLimit> l
 					+ enlarge;
 		}
 		if (kind == BudgetKind.SESSIONS) {
-			return own + "If they need more, raise " + enlarge + ", delete other data, or set '" + kind.property()
+			return own + "If they need more, raise " + enlarge + ", or set '" + kind.property()
 					+ "' (up to three quarters of the store)";
 		}
 		return own + "If they need more, raise '" + kind.property() + "' (up to three quarters of the store), or "

@@ -3,16 +3,19 @@ package dev.kvserver.client.internal.budget;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.DaemonThreads;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
@@ -32,6 +35,10 @@ import dev.kvserver.proto.extensionpb.SpaceLimit;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -92,7 +99,7 @@ class LimitTests {
 		fill(orders);
 		KvClaim<String> claim = orders.take();
 
-		assertThatThrownBy(CompletableFuture.supplyAsync(() -> invoices.add(ITEM), DaemonThreads.ASYNC)::join)
+		assertThatThrownBy(CompletableFuture.supplyAsync(() -> orders.add(ITEM), DaemonThreads.ASYNC)::join)
 			.hasCauseInstanceOf(OverBudgetException.class);
 		CompletableFuture.supplyAsync(() -> invoices.add(ITEM, Duration.ZERO, claim), DaemonThreads.ASYNC).join();
 		fill(invoices);
@@ -101,6 +108,48 @@ class LimitTests {
 		claim.acknowledge();
 		assertThatExceptionOfType(OverBudgetException.class).isThrownBy(() -> invoices.add(ITEM));
 		assertThatExceptionOfType(OverBudgetException.class).isThrownBy(() -> invoices.add(ITEM, Duration.ZERO, claim));
+	}
+
+	@Test
+	void fullQueueDrainsIfItsWorkerAddsOnAnotherThread() throws Exception {
+		this.budgets.setLimit(BudgetKind.QUEUES, 100_000);
+		KvQueues queues = new KvQueues(this.client, KvQueues.DEFAULT_PREFIX, Duration.ofDays(1));
+		KvQueue<String> orders = queues.queue("orders", KvCodec.text());
+		KvQueue<String> invoices = queues.queue("invoices", KvCodec.text());
+		await("a measurement").until(() -> this.budgets.all().get(0).figures() != null);
+		fill(orders, "x".repeat(2_000));
+		fill(orders, "x");
+		long imported = orders.size();
+		for (long item = 0; item < imported; item++) {
+			KvClaim<String> claim = orders.take();
+			CompletableFuture.supplyAsync(() -> invoices.add("x"), DaemonThreads.ASYNC).join();
+			claim.acknowledge();
+		}
+		assertThat(invoices.size()).isPositive().isEqualTo(imported);
+	}
+
+	@Test
+	void burstOfManyInstancesLeavesRoomForWorkers() throws Exception {
+		List<KvClient> instances = Stream.generate(() -> builder().build()).limit(10).toList();
+		ExecutorService threads = Executors.newCachedThreadPool();
+		try {
+			List<Callable<Object>> producers = new ArrayList<>();
+			for (KvClient instance : instances) {
+				KvQueue<String> queue = queue(instance);
+				Budget budget = ClientInternals.of(instance).budgets().all().get(0);
+				await("a measurement").until(() -> budget.figures() != null);
+				producers.addAll(Collections.nCopies(8, Executors.callable(() -> fill(queue, "x".repeat(4_000)))));
+			}
+			for (Future<?> producer : threads.invokeAll(producers)) {
+				producer.get();
+			}
+			KvQueue<String> queue = queue(instances.get(0));
+			queue.add("x", Duration.ZERO, queue.take());
+		}
+		finally {
+			threads.shutdownNow();
+			instances.forEach(KvClient::close);
+		}
 	}
 
 	@Test
@@ -220,8 +269,12 @@ class LimitTests {
 	}
 
 	private static void fill(KvQueue<String> queue) {
+		fill(queue, ITEM);
+	}
+
+	private static void fill(KvQueue<String> queue, String value) {
 		assertThatExceptionOfType(OverBudgetException.class)
-			.isThrownBy(() -> IntStream.range(0, 100).forEach((item) -> queue.add(ITEM)))
+			.isThrownBy(() -> IntStream.range(0, 1_000).forEach((item) -> queue.add(value)))
 			.withMessageContaining("raise 'kv.client.budgets.queues'");
 	}
 
