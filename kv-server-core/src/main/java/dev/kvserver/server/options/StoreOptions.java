@@ -41,12 +41,21 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 				"only together with database");
 		Checks.require(quotaBytes() >= 0 || database() == null, "quotaBytes", quotaBytes(),
 				"a limit, since each server on a database has to hold it");
-		Checks.notNegative(keyQuotaBytes(), "keyQuotaBytes");
+		if (database() != null) {
+			requireUsableQuota(quotaBytes(), "quotaBytes");
+			requireUsableQuota(keyQuotaBytes(), "keyQuotaBytes");
+		}
 		Checks.require(keyQuotaBytes() == 0 || database() != null, "keyQuotaBytes", keyQuotaBytes(),
 				"only together with database");
 		Checks.notNegative(blockCacheBytes(), "blockCacheBytes");
 		Checks.require(discardedBranches().stream().allMatch(EpochHistory.BRANCH.asMatchPredicate()),
 				"discardedBranches", discardedBranches(), "names from the log, such as 5f3a9c01d2e4b687-29");
+	}
+
+	/** A number that lacks its unit would evict the sessions of all instances. */
+	private static void requireUsableQuota(long bytes, String name) {
+		Checks.require(bytes == 0 || bytes >= 1 << 20, name, bytes,
+				"at least 1MB; a number without a unit means bytes");
 	}
 
 	/** Returns a builder with the defaults. */
@@ -104,9 +113,10 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 	 * The space the data can use before writes are refused with NOSPACE; 0, the default,
 	 * for etcd's 2 GiB; negative for no limit.
 	 * <p>
-	 * A {@link #database()} stores its quota, which is 44 MiB at first, and 0 adopts
-	 * that. It counts the heap that the data and its history take in memory. The lowest
-	 * setting of the running servers applies, once all of them can hold it.
+	 * A {@link #database()} stores its quota, which is at least 1 MiB and 44 MiB at
+	 * first, and 0 adopts that. It counts the heap that the data and its history take in
+	 * memory. The lowest setting of the running servers applies, once all of them can
+	 * hold it.
 	 */
 	public long quotaBytes() {
 		return this.values.quotaBytes;

@@ -72,6 +72,13 @@ class QuotaTests extends OnPostgres {
 	}
 
 	@Test
+	void quotaWithoutItsUnitIsRefused() {
+		assertThatThrownBy(() -> startInstance(
+				(database, options) -> options.store(options.build().store().toBuilder().quotaBytes(170).build())))
+			.hasMessageContaining("at least 1MB");
+	}
+
+	@Test
 	void rolloutRaisesHeapAndQuotaAndIsRolledBackInTwoSteps() {
 		KvServer old = start(SMALL, 20);
 		KvServer raised = start(LARGE, 80);

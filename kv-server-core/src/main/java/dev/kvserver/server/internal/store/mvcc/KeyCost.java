@@ -29,7 +29,7 @@ public record KeyCost(long heapBytes, long storedBytes, boolean storedInHeap) {
 	}
 
 	/** Returns the heap that a storage in memory needs for the deletion of a key. */
-	static long deletionBytes(int keyLength) {
+	public static long deletionBytes(int keyLength) {
 		return MemoryStorage.heapBytesOf(TOMBSTONE_BYTES + keyLength);
 	}
 

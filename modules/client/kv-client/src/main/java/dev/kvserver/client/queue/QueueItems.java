@@ -240,8 +240,8 @@ final class QueueItems {
 	}
 
 	/**
-	 * A queue with at most a quarter of all keys has not caused the backlog. Its items may
-	 * come from a listener of the long queue that works on another thread.
+	 * A queue with at most a quarter of all keys has not caused the backlog. Its items
+	 * may come from a listener of the long queue that works on another thread.
 	 */
 	private double producersShare(ByteString value) {
 		if (this.budget.wouldAdmit(WriteCost.ofNewKey(value.size()).upTo(UNCOUNTED_SHARE))) {

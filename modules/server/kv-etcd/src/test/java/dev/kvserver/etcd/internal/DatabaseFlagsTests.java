@@ -66,11 +66,11 @@ class DatabaseFlagsTests {
 		FlagValues values = new FlagValues();
 		values.set(EtcdFlag.DATABASE_URL, URL);
 		values.set(EtcdFlag.DATABASE_COPY_DIR, "copy");
-		values.set(EtcdFlag.DATABASE_KEY_QUOTA_BYTES, "1000");
+		values.set(EtcdFlag.DATABASE_KEY_QUOTA_BYTES, "2000000");
 		DatabaseFlags.check(values);
 		KvServerOptions options = ServerOptions.of(values, null, null);
 		assertThat(options.store().copyDirectory()).isEqualTo(Path.of("copy"));
-		assertThat(options.store().keyQuotaBytes()).isEqualTo(1000);
+		assertThat(options.store().keyQuotaBytes()).isEqualTo(2_000_000);
 		assertThat(options.compactionPolicy()).isEqualTo(new CompactionPolicy.Periodic(Duration.ofMinutes(5)));
 		values.set(EtcdFlag.AUTO_COMPACTION_RETENTION, "0");
 		assertThat(ServerOptions.of(values, null, null).compactionPolicy()).isEqualTo(new CompactionPolicy.None());

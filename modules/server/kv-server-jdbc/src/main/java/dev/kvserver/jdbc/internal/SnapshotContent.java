@@ -51,6 +51,7 @@ final class SnapshotContent {
 						long hash = Hashing.sha256().hashBytes(key.asReadOnlyByteBuffer()).asLong();
 						indexBytes += keyHashes.contains(hash) ? KeyCost.OLDER_CHANGE_BYTES
 								: KeyCost.unleasedIndexBytes(key.size());
+						heapBytes += keyHashes.contains(hash) ? 0 : KeyCost.deletionBytes(key.size());
 						// Content that will be refused must not fill the heap first.
 						if (check.canLoad(indexBytes)) {
 							keyHashes.add(hash);

@@ -126,7 +126,8 @@ final class SessionCleanup {
 			List<Candidate> victims = victims(sample, shortage, sampleKeys / SAMPLED_PER_EVICTED);
 			EvictionPriority priority = victims.get(0).access().priority();
 			if (priority == EvictionPriority.LOGGED_IN && !shortage.urgent()) {
-				// The other data may be the flood of another application, which has to yield.
+				// The other data may be the flood of another application, which has to
+				// yield.
 				return CompletableFuture.completedFuture(0L);
 			}
 			if (priority != EvictionPriority.NEW && sample.size() == sampleKeys && sampleKeys < LARGE_SAMPLE_KEYS) {

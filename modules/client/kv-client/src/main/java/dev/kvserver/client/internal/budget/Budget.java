@@ -330,13 +330,14 @@ public final class Budget {
 			return CompletableFuture.completedFuture(0L);
 		}
 		boolean urgent = now.overLimit(largest) != null || !now.isOnlySqueezed(resource);
-		return feature.evict(new Shortage(resource, now.limitBytes(resource), now.keys(), urgent)).thenApply((evicted) -> {
-			this.evictions.add(evicted);
-			if (evicted > 0 && this.warnings.tryAcquire()) {
-				logger.warn("The least valuable {} are evicted. {}", name(), now.describe(this.kind, resource));
-			}
-			return evicted;
-		});
+		return feature.evict(new Shortage(resource, now.limitBytes(resource), now.keys(), urgent))
+			.thenApply((evicted) -> {
+				this.evictions.add(evicted);
+				if (evicted > 0 && this.warnings.tryAcquire()) {
+					logger.warn("The least valuable {} are evicted. {}", name(), now.describe(this.kind, resource));
+				}
+				return evicted;
+			});
 	}
 
 	/** After a failure, writes go on by the last figures, and fail by themselves. */
@@ -373,7 +374,8 @@ public final class Budget {
 	 * @param resource the resource in which the feature has reached its limit
 	 * @param limitBytes that limit
 	 * @param keys the number of all keys with the feature's prefix
-	 * @param urgent {@code false} if no write waits, and other data has only just lowered the limit
+	 * @param urgent {@code false} if no write waits, and other data has only just lowered
+	 * the limit
 	 */
 	public record Shortage(SpaceLimit resource, long limitBytes, long keys, boolean urgent) {
 

@@ -93,7 +93,9 @@ record Usage(List<SpaceLimit> resources, long keys, ToLongFunction<SpaceLimit> l
 		return (full != null) ? full : overLimit(write);
 	}
 
-	/** Whether nothing would be evicted if other data took an eighth of the store less. */
+	/**
+	 * Whether nothing would be evicted if other data took an eighth of the store less.
+	 */
 	boolean isOnlySqueezed(SpaceLimit resource) {
 		long lessBytes = Math.max(0, resource.getOtherBytes() - resource.getCapacityBytes() / 8);
 		return fill(resource.toBuilder().setOtherBytes(lessBytes).build()) <= EVICTED_FROM;

@@ -201,7 +201,7 @@ final class LogFollower {
 	@SuppressWarnings("ReferenceEquality") // each change replaces the map
 	private boolean updateMembers(long row) {
 		Map<Long, Instance> instances = this.log.instances();
-		if (instances == this.listed) {
+		if (instances == this.listed && this.quota.isCurrent()) {
 			return false;
 		}
 		this.listed = instances;

@@ -148,7 +148,8 @@ final class LogState {
 		if (previous != null) {
 			acceptRequests(row, counting);
 		}
-		if (row.hasJoin() || row.getLeaveCount() > 0) {
+		Instance listed = this.instances.get(writer);
+		if (listed != null && !Quotas.with(this.quota, listed.getSetting()).equals(this.quota)) {
 			this.quota = Quotas.next(this.quota, this.instances.values());
 		}
 		return counting.build();

@@ -81,22 +81,24 @@ public final class QuotaCheck {
 		requireQuota(stored);
 		throw new DatabaseStoreException("""
 				The heap of this instance is too small for the data and history that were stored under a larger \
-				quota, which take at least %d MB. With the lower quota, %s. Lower the heap when the store has been \
-				within that quota for a minute""".formatted(usedBytes >> 20,
+				quota, which take at least %d MB. With the lower quota, keep its previous heap and directory, or %s. \
+				Lower the heap when the store has been within that quota for a minute\
+				""".formatted(usedBytes >> 20,
 				adviseHeap(Math.max(usedBytes, Quotas.heapBytes(stored, this.self.getHasCopy())))), null);
 	}
 
 	/** Refuses the content of a file that is too large for the quota of a new store. */
 	public static void requireRestored(SnapshotHeader header) {
 		Quota quota = header.getCheckpoint().getQuota();
-		if (Quotas.isFarAbove(header.getHeapBytes(), header.getIndexBytes(), quota)) {
+		if (header.getHeapBytes() > quota.getBytes() || header.getIndexBytes() > quota.getKeyBytes()) {
 			boolean keys = header.getHeapBytes() <= quota.getBytes();
+			// Sessions are evicted from about two thirds of the quota.
+			long neededBytes = (keys ? header.getIndexBytes() : header.getHeapBytes()) * 3 / 2;
 			throw new DatabaseStoreException("""
-					The quota of %s is too small for the restored file. Raise %s above %dMB. The history in the file \
+					The quota of %s is too small for the restored file. Raise %s to %dMB. The history in the file \
 					counts, too. To leave it out, run 'etcdctl compact --physical' with the current revision before \
 					'etcdctl snapshot save'""".formatted(Quotas.describe(quota),
-					(keys ? Source.KEY_QUOTA : Source.QUOTA).setting(),
-					(keys ? header.getIndexBytes() : header.getHeapBytes()) >> 20), null);
+					(keys ? Source.KEY_QUOTA : Source.QUOTA).setting(), (neededBytes >> 20) + 1), null);
 		}
 	}
 

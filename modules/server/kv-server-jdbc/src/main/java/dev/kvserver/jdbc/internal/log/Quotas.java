@@ -13,7 +13,8 @@ import dev.kvserver.proto.databasepb.Quota;
  * If the last start decided, an old instance that restarts late in a rollout would undo
  * the change. And if a refused rise failed the start, a dead instance would block it
  * while no leader runs to remove it. So settings are part of the list of instances, and
- * the rule is applied after each change of that list. The data plays no part in it.
+ * the rule is applied at each row of an instance whose setting differs from the quota. A
+ * dead one therefore raises nothing. The data plays no part in it.
  */
 final class Quotas {
 

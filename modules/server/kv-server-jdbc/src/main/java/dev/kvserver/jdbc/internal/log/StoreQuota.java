@@ -62,11 +62,19 @@ final class StoreQuota {
 		this.oversizedRow = isOversized() ? loadedRow : 0;
 	}
 
-	/** Takes over the quota after a row has changed the list of instances. */
+	boolean isCurrent() {
+		return this.quota.equals(this.log.quota());
+	}
+
+	/** Takes over the quota after a row has changed it, or the list of instances. */
 	void update(long row) {
 		Quota next = this.log.quota();
 		if (!Quotas.lower(this.quota, next).equals(this.quota)) {
 			this.oversizedRow = row;
+			if (isListed() && !Quotas.with(this.quota, this.self.getSetting()).equals(next)) {
+				logger.warn("Another instance lowers the quota of the store from {} to {}", Quotas.describe(this.quota),
+						Quotas.describe(next));
+			}
 		}
 		this.quota = next;
 		limitHeap();

@@ -150,6 +150,8 @@ class LogStateTests {
 
 		assertThat(this.log.quota()).isEqualTo(Quotas.DEFAULT);
 		append(row(1).addLeave(3));
+		assertThat(this.log.quota()).as("the instance with the setting may be dead").isEqualTo(Quotas.DEFAULT);
+		append(row(4));
 		assertThat(this.log.quota().getBytes()).isEqualTo(80 << 20);
 	}
 
