@@ -10,7 +10,6 @@ import java.util.concurrent.locks.Lock;
 import javax.sql.DataSource;
 
 import org.junit.jupiter.api.Test;
-
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -35,6 +34,7 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** Spring Integration's locks and leaders. The control is its registry for JDBC. */
 @SpringBootTest(webEnvironment = WebEnvironment.NONE, properties = { "kv.server.listen.enabled=false",
@@ -55,6 +55,11 @@ class LockRegistryControlTests {
 			}
 			return free;
 		}, (task) -> new Thread(task).start()).join();
+	}
+
+	@Test
+	void keyWhoseTextDiffersBetweenInstancesIsRefused() {
+		assertThatIllegalArgumentException().isThrownBy(() -> this.registry.obtain(new Object()));
 	}
 
 	@Test

@@ -3,6 +3,7 @@ package dev.kvserver.spring.boot.lock;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Map;
+import java.util.UUID;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -18,6 +19,7 @@ import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 import org.springframework.scheduling.TaskScheduler;
+import org.springframework.util.Assert;
 
 /**
  * Spring Integration's registry of locks, which are those of {@link KvLocks#lock}. A
@@ -47,8 +49,10 @@ public class KvLockRegistry implements ExpirableLockRegistry<DistributedLock>, R
 
 	/**
 	 * Returns a lock without acquiring it.
-	 * @param lockKey an object whose text is the name of the lock
+	 * @param lockKey the name of the lock: a string, a number or a UUID
 	 * @return the same object for the same name
+	 * @throws IllegalArgumentException for any other key, whose text could differ between
+	 * instances
 	 */
 	@Override
 	public DistributedLock obtain(Object lockKey) {
@@ -68,6 +72,9 @@ public class KvLockRegistry implements ExpirableLockRegistry<DistributedLock>, R
 
 	/** No escaped text is a single percent sign. */
 	private static String name(Object lockKey) {
+		Assert.isTrue(lockKey instanceof String || lockKey instanceof Number || lockKey instanceof UUID,
+				() -> "The key of a lock must be a string, a number or a UUID, but is a "
+						+ lockKey.getClass().getName());
 		String text = lockKey.toString();
 		return text.isEmpty() ? "%" : KeyNames.escape(text);
 	}

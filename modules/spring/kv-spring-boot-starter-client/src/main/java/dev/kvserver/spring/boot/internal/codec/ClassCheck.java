@@ -146,6 +146,10 @@ final class ClassCheck {
 				if (type.isContainerType() || type.isReferenceType()) {
 					checkContainer(type, holder);
 				}
+				else if (type.hasRawClass(Map.Entry.class)) {
+					checkKey(type.containedTypeOrUnknown(0), holder);
+					visit(type.containedTypeOrUnknown(1), holder);
+				}
 				else if (!visitSubtypes(type, holder) || !type.isAbstract()) {
 					checkObject((reader instanceof BeanDeserializerBase bean && type.isAbstract()
 							&& bean.getValueType().isTypeOrSubTypeOf(type.getRawClass())) ? bean.getValueType() : type,
@@ -180,13 +184,13 @@ final class ClassCheck {
 			String name = key.getRawClass().getName();
 			boolean custom = holder != null && (this.annotations.findKeySerializer(this.config, holder) != null
 					|| this.annotations.findKeyDeserializer(this.config, holder) != null);
-			if (custom || name.startsWith("java.") || ClassCheck.this.unchecked.contains(name)) {
+			if (custom || name.matches("javax?\\..*") || ClassCheck.this.unchecked.contains(name)) {
 				return;
 			}
 			if (this.writing.findKeySerializer(key, null) instanceof JDKKeySerializers.Default
 					&& this.reading.findKeyDeserializer(key, null) instanceof JDKKeyDeserializer) {
 				this.problems.add("As the key of a map, a " + name + " is written with toString(). Annotate the "
-						+ "field or the method that has its text with @JsonKey");
+						+ "field or the method that has its text with @JsonKey, which may be toString() itself");
 			}
 		}
 

@@ -118,6 +118,7 @@ class ClassCheckTests {
 				arguments(new Wide(new Reading(1)), "@JsonTypeInfo"),
 				arguments(new Keyed(Map.of(new Item("a", 1), 1)), "Key deserializer"),
 				arguments(new Stock(Map.of(new Sku("a"), 1)), "@JsonKey"),
+				arguments(new Line(Map.entry(new Sku("a"), 1)), "@JsonKey"),
 				arguments(new Zoo(with(new Cat(), (it) -> it.lives = 1)), "'lives'"),
 				arguments(new Unlisted(new Kind(1)), "knows no subtype"), arguments(DataSize.ofBytes(1), "DataSize"),
 				arguments(ResponseEntity.ok("a"), "Jackson"),
@@ -506,6 +507,9 @@ class ClassCheckTests {
 	}
 
 	record Stock(Map<Sku, Integer> counts) {
+	}
+
+	record Line(Map.Entry<Sku, Integer> count) {
 	}
 
 	record MendedSku(@JsonKey String text) {
