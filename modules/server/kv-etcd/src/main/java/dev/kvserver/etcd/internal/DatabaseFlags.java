@@ -43,10 +43,15 @@ final class DatabaseFlags {
 			}
 		}
 		if (isUsed(values)) {
-			if (values.number(EtcdFlag.QUOTA_BACKEND_BYTES) < 0) {
-				throw new FlagException("--quota-backend-bytes cannot be negative with --database-url");
-			}
+			requireQuota("--quota-backend-bytes", values.number(EtcdFlag.QUOTA_BACKEND_BYTES));
+			requireQuota("--database-key-quota-bytes", values.number(EtcdFlag.DATABASE_KEY_QUOTA_BYTES));
 			values.put(EtcdFlag.LISTEN_PEER_URLS, List.of());
+		}
+	}
+
+	private static void requireQuota(String flag, long bytes) throws FlagException {
+		if (bytes != 0 && bytes < 1 << 20) {
+			throw new FlagException(flag + " must be at least 1048576 (1 MiB) with --database-url");
 		}
 	}
 

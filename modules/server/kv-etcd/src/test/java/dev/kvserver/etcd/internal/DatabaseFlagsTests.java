@@ -82,7 +82,8 @@ class DatabaseFlagsTests {
 			--database-copy-dir=a | --database-copy-dir requires --database-url
 			+ --data-dir=a | cannot be combined with --data-dir, since all data is in the database
 			+ --initial-cluster=a=http://a:1,b=http://b:1 | cannot be combined with --initial-cluster, since
-			+ --quota-backend-bytes=-1 | --quota-backend-bytes cannot be negative
+			+ --quota-backend-bytes=-1 | --quota-backend-bytes must be at least
+			+ --database-key-quota-bytes=170 | --database-key-quota-bytes must be at least
 			+ --autopilot | cannot be combined with --autopilot, since
 			+ --listen-peer-urls=http://localhost:2380 | cannot be combined with --listen-peer-urls, since
 			+ --backup-location=file:a | cannot be combined with --backup-location, since the backups of the database

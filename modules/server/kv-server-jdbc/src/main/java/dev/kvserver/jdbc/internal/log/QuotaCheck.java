@@ -92,13 +92,13 @@ public final class QuotaCheck {
 		Quota quota = header.getCheckpoint().getQuota();
 		if (header.getHeapBytes() > quota.getBytes() || header.getIndexBytes() > quota.getKeyBytes()) {
 			boolean keys = header.getHeapBytes() <= quota.getBytes();
-			// Sessions are evicted from about two thirds of the quota.
-			long neededBytes = (keys ? header.getIndexBytes() : header.getHeapBytes()) * 3 / 2;
+			long megabytes = ((keys ? header.getIndexBytes() : header.getHeapBytes()) >> 20) + 1;
 			throw new DatabaseStoreException("""
-					The quota of %s is too small for the restored file. Raise %s to %dMB. The history in the file \
-					counts, too. To leave it out, run 'etcdctl compact --physical' with the current revision before \
-					'etcdctl snapshot save'""".formatted(Quotas.describe(quota),
-					(keys ? Source.KEY_QUOTA : Source.QUOTA).setting(), (neededBytes >> 20) + 1), null);
+					The quota of %s is too small for the restored file. Raise %s to at least %dMB, or to %dMB so \
+					that no session is evicted. The history in the file counts, too. To leave it out, run \
+					'etcdctl compact --physical' with the current revision before 'etcdctl snapshot save'\
+					""".formatted(Quotas.describe(quota), (keys ? Source.KEY_QUOTA : Source.QUOTA).setting(), megabytes,
+					megabytes * 3 / 2), null);
 		}
 	}
 
