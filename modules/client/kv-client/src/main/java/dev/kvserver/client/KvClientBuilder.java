@@ -141,7 +141,7 @@ public final class KvClientBuilder {
 
 	/**
 	 * Limits the space that all queues together take in the store. From three quarters of
-	 * the limit, only workers can add to a long queue.
+	 * the limit, only workers can add items.
 	 * @param bytes at least 1 MB, of which at most three quarters of the store apply; by
 	 * default, 3/16 of the store
 	 * @return this builder

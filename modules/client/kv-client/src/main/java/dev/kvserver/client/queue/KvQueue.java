@@ -13,6 +13,7 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.CallFailures;
@@ -134,8 +135,7 @@ public final class KvQueue<T> {
 	 * @return its id, which is unique in this queue
 	 */
 	public String add(T item, Duration delay) {
-		boolean byWorker = this.consumers.stream().anyMatch(QueueConsumer::isWorkingOnCurrentThread);
-		return this.items.add(this.codec.encode(requireNonNull(item, "item")), delay, byWorker);
+		return this.items.add(this.codec.encode(requireNonNull(item, "item")), delay, limitShare());
 	}
 
 	/**
@@ -148,7 +148,20 @@ public final class KvQueue<T> {
 	 * @return the id of the item, which is unique in this queue
 	 */
 	public String add(T item, Duration delay, KvClaim<?> claim) {
-		return this.items.add(this.codec.encode(requireNonNull(item, "item")), delay, claim.isHeld());
+		return this.items.add(this.codec.encode(requireNonNull(item, "item")), delay,
+				claim.isHeld() ? 1 : limitShare());
+	}
+
+	/**
+	 * A worker gets further room, since it may have to add an item to finish one. Any
+	 * other thread may be doing the work for a claim of another queue.
+	 */
+	private double limitShare() {
+		if (this.consumers.stream().anyMatch(QueueConsumer::isWorkingOnCurrentThread)) {
+			return 1;
+		}
+		boolean mayBeWorker = this.consumers.stream().anyMatch((each) -> each.isWorkingOutside(this.items.name()));
+		return mayBeWorker ? QueueItems.EXTENDED_SHARE : Budgets.PRODUCERS_SHARE;
 	}
 
 	/**

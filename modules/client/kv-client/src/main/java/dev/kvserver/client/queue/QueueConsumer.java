@@ -153,6 +153,12 @@ final class QueueConsumer {
 		return this.thread == Thread.currentThread() && claim != null && claim.isHeld();
 	}
 
+	/** Whether this holds a claim of another queue than the given one. */
+	boolean isWorkingOutside(String queue) {
+		OwnedKey claim = this.ownership;
+		return claim != null && claim.isHeld() && !claim.name().equals(queue);
+	}
+
 	/** Whether the claim was closed, or acknowledged. */
 	boolean isReleasing() {
 		OwnedKey claim = this.ownership;

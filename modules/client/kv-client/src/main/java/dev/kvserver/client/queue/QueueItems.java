@@ -98,11 +98,8 @@ final class QueueItems {
 	 */
 	private static final long LOOKAHEAD_MILLIS = 60_000;
 
-	/** Reasons and short queues may take half of the room that producers leave. */
-	private static final double EXTENDED_SHARE = (Budgets.PRODUCERS_SHARE + 1) / 2;
-
-	/** Below this part of the limit, a producer does not count the keys of its queue. */
-	private static final double UNCOUNTED_SHARE = 0.9 * Budgets.PRODUCERS_SHARE;
+	/** Includes half of the room that producers leave to the workers. */
+	static final double EXTENDED_SHARE = (Budgets.PRODUCERS_SHARE + 1) / 2;
 
 	private final StoreReader reader;
 
@@ -226,29 +223,17 @@ final class QueueItems {
 		return this.reader.range(Requests.range(this.format.key()));
 	}
 
-	/** A worker gets further room, since it may have to add an item to finish one. */
-	String add(ByteString value, Duration delay, boolean byWorker) {
+	/** Adds an item unless the queues would exceed that part of their limit. */
+	String add(ByteString value, Duration delay, double limitShare) {
 		if (this.budget.isHalfFull()) {
 			this.markers.sweep();
 		}
 		String id;
 		do {
-			id = tryAdd(value, delay, byWorker ? 1 : producersShare(value));
+			id = tryAdd(value, delay, limitShare);
 		}
 		while (id == null);
 		return id;
-	}
-
-	/**
-	 * A queue with at most a quarter of all keys has not caused the backlog. Its items
-	 * may come from a listener of the long queue that works on another thread.
-	 */
-	private double producersShare(ByteString value) {
-		if (this.budget.wouldAdmit(WriteCost.ofNewKey(value.size()).upTo(UNCOUNTED_SHARE))) {
-			return Budgets.PRODUCERS_SHARE;
-		}
-		long keys = this.reader.range(Requests.prefix(Keys.of(this.prefix)).setCountOnly(true).build()).getCount();
-		return (keys <= this.budget.keyCount() / 4) ? EXTENDED_SHARE : Budgets.PRODUCERS_SHARE;
 	}
 
 	/** Returns {@code null} if the marker was changed or deleted after it was read. */

@@ -254,11 +254,6 @@ public final class Budget {
 		return this.usage.fill() > 0.5;
 	}
 
-	/** The number of keys that the last measurement has found. */
-	public long keyCount() {
-		return this.usage.keys();
-	}
-
 	/** Whether {@link #admit} would find room now. */
 	public synchronized boolean wouldAdmit(WriteCost cost) {
 		return refusingAtOnce(cost) == null;

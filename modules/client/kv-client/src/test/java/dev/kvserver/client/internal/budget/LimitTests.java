@@ -117,6 +117,7 @@ class LimitTests {
 		KvQueue<String> orders = queues.queue("orders", KvCodec.text());
 		KvQueue<String> invoices = queues.queue("invoices", KvCodec.text());
 		await("a measurement").until(() -> this.budgets.all().get(0).figures() != null);
+		IntStream.range(0, 100).forEach((item) -> invoices.add("waiting"));
 		fill(orders, "x".repeat(2_000));
 		fill(orders, "x");
 		long imported = orders.size();
@@ -125,7 +126,7 @@ class LimitTests {
 			CompletableFuture.supplyAsync(() -> invoices.add("x"), DaemonThreads.ASYNC).join();
 			claim.acknowledge();
 		}
-		assertThat(invoices.size()).isPositive().isEqualTo(imported);
+		assertThat(invoices.size()).isGreaterThan(100).isEqualTo(100 + imported);
 	}
 
 	@Test

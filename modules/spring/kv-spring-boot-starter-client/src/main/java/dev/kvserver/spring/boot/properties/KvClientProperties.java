@@ -171,7 +171,7 @@ public class KvClientProperties implements KvPropertyGroup {
 		/**
 		 * Space that all queues together may take in the store, from 1MB to three
 		 * quarters of the store. From three quarters of the limit, only workers can add
-		 * to a long queue. Defaults to 3/16 of the store.
+		 * items. Defaults to 3/16 of the store.
 		 */
 		private @Nullable DataSize queues;
 
