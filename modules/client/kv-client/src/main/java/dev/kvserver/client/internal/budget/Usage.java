@@ -126,7 +126,7 @@ record Usage(List<SpaceLimit> resources, long keys, ToLongFunction<SpaceLimit> l
 				resource.getRangeBytes() >> 10,
 				resource.getResource().name().toLowerCase(Locale.ROOT).replace('_', ' '), limitBytes(resource) >> 10);
 		if (kind == BudgetKind.QUEUES) {
-			own += "Its last quarter is kept for workers, which have to pass their claim to add from another thread. ";
+			own += "Its last quarter is kept for workers, who need add(item, delay, claim) on another thread. ";
 		}
 		if (isCrowded(resource)) {
 			return own + "Other keys and history take " + 100 * outsideBytes(resource) / resource.getCapacityBytes()
