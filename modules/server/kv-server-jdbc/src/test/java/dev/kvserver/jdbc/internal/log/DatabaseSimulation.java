@@ -42,16 +42,31 @@ final class DatabaseSimulation implements AutoCloseable {
 
 	private long lastMemberId;
 
-	DatabaseSimulation(long seed, boolean synchronous) {
-		this.random = new SplittableRandom(seed);
+	private DatabaseSimulation(SplittableRandom random, boolean synchronous) {
+		this.random = random;
 		this.database = new SimulatedDatabase(this.time, this.random, synchronous);
 		this.clients = new SimulatedClients(this.time, this.database, this::anyInstance);
+	}
+
+	DatabaseSimulation(long seed, boolean synchronous) {
+		this(new SplittableRandom(seed), synchronous);
 		for (int i = 0; i <= seed % 4; i++) {
 			add();
 		}
 		repeat(between(100, 700), () -> this.clients.put(anyInstance()));
 		repeat(between(100, 700), () -> this.clients.read(anyInstance()));
 		repeat(between(500, 2_000), this.clients::askForReceipt);
+		observeLeases();
+	}
+
+	/** Has a synchronous standby. The test adds all instances and makes all calls. */
+	static DatabaseSimulation empty() {
+		DatabaseSimulation run = new DatabaseSimulation(new SplittableRandom(1), true);
+		run.observeLeases();
+		return run;
+	}
+
+	private void observeLeases() {
 		repeat(50, () -> engines().forEach((engine) -> this.holders.forEach((holder) -> holder.observe(engine))));
 	}
 

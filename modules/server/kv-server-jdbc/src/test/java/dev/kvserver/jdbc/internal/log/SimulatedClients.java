@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -22,6 +23,7 @@ import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.store.lease.Lease;
 
 /** Makes calls on random instances, and checks each answer against the earlier ones. */
 final class SimulatedClients {
@@ -182,6 +184,16 @@ final class SimulatedClients {
 				this.endedMillis = Math.min(this.endedMillis, now());
 				require(this.endedMillis >= this.promisedUntilMillis, "a lease has ended early");
 			}
+		}
+
+		long id() {
+			return this.id;
+		}
+
+		long remainingMillis(SimulatedEngine engine) {
+			Lease lease = engine.lessor().find(this.id);
+			long nowNanos = SimulatedClients.this.time.nanoTime();
+			return (lease != null) ? TimeUnit.NANOSECONDS.toMillis(lease.remainingNanos(nowNanos)) : 0;
 		}
 
 		boolean isGranted() {

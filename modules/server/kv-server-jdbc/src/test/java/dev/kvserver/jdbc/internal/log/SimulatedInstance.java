@@ -127,6 +127,10 @@ final class SimulatedInstance {
 		}
 	}
 
+	long id() {
+		return this.id;
+	}
+
 	@Nullable SimulatedEngine engine() {
 		return this.engine;
 	}
@@ -134,6 +138,11 @@ final class SimulatedInstance {
 	/** Returns 0 unless this instance takes itself for the leader. */
 	long leadingTerm() {
 		return (this.engine != null) ? this.engine.consensus().leadership().leadingTerm() : 0;
+	}
+
+	/** Replaces the engine, as if it were behind the oldest row. */
+	void reload() {
+		this.outdated = true;
 	}
 
 	void setRoundTrip(long millis) {
