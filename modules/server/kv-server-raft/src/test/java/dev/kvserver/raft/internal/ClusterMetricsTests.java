@@ -63,6 +63,8 @@ class ClusterMetricsTests {
 			assertThat(sender.value("etcd_network_active_peers", "Local", from, "Remote", to)).isZero();
 			cluster.shortenLog(leader);
 			cluster.shortenLog(leader);
+			// The log is only truncated after the second mark has appeared.
+			cluster.shortenLog(leader);
 			cluster.heal();
 			sender.await("etcd_network_snapshot_send_success", "To", to);
 			sender.await("etcd_network_snapshot_send_total_duration_seconds", "To", to);
