@@ -202,7 +202,7 @@ public final class SnapshotTable {
 		requireParts(kept.id(), kept.header().getParts());
 		for (List<LogPosition> rows = replacedRows(0, kept); !rows.isEmpty();) {
 			long first = rows.get(0).seq();
-			long last = Iterables.getLast(rows).seq();
+			long last = rows.get(rows.size() - 1).seq();
 			// If the database has lost the previous step, this one would leave a gap.
 			this.connection.execute(
 					"DELETE FROM kv_log WHERE seq BETWEEN ? AND ? AND NOT " + exists("kv_log WHERE seq = ?") + IF_KEPT,
