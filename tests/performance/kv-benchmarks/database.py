@@ -29,6 +29,9 @@ class Postgres:
         self.clients = ExitStack()
         os.chmod(self.directory, 0o777)
         self.spawn('initdb', '--pgdata=data', '--username=kv', '--auth=trust', '--no-locale', '--no-sync').wait()
+        self.start()
+
+    def start(self):
         self.process = self.spawn('postgres', '-D', 'data', '-h', '127.0.0.1', f'--port={self.port}', '-k', '')
         while self.process.poll() is None and subprocess.run(self.psql('SELECT'), capture_output=True).returncode:
             time.sleep(0.1)

@@ -53,9 +53,9 @@ class Member:
     def status(self):
         return post(self.address, '/v3/maintenance/status', {}, 5)
 
-    def await_read(self):
+    def await_read(self, seconds=1800):
         """Waits for a linearizable read, so until the member has all writes that were acknowledged before."""
-        deadline = time.monotonic() + 1800
+        deadline = time.monotonic() + seconds
         while self.process.poll() is None and time.monotonic() < deadline:
             try:
                 return post(self.address, '/v3/kv/range', {'key': ENTRY['key']}, 10)
