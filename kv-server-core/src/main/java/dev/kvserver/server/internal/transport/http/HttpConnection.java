@@ -60,6 +60,12 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	/** The memory for a part of a body, in addition to its content. */
 	private static final int PART_BYTES = 256;
 
+	/**
+	 * More messages than two reads can have. They only arrive when a client closes its
+	 * output (see {@link InputTurns}), and would later be processed without a pause.
+	 */
+	private static final int QUEUED_MAX = 25_000;
+
 	private final HttpRoutes routes;
 
 	private final long idleNanos;
@@ -126,8 +132,8 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 		pipeline.channel().config().setAutoRead(false);
 		pipeline.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
 		HttpConnection connection = new HttpConnection(routes, options, account);
-		pipeline.addLast(new UnreadResponses(options.memory(), account), connection.decoder, new HttpResponseEncoder(),
-				connection);
+		pipeline.addLast(new InputTurns(account), new UnreadResponses(options.memory(), account), connection.decoder,
+				new HttpResponseEncoder(), connection);
 	}
 
 	@Override
@@ -142,7 +148,12 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	public void channelRead(ChannelHandlerContext context, Object message) {
 		this.queue.add((HttpObject) message);
 		this.queuedBytes += heapBytes((HttpObject) message);
-		process(context);
+		if (this.queue.size() > QUEUED_MAX) {
+			end(context, false);
+		}
+		else {
+			process(context);
+		}
 	}
 
 	private static long heapBytes(HttpObject message) {

@@ -199,7 +199,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 				collect((WebSocketFrame) frame);
 			}
 			else if (frame instanceof PingWebSocketFrame ping) {
-				context.writeAndFlush(new PongWebSocketFrame(ping.content().retain()));
+				context.write(new PongWebSocketFrame(ping.content().retain()));
 			}
 			else if (frame instanceof CloseWebSocketFrame) {
 				disconnected();
@@ -232,6 +232,8 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 
 	@Override
 	public void channelReadComplete(ChannelHandlerContext context) {
+		// The pongs of a turn share a system call.
+		context.flush();
 		this.account.touch(System.nanoTime());
 		count();
 		readMore();

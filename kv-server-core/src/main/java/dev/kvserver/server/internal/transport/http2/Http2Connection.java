@@ -44,6 +44,12 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	/** A turn cannot end within a message, which may take long to decompress. */
 	private static final long LONG_TURN_NANOS = 4 * TURN_NANOS;
 
+	/**
+	 * More input only waits for a turn if the client has closed its output, since epoll
+	 * then reads all that the socket has. Each of these reads would copy the rest again.
+	 */
+	private static final int REST_BYTES_MAX = 512 << 10;
+
 	private static final int LINGER_MILLIS = 500;
 
 	private static final byte[] NONE = {};
@@ -274,6 +280,10 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
 	private void read(ByteBuf bytes) {
 		int before = this.rest.length;
+		if (before > REST_BYTES_MAX) {
+			fail(new ConnectionError(Http2Error.ENHANCE_YOUR_CALM, "too much unprocessed input"));
+			return;
+		}
 		int length = before + bytes.readableBytes();
 		byte[] in = this.worker.takeInput(length);
 		System.arraycopy(this.rest, 0, in, 0, before);

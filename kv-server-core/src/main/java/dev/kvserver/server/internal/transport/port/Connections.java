@@ -16,7 +16,6 @@ import dev.kvserver.server.internal.transport.http2.Http2Connection;
 import dev.kvserver.server.internal.transport.http2.Http2Limits;
 import dev.kvserver.server.internal.transport.http2.Http2Worker;
 import dev.kvserver.server.options.PortOptions;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -32,12 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // closing is asynchronous
 final class Connections {
-
-	/**
-	 * The maximum size of a read for HTTP/1, so that many requests in a row do not delay
-	 * the other connections of the event loop.
-	 */
-	private static final int HTTP1_BYTES_MAX = 8 << 10;
 
 	/** The channel, its handlers and its timers. */
 	private static final int CONNECTION_BYTES = 4 << 10;
@@ -129,7 +122,6 @@ final class Connections {
 	 * @param served the routes
 	 */
 	void serveHttp1(Channel channel, HttpRoutes served) {
-		channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(64, 2048, HTTP1_BYTES_MAX));
 		HttpConnection.addTo(channel.pipeline(), served, this.httpOptions, account(channel));
 		drainIfLate(channel);
 	}

@@ -27,7 +27,7 @@ final class MessageSizeEstimator {
 	/** An element of a packed list, which may have been a single byte. */
 	private static final int ELEMENT_BYTES = 8;
 
-	/** Protobuf rejects what is nested more deeply. */
+	/** Protobuf rejects messages and groups that are nested more deeply. */
 	private static final int DEPTH_MAX = 101;
 
 	/** Fields with higher numbers count as unknown. */
@@ -84,7 +84,7 @@ final class MessageSizeEstimator {
 		long bytes = MESSAGE_BYTES;
 		int groups = 0;
 		int at = from;
-		while (at < to && depth < DEPTH_MAX) {
+		while (at < to && groups >= 0 && depth + groups < DEPTH_MAX) {
 			int tag = varint(in, at, to);
 			at = afterVarint(in, at, to);
 			int number = tag >>> 3;

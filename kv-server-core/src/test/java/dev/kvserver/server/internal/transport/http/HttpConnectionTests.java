@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.options.HttpAccess;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,6 +111,18 @@ class HttpConnectionTests {
 	void requestsSentFarAheadDoNotOverflowTheStack() {
 		String responses = this.connection.send(get("/path").repeat(3000));
 		assertThat(responses.split("HTTP/1.1 200 OK", -1)).hasSize(3001);
+	}
+
+	@Test
+	void theQueueOfRequestsIsLimitedEvenWithMuchMemory() {
+		HttpRoutes routes = new HttpRoutes(List.of(HttpRoute.get("/wait", (query) -> waiting())), List.of(),
+				() -> false, null);
+		try (TestHttp1Connection other = new TestHttp1Connection(HttpAccess.ANY, routes, 1 << 30)) {
+			other.send(get("/wait").repeat(12_000));
+			assertThat(other.isOpen()).isTrue();
+			other.send(get("/wait").repeat(1_000));
+			assertThat(other.isOpen()).isFalse();
+		}
 	}
 
 	@Test

@@ -22,11 +22,11 @@ final class TestHttp1Connection implements AutoCloseable {
 	static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
 
 	/** Counts what is kept for the connection, in steps of 4 KB. */
-	final ClientMemoryLimiter memoryLimiter = new ClientMemoryLimiter(4 << 20, 0, () -> false);
+	final ClientMemoryLimiter memoryLimiter;
 
 	final MemoryAccount account;
 
-	private final EmbeddedChannel channel = new EmbeddedChannel();
+	final EmbeddedChannel channel = new EmbeddedChannel();
 
 	TestHttp1Connection(HttpRoute... routes) {
 		this(HttpAccess.ANY, routes);
@@ -37,6 +37,11 @@ final class TestHttp1Connection implements AutoCloseable {
 	}
 
 	TestHttp1Connection(HttpAccess access, HttpRoutes routes) {
+		this(access, routes, 4 << 20);
+	}
+
+	TestHttp1Connection(HttpAccess access, HttpRoutes routes, long keptBytesMax) {
+		this.memoryLimiter = new ClientMemoryLimiter(keptBytesMax, 0, () -> false);
 		this.channel.freezeTime();
 		this.account = Objects.requireNonNull(
 				this.memoryLimiter.newLoop(this.channel.eventLoop(), () -> true).connect("client", this::evict));

@@ -3,9 +3,12 @@ package dev.kvserver.server.internal.transport.http;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.kvserver.server.internal.shared.extension.HttpBody;
 import dev.kvserver.server.options.HttpAccess;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,6 +23,8 @@ class WebSocketConnectionTests {
 	private static final int BEGIN_OF_TEXT = 0x01;
 
 	private static final int END_OF_TEXT = 0x80;
+
+	private static final int PING = 0x89;
 
 	private static final int LARGE = 200_000;
 
@@ -109,6 +114,22 @@ class WebSocketConnectionTests {
 		assertThat(this.lines).containsExactly(100);
 		this.connection.send(head(TEXT, LARGE) + "a".repeat(LARGE - 1));
 		assertThat(this.connection.isOpen()).isFalse();
+	}
+
+	@Test
+	void thePongsOfATurnAreSentTogether() {
+		AtomicInteger flushes = new AtomicInteger();
+		this.connection.channel.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+
+			@Override
+			public void flush(ChannelHandlerContext context) {
+				flushes.incrementAndGet();
+				context.flush();
+			}
+
+		});
+		assertThat(this.connection.send(head(PING, 0).repeat(100))).isEqualTo("\u008a\0".repeat(100));
+		assertThat(flushes).hasValue(1);
 	}
 
 	@Test

@@ -279,6 +279,18 @@ class Http2ConnectionTests {
 		assertThat(client.streams.get(0).isCancelled).isFalse();
 	}
 
+	@Test
+	void theInputThatWaitsForATurnIsLimited() {
+		TestConnection client = new TestConnection(SlowStream::new).open();
+		client.send(TestConnection.requests(100));
+		for (int i = 0; i < 8; i++) {
+			client.send(new byte[64 << 10]);
+		}
+		assertThat(client.connection.isOver()).isFalse();
+		client.send(new byte[1]);
+		assertThat(client.connection.isOver()).isTrue();
+	}
+
 	/** Takes a tenth of a turn. */
 	private static final class SlowStream extends TestStream {
 
