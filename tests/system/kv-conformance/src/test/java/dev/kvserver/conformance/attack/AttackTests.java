@@ -8,10 +8,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.Objects;
 
 import dev.kvserver.conformance.process.OursProcess;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -20,8 +19,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The server has a single event loop, and an attack only ends when the other client has
  * been served. So an attack that keeps the loop or the memory for responses fails the
  * test. {@code -Dkv.attack.only} selects attacks by a regular expression.
+ * {@link AttackBenchmark} measures how long the other client waits.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
@@ -42,13 +40,11 @@ class AttackTests {
 	/** A key with a large value. */
 	static final String LARGE = "large";
 
-	private static final Logger LOGGER = LoggerFactory.getLogger(AttackTests.class);
+	static final int LARGE_BYTES = 1 << 20;
 
 	private static final int REQUESTS = 40;
 
 	private static final String ONLY = System.getProperty("kv.attack.only", ".*");
-
-	private static final int LARGE_BYTES = 1 << 20;
 
 	/** The number of connections that an attacker keeps open. */
 	private static final int HELD = 3;
@@ -66,7 +62,6 @@ class AttackTests {
 		this.server.start();
 		try (Bystander client = new Bystander(this.server.port())) {
 			client.putLarge(LARGE, LARGE_BYTES);
-
 		}
 	}
 
@@ -88,15 +83,17 @@ class AttackTests {
 		return ATTACKS.keySet().stream().filter((name) -> name.matches(ONLY)).toList();
 	}
 
+	static Attack attack(String name) {
+		return Objects.requireNonNull(ATTACKS.get(name));
+	}
+
 	@ParameterizedTest
 	@MethodSource("attacks")
 	void otherClientsAreServed(String name) throws Exception {
-		Attack attack = ATTACKS.get(name);
-		assertThat(attack).isNotNull();
 		try (Bystander connected = new Bystander(this.server.port())) {
 			connected.writeAndRead(2);
 			Target target = new Target(this.server.port());
-			Attackers attackers = new Attackers(attack, target);
+			Attacker attacker = new Attacker(attack(name), target);
 			try {
 				target.awaitAttack();
 				connected.writeAndRead(REQUESTS);
@@ -105,7 +102,7 @@ class AttackTests {
 				}
 			}
 			finally {
-				attackers.stop();
+				attacker.stop();
 			}
 		}
 	}
@@ -147,50 +144,6 @@ class AttackTests {
 		}
 		target.write(held, bytes);
 		target.awaitOff();
-	}
-
-	/** A thread that repeats an attack. */
-	private static final class Attackers {
-
-		private final Attack attack;
-
-		private final Target target;
-
-		private final Thread thread = new Thread(this::run, "attacker");
-
-		private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
-
-		Attackers(Attack attack, Target target) {
-			this.attack = attack;
-			this.target = target;
-			this.thread.start();
-		}
-
-		private void run() {
-			while (this.target.isOn()) {
-				try {
-					this.attack.on(this.target);
-				}
-				catch (IOException ex) {
-					LOGGER.debug("Cut off", ex);
-				}
-				catch (InterruptedException | RuntimeException ex) {
-					this.failure.set(ex);
-					return;
-				}
-			}
-		}
-
-		void stop() throws Exception {
-			this.target.off();
-			this.thread.join(Duration.ofSeconds(60).toMillis());
-			assertThat(this.thread.isAlive()).isFalse();
-			Exception failed = this.failure.get();
-			if (failed != null) {
-				throw failed;
-			}
-		}
-
 	}
 
 }

@@ -42,6 +42,7 @@ final class Http1Attacks {
 		attacks.put("headers that are too large",
 				repeated("GET /version HTTP/1.1\r\nHost: x\r\n" + ("A: " + "b".repeat(4_000) + "\r\n").repeat(1_000)));
 		attacks.put("lines that do not end", repeated("GET /" + "a".repeat(4 << 20)));
+		attacks.put("pipelined requests", repeated(("GET /version HTTP/1.1\r\nHost: x" + END).repeat(5_000)));
 		attacks.put("JSON that is too large",
 				repeated(post("/v3/kv/put", "A: b", bytes("{\"key\":\"" + "YWFh".repeat(1 << 20)))));
 		attacks.put("JSON that does not end",

@@ -14,6 +14,10 @@ import static dev.kvserver.testing.Waiting.await;
 /** The command of the distribution, with the credentials for an {@link S3Process}. */
 public final class CommandProcess extends RestartableProcess {
 
+	/** The script that starts the command. */
+	public static final Path EXECUTABLE = Path.of("../../../modules/server/kv-etcd/target/etcd/bin/etcd")
+		.toAbsolutePath();
+
 	private final String host;
 
 	private final List<String> flags;
@@ -46,7 +50,7 @@ public final class CommandProcess extends RestartableProcess {
 	private static List<String> command(List<String> arguments, String javaOptions) {
 		List<String> command = new ArrayList<>(List.of("env", "JAVA_OPTS=-XX:TieredStopAtLevel=1" + javaOptions));
 		command.addAll(S3Process.CREDENTIALS);
-		command.add(Path.of("../../../modules/server/kv-etcd/target/etcd/bin/etcd").toAbsolutePath().toString());
+		command.add(EXECUTABLE.toString());
 		command.addAll(arguments);
 		return command;
 	}

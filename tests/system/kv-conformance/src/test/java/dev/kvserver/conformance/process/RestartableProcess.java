@@ -1,5 +1,7 @@
 package dev.kvserver.conformance.process;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -68,6 +70,12 @@ abstract class RestartableProcess implements ServerUnderTest {
 	public void close() {
 		kill();
 		this.directory.delete();
+	}
+
+	/** Returns the resident memory of the running process. Needs Linux. */
+	public long residentBytes() throws IOException {
+		String status = Files.readString(Path.of("/proc", Long.toString(process().pid()), "status"));
+		return Long.parseLong(status.replaceFirst("(?s).*VmRSS:\\s*(\\d+) kB.*", "$1")) << 10;
 	}
 
 	/** Stops the process (SIGSTOP), which keeps its connections. */
