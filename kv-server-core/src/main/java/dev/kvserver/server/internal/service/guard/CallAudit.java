@@ -1,11 +1,9 @@
 package dev.kvserver.server.internal.service.guard;
 
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -225,22 +223,25 @@ public final class CallAudit implements KvServerInterceptor, KvBuiltInIntercepto
 					+ (principal.isEmpty() ? "" : " principal=" + RequestText.quote(ByteString.copyFromUtf8(principal)))
 					+ " client=" + ((address != null) ? address : "-") + " method=" + this.effects.method()
 					+ ((known != null) ? RequestText.withoutKeys(known) : "");
-			Iterator<String> written = Stream.concat(texts(" put=", this.puts), texts(" delete=", this.deletes))
-				.iterator();
+			List<KvKeyRange> put = this.puts;
+			List<KvKeyRange> deleted = this.deletes;
+			int count = put.size() + deleted.size();
+			int next = 0;
 			do {
 				StringBuilder keys = new StringBuilder();
-				while (written.hasNext() && keys.length() < KEYS_LENGTH_MAX) {
-					keys.append(written.next());
+				while (next < count && keys.length() < KEYS_LENGTH_MAX) {
+					keys.append((next < put.size()) ? text(" put=", put.get(next))
+							: text(" delete=", deleted.get(next - put.size())));
+					next++;
 				}
-				logger.info("{}{}{} status={}", start, keys, written.hasNext() ? " ..." : "", status);
+				logger.info(start + keys + ((next < count) ? " ..." : "") + " status=" + status);
 			}
-			while (written.hasNext() && !refused);
+			while (next < count && !refused);
 		}
 
-		private static Stream<String> texts(String label, List<KvKeyRange> ranges) {
-			return ranges.stream()
-				.map((range) -> label + RequestText.quote(range.key())
-						+ (range.rangeEnd().isEmpty() ? "" : ".." + RequestText.quote(range.rangeEnd())));
+		private static String text(String label, KvKeyRange range) {
+			return label + RequestText.quote(range.key())
+					+ (range.rangeEnd().isEmpty() ? "" : ".." + RequestText.quote(range.rangeEnd()));
 		}
 
 	}
