@@ -6,15 +6,6 @@ import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import io.grpc.BindableService;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
@@ -31,6 +22,7 @@ import dev.kvserver.server.internal.service.coordination.ElectionService;
 import dev.kvserver.server.internal.service.coordination.LockService;
 import dev.kvserver.server.internal.service.guard.LeaseLookup;
 import dev.kvserver.server.internal.service.interceptor.ClosedCallInterceptor;
+import dev.kvserver.server.internal.service.interceptor.ExtensionThreads;
 import dev.kvserver.server.internal.service.kv.KvService;
 import dev.kvserver.server.internal.service.kv.RangeStreams;
 import dev.kvserver.server.internal.service.lease.LeaseService;
@@ -40,10 +32,20 @@ import dev.kvserver.server.internal.service.rpc.OpenCalls;
 import dev.kvserver.server.internal.service.watch.grpc.CallWatchAuthorizer;
 import dev.kvserver.server.internal.service.watch.grpc.WatchMessages;
 import dev.kvserver.server.internal.service.watch.grpc.WatchService;
+import dev.kvserver.server.internal.shared.extension.CallerThreadMarker;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
+import io.grpc.BindableService;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * etcd's services and their interceptors, for one engine and one gRPC server. Every call
@@ -156,13 +158,9 @@ public final class Services {
 		AuthInterceptor auth = engine.auth().interceptor(authenticator);
 		List<ServerInterceptor> interceptors = new ArrayList<>();
 		if (!added.isEmpty() || authenticator != null) {
-			boolean mayBlock = authenticator != null || added.stream().anyMatch(KvServerInterceptor::mayBlock);
-			List<ServerInterceptor> chain = WatchMessages.around(added);
 			interceptors.add(auth.first());
 			interceptors.add(LeaseLookup.of(engine.lessor(), engine.barrier()));
-			interceptors.add(new Choice((call, headers) -> mayBlock || LeaseLookup.isNeededBy(call),
-					new CompositeInterceptor(engine.workers().extensions().around(chain)),
-					new CompositeInterceptor(chain)));
+			interceptors.add(onThreads(added, authenticator != null, engine.workers().extensions()));
 			interceptors.add(new ClosedCallInterceptor());
 		}
 		interceptors.add(engine.metrics().slowCalls());
@@ -175,6 +173,25 @@ public final class Services {
 		}
 		interceptors.add(auth);
 		return interceptors;
+	}
+
+	/** Returns the added interceptors as one, which chooses the threads for each call. */
+	private static ServerInterceptor onThreads(List<ServerInterceptor> added, boolean hasAuthenticator,
+			ExtensionThreads threads) {
+		List<ServerInterceptor> chain = WatchMessages.around(added);
+		CompositeInterceptor pooled = new CompositeInterceptor(threads.around(chain));
+		if (hasAuthenticator) {
+			return pooled;
+		}
+		if (added.contains(CallerThreadMarker.INSTANCE)) {
+			// The responses of a stream could occupy the caller's thread without end.
+			return new Choice(
+					(call, headers) -> LeaseLookup.isNeededBy(call)
+							|| call.getMethodDescriptor().getType() != MethodType.UNARY,
+					pooled, new CompositeInterceptor(threads.aroundResponses(chain)));
+		}
+		return added.stream().anyMatch(KvServerInterceptor::mayBlock) ? pooled
+				: new Choice((call, headers) -> LeaseLookup.isNeededBy(call), pooled, new CompositeInterceptor(chain));
 	}
 
 	private KvService kv() {

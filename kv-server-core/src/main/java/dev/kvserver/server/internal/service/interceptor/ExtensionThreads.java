@@ -3,8 +3,6 @@ package dev.kvserver.server.internal.service.interceptor;
 import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -12,19 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.MessageLite;
-import io.grpc.Context;
-import io.grpc.Contexts;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
-import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.internal.service.rpc.CallMemory;
 import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
@@ -37,6 +23,16 @@ import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.RequestMemory;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the application's interceptors and services off the threads of the server. The
@@ -79,8 +75,21 @@ public final class ExtensionThreads implements AutoCloseable {
 	 * @return a new list
 	 */
 	public List<ServerInterceptor> around(List<? extends ServerInterceptor> interceptors) {
+		return between(entry(), interceptors);
+	}
+
+	/**
+	 * Like {@link #around}, but the events of a call stay on the thread that delivers
+	 * them. These threads are only used for a response that comes from another one.
+	 */
+	public List<ServerInterceptor> aroundResponses(List<? extends ServerInterceptor> interceptors) {
+		return between(this::enterInline, interceptors);
+	}
+
+	private static List<ServerInterceptor> between(ServerInterceptor entry,
+			List<? extends ServerInterceptor> interceptors) {
 		List<ServerInterceptor> all = new ArrayList<>();
-		all.add(entry());
+		all.add(entry);
 		all.addAll(interceptors);
 		all.add(ExtensionThreads::leave);
 		return all;
@@ -96,7 +105,16 @@ public final class ExtensionThreads implements AutoCloseable {
 	}
 
 	private <Q, A> ServerCall.Listener<Q> enter(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-		Events<Q> events = new Events<>(call, this.threads);
+		return start(new Events<>(call, this.threads, this.threads), call, headers, next);
+	}
+
+	private <Q, A> ServerCall.Listener<Q> enterInline(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		return start(new Events<>(call, Runnable::run, this.threads), call, headers, next);
+	}
+
+	private <Q, A> ServerCall.Listener<Q> start(Events<Q> events, ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
 		if (isOverloaded() || events.lacksMemory()) {
 			return Statuses.refuse(call, EtcdError.TOO_MANY_REQUESTS.status());
 		}
@@ -130,10 +148,11 @@ public final class ExtensionThreads implements AutoCloseable {
 
 		private final ServerCall<Q, ?> call;
 
-		private final Executor serial;
+		private final Executor forEvents;
 
-		/** The executor only references this queue, so that the tasks can be dropped. */
-		private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+		private final Executor forResponses;
+
+		private final SerialTasks tasks = new SerialTasks();
 
 		/** Whether the call has neither started nor ended. */
 		private final AtomicBoolean pending = new AtomicBoolean(true);
@@ -154,9 +173,10 @@ public final class ExtensionThreads implements AutoCloseable {
 
 		private boolean failed;
 
-		Events(ServerCall<Q, ?> call, Executor threads) {
+		Events(ServerCall<Q, ?> call, Executor forEvents, Executor forResponses) {
 			this.call = call;
-			this.serial = MoreExecutors.newSequentialExecutor(threads);
+			this.forEvents = forEvents;
+			this.forResponses = forResponses;
 		}
 
 		/**
@@ -171,7 +191,7 @@ public final class ExtensionThreads implements AutoCloseable {
 		}
 
 		void start(Supplier<ServerCall.Listener<Q>> start) {
-			execute(() -> {
+			execute(this.forEvents, () -> {
 				if (this.pending.getAndSet(false)) {
 					this.listener = start.get();
 				}
@@ -180,18 +200,15 @@ public final class ExtensionThreads implements AutoCloseable {
 
 		/** Runs a task after the previous ones, even if one of them has failed. */
 		void enqueue(Runnable task) {
-			Queue<Runnable> queue = this.tasks;
-			queue.add(task);
-			this.serial.execute(() -> {
-				Runnable next = queue.poll();
-				if (next != null) {
-					next.run();
-				}
-			});
+			this.tasks.add(this.forResponses, task);
 		}
 
-		void execute(Runnable task) {
-			enqueue(this.context.wrap(() -> {
+		void respond(Runnable task) {
+			execute(this.forResponses, task);
+		}
+
+		private void execute(Executor executor, Runnable task) {
+			this.tasks.add(executor, this.context.wrap(() -> {
 				this.thread = Thread.currentThread();
 				try {
 					if (!this.failed) {
@@ -227,7 +244,7 @@ public final class ExtensionThreads implements AutoCloseable {
 		}
 
 		private void deliver(Consumer<ServerCall.Listener<Q>> event) {
-			execute(() -> {
+			execute(this.forEvents, () -> {
 				if (this.listener != null) {
 					event.accept(this.listener);
 				}
@@ -278,7 +295,7 @@ public final class ExtensionThreads implements AutoCloseable {
 			}
 			RequestMemory retained = (this.tracker != null) ? this.tracker.memory().retain(this.streamBytes.get())
 					: null;
-			execute(() -> end(event));
+			execute(this.forEvents, () -> end(event));
 			if (retained != null) {
 				enqueue(retained::release);
 			}
@@ -348,7 +365,7 @@ public final class ExtensionThreads implements AutoCloseable {
 				return;
 			}
 			this.operations.incrementAndGet();
-			this.events.execute(() -> {
+			this.events.respond(() -> {
 				this.operations.decrementAndGet();
 				operation.run();
 			});

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.shared.extension.CallerThreadMarker;
 import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
 import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
 import dev.kvserver.server.options.KvServerOptions;
@@ -17,7 +18,6 @@ import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import dev.kvserver.spring.boot.server.properties.PrincipalMapping;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.ApplicationContext;
 import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
@@ -204,12 +204,16 @@ public final class InterceptorChain {
 	 * block, as the global ones may
 	 */
 	public List<ServerInterceptor> withoutGlobalOnes() {
-		List<ServerInterceptor> interceptors = withExceptionHandling(this.links.stream()
-			.filter((link) -> link.kind() != Kind.GLOBAL && !(this.springObserves && link.isObservation()))
-			.toList());
+		List<ServerInterceptor> interceptors = withExceptionHandling(linksWithoutGlobalOnes());
 		interceptors.add(this.exceptions.get());
 		interceptors.addAll(this.excludedRules.get());
 		return interceptors;
+	}
+
+	private List<Link> linksWithoutGlobalOnes() {
+		return this.links.stream()
+			.filter((link) -> link.kind() != Kind.GLOBAL && !(this.springObserves && link.isObservation()))
+			.toList();
 	}
 
 	/**
@@ -220,6 +224,11 @@ public final class InterceptorChain {
 		List<ServerInterceptor> interceptors = withoutGlobalOnes();
 		if (this.logins != null) {
 			interceptors.add(0, this.logins.after());
+		}
+		if (linksWithoutGlobalOnes().stream().map(Link::interceptor).noneMatch(KvServerInterceptor::mayBlock)) {
+			// What remains can only block in exception handlers and security rules, which
+			// Spring gRPC also runs on the threads of its server.
+			interceptors.add(CallerThreadMarker.INSTANCE);
 		}
 		return ResponseFailures.after(interceptors);
 	}
