@@ -203,8 +203,9 @@
 											<arg line="extract --force --destination app" />
 										</exec>
 										<echo file="${app}/start">-Xmx512m -XX:TieredStopAtLevel=1 -Dspring.aot.enabled=true
--XX:+UseG1GC -Xms64m -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:MaxHeapFreeRatio=50
--XX:G1PeriodicGCInterval=25000 -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 -XX:MaxGCPauseMillis=50
+-XX:+UseG1GC -Xms64m -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:G1HeapRegionSize=1m
+-XX:MinHeapFreeRatio=30 -XX:MaxHeapFreeRatio=40 -XX:G1PeriodicGCInterval=25000
+-XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 -XX:MaxGCPauseMillis=50
 -XX:SharedArchiveFile=classes.jsa -jar ${project.build.finalName}.jar</echo>
 										<exec executable="java" dir="${app}" failonerror="true">
 											<arg line="-XX:TieredStopAtLevel=1 -XX:ArchiveClassesAtExit=classes.jsa -Xlog:cds=error -Dspring.aot.enabled=true" />
