@@ -1,4 +1,4 @@
-"""Measures the rows beside etcd in docs/reference/performance.md, and writes them, their plot and the summary."""
+"""Measures the short runs beside etcd in docs/reference/performance.md, and writes them and their plot."""
 import os
 import re
 import sys
@@ -11,7 +11,7 @@ import rounds
 from common import COMMAND, ETCD, GO, ONE_KEY, PUT, build_command, field, grpc, load, medians, megabytes, output
 from database import KILOBYTE, Postgres
 from members import Cluster
-from pages import Page, duration, factor, rate_cells, set_in_summary, version
+from pages import Page, duration, factor, rate_cells, version
 from rounds import Side, take_turns
 from single import Checked, Server, Watched, with_flags
 
@@ -23,7 +23,7 @@ FIRST_500 = field(1, b'\0') + field(2, b'\0') + b'\x18\xf4\x03'
 
 
 class Random:
-    """A run of the program load, on 10,000 keys with random values."""
+    """A run of the program load, with random values, and by default on 10,000 keys."""
 
     def __init__(self, operation, **flags):
         self.operation, self.flags = operation, flags
@@ -81,17 +81,14 @@ def cluster(stack, given):
         if re.search(given.rows, name):
             sides = [Side(what, each.leader_first()[place], [member.process for member in each.members])
                      for each in clusters]
-            ours, etcd, warm = take_turns(sides, given)
-            PAGE.set('Three members', name, rate_cells(ours, etcd, warm))
-            if name == 'Put through the leader':
-                set_in_summary('Puts a second', ours[0], etcd=etcd[0])
+            PAGE.set('Three members', name, rate_cells(*take_turns(sides, given)))
 
 
 class WithDatabase(Side):
-    """The processor time includes that of PostgreSQL."""
+    """A load on the first of some servers. The processor time includes that of PostgreSQL."""
 
-    def __init__(self, what, server, database):
-        super().__init__(what, server, [server.process])
+    def __init__(self, what, servers, database):
+        super().__init__(what, servers[0], [server.process for server in servers])
         self.database = database
 
     def cpu_seconds(self):
@@ -104,7 +101,8 @@ def kine(stack, given):
     for server in servers:
         load(server, 'create', **KILOBYTE)
     for name, calls in ('Update', 256), ('Update, one at a time', 1):
-        sides = [WithDatabase(Random('update', calls=calls, **KILOBYTE), *each) for each in zip(servers, databases)]
+        sides = [WithDatabase(Random('update', calls=calls, **KILOBYTE), [server], database)
+                 for server, database in zip(servers, databases)]
         PAGE.set('On PostgreSQL, beside kine', name, rate_cells(*take_turns(sides, given)))
 
 

@@ -1,4 +1,5 @@
-"""Single servers, also with TLS or in the cluster sample, and loads for them."""
+"""Single servers, also with TLS or in an application, and loads for them."""
+import copy
 import re
 import shutil
 import subprocess
@@ -6,9 +7,11 @@ import sys
 import tempfile
 import time
 
-from common import ROOT, TARGET, free_port, load, open_url, output, package, post
+import starter
+from common import TARGET, free_port, load, open_url, output, post
 
 KEYS = 100_000
+EXPOSE = '--kv.server.grpc.expose-on-application-server=true'
 
 
 class Watched:
@@ -120,13 +123,20 @@ def with_flags(program):
     return command
 
 
-def sample_app(java):
-    """Builds the cluster sample, and returns its command."""
-    package(':cluster-sample')
-    jar = next((ROOT / 'docs' / 'cluster-sample' / 'target').glob('cluster-sample-*.jar'))
+class Application(Server):
+    """An empty web application with the Actuator, the starter, a small heap and a data directory."""
 
-    def command(server):
-        return [*java.split(), '-jar', jar, '--server.port=0', f'--kv.server.store.data-dir={server.directory}/data',
-                '--kv.server.store.quota=8GB', f'--kv.server.listen.addresses={server.address}',
-                '--sample.coordination.enabled=false', '--kv.server.interceptors.audit=false']
-    return command
+    def __init__(self, *arguments):
+        self.spring_port, path = free_port(), starter.build()
+        super().__init__('the application', lambda _: [
+            'java', '-Xmx256m', '-cp', path, 'dev.kvserver.empty.LoadedApplication', '--server.port=0',
+            f'--kv.server.store.data-dir={self.directory}/data', f'--kv.server.listen.addresses={self.address}',
+            '--spring.grpc.server.address=127.0.0.1', f'--spring.grpc.server.port={self.spring_port}', *arguments],
+            False)
+
+    def on_springs_server(self):
+        """The same process at the address of Spring's gRPC server, which needs the argument EXPOSE."""
+        other = copy.copy(self)
+        other.address = f'127.0.0.1:{self.spring_port}'
+        other.url = f'http://{other.address}'
+        return other

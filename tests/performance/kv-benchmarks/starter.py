@@ -3,6 +3,7 @@ import statistics
 import subprocess
 import sys
 from contextlib import contextmanager, suppress
+from functools import cache
 from pathlib import Path
 
 from common import PUT, ROOT, TARGET, cpu_seconds, free_port, grpc, medians, output, post, print_lines
@@ -20,6 +21,15 @@ def class_path(profile):
     maven('-f', SOURCE, '-P', profile, 'dependency:build-classpath', '-DincludeScope=runtime',
           f'-Dmdep.outputFile={file}')
     return f'{BUILT}:{file.read_text()}'
+
+
+@cache
+def build():
+    """Compiles the applications, and returns their class path with the starter."""
+    maven('-Dmaven.test.skip=true', '-pl', 'kv-spring-boot-starter', '-am', 'install')
+    path = class_path('starter')
+    output(['javac', '-proc:none', '-cp', path, '-d', BUILT, *SOURCE.glob('*Application.java')])
+    return path
 
 
 def await_line(process, word):
@@ -97,7 +107,5 @@ def add_options(options):
 
 
 def run(given):
-    maven('-Dmaven.test.skip=true', '-pl', 'kv-spring-boot-starter', '-am', 'install')
-    plain, starter = class_path('!starter'), class_path('starter')
-    output(['javac', '-proc:none', '-cp', starter, '-d', BUILT, SOURCE / 'EmptyApplication.java'])
-    print_lines(table(plain, starter, given.rounds))
+    starter = build()
+    print_lines(table(class_path('!starter'), starter, given.rounds))

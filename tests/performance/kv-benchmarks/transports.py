@@ -1,31 +1,36 @@
-"""The client port and Spring's gRPC server, in the cluster sample. Writes docs/embed/grpc-server.md."""
-import copy
+"""The client port, Spring's gRPC server, and a service there that does no work. Writes docs/embed/grpc-server.md."""
 from contextlib import closing
 
 import rounds
-from common import ONE_KEY, PUT, free_port, grpc
+from common import ONE_KEY, PUT, H2load, grpc
 from pages import COLD, Page, digits, duration
-from single import Checked, Server, Watched, sample_app
+from single import EXPOSE, Application, Checked, Watched
 
-LOADS = {'get': Checked(grpc('Range', ONE_KEY)), 'put': Checked(grpc('Put', PUT)),
-         'put with 1,000 watchers, at 100 puts a second': Watched()}
+GET = grpc('Range', ONE_KEY)
+CONSTANT = H2load('/Constant/Range', GET.body, *GET.arguments)
+
+
+def set_row(name, ours, springs, warm):
+    """The figures of the client port can be None."""
+    sides = ours, springs
+    rates = [f'{digits(side[0], 2)}/s' + ('' if warm else COLD) if side else '' for side in sides]
+    Page('docs/embed/grpc-server.md').set('Speed', name, rates + [duration(side[2]) if side else '' for side in sides])
 
 
 def add_options(options):
     rounds.add_options(options)
-    options.add_argument('--java', default='java -Xmx1g', help='the JVM and its options (java -Xmx1g)')
 
 
 def run(given):
-    sample, port = sample_app(given.java), free_port()
-    arguments = ['--kv.server.grpc.expose-on-application-server=true',
-                 '--spring.grpc.server.address=127.0.0.1', f'--spring.grpc.server.port={port}']
-    with closing(Server('the sample', lambda server: sample(server) + arguments, False)) as ours:
+    def measure(*loads):
+        return rounds.take_turns([rounds.Side(load, server, [ours.process]) for load, server in loads], given)
+
+    with closing(Application(EXPOSE, '--spring.profiles.active=constant')) as ours:
         ours.prepare()
-        springs = copy.copy(ours)
-        springs.address, springs.url = f'127.0.0.1:{port}', f'http://127.0.0.1:{port}'
-        for name, load in LOADS.items():
-            *sides, warm = rounds.take_turns([rounds.Side(load, each, [ours.process]) for each in (ours, springs)],
-                                             given)
-            rates = [f'{digits(side[0], 2)}/s' + ('' if warm else COLD) for side in sides]
-            Page('docs/embed/grpc-server.md').set('Speed', name, rates + [duration(side[2]) for side in sides])
+        springs = ours.on_springs_server()
+        *gets, constant, warm = measure((Checked(GET), ours), (Checked(GET), springs), (CONSTANT, springs))
+        set_row('get', *gets, warm)
+        set_row('a service that returns a constant', None, constant, warm)
+        for name, load in (('put', Checked(grpc('Put', PUT))),
+                           ('put with 1,000 watchers, at 100 puts a second', Watched())):
+            set_row(name, *measure((load, ours), (load, springs)))

@@ -1,4 +1,4 @@
-/** The application whose start is measured with and without the starter. */
+/** The applications whose start and rates are measured. */
 @NullMarked
 package dev.kvserver.empty;
 

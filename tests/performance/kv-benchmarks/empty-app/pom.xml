@@ -8,7 +8,7 @@
 		<relativePath>../../../../pom.xml</relativePath>
 	</parent>
 	<artifactId>kv-empty-app</artifactId>
-	<description>The two class paths of "compare starter"</description>
+	<description>The class paths of the applications that "compare" measures</description>
 
 	<dependencies>
 		<dependency>

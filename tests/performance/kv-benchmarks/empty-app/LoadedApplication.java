@@ -1,0 +1,72 @@
+package dev.kvserver.empty;
+
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.mvccpb.KeyValue;
+import io.grpc.BindableService;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.grpc.server.autoconfigure.GrpcServerExecutorProvider;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Profile;
+import org.springframework.grpc.server.GlobalServerInterceptor;
+
+/** The application whose rates are measured. Each profile adds one bean. */
+@EnableAutoConfiguration
+public class LoadedApplication {
+
+	public static void main(String[] args) {
+		SpringApplication.run(LoadedApplication.class, args);
+	}
+
+	@Bean
+	@Profile("interceptor")
+	@GlobalServerInterceptor
+	ServerInterceptor emptyInterceptor() {
+		return new ServerInterceptor() {
+
+			@Override
+			public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+					ServerCallHandler<Q, A> next) {
+				return next.startCall(call, headers);
+			}
+
+		};
+	}
+
+	@Bean
+	@Profile("pool")
+	GrpcServerExecutorProvider grpcExecutor() {
+		ExecutorService pool = Executors.newWorkStealingPool();
+		return () -> pool;
+	}
+
+	/** Shows what Spring's gRPC server takes for a get if the service does no work. */
+	@Bean
+	@Profile("constant")
+	BindableService constantService() {
+		RangeResponse constant = RangeResponse.newBuilder()
+			.addKvs(KeyValue.newBuilder()
+				.setKey(ByteString.copyFrom(new byte[64]))
+				.setValue(ByteString.copyFrom(new byte[256])))
+			.build();
+		return () -> ServerServiceDefinition.builder("Constant")
+			.addMethod(KVGrpc.getRangeMethod().toBuilder().setFullMethodName("Constant/Range").build(),
+					ServerCalls.asyncUnaryCall((request, response) -> {
+						response.onNext(constant);
+						response.onCompleted();
+					}))
+			.build();
+	}
+
+}

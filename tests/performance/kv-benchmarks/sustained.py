@@ -1,0 +1,105 @@
+"""Measures each set-up under uninterrupted load, and writes the first tables of docs/reference/performance.md."""
+import os
+import re
+from concurrent.futures import ThreadPoolExecutor, wait
+from contextlib import ExitStack, closing
+from functools import cache, partial
+
+from common import COMMAND, ETCD, build_command, load, megabytes, output
+from database import Postgres
+from members import Cluster
+from page import PAGE, Random, WithDatabase, set_cost
+from pages import Page, factor, rate_cells, set_in_summary
+from rounds import Side
+from single import EXPOSE, KEYS, Application
+
+RETENTION = '--auto-compaction-retention=10s'
+
+
+def members(program, size, stack):
+    """Like the other set-ups, starts the servers, and returns a function that puts a load on them."""
+    cluster = stack.enter_context(closing(Cluster(program.name, program, size)))
+    cluster.flags.append(RETENTION)
+    cluster.start()
+    return lambda what: Side(what, cluster.leader_first()[0], [member.process for member in cluster.members])
+
+
+def on_postgres(stack):
+    database = stack.enter_context(closing(Postgres()))
+    instances = [database.instance(RETENTION) for _ in range(2)]
+    return lambda what: WithDatabase(what, instances, database)
+
+
+def application(*arguments):
+    def start(stack):
+        server = stack.enter_context(closing(Application(*arguments)))
+        server.prepare()
+        return lambda what: Side(what, server.on_springs_server() if EXPOSE in arguments else server, [server.process])
+    return start
+
+
+ONE, THREE, DATABASE, DEFAULTS = 'One member', 'Three members', 'Two instances on PostgreSQL', 'An application'
+SPRINGS = "An application, on Spring's gRPC server"
+SET_UPS = {
+    ONE: partial(members, COMMAND, 1),
+    DEFAULTS: application(),
+    'An application with `audit`': application('--kv.server.interceptors.audit=true'),
+    'An application with an interceptor': application('--spring.profiles.active=interceptor'),
+    SPRINGS: application(EXPOSE),
+    'The same, tuned': application(EXPOSE, '--spring.profiles.active=pool',
+                                   '--spring.grpc.server.observation.enabled=false'),
+    DATABASE: on_postgres,
+    THREE: partial(members, COMMAND, 3),
+}
+
+
+def run_with_memory(side, seconds):
+    """Returns the figures of a run, and the most megabytes that one of its processes had resident."""
+    most = 0
+    with ThreadPoolExecutor(1) as thread:
+        figures = thread.submit(side.run, seconds)
+        while wait([figures], 1).not_done:
+            most = max(most, *map(megabytes, side.processes))
+    return figures.result(), most
+
+
+def measure(set_up, given):
+    """Returns the figures of the puts, those of the gets, and the memory during the puts."""
+    os.sync()
+    with ExitStack() as stack:
+        side_for = set_up(stack)
+        puts, gets = (side_for(Random(operation, keys=KEYS)) for operation in ('put', 'get'))
+        load(puts.server, 'fill', keys=KEYS, calls=8)
+        # No pause follows the warm-up, so the run begins with the compactions that it has left.
+        puts.load.run(puts.server, given.warm_up)
+        written, memory = run_with_memory(puts, given.seconds)
+        gets.load.run(gets.server, given.warm_up / 4)
+        return written, gets.run(given.seconds / 6), memory
+
+
+def add_options(options):
+    options.add_argument('--rows', default='', help='an expression for the set-ups')
+    options.add_argument('--seconds', type=int, default=60, help='the time of the puts; the gets have a sixth (60)')
+    options.add_argument('--warm-up', type=int, default=40, help='seconds of puts before; the gets have a quarter (40)')
+
+
+def run(given):
+    @cache
+    def etcd(size):
+        return measure(partial(members, ETCD, size), given)
+
+    build_command()
+    output([COMMAND, 'prepare'])
+    for name, set_up in SET_UPS.items():
+        if not re.search(given.rows, name):
+            continue
+        puts, gets, memory = zip(measure(set_up, given), etcd(3 if name == THREE else 1))
+        PAGE.set('Sustained puts', name, rate_cells(*puts, True))
+        PAGE.set('Sustained gets', name, rate_cells(*gets, True))
+        if name in (ONE, THREE, DATABASE):
+            set_cost('Memory under sustained puts', name, *memory, '{:,.0f} MB'.format)
+        if name in (DEFAULTS, SPRINGS, THREE):
+            Page('README.md').set('Speed', name, [factor(ours[0] / theirs[0]) for ours, theirs in (gets, puts)])
+        if name == THREE:
+            set_in_summary('Sustained puts a second', puts[0][0], etcd=puts[1][0])
+    PAGE.draw()
