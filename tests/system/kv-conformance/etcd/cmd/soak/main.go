@@ -4,7 +4,7 @@
 //	soak [-rate CALLS] ENDPOINT...
 //
 // For each line of input, it prints the figures since the previous line as JSON. At the end of the input, it checks
-// that each endpoint has all data and that each watcher has all events.
+// that each endpoint has all data, that each watcher has all events, and that the leases expire.
 package main
 
 import (
@@ -20,7 +20,7 @@ import (
 	"time"
 )
 
-const watcherCount, writersPerWatcher, leaseHolders, lockContenders = 4, 4, 2, 3
+const watcherCount, writersPerWatcher, leaseHolders, lockContenders = 6, 3, 2, 3
 
 var rate = flag.Int("rate", 0, "transactions and reads a second; 0 for no limit")
 
@@ -48,6 +48,7 @@ func main() {
 	for i := range lockContenders {
 		load.start("lock contender", i, time.Second, holdLock)
 	}
+	load.start("standing lock", 1, time.Second, new(standingLock).step)
 	load.start("lease expiry", 0, time.Second, awaitExpiry)
 	load.start("compactor", 0, 10*time.Second, compactor(watchers))
 
@@ -56,6 +57,7 @@ func main() {
 	}
 
 	load.finish()
+	audits.start("final check of the leases", 0, 0, auditLeases)
 	for _, watcher := range watchers {
 		audits.start("final check of the watchers", 0, 0, watcher.audit)
 		for _, writer := range watcher.writers {

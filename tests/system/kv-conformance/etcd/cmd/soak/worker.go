@@ -21,8 +21,8 @@ const (
 	progressLimit  = 2 * time.Minute
 )
 
-// A worker repeats one step on a connection of its own. The first worker of each kind is pinned: it keeps one
-// connection to the first endpoint. The others move to a random endpoint after an error, and after some seconds.
+// A worker repeats one step on a connection of its own. Workers with an even number are pinned to one endpoint, so each
+// endpoint has to take writes and send events. The others move to a random one after an error, and after some seconds.
 type worker struct {
 	connection *grpc.ClientConn
 	kv         pb.KVClient
@@ -50,11 +50,11 @@ type team struct {
 
 // start adds a worker, which takes at most one step in each interval.
 func (t *team) start(kind string, number int, interval time.Duration, step func(*worker) error) {
-	w := &worker{pinned: number == 0}
+	w := &worker{pinned: number%2 == 0}
 	w.watchdog = time.AfterFunc(progressLimit, func() {
 		fail("no progress: %s %d, for %v", kind, number, progressLimit)
 	})
-	w.connect(flag.Arg(number % flag.NArg()))
+	w.connect(flag.Arg(number / 2 % flag.NArg()))
 	t.workers.Go(func() {
 		defer w.watchdog.Stop()
 		ticks := time.Tick(interval)

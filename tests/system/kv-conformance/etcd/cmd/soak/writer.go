@@ -47,7 +47,7 @@ func (w *writer) step(client *worker) (err error) {
 		w.begin = time.Now()
 	}
 	if w.calls%3 == 2 {
-		err = w.read(client.kv, 2)
+		err = w.read(client.kv, w.key(w.written-1), 2)
 	} else {
 		err = w.write(client.kv)
 	}
@@ -86,10 +86,10 @@ func (w *writer) write(kv pb.KVClient) error {
 	return nil
 }
 
-// read checks the newest keys.
-func (w *writer) read(kv pb.KVClient, count int64) error {
+// read expects exactly this number of the newest keys, from a key on.
+func (w *writer) read(kv pb.KVClient, from []byte, count int64) error {
 	first := w.written - count + 1
-	response, err := call(kv.Range, &pb.RangeRequest{Key: w.key(first), RangeEnd: w.head()})
+	response, err := call(kv.Range, &pb.RangeRequest{Key: from, RangeEnd: w.head()})
 	if err == nil {
 		w.expect(response.Kvs, first, count, response.Header)
 	}
@@ -111,7 +111,7 @@ func (w *writer) expect(found []*mvccpb.KeyValue, first, count int64, header *pb
 func (w *writer) audit(*worker) error {
 	for _, endpoint := range flag.Args() {
 		connection := dial(endpoint)
-		err := w.read(pb.NewKVClient(connection), min(w.written, liveKeys))
+		err := w.read(pb.NewKVClient(connection), []byte(w.prefix), min(w.written, liveKeys))
 		connection.Close()
 		if err != nil {
 			return fmt.Errorf("reading from %s: %w", endpoint, err)
