@@ -50,7 +50,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Compares docs/reference/compatibility.md with a running server and with the existing
+ * Compares docs/contribute/conformance.md with a running server and with the existing
  * tests.
  */
 class CompatibilityTests {
@@ -66,7 +66,7 @@ class CompatibilityTests {
 			MaintenanceGrpc.getServiceDescriptor(), AuthGrpc.getServiceDescriptor(),
 			ElectionGrpc.getServiceDescriptor(), LockGrpc.getServiceDescriptor(), HealthGrpc.getServiceDescriptor());
 
-	private final List<String> lines = Files.readAllLines(ROOT.resolve("docs/reference/compatibility.md"));
+	private final List<String> lines = Files.readAllLines(ROOT.resolve("docs/contribute/conformance.md"));
 
 	private final RemoteServer remote = new RemoteServer();
 

@@ -150,7 +150,7 @@ class GrpcFeaturesTests {
 	}
 
 	@Test
-	void callsOfAnApplicationAreSeenWithChannelz() {
+	void channelzListsTheChannelsOfTheJvm() {
 		ManagedChannel channel = channel(List.of(ChannelzService.newInstance(100)), List.of());
 		HealthCheckResponse response = HealthGrpc.newBlockingStub(channel)
 			.check(HealthCheckRequest.getDefaultInstance());
