@@ -26,6 +26,12 @@ import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
 import dev.kvserver.server.internal.engine.supervision.Supervisor;
 import dev.kvserver.server.internal.service.kv.KvRequests;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.store.mvcc.checkpoint.Checkpoints;
+import dev.kvserver.server.internal.store.mvcc.checkpoint.IndexLoader;
+import dev.kvserver.server.internal.store.mvcc.compaction.Compaction;
+import dev.kvserver.server.internal.store.mvcc.index.TreeIndex;
+import dev.kvserver.server.internal.store.mvcc.index.ValueCache;
+import dev.kvserver.server.internal.store.mvcc.index.ValueReader;
 import dev.kvserver.server.options.AutopilotOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,8 +62,9 @@ class ArchitectureTests {
 			"service.interceptor", "service.cluster", "service.maintenance", "service.lease", "service.kv",
 			"service.watch.grpc", "service.auth", "service.rpc", "service.watch", "replication.compact",
 			"replication.journal", "replication.consensus", "replication.apply", "replication.log", "store.snapshot",
-			"store.auth", "store.mvcc", "store.lease", "store.storage", "store.bolt", "store.key", "support.tls",
-			"extension", "options", "backup", "tls", "support.loop", "support.memory", "support.metrics",
+			"store.auth", "store.mvcc.browse", "store.mvcc", "store.mvcc.checkpoint", "store.mvcc.compaction",
+			"store.mvcc.view", "store.mvcc.index", "store.lease", "store.storage", "store.bolt", "store.key",
+			"support.tls", "extension", "options", "backup", "tls", "support.loop", "support.memory", "support.metrics",
 			"support.crypto", "support.url", "support.proto", "report", "failure", "flags");
 
 	/**
@@ -120,6 +127,17 @@ class ArchitectureTests {
 			.should()
 			.dependOnClassesThat()
 			.resideInAPackage("io.grpc..")
+			.check(CLASSES);
+	}
+
+	/** They are only public because the store consists of several packages. */
+	@Test
+	void partsOfTheStoreAreNotUsedOutsideOfIt() {
+		noClasses().that()
+			.resideOutsideOfPackage("..store.mvcc..")
+			.should()
+			.dependOnClassesThat(belongToAnyOf(TreeIndex.class, ValueCache.class, ValueReader.class, Compaction.class,
+					Checkpoints.class, IndexLoader.class))
 			.check(CLASSES);
 	}
 

@@ -18,7 +18,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.SnapshotRequest;
 import dev.kvserver.proto.etcdserverpb.SnapshotResponse;
-import dev.kvserver.server.internal.store.mvcc.Revision;
+import dev.kvserver.server.internal.store.mvcc.index.Revision;
 import dev.kvserver.server.internal.store.snapshot.DatabaseContent;
 import dev.kvserver.server.options.KvServerOptions;
 import org.junit.jupiter.api.Tag;

@@ -11,7 +11,7 @@ import dev.kvserver.server.internal.shared.backup.BackupSource;
 import dev.kvserver.server.internal.shared.backup.StateHash;
 import dev.kvserver.server.internal.shared.backup.StorePosition;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
-import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.store.snapshot.StateHasher;
 import dev.kvserver.server.internal.store.storage.Storage;

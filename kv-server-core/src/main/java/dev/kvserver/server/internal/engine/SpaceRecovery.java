@@ -5,8 +5,8 @@ import java.util.concurrent.RejectedExecutionException;
 
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
-import dev.kvserver.server.internal.store.mvcc.HistorySize;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.mvcc.index.HistorySize;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.support.loop.Agent;
 import org.slf4j.Logger;

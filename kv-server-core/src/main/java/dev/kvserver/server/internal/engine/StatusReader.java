@@ -16,7 +16,7 @@ import dev.kvserver.server.internal.shared.report.KvBuild;
 import dev.kvserver.server.internal.shared.report.KvFormatStatus;
 import dev.kvserver.server.internal.shared.report.Reports;
 import dev.kvserver.server.internal.shared.report.WatchStats;
-import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvServerStatus;

@@ -1,7 +1,7 @@
 package dev.kvserver.server.internal.engine;
 
-import dev.kvserver.server.internal.store.mvcc.HistorySize;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.mvcc.index.HistorySize;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 
 /**

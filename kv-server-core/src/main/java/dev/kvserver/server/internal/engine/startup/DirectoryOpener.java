@@ -15,7 +15,7 @@ import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.replication.log.SegmentLog;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
-import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
+import dev.kvserver.server.internal.store.mvcc.checkpoint.CheckpointFile;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
 import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 import dev.kvserver.server.internal.store.storage.DataDirectory;

@@ -1,7 +1,7 @@
 package dev.kvserver.server.internal.engine.startup;
 
 import dev.kvserver.api.internal.format.Build;
-import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
+import dev.kvserver.server.internal.store.mvcc.checkpoint.CheckpointFile;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.FreeSpace;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;

@@ -26,9 +26,9 @@ import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.store.lease.Lessor;
-import dev.kvserver.server.internal.store.mvcc.KeyIndex;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.WriteTxn;
+import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 
 /**

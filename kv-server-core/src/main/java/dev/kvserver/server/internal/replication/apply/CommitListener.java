@@ -1,6 +1,6 @@
 package dev.kvserver.server.internal.replication.apply;
 
-import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 
 /** Follows all writes of an {@link ApplyLoop}, also those of the replay. Apply thread. */

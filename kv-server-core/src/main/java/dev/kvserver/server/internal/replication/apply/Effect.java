@@ -22,8 +22,8 @@ import dev.kvserver.server.extension.KvKeyRange;
 import dev.kvserver.server.internal.store.auth.AuthInfo;
 import dev.kvserver.server.internal.store.auth.AuthState;
 import dev.kvserver.server.internal.store.key.KeyRange;
-import dev.kvserver.server.internal.store.mvcc.RangeSize;
-import dev.kvserver.server.internal.store.mvcc.TxnRead;
+import dev.kvserver.server.internal.store.mvcc.view.RangeSize;
+import dev.kvserver.server.internal.store.mvcc.view.TxnRead;
 
 /**
  * The keys and leases that a request can read and write, and its {@link RequestCost}.

@@ -2,8 +2,8 @@ package dev.kvserver.server.internal.replication.apply;
 
 import java.util.List;
 
-import dev.kvserver.server.internal.store.mvcc.EventBatch;
-import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.store.mvcc.view.EventBatch;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 
 /**
  * Receives the events of applied requests, for the watchers.

@@ -5,8 +5,8 @@ import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.internal.store.key.KeyRange;
-import dev.kvserver.server.internal.store.mvcc.RangeSize;
-import dev.kvserver.server.internal.store.mvcc.TxnRead;
+import dev.kvserver.server.internal.store.mvcc.view.RangeSize;
+import dev.kvserver.server.internal.store.mvcc.view.TxnRead;
 
 /**
  * The resources that a request needs, as estimated in advance from the index.

@@ -18,9 +18,9 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.lease.Lessor;
-import dev.kvserver.server.internal.store.mvcc.KeyIndex;
-import dev.kvserver.server.internal.store.mvcc.TxnRead;
 import dev.kvserver.server.internal.store.mvcc.WriteTxn;
+import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
+import dev.kvserver.server.internal.store.mvcc.view.TxnRead;
 
 import static java.util.Objects.requireNonNull;
 

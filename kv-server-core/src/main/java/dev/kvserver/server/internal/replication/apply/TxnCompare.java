@@ -6,8 +6,8 @@ import java.util.List;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyRange;
-import dev.kvserver.server.internal.store.mvcc.KeyIndex;
-import dev.kvserver.server.internal.store.mvcc.TxnRead;
+import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
+import dev.kvserver.server.internal.store.mvcc.view.TxnRead;
 
 /**
  * Evaluates the compares of a transaction (etcd-contract section 2.7). Only compares of

@@ -9,7 +9,7 @@ import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.etcdserverpb.ResponseOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
-import dev.kvserver.server.internal.store.mvcc.TxnRead;
+import dev.kvserver.server.internal.store.mvcc.view.TxnRead;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 
 /**

@@ -12,7 +12,7 @@ import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
-import dev.kvserver.server.internal.store.mvcc.HistorySize;
+import dev.kvserver.server.internal.store.mvcc.index.HistorySize;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import org.slf4j.Logger;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 import dev.kvserver.server.internal.shared.backup.StoredChange;
-import dev.kvserver.server.internal.store.mvcc.Revision;
+import dev.kvserver.server.internal.store.mvcc.index.Revision;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.Storage;
 

@@ -13,7 +13,7 @@ import dev.kvserver.proto.inspectpb.BusyChild;
 import dev.kvserver.proto.inspectpb.Latency;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyRange;
-import dev.kvserver.server.internal.store.mvcc.FolderReader;
+import dev.kvserver.server.internal.store.mvcc.browse.FolderReader;
 
 /**
  * Estimates from the samples of {@link TrafficSampler}. Immutable. The methods visit some

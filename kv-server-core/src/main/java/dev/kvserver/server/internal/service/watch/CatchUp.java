@@ -8,7 +8,7 @@ import java.util.List;
 import org.slf4j.Logger;
 
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
-import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 
 import static java.util.Objects.requireNonNull;

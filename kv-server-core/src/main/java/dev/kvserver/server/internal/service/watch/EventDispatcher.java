@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.service.watch;
 import java.util.ArrayList;
 import java.util.List;
 
-import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 
 /**
  * Delivers a new revision to all synced watchers with matching events, as one response

@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.service.watch;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 
 /**
  * Encodes events for watchers, and limits how many of them keep their previous value for

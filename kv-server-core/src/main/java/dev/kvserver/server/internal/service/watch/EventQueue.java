@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
-import dev.kvserver.server.internal.store.mvcc.EventBatch;
-import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.store.mvcc.view.EventBatch;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import org.jspecify.annotations.Nullable;
 
 /**

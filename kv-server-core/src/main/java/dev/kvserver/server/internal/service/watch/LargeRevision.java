@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-import dev.kvserver.server.internal.store.mvcc.Revision;
-import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.store.mvcc.index.Revision;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 
 /**
  * Sends a revision to a watcher if its events are too large to be in memory at once. They

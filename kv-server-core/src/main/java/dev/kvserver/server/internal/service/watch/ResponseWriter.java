@@ -9,7 +9,7 @@ import com.google.protobuf.CodedOutputStream;
 
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
-import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.support.metrics.Histogram;
 import dev.kvserver.server.internal.support.metrics.WatchMetrics;
 

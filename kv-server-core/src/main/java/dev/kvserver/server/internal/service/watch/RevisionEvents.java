@@ -3,8 +3,8 @@ package dev.kvserver.server.internal.service.watch;
 import java.util.ArrayList;
 import java.util.List;
 
-import dev.kvserver.server.internal.store.mvcc.EventBatch;
-import dev.kvserver.server.internal.store.mvcc.StoreEvent;
+import dev.kvserver.server.internal.store.mvcc.view.EventBatch;
+import dev.kvserver.server.internal.store.mvcc.view.StoreEvent;
 
 /**
  * All changes of one revision, in order.

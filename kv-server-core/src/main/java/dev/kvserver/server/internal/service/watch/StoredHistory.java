@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 import dev.kvserver.proto.mvccpb.KeyValue;
-import dev.kvserver.server.internal.store.mvcc.Revision;
-import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.store.mvcc.index.Revision;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import org.jspecify.annotations.Nullable;
 
 /**

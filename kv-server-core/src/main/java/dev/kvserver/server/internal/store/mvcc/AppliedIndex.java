@@ -6,6 +6,7 @@ import java.util.Arrays;
 import com.google.common.primitives.Longs;
 
 import dev.kvserver.server.internal.store.storage.Bucket;
+import dev.kvserver.server.internal.store.storage.MetaKeys;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 

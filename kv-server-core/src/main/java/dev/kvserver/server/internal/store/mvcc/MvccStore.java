@@ -14,7 +14,37 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.internal.store.key.Bytes;
+import dev.kvserver.server.internal.store.mvcc.checkpoint.CheckpointFile;
+import dev.kvserver.server.internal.store.mvcc.checkpoint.Checkpoints;
+import dev.kvserver.server.internal.store.mvcc.checkpoint.IndexLoader;
+import dev.kvserver.server.internal.store.mvcc.compaction.Compaction;
+import dev.kvserver.server.internal.store.mvcc.compaction.CompactionHashes;
+import dev.kvserver.server.internal.store.mvcc.compaction.HashQuery;
+import dev.kvserver.server.internal.store.mvcc.compaction.KvHash;
+import dev.kvserver.server.internal.store.mvcc.index.Footprint;
+import dev.kvserver.server.internal.store.mvcc.index.HistorySize;
+import dev.kvserver.server.internal.store.mvcc.index.KeyCost;
+import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
+import dev.kvserver.server.internal.store.mvcc.index.KeyValues;
+import dev.kvserver.server.internal.store.mvcc.index.NotInMemoryException;
+import dev.kvserver.server.internal.store.mvcc.index.ReplacedStates;
+import dev.kvserver.server.internal.store.mvcc.index.Revision;
+import dev.kvserver.server.internal.store.mvcc.index.SizeCounters;
+import dev.kvserver.server.internal.store.mvcc.index.StagedChanges;
+import dev.kvserver.server.internal.store.mvcc.index.StaleViewException;
+import dev.kvserver.server.internal.store.mvcc.index.TreeIndex;
+import dev.kvserver.server.internal.store.mvcc.index.ValueCache;
+import dev.kvserver.server.internal.store.mvcc.index.ValueReader;
+import dev.kvserver.server.internal.store.mvcc.view.BackgroundJobs;
+import dev.kvserver.server.internal.store.mvcc.view.EventBatch;
+import dev.kvserver.server.internal.store.mvcc.view.RangeChunk;
+import dev.kvserver.server.internal.store.mvcc.view.RangeReader;
+import dev.kvserver.server.internal.store.mvcc.view.ReadTxn;
+import dev.kvserver.server.internal.store.mvcc.view.StoreEvent;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
+import dev.kvserver.server.internal.store.mvcc.view.TxnRead;
 import dev.kvserver.server.internal.store.storage.Bucket;
+import dev.kvserver.server.internal.store.storage.MetaKeys;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
@@ -242,7 +272,7 @@ public final class MvccStore implements AutoCloseable {
 	}
 
 	/** Reads the newest view, and again if a compaction removes its values meanwhile. */
-	<T> T readView(Function<StoreView, T> reader) {
+	public <T> T readView(Function<StoreView, T> reader) {
 		while (true) {
 			StoreView now = this.view;
 			try {
@@ -515,7 +545,7 @@ public final class MvccStore implements AutoCloseable {
 	}
 
 	/** The revision of the checkpoint that the store was opened from, 0 for none. */
-	long checkpointRevision() {
+	public long checkpointRevision() {
 		return this.checkpointRevision;
 	}
 

@@ -6,6 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.internal.store.key.Bytes;
+import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
+import dev.kvserver.server.internal.store.mvcc.index.TreeIndex;
+import dev.kvserver.server.internal.store.mvcc.index.ValueReader;
+import dev.kvserver.server.internal.store.mvcc.view.StoreEvent;
+import dev.kvserver.server.internal.store.mvcc.view.TxnRead;
 
 /**
  * A write transaction. All its changes have the same main revision, the next one of the
@@ -43,12 +48,12 @@ public final class WriteTxn extends TxnRead {
 	}
 
 	@Override
-	TreeIndex index() {
+	protected TreeIndex index() {
 		return this.store.stagedIndex();
 	}
 
 	@Override
-	ValueReader values() {
+	protected ValueReader values() {
 		return this.store.stagedValues();
 	}
 

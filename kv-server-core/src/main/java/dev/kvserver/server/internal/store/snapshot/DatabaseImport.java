@@ -27,7 +27,7 @@ import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.store.bolt.BoltFormatException;
 import dev.kvserver.server.internal.store.bolt.BoltReader;
-import dev.kvserver.server.internal.store.mvcc.Revision;
+import dev.kvserver.server.internal.store.mvcc.index.Revision;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;

@@ -26,7 +26,7 @@ import dev.kvserver.server.internal.store.bolt.BoltLayout;
 import dev.kvserver.server.internal.store.bolt.BoltWriter;
 import dev.kvserver.server.internal.store.bolt.PageSink;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
-import dev.kvserver.server.internal.store.mvcc.Revision;
+import dev.kvserver.server.internal.store.mvcc.index.Revision;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;

@@ -8,8 +8,8 @@ import com.google.common.hash.Hashing;
 import dev.kvserver.server.internal.shared.backup.StateHash;
 import dev.kvserver.server.internal.shared.backup.StoredChange;
 import dev.kvserver.server.internal.store.bolt.BoltWriter;
-import dev.kvserver.server.internal.store.mvcc.Revision;
-import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.store.mvcc.index.Revision;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.store.storage.Storage;
 
 /** Computes a {@link StateHash}. The order of the entries does not matter. */

@@ -9,7 +9,7 @@ import dev.kvserver.proto.etcdserverpb.CompactionResponse;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
-import dev.kvserver.server.internal.store.mvcc.HistorySize;
+import dev.kvserver.server.internal.store.mvcc.index.HistorySize;
 import dev.kvserver.server.internal.support.loop.ManualClock;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import org.junit.jupiter.api.Test;

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.server.Fixtures;
-import dev.kvserver.server.internal.store.mvcc.EventBatch;
 import dev.kvserver.server.internal.store.mvcc.MvccOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
-import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.store.mvcc.WriteTxn;
+import dev.kvserver.server.internal.store.mvcc.view.EventBatch;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.internal.service.watch.WatchFixture.Client;
-import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.store.mvcc.WriteTxn;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 
 import static dev.kvserver.server.internal.service.watch.WatchFixture.watchAll;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -12,11 +12,11 @@ import dev.kvserver.proto.etcdserverpb.WatchProgressRequest;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.Fixtures;
-import dev.kvserver.server.internal.store.mvcc.KeyIndex;
 import dev.kvserver.server.internal.store.mvcc.MvccOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
-import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.store.mvcc.WriteTxn;
+import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.support.loop.ManualClock;
 

@@ -11,6 +11,17 @@ import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.internal.replication.apply.EventSink;
 import dev.kvserver.server.internal.store.key.KeyRange;
+import dev.kvserver.server.internal.store.mvcc.compaction.KvHash;
+import dev.kvserver.server.internal.store.mvcc.index.IndexDump;
+import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
+import dev.kvserver.server.internal.store.mvcc.index.Revision;
+import dev.kvserver.server.internal.store.mvcc.index.StaleViewException;
+import dev.kvserver.server.internal.store.mvcc.index.TreeChecks;
+import dev.kvserver.server.internal.store.mvcc.index.TreeIndex;
+import dev.kvserver.server.internal.store.mvcc.index.ValueCache;
+import dev.kvserver.server.internal.store.mvcc.view.EventBatch;
+import dev.kvserver.server.internal.store.mvcc.view.StoreEvent;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -141,7 +152,7 @@ final class ModelChecks implements EventSink {
 		boolean overtaken = this.store.view().compactRevision() > old.revision();
 		for (KeyValue kv : this.reference.at(old.revision()).values()) {
 			try {
-				assertThat(old.values().keyValue(requireNonNull(old.live(kv.getKey().toByteArray())))).isEqualTo(kv);
+				assertThat(old.values().keyValue(requireNonNull(old.index().get(kv.getKey().toByteArray())))).isEqualTo(kv);
 			}
 			catch (StaleViewException ex) {
 				assertThat(overtaken).isTrue();

@@ -5,6 +5,8 @@ import java.util.List;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import dev.kvserver.server.Simulations;
+import dev.kvserver.server.internal.store.mvcc.checkpoint.Checkpoints;
+import dev.kvserver.server.internal.store.mvcc.checkpoint.IndexLoader;
 import dev.kvserver.testing.Share;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

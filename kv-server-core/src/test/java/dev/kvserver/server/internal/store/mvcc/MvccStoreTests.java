@@ -11,6 +11,12 @@ import java.util.concurrent.RejectedExecutionException;
 import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.Fixtures;
+import dev.kvserver.server.internal.store.mvcc.compaction.KvHash;
+import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
+import dev.kvserver.server.internal.store.mvcc.index.Revision;
+import dev.kvserver.server.internal.store.mvcc.index.ValueCache;
+import dev.kvserver.server.internal.store.mvcc.view.StoreEvent;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
 import org.jspecify.annotations.Nullable;
@@ -193,7 +199,7 @@ class MvccStoreTests {
 		this.store.compact(3, null);
 		commit();
 		finishCompaction();
-		assertThat(Objects.requireNonNull(this.store.view().live(bytes("k"))).peekValue()).isEqualTo(bytes("2"));
+		assertThat(Objects.requireNonNull(this.store.view().index().get(bytes("k"))).peekValue()).isEqualTo(bytes("2"));
 		assertThat(this.store.cache().bytes()).isEqualTo(ValueCache.cost(bytes("2")));
 	}
 
@@ -220,7 +226,7 @@ class MvccStoreTests {
 			put("k" + i, "value");
 		}
 		commit();
-		KeyIndex key = Objects.requireNonNull(this.store.view().live(bytes("k500")));
+		KeyIndex key = Objects.requireNonNull(this.store.view().index().get(bytes("k500")));
 		for (int i = 0; i < 1_000 && key.peekValue() == null; i++) {
 			value("k" + i);
 			value("k500");

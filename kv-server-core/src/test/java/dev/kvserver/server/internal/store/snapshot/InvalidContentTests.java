@@ -9,7 +9,7 @@ import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.shared.backup.StoredChange;
-import dev.kvserver.server.internal.store.mvcc.Revision;
+import dev.kvserver.server.internal.store.mvcc.index.Revision;
 import dev.kvserver.server.options.KvServerOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

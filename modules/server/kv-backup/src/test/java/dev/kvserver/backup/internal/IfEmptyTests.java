@@ -24,7 +24,7 @@ import dev.kvserver.server.internal.shared.backup.BackupSource;
 import dev.kvserver.server.internal.shared.backup.StoredChange;
 import dev.kvserver.server.internal.shared.backup.TimelineHead;
 import dev.kvserver.server.internal.shared.failure.HistoryConflictException;
-import dev.kvserver.server.internal.store.mvcc.Revision;
+import dev.kvserver.server.internal.store.mvcc.index.Revision;
 import dev.kvserver.server.options.KvServerOptions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;

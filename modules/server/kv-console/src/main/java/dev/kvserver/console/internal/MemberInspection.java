@@ -29,7 +29,7 @@ import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.store.auth.DeclarationMetadata;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyRange;
-import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.metrics.OperationMetrics;
 import dev.kvserver.server.internal.support.metrics.SlowRequests;

@@ -16,8 +16,8 @@ import dev.kvserver.proto.inspectpb.QueuesResponse;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyPage;
 import dev.kvserver.server.internal.store.key.KeyRange;
-import dev.kvserver.server.internal.store.mvcc.KeyIndex;
-import dev.kvserver.server.internal.store.mvcc.VisibleKeys;
+import dev.kvserver.server.internal.store.mvcc.browse.VisibleKeys;
+import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -12,7 +12,7 @@ import dev.kvserver.proto.databasepb.SnapshotPart;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.internal.shared.failure.DatabaseStoreException;
 import dev.kvserver.server.internal.store.key.Bytes;
-import dev.kvserver.server.internal.store.mvcc.KeyCost;
+import dev.kvserver.server.internal.store.mvcc.index.KeyCost;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.Storage;

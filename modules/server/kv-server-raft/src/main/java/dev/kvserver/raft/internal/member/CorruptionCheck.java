@@ -7,8 +7,8 @@ import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.FutureCompletion;
-import dev.kvserver.server.internal.store.mvcc.KvHash;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.mvcc.compaction.KvHash;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.PeerOptions;
 

@@ -46,6 +46,8 @@ import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.TokenProvider;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.lease.Lessor;
+import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.RocksOptions;
@@ -192,7 +194,7 @@ public class ApplyBenchmark {
 		for (int i = 0; i < BATCH; i++) {
 			PutRequest put = putOf(this.random.nextInt(BenchmarkKeys.COUNT));
 			ByteString key = put.getKey();
-			KeyIndex before = requireNonNull(view.live(Bytes.of(key)));
+			KeyIndex before = requireNonNull(view.index().get(Bytes.of(key)));
 			TxnRequest txn = TxnRequest.newBuilder()
 				.addCompare(Compare.newBuilder()
 					.setKey(key)

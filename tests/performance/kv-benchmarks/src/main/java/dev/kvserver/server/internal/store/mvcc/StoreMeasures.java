@@ -8,6 +8,8 @@ import java.util.List;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.internal.store.mvcc.checkpoint.CheckpointFile;
+import dev.kvserver.server.internal.store.mvcc.view.RangeChunk;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.RocksOptions;

@@ -1,0 +1,107 @@
+package dev.kvserver.server.internal.store.mvcc.browse;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.proto.inspectpb.Child;
+import dev.kvserver.proto.inspectpb.ChildrenRequest;
+import dev.kvserver.proto.inspectpb.ChildrenResponse;
+import dev.kvserver.server.internal.shared.flags.GoText;
+import dev.kvserver.server.internal.store.key.KeyRange;
+import dev.kvserver.server.internal.store.key.KeyRanges;
+import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.mvcc.index.HistorySize;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
+
+/**
+ * Describes which prefixes take the space of the store. It names folders, and never a
+ * whole key. Any thread; only reads the index, and a bounded part of it.
+ */
+public final class LargestPrefixes {
+
+	private static final int NAMED_MAX = 5;
+
+	private static final int DEPTH_MAX = 3;
+
+	private static final int PAGES_MAX = 20;
+
+	private static final int NAME_BYTES_MAX = 80;
+
+	/** The first one is used by which the named folders have half of the space. */
+	private static final List<String> SEPARATORS = List.of("/", ":", ".", "-", "_");
+
+	private final VisibleKeys keys;
+
+	private final ByteString separator;
+
+	/** Many small keys can take more than a few large ones. */
+	private final long bytesPerKey;
+
+	private LargestPrefixes(MvccStore store, String separator) {
+		this.separator = ByteString.copyFromUtf8(separator);
+		this.keys = new VisibleKeys(store.view(), new KeyRanges(List.of(KeyRange.all())));
+		this.bytesPerKey = store.keyCost(0).heapBytes();
+	}
+
+	/** Returns sentences for the log. */
+	public static String describe(MvccStore store) {
+		LargestPrefixes prefixes = SEPARATORS.stream()
+			.map((separator) -> new LargestPrefixes(store, separator))
+			.filter((each) -> each.explain(store.view()))
+			.findFirst()
+			.orElseGet(() -> new LargestPrefixes(store, "/"));
+		StringJoiner text = new StringJoiner(", ", "These prefixes take the most: ", ". ").setEmptyValue("");
+		for (Child folder : prefixes.largestIn(ByteString.EMPTY)) {
+			Child named = prefixes.narrow(folder);
+			ByteString name = named.getKey().substring(0, Math.min(named.getKey().size(), NAME_BYTES_MAX));
+			text.add(GoText.quote(name.toStringUtf8()) + " has " + size(named.getKeyCount(), named.getDataBytes()));
+		}
+		HistorySize history = store.historySize();
+		return text + "All in all, it has " + size(store.view().keyCount(), history.liveBytes()) + ", and "
+				+ (history.obsoleteBytes() >> 10) + " KB of history";
+	}
+
+	private boolean explain(StoreView view) {
+		long all = view.dataBytes(KeyRange.all()) + view.keyCount() * this.bytesPerKey;
+		return 2 * largestIn(ByteString.EMPTY).stream().mapToLong(this::weight).sum() >= all;
+	}
+
+	private static String size(long keys, long bytes) {
+		return keys + ((keys == 1) ? " key" : " keys") + " with " + (bytes >> 10) + " KB";
+	}
+
+	/** Descends for as long as one folder has nearly all of the space. */
+	private Child narrow(Child top) {
+		Child folder = top;
+		for (int depth = 1; depth < DEPTH_MAX; depth++) {
+			List<Child> largest = largestIn(folder.getKey());
+			if (largest.isEmpty() || weight(largest.get(0)) < 0.9 * weight(top)) {
+				break;
+			}
+			folder = largest.get(0);
+		}
+		return folder;
+	}
+
+	private List<Child> largestIn(ByteString prefix) {
+		ChildrenRequest.Builder request = ChildrenRequest.newBuilder().setPrefix(prefix).setSeparator(this.separator);
+		List<Child> largest = List.of();
+		for (int page = 0; page == 0 || (page < PAGES_MAX && !request.getStart().isEmpty()); page++) {
+			ChildrenResponse children = FolderReader.children(this.keys, request.build());
+			largest = Stream.concat(largest.stream(), children.getChildrenList().stream().filter(Child::getFolder))
+				.sorted(Comparator.comparingLong(this::weight).reversed())
+				.limit(NAMED_MAX)
+				.toList();
+			request.setStart(children.getNext());
+		}
+		return largest;
+	}
+
+	private long weight(Child folder) {
+		return folder.getDataBytes() + folder.getKeyCount() * this.bytesPerKey;
+	}
+
+}

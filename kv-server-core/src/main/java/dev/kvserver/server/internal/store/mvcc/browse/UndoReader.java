@@ -1,0 +1,109 @@
+package dev.kvserver.server.internal.store.mvcc.browse;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Predicate;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.internal.Marker;
+import dev.kvserver.proto.inspectpb.DifferenceRequest;
+import dev.kvserver.proto.inspectpb.DifferenceResponse;
+import dev.kvserver.proto.inspectpb.KeyDifference;
+import dev.kvserver.proto.inspectpb.UndoStep;
+import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.server.internal.shared.backup.RestoreRule;
+import dev.kvserver.server.internal.store.key.Bytes;
+import dev.kvserver.server.internal.store.key.KeyPage;
+import dev.kvserver.server.internal.store.key.KeyRange;
+import dev.kvserver.server.internal.store.key.KeyRanges;
+import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
+import dev.kvserver.server.internal.store.mvcc.index.ValueReader;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Adds to each difference what {@link RestoreRule} says about its key. That takes values
+ * from the disk, so their size limits a page, too. One instance for each page.
+ */
+public final class UndoReader {
+
+	private final VisibleKeys keys;
+
+	/** A marker also protects its keys from a caller who may not read it. */
+	private final VisibleKeys markers;
+
+	private final ValueReader values;
+
+	/** What was read for the current key. */
+	private long readBytes;
+
+	private UndoReader(StoreView view, KeyRanges readable) {
+		this.keys = new VisibleKeys(view, readable);
+		this.markers = new VisibleKeys(view, new KeyRanges(List.of(KeyRange.all())));
+		this.values = view.values();
+	}
+
+	/**
+	 * Reads one page of the latest view. Blocks on the disk.
+	 * @param store the store
+	 * @param readable the keys that the caller may read
+	 * @param request the request
+	 * @param leaseExists whether the lease of a key exists
+	 * @param now the time of day
+	 * @return the page, without the keys for which there is nothing to do or to list
+	 * @throws dev.kvserver.api.EtcdException {@code FUTURE_REV} or {@code COMPACTED}
+	 */
+	public static DifferenceResponse read(MvccStore store, KeyRanges readable, DifferenceRequest request,
+			Predicate<KeyValue> leaseExists, Instant now) {
+		return store.readView((view) -> new UndoReader(view, readable).page(request, leaseExists, now));
+	}
+
+	private DifferenceResponse page(DifferenceRequest request, Predicate<KeyValue> leaseExists, Instant now) {
+		DifferenceResponse all = new ChangeReader(this.keys).difference(request);
+		// Who names a single key asks for it, even if it is a counter or an item.
+		RestoreRule rule = new RestoreRule((key) -> get(key, request.getFromRevision()),
+				(key) -> get(key, this.keys.revision()), leaseExists, request.getOnlyMissing(), request.getExact());
+		DifferenceResponse.Builder response = all.toBuilder().clearDifferences();
+		KeyPage page = new KeyPage(request.getLimit());
+		for (KeyDifference difference : all.getDifferencesList()) {
+			if (page.isFull()) {
+				return response.setNext(difference.getKey()).build();
+			}
+			this.readBytes = 0;
+			RestoreRule.Step step = rule.decide(difference.getKey(), now);
+			page.add(this.readBytes);
+			if (step instanceof RestoreRule.Skip skip) {
+				response.addDifferences(
+						difference.toBuilder().setUndo(UndoStep.newBuilder().setSkipped(skip.reason().text())));
+			}
+			else if (step instanceof RestoreRule.Write write) {
+				response.addDifferences(difference.toBuilder().setUndo(message(write)));
+			}
+		}
+		return response.build();
+	}
+
+	private @Nullable KeyValue get(ByteString key, long revision) {
+		VisibleKeys visible = Marker.isPossibleAt(key) ? this.markers : this.keys;
+		KeyIndex index = visible.first(KeyRange.single(Bytes.of(key)), revision);
+		if (index == null) {
+			return null;
+		}
+		KeyValue stored = this.values.keyValue(requireNonNull(index.at(revision)));
+		this.readBytes += stored.getSerializedSize();
+		return stored;
+	}
+
+	private static UndoStep.Builder message(RestoreRule.Write write) {
+		Instant deadline = write.deadline();
+		return UndoStep.newBuilder()
+			.setLease(write.lease())
+			.setDeadlineMillis((deadline != null) ? deadline.toEpochMilli() : 0)
+			.addAllCompanions(write.companions());
+	}
+
+}

@@ -1,0 +1,217 @@
+package dev.kvserver.server.internal.store.mvcc.checkpoint;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+
+import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
+
+/**
+ * A block of keys in a checkpoint of the index. It starts with the length of its content
+ * and a checksum, which includes the number of the block, so that a block at a wrong
+ * position is detected. Then follows one entry per key, in ascending order: <pre>
+ *   shared     number of leading bytes that equal those of the previous key
+ *   rest       number of remaining bytes, and these bytes
+ *   flags      number of earlier changes * 4 + 2 with a lease + 1 if deleted
+ *   mod        revision of the checkpoint - mod revision, then the sub revision
+ *   create     mod - create revision, version, size of the value; not if deleted
+ *   lease      8 bytes, if there is one
+ *   earlier    for each earlier change, newest first, the distance to the next newer one,
+ *              then sub * 2 + 1 for a delete, and the size of the value
+ * </pre> All other numbers are varints as in protobuf. A typical key takes its own
+ * different bytes and eleven more.
+ */
+final class CheckpointBlock {
+
+	static final int HEADER_BYTES = 2 * Integer.BYTES;
+
+	/** A block of at least this size is full. */
+	static final int FULL_BYTES = 256 * 1024;
+
+	private static final int VARINT_BYTES_MAX = 10;
+
+	private static final byte[] NO_KEY = {};
+
+	private static final long[] NO_CHANGES = {};
+
+	private final long revision;
+
+	private byte[] bytes = new byte[FULL_BYTES + FULL_BYTES / 4];
+
+	/** The position of the next byte to write or read. */
+	private int position = HEADER_BYTES;
+
+	private byte[] previousKey = NO_KEY;
+
+	CheckpointBlock(long revision) {
+		this.revision = revision;
+	}
+
+	/** Starts an empty block. */
+	void begin() {
+		this.position = HEADER_BYTES;
+		this.previousKey = NO_KEY;
+	}
+
+	boolean isEmpty() {
+		return this.position == HEADER_BYTES;
+	}
+
+	boolean isFull() {
+		return this.position >= FULL_BYTES;
+	}
+
+	void add(KeyIndex index) {
+		byte[] key = index.key();
+		ensure(key.length + 9 * VARINT_BYTES_MAX);
+		int shared = Math.max(0, Arrays.mismatch(this.previousKey, key));
+		writeVarint(shared);
+		writeVarint(key.length - shared);
+		System.arraycopy(key, shared, this.bytes, this.position, key.length - shared);
+		this.position += key.length - shared;
+		this.previousKey = key;
+		writeVarint(index.olderCount() * 4L + ((index.lease() != 0) ? 2 : 0) + (index.isLive() ? 0 : 1));
+		writeVarint(this.revision - index.modRevision());
+		writeVarint(index.sub());
+		if (index.isLive()) {
+			writeVarint(index.modRevision() - index.createRevision());
+			writeVarint(index.version());
+			writeVarint(index.valueBytes());
+		}
+		if (index.lease() != 0) {
+			ByteBuffer.wrap(this.bytes).putLong(this.position, index.lease());
+			this.position += Long.BYTES;
+		}
+		long later = index.modRevision();
+		for (int i = 2 * index.olderCount() - 2; i >= 0; i -= 2) {
+			ensure(3 * VARINT_BYTES_MAX);
+			writeVarint(later - index.older(i));
+			writeVarint(KeyIndex.packedSub(index.older(i + 1)));
+			writeVarint(KeyIndex.valueBytes(index.older(i + 1)));
+			later = index.older(i);
+		}
+	}
+
+	private void ensure(int more) {
+		if (this.bytes.length - this.position < more) {
+			this.bytes = Arrays.copyOf(this.bytes, Math.max(this.position + more, this.bytes.length * 2));
+		}
+	}
+
+	private void writeVarint(long value) {
+		long left = value;
+		while ((left & ~0x7fL) != 0) {
+			this.bytes[this.position++] = (byte) (left | 0x80);
+			left >>>= 7;
+		}
+		this.bytes[this.position++] = (byte) left;
+	}
+
+	/** Returns the block with its header, only valid until the next block starts. */
+	ByteBuffer encode(long number) {
+		ByteBuffer block = ByteBuffer.wrap(this.bytes, 0, this.position);
+		block.putInt(0, this.position - HEADER_BYTES);
+		block.putInt(Integer.BYTES, checksum(number, this.position));
+		return block;
+	}
+
+	/** The length of the content according to a header, which may be damaged. */
+	static int contentBytes(ByteBuffer header) {
+		return header.getInt(0);
+	}
+
+	/** Returns a buffer for a whole block, to be filled before {@link #decode}. */
+	ByteBuffer buffer(int contentBytes) {
+		this.position = 0;
+		ensure(HEADER_BYTES + contentBytes);
+		return ByteBuffer.wrap(this.bytes, 0, HEADER_BYTES + contentBytes);
+	}
+
+	/** Whether the checksum of a block that was read is correct. */
+	boolean isIntact(long number) {
+		ByteBuffer block = ByteBuffer.wrap(this.bytes);
+		return block.getInt(Integer.BYTES) == checksum(number, HEADER_BYTES + block.getInt(0));
+	}
+
+	private int checksum(long number, int end) {
+		CRC32C crc = new CRC32C();
+		crc.update(ByteBuffer.allocate(Long.BYTES).putLong(number).flip());
+		crc.update(this.bytes, HEADER_BYTES, end - HEADER_BYTES);
+		return (int) crc.getValue();
+	}
+
+	/**
+	 * Decodes the keys of a block that was read.
+	 * @param target receives the keys
+	 * @param at the index of the first key in {@code target}
+	 * @return the index after the last key
+	 */
+	int decode(KeyIndex[] target, int at) {
+		int end = HEADER_BYTES + ByteBuffer.wrap(this.bytes).getInt(0);
+		begin();
+		int count = at;
+		while (this.position < end) {
+			target[count++] = readKey();
+		}
+		return count;
+	}
+
+	private KeyIndex readKey() {
+		byte[] key = readKeyBytes();
+		int flags = (int) readVarint();
+		long mod = this.revision - readVarint();
+		int sub = (int) readVarint();
+		boolean live = (flags & 1) == 0;
+		long create = live ? mod - readVarint() : 0;
+		long version = live ? readVarint() : 0;
+		int valueBytes = live ? (int) readVarint() : 0;
+		long lease = 0;
+		if ((flags & 2) != 0) {
+			lease = ByteBuffer.wrap(this.bytes).getLong(this.position);
+			this.position += Long.BYTES;
+		}
+		return KeyIndex.restored(key, mod, sub, create, version, lease, valueBytes, readOlder(flags >>> 2, mod));
+	}
+
+	private byte[] readKeyBytes() {
+		int shared = (int) readVarint();
+		int rest = (int) readVarint();
+		byte[] key = new byte[shared + rest];
+		System.arraycopy(this.previousKey, 0, key, 0, shared);
+		System.arraycopy(this.bytes, this.position, key, shared, rest);
+		this.position += rest;
+		this.previousKey = key;
+		return key;
+	}
+
+	private long[] readOlder(int count, long mod) {
+		if (count == 0) {
+			return NO_CHANGES;
+		}
+		long[] older = new long[2 * count];
+		long later = mod;
+		for (int i = older.length - 2; i >= 0; i -= 2) {
+			later -= readVarint();
+			older[i] = later;
+			older[i + 1] = KeyIndex.unpacked(readVarint(), readVarint());
+		}
+		return older;
+	}
+
+	private long readVarint() {
+		byte first = this.bytes[this.position++];
+		if (first >= 0) {
+			return first;
+		}
+		long value = first & 0x7f;
+		for (int shift = 7; shift < Long.SIZE; shift += 7) {
+			byte next = this.bytes[this.position++];
+			value |= (long) (next & 0x7f) << shift;
+			if (next >= 0) {
+				return value;
+			}
+		}
+		throw new IllegalStateException("unterminated number at " + this.position);
+	}
+
+}

@@ -1,0 +1,57 @@
+package dev.kvserver.server.internal.store.mvcc.checkpoint;
+
+import java.nio.file.Path;
+
+import dev.kvserver.server.internal.store.storage.Disk;
+
+/**
+ * The file for checkpoints of the index, and how often they are written. A checkpoint
+ * only makes the next start faster; it may be deleted at any time.
+ */
+public final class CheckpointFile {
+
+	/** Reading this many changes at a start takes a tenth of a second. */
+	public static final int CHANGES_MIN_DEFAULT = 50_000;
+
+	private final Disk disk;
+
+	/**
+	 * The file, in an existing directory; a file with {@code .tmp} appended to its name
+	 * is used as well.
+	 */
+	private final Path path;
+
+	/**
+	 * A checkpoint is written if a start would otherwise read at least this many changes,
+	 * above 0.
+	 */
+	private final int changesMin;
+
+	public CheckpointFile(Disk disk, Path path, int changesMin) {
+		this.disk = disk;
+		this.path = path;
+		this.changesMin = changesMin;
+	}
+
+	public Disk disk() {
+		return this.disk;
+	}
+
+	public Path path() {
+		return this.path;
+	}
+
+	public int changesMin() {
+		return this.changesMin;
+	}
+
+	Path temporary() {
+		return this.path.resolveSibling(this.path.getFileName() + ".tmp");
+	}
+
+	public Path directory() {
+		Path parent = this.path.toAbsolutePath().getParent();
+		return (parent != null) ? parent : this.path;
+	}
+
+}

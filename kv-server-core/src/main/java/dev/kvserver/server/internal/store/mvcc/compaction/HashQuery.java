@@ -1,0 +1,41 @@
+package dev.kvserver.server.internal.store.mvcc.compaction;
+
+import java.util.function.Supplier;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
+
+/** Computes the hash of the history up to a revision, or returns a known one. */
+public final class HashQuery {
+
+	private HashQuery() {
+	}
+
+	/**
+	 * Returns the hash; see {@code MvccStore.hash}.
+	 * @param atRevision the last revision to hash, 0 for the current one
+	 * @param hashes the known hashes
+	 * @param newest returns the latest view
+	 */
+	public static KvHash compute(long atRevision, CompactionHashes hashes, Supplier<StoreView> newest) {
+		KvHash known = hashes.find(atRevision);
+		if (known != null) {
+			return new KvHash(known.hash(), known.revision(), known.compactRevision(), newest.get().revision());
+		}
+		while (true) {
+			StoreView now = newest.get();
+			if (atRevision > 0 && atRevision < now.compactRevision()) {
+				throw EtcdError.COMPACTED.exception();
+			}
+			if (atRevision > now.revision()) {
+				throw EtcdError.FUTURE_REV.exception();
+			}
+			long last = (atRevision != 0) ? atRevision : now.revision();
+			int hash = new KvHasher(now, now.compactRevision(), last).compute();
+			if (newest.get().compactRevision() == now.compactRevision()) {
+				return new KvHash(hash, last, now.compactRevision(), now.revision());
+			}
+		}
+	}
+
+}

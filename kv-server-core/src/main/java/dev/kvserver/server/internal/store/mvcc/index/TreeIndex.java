@@ -1,0 +1,451 @@
+package dev.kvserver.server.internal.store.mvcc.index;
+
+import java.util.Arrays;
+
+import dev.kvserver.server.internal.store.mvcc.index.TreeNode.Branch;
+import dev.kvserver.server.internal.store.mvcc.index.TreeNode.Leaf;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All keys in byte order. Each branch has the number and size of the live keys below it,
+ * so counting the keys in a range takes O(log n), where etcd visits every key.
+ * <p>
+ * A persistent B+ tree. A {@code TreeIndex} is immutable, so readers need no lock. An
+ * {@link Editor} creates the next version: it copies the nodes on the paths to changed
+ * keys, each one once per edit, and shares all others. <pre>
+ *                 branch  live [3, 2]  first keys [a, m]
+ *                /                    \
+ *    leaf a c† e g                leaf m p        († deleted, not yet compacted)
+ *
+ * below("m").keys() = 3    below("p").keys() = 3 + 1
+ * </pre> Deleted keys remain until they are compacted, but are not counted.
+ */
+public final class TreeIndex {
+
+	static final int WIDTH = 64;
+
+	private static final int SMALL = WIDTH / 4;
+
+	/** Enough for any number of keys, even if nodes are only a quarter full. */
+	private static final int DEPTH_MAX = 16;
+
+	private static final TreeIndex EMPTY = new TreeIndex(new Leaf(new Object(), new KeyIndex[0], 0));
+
+	private final TreeNode root;
+
+	private TreeIndex(TreeNode root) {
+		this.root = root;
+	}
+
+	public static TreeIndex empty() {
+		return EMPTY;
+	}
+
+	TreeNode root() {
+		return this.root;
+	}
+
+	/** The number of live keys. */
+	public int live() {
+		return this.root.live();
+	}
+
+	/**
+	 * The state of a key, possibly of a deleted one that is not yet compacted, or
+	 * {@code null}.
+	 */
+	public @Nullable KeyIndex get(byte[] key) {
+		return find(this.root, key);
+	}
+
+	private static @Nullable KeyIndex find(TreeNode from, byte[] key) {
+		TreeNode node = from;
+		while (node instanceof Branch branch) {
+			node = branch.children[branch.childFor(key)];
+		}
+		Leaf leaf = (Leaf) node;
+		int i = leaf.search(key);
+		return (i >= 0) ? leaf.entries[i] : null;
+	}
+
+	/** The number of live keys in a range. */
+	public int count(byte[] start, byte @Nullable [] end) {
+		return extent(start, end, Integer.MAX_VALUE).keys();
+	}
+
+	/** The number and size of the first {@code keysMax} live keys in a range. */
+	public Extent extent(byte[] start, byte @Nullable [] end, int keysMax) {
+		Extent before = below(start);
+		Extent upTo = (end != null) ? below(end) : new Extent(this.root.live(), this.root.bytes());
+		if (upTo.keys() - before.keys() > keysMax) {
+			upTo = first(before.keys() + keysMax);
+		}
+		return upTo.without(before);
+	}
+
+	/** The number and size of the live keys below a key. */
+	Extent below(byte[] key) {
+		int keys = 0;
+		long bytes = 0;
+		TreeNode node = this.root;
+		while (node instanceof Branch branch) {
+			int child = branch.childFor(key);
+			for (int i = 0; i < child; i++) {
+				keys += branch.live[i];
+				bytes += branch.bytes[i];
+			}
+			node = branch.children[child];
+		}
+		Leaf leaf = (Leaf) node;
+		int at = leaf.search(key);
+		int end = (at >= 0) ? at : -at - 1;
+		for (int i = 0; i < end; i++) {
+			keys += leaf.entries[i].isLive() ? 1 : 0;
+			bytes += leaf.entries[i].dataBytes();
+		}
+		return new Extent(keys, bytes);
+	}
+
+	/** The number and size of the first {@code keys} live keys, which must exist. */
+	private Extent first(int keys) {
+		int left = keys;
+		long bytes = 0;
+		TreeNode node = this.root;
+		while (node instanceof Branch branch) {
+			int child = 0;
+			while (left > branch.live[child]) {
+				left -= branch.live[child];
+				bytes += branch.bytes[child++];
+			}
+			node = branch.children[child];
+		}
+		Leaf leaf = (Leaf) node;
+		for (int i = 0; left > 0; i++) {
+			left -= leaf.entries[i].isLive() ? 1 : 0;
+			bytes += leaf.entries[i].dataBytes();
+		}
+		return new Extent(keys, bytes);
+	}
+
+	/**
+	 * The number and size of live keys.
+	 *
+	 * @param keys the number of keys
+	 * @param bytes the size of keys and values
+	 */
+	public record Extent(int keys, long bytes) {
+
+		public static final Extent NONE = new Extent(0, 0);
+
+		/** The difference to a part of these keys; nothing if {@code part} is larger. */
+		Extent without(Extent part) {
+			return (this.keys > part.keys) ? new Extent(this.keys - part.keys, this.bytes - part.bytes) : NONE;
+		}
+
+	}
+
+	/** Iterates over all keys from {@code from} on, including deleted ones. */
+	public Cursor cursor(byte[] from) {
+		return new Cursor(this.root, from, false);
+	}
+
+	/** Iterates over the live keys from {@code from} on. */
+	public Cursor liveCursor(byte[] from) {
+		return new Cursor(this.root, from, true);
+	}
+
+	/** Starts the next version of the tree. One thread; one editor at a time. */
+	public Editor edit() {
+		return new Editor(this.root);
+	}
+
+	/** Builds a tree with full nodes from keys in ascending order. */
+	public static TreeIndex ofSorted(KeyIndex[] keys, int size) {
+		Object owner = new Object();
+		if (size == 0) {
+			return EMPTY;
+		}
+		TreeNode[] level = new TreeNode[(size + WIDTH - 1) / WIDTH];
+		for (int i = 0; i < level.length; i++) {
+			KeyIndex[] entries = Arrays.copyOfRange(keys, i * WIDTH, Math.min(size, (i + 1) * WIDTH));
+			level[i] = new Leaf(owner, entries, entries.length);
+		}
+		while (level.length > 1) {
+			TreeNode[] above = new TreeNode[(level.length + WIDTH - 1) / WIDTH];
+			for (int i = 0; i < above.length; i++) {
+				above[i] = new Branch(owner,
+						Arrays.copyOfRange(level, i * WIDTH, Math.min(level.length, (i + 1) * WIDTH)));
+			}
+			level = above;
+		}
+		return new TreeIndex(level[0]);
+	}
+
+	/**
+	 * Creates the next version of a tree. It may change the nodes that it has copied,
+	 * until {@link #snapshot()} publishes them.
+	 */
+	public static final class Editor {
+
+		private TreeNode root;
+
+		private Object owner = new Object();
+
+		/**
+		 * The path to the current leaf: the branches and the positions of their children.
+		 */
+		private final Branch[] branches = new Branch[DEPTH_MAX];
+
+		private final int[] positions = new int[DEPTH_MAX];
+
+		private Editor(TreeNode root) {
+			this.root = root;
+		}
+
+		public @Nullable KeyIndex get(byte[] key) {
+			return find(this.root, key);
+		}
+
+		/** The current tree. Later edits copy its nodes again before changing them. */
+		public TreeIndex snapshot() {
+			// The last path would keep keys in memory that a compaction removes.
+			Arrays.fill(this.branches, null);
+			this.owner = new Object();
+			return new TreeIndex(this.root);
+		}
+
+		/** The current tree, only valid until the next edit. */
+		public TreeIndex peek() {
+			return new TreeIndex(this.root);
+		}
+
+		/** Adds a key, or replaces its state. */
+		public void put(KeyIndex entry) {
+			byte[] key = entry.key();
+			int depth = 0;
+			TreeNode node = this.root.editable(this.owner);
+			this.root = node;
+			while (node instanceof Branch branch) {
+				int child = branch.childFor(key);
+				this.branches[depth] = branch;
+				this.positions[depth++] = child;
+				node = branch.children[child].editable(this.owner);
+				branch.children[child] = node;
+			}
+			Leaf leaf = (Leaf) node;
+			int at = leaf.search(key);
+			if (at < 0) {
+				update(depth, leaf, insert(leaf, -at - 1, entry));
+				return;
+			}
+			int live = leaf.live;
+			long bytes = leaf.bytes;
+			leaf.replace(at, entry);
+			if (live != leaf.live || bytes != leaf.bytes) {
+				for (int level = 0; level < depth; level++) {
+					this.branches[level].live[this.positions[level]] += leaf.live - live;
+					this.branches[level].bytes[this.positions[level]] += leaf.bytes - bytes;
+				}
+			}
+		}
+
+		/** Inserts an entry; returns the new right part if the leaf was split. */
+		private @Nullable Leaf insert(Leaf leaf, int at, KeyIndex entry) {
+			if (leaf.size < WIDTH) {
+				leaf.insert(at, entry);
+				return null;
+			}
+			int keep = splitPoint(at);
+			Leaf right = new Leaf(this.owner, Arrays.copyOfRange(leaf.entries, keep, WIDTH), WIDTH - keep);
+			leaf.cut(keep);
+			if (at <= keep && keep < WIDTH) {
+				leaf.insert(at, entry);
+			}
+			else {
+				right.insert(at - keep, entry);
+			}
+			return right;
+		}
+
+		/** Keeps nodes full if keys are inserted in ascending order. */
+		private static int splitPoint(int at) {
+			return (at == WIDTH) ? WIDTH : WIDTH / 2;
+		}
+
+		/** Updates the branches above a changed node. */
+		private void update(int depth, TreeNode changed, @Nullable TreeNode splitOff) {
+			TreeNode left = changed;
+			TreeNode right = splitOff;
+			for (int level = depth - 1; level >= 0; level--) {
+				Branch branch = this.branches[level];
+				int child = this.positions[level];
+				branch.set(child, left);
+				branch.setFirstKey(child, left.firstKey());
+				right = (right != null) ? insert(branch, child + 1, right) : null;
+				left = branch;
+			}
+			if (right != null) {
+				this.root = new Branch(this.owner, new TreeNode[] { left, right });
+			}
+		}
+
+		private @Nullable Branch insert(Branch branch, int at, TreeNode child) {
+			if (branch.size < WIDTH) {
+				branch.insert(at, child);
+				return null;
+			}
+			int keep = splitPoint(at);
+			if (keep == WIDTH) {
+				return new Branch(this.owner, new TreeNode[] { child });
+			}
+			Branch right = new Branch(this.owner, Arrays.copyOfRange(branch.children, keep, WIDTH));
+			branch.cut(keep);
+			if (at <= keep) {
+				branch.insert(at, child);
+			}
+			else {
+				right.insert(at - keep, child);
+			}
+			return right;
+		}
+
+		/** Removes a key, if it exists. */
+		public void remove(byte[] key) {
+			if (get(key) == null) {
+				return;
+			}
+			TreeNode next = remove(this.root, key);
+			while (next instanceof Branch branch && branch.size == 1) {
+				next = branch.children[0];
+			}
+			this.root = (next.size == 0) ? EMPTY.root : next;
+		}
+
+		private TreeNode remove(TreeNode node, byte[] key) {
+			if (node instanceof Branch branch) {
+				return removeBelow(branch, key);
+			}
+			Leaf leaf = (Leaf) node;
+			int at = leaf.search(key);
+			KeyIndex[] left = new KeyIndex[leaf.size - 1];
+			System.arraycopy(leaf.entries, 0, left, 0, at);
+			System.arraycopy(leaf.entries, at + 1, left, at, left.length - at);
+			return new Leaf(this.owner, left, left.length);
+		}
+
+		private TreeNode removeBelow(Branch node, byte[] key) {
+			int i = node.childFor(key);
+			TreeNode next = remove(node.children[i], key);
+			Branch branch = node.editable(this.owner);
+			if (next.size == 0) {
+				branch.remove(i);
+				return branch;
+			}
+			branch.set(i, next);
+			branch.setFirstKey(i, next.firstKey());
+			joinIfSmall(branch, i);
+			return branch;
+		}
+
+		/** Merges a small child with a neighbor if both fit into half a node. */
+		private void joinIfSmall(Branch branch, int i) {
+			if (branch.children[i].size > SMALL || branch.size < 2) {
+				return;
+			}
+			int left = (i > 0) ? i - 1 : 0;
+			TreeNode a = branch.children[left];
+			TreeNode b = branch.children[left + 1];
+			if (a.size + b.size > WIDTH / 2) {
+				return;
+			}
+			branch.set(left, join(a, b));
+			branch.remove(left + 1);
+		}
+
+		private TreeNode join(TreeNode a, TreeNode b) {
+			if (a instanceof Leaf left && b instanceof Leaf right) {
+				KeyIndex[] entries = Arrays.copyOf(left.entries, a.size + b.size);
+				System.arraycopy(right.entries, 0, entries, a.size, b.size);
+				return new Leaf(this.owner, entries, entries.length);
+			}
+			TreeNode[] children = Arrays.copyOf(((Branch) a).children, a.size + b.size);
+			System.arraycopy(((Branch) b).children, 0, children, a.size, b.size);
+			return new Branch(this.owner, children);
+		}
+
+	}
+
+	/** Iterates over a tree in ascending order. One thread. */
+	public static final class Cursor {
+
+		private final boolean liveOnly;
+
+		private final Branch[] branches = new Branch[DEPTH_MAX];
+
+		private final int[] positions = new int[DEPTH_MAX];
+
+		private int depth;
+
+		private @Nullable Leaf leaf;
+
+		private int position;
+
+		private Cursor(TreeNode root, byte[] from, boolean liveOnly) {
+			this.liveOnly = liveOnly;
+			TreeNode node = root;
+			while (node instanceof Branch branch) {
+				int child = branch.childFor(from);
+				push(branch, child);
+				node = branch.children[child];
+			}
+			this.leaf = (Leaf) node;
+			int at = this.leaf.search(from);
+			this.position = (at >= 0) ? at : -at - 1;
+		}
+
+		private void push(Branch branch, int child) {
+			this.branches[this.depth] = branch;
+			this.positions[this.depth] = child;
+			this.depth++;
+		}
+
+		/** The next key, or {@code null} at the end. */
+		public @Nullable KeyIndex next() {
+			while (this.leaf != null) {
+				while (this.position < this.leaf.size) {
+					KeyIndex entry = this.leaf.entries[this.position++];
+					if (!this.liveOnly || entry.isLive()) {
+						return entry;
+					}
+				}
+				this.leaf = nextLeaf();
+				this.position = 0;
+			}
+			return null;
+		}
+
+		/** Moves to the next leaf; returns {@code null} at the end. */
+		private @Nullable Leaf nextLeaf() {
+			while (this.depth > 0) {
+				Branch branch = this.branches[this.depth - 1];
+				int child = this.positions[this.depth - 1] + 1;
+				while (this.liveOnly && child < branch.size && branch.live[child] == 0) {
+					child++;
+				}
+				this.positions[this.depth - 1] = child;
+				if (child == branch.size) {
+					this.depth--;
+				}
+				else if (branch.children[child] instanceof Branch below) {
+					push(below, -1);
+				}
+				else {
+					return (Leaf) branch.children[child];
+				}
+			}
+			return null;
+		}
+
+	}
+
+}

@@ -1,0 +1,279 @@
+package dev.kvserver.server.internal.store.mvcc.view;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.List;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.server.internal.store.key.KeyRange;
+import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
+import dev.kvserver.server.internal.store.mvcc.index.KeyValues;
+import dev.kvserver.server.internal.store.mvcc.index.Revision;
+import dev.kvserver.server.internal.store.mvcc.index.TreeIndex;
+import dev.kvserver.server.internal.store.mvcc.index.ValueReader;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes a Range request on one state of the index (etcd-contract section 2.3).
+ * <p>
+ * It first selects the keys of the response without reading values. The index has
+ * everything that keys are filtered and sorted by, except values and earlier states. Then
+ * it reads the selected keys. The memory use therefore depends on the size of the
+ * response, not on the number of keys in the range.
+ * <p>
+ * Without filters and in key order, it visits one key more than the limit, enough to set
+ * {@code more}. As in etcd, a sort target without a sort order only sorts the keys within
+ * the limit.
+ */
+public final class RangeReader {
+
+	private final TreeIndex index;
+
+	private final ValueReader values;
+
+	private final long currentRevision;
+
+	private final RangeRequest request;
+
+	private final KeyRange range;
+
+	/** The revision to read; the current one if the request has none. */
+	private final long revision;
+
+	private final ResponseMemory memory;
+
+	/** The size of the selected keys and values. */
+	private long foundBytes;
+
+	/** The size of values that are only in memory for sorting. */
+	private long sortingBytes;
+
+	public RangeReader(TreeIndex index, ValueReader values, long currentRevision, long compactRevision,
+			RangeRequest request, ResponseMemory memory) {
+		this.index = index;
+		this.values = values;
+		this.currentRevision = currentRevision;
+		this.request = request;
+		this.range = KeyRange.of(request.getKey(), request.getRangeEnd());
+		this.revision = (request.getRevision() > 0) ? request.getRevision() : currentRevision;
+		this.memory = memory;
+		if (this.revision > currentRevision) {
+			throw EtcdError.FUTURE_REV.exception();
+		}
+		if (this.revision < compactRevision) {
+			throw EtcdError.COMPACTED.exception();
+		}
+	}
+
+	/** Returns the response; its header only has the revision. */
+	RangeResponse.Builder read() {
+		RangeResponse.Builder response = RangeResponse.newBuilder()
+			.setHeader(ResponseHeader.newBuilder().setRevision(this.currentRevision));
+		if (this.request.getCountOnly()) {
+			return response.setCount(count());
+		}
+		if (this.range.isSingle()) {
+			return readOne(response);
+		}
+		return readMany(response.setCount(count()), Long.MAX_VALUE);
+	}
+
+	/**
+	 * Reads a part of the range in key order, up to the limit, without header and count.
+	 * It ends before the limit if keys and values exceed {@code bytesMax}.
+	 */
+	public RangeChunk readChunk(long bytesMax) {
+		RangeResponse.Builder response = RangeResponse.newBuilder();
+		if (this.range.isSingle()) {
+			return new RangeChunk(readOne(response).clearCount(), () -> 0);
+		}
+		readMany(response, bytesMax);
+		return new RangeChunk(response, () -> count(after(response.getKvs(response.getKvsCount() - 1).getKey())));
+	}
+
+	/**
+	 * The first key after a part. As in etcd, this is derived from the last key in the
+	 * part, even if sorting has moved a smaller key there.
+	 */
+	private static byte[] after(ByteString key) {
+		return Arrays.copyOf(key.toByteArray(), key.size() + 1);
+	}
+
+	private RangeResponse.Builder readMany(RangeResponse.Builder response, long bytesMax) {
+		long limit = (this.request.getLimit() > 0) ? this.request.getLimit() : Long.MAX_VALUE;
+		boolean cutFirst = limit < Integer.MAX_VALUE && isReadInKeyOrder(this.request);
+		List<KeyIndex> found = find(cutFirst ? limit + 1 : Long.MAX_VALUE, bytesMax);
+		if (this.foundBytes > bytesMax && found.size() > 1) {
+			limit = Math.min(limit, found.size() - 1);
+		}
+		sort(found);
+		if (found.size() > limit) {
+			found = found.subList(0, (int) limit);
+			response.setMore(true);
+		}
+		for (KeyIndex key : found) {
+			response.addKvs(message(key));
+		}
+		return response;
+	}
+
+	/** Whether the limit is applied before filtering and sorting. */
+	static boolean isReadInKeyOrder(RangeRequest request) {
+		return !isFiltered(request) && (request.getSortOrder() == RangeRequest.SortOrder.NONE
+				|| (request.getSortOrder() == RangeRequest.SortOrder.ASCEND
+						&& request.getSortTarget() == RangeRequest.SortTarget.KEY));
+	}
+
+	private RangeResponse.Builder readOne(RangeResponse.Builder response) {
+		KeyIndex key = this.index.get(this.range.start());
+		KeyIndex found = (key != null) ? atRevision(key, needsFullState()) : null;
+		if (found != null) {
+			response.setCount(1);
+			if (passesFilters(found)) {
+				response.addKvs(message(found));
+			}
+		}
+		return response;
+	}
+
+	private long count() {
+		if (this.range.isEmpty()) {
+			return 0;
+		}
+		if (this.revision == this.currentRevision && this.range.isSingle()) {
+			KeyIndex key = this.index.get(this.range.start());
+			return (key != null && key.isLive()) ? 1 : 0;
+		}
+		return count(this.range.start());
+	}
+
+	private long count(byte[] from) {
+		if (this.revision == this.currentRevision) {
+			return this.index.count(from, this.range.end());
+		}
+		long count = 0;
+		TreeIndex.Cursor cursor = this.index.cursor(from);
+		for (KeyIndex key = cursor.next(); key != null && this.range.isBelowEnd(key.key()); key = cursor.next()) {
+			if (key.isLiveAt(this.revision)) {
+				count++;
+			}
+		}
+		return count;
+	}
+
+	/**
+	 * Selects the keys that pass the filters, until there are enough keys or bytes. The
+	 * last key is then one too many, which shows that there are more.
+	 */
+	private List<KeyIndex> find(long keysMax, long bytesMax) {
+		List<KeyIndex> found = new ArrayList<>();
+		if (this.range.isEmpty()) {
+			return found;
+		}
+		boolean fullState = needsFullState() || bytesMax < Long.MAX_VALUE;
+		TreeIndex.Cursor cursor = (this.revision == this.currentRevision) ? this.index.liveCursor(this.range.start())
+				: this.index.cursor(this.range.start());
+		for (KeyIndex key = cursor.next(); key != null && found.size() < keysMax
+				&& (this.foundBytes <= bytesMax || found.size() < 2)
+				&& this.range.isBelowEnd(key.key()); key = cursor.next()) {
+			KeyIndex then = atRevision(key, fullState);
+			if (then != null && passesFilters(then)) {
+				found.add(then);
+				this.memory.add((then != key) ? KeyIndex.OBJECT_BYTES : 0);
+				this.foundBytes += then.dataBytes();
+			}
+		}
+		return found;
+	}
+
+	/** Whether an earlier state is needed in full, not only its revision. */
+	private boolean needsFullState() {
+		return this.request.getKeysOnly() || isFiltered(this.request)
+				|| this.request.getSortTarget() == RangeRequest.SortTarget.VERSION
+				|| this.request.getSortTarget() == RangeRequest.SortTarget.CREATE;
+	}
+
+	/**
+	 * The state of a key at the requested revision, or {@code null} if it did not exist.
+	 * For earlier states, the index only has the revision.
+	 */
+	private @Nullable KeyIndex atRevision(KeyIndex key, boolean fullState) {
+		if (key.modRevision() <= this.revision) {
+			return key.isLive() ? key : null;
+		}
+		Revision at = key.at(this.revision);
+		if (at == null) {
+			return null;
+		}
+		return KeyIndex.earlier(key.key(), at, fullState ? this.values.keyValue(at) : KeyValue.getDefaultInstance());
+	}
+
+	private void sort(List<KeyIndex> found) {
+		boolean descending = this.request.getSortOrder() == RangeRequest.SortOrder.DESCEND;
+		Comparator<KeyIndex> ascending = switch (this.request.getSortTarget()) {
+			case KEY -> {
+				if (descending) {
+					Collections.reverse(found);
+				}
+				yield null;
+			}
+			case VERSION -> Comparator.comparingLong(KeyIndex::version);
+			case CREATE -> Comparator.comparingLong(KeyIndex::createRevision);
+			case MOD -> Comparator.comparingLong(KeyIndex::modRevision);
+			case VALUE -> byValue(found);
+			case UNRECOGNIZED -> throw EtcdError.INVALID_SORT_OPTION.exception();
+		};
+		if (ascending != null) {
+			found.sort(descending ? ascending.reversed() : ascending);
+		}
+		this.memory.add(-this.sortingBytes);
+	}
+
+	/** Reads all values; they stay in memory until the keys are sorted. */
+	private Comparator<KeyIndex> byValue(List<KeyIndex> found) {
+		IdentityHashMap<KeyIndex, ByteString> read = new IdentityHashMap<>();
+		for (KeyIndex key : found) {
+			KeyValue kv = this.values.keyValue(key);
+			read.put(key, kv.getValue());
+			this.memory.add(KeyValues.memoryBytes(kv));
+			this.sortingBytes += KeyValues.memoryBytes(kv);
+		}
+		return Comparator.comparing(read::get, ByteString.unsignedLexicographicalComparator());
+	}
+
+	private KeyValue message(KeyIndex key) {
+		KeyValue message = this.request.getKeysOnly() ? KeyValues.keyOnly(key) : this.values.keyValue(key);
+		this.memory.add(KeyValues.memoryBytes(message));
+		return message;
+	}
+
+	static boolean isFiltered(RangeRequest request) {
+		return request.getMaxModRevision() != 0 || request.getMinModRevision() != 0
+				|| request.getMaxCreateRevision() != 0 || request.getMinCreateRevision() != 0;
+	}
+
+	private boolean passesFilters(KeyIndex key) {
+		return isAtMost(key.modRevision(), this.request.getMaxModRevision())
+				&& isAtLeast(key.modRevision(), this.request.getMinModRevision())
+				&& isAtMost(key.createRevision(), this.request.getMaxCreateRevision())
+				&& isAtLeast(key.createRevision(), this.request.getMinCreateRevision());
+	}
+
+	private static boolean isAtMost(long revision, long bound) {
+		return bound == 0 || revision <= bound;
+	}
+
+	private static boolean isAtLeast(long revision, long bound) {
+		return bound == 0 || revision >= bound;
+	}
+
+}

@@ -1,0 +1,206 @@
+package dev.kvserver.server.internal.store.mvcc.view;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.server.internal.store.key.KeyRange;
+import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
+import dev.kvserver.server.internal.store.mvcc.index.KeyValues;
+import dev.kvserver.server.internal.store.mvcc.index.Revision;
+import dev.kvserver.server.internal.store.mvcc.index.StaleViewException;
+import dev.kvserver.server.internal.store.mvcc.index.TreeIndex;
+import dev.kvserver.server.internal.store.mvcc.index.ValueReader;
+import dev.kvserver.server.internal.store.storage.Bucket;
+import dev.kvserver.server.internal.store.storage.Storage;
+
+/**
+ * The store at one revision. Immutable; any thread may read it without a lock. A later
+ * compaction may remove data that it refers to. Reading such data fails as if the
+ * revision were compacted.
+ * <p>
+ * Counts, keys, revisions and cached values are read from memory. Reading other values
+ * blocks on the disk.
+ */
+public final class StoreView {
+
+	private final ValueReader values;
+
+	private final TreeIndex index;
+
+	private final long revision;
+
+	private final long compactRevision;
+
+	private final long appliedIndex;
+
+	private final long appliedTerm;
+
+	public StoreView(ValueReader values, TreeIndex index, long revision, long compactRevision, long appliedIndex,
+			long appliedTerm) {
+		this.values = values;
+		this.index = index;
+		this.revision = revision;
+		this.compactRevision = compactRevision;
+		this.appliedIndex = appliedIndex;
+		this.appliedTerm = appliedTerm;
+	}
+
+	/**
+	 * The current revision of this view.
+	 * @return the revision, 1 for an empty store
+	 */
+	public long revision() {
+		return this.revision;
+	}
+
+	/**
+	 * The revision below which history has been compacted.
+	 * @return the compact revision, -1 if the store was never compacted
+	 */
+	public long compactRevision() {
+		return this.compactRevision;
+	}
+
+	/**
+	 * The last log entry that was applied in this view.
+	 * @return the index, 0 for none
+	 */
+	public long appliedIndex() {
+		return this.appliedIndex;
+	}
+
+	/** The term of the last applied entry. */
+	public long appliedTerm() {
+		return this.appliedTerm;
+	}
+
+	/** The number of live keys. */
+	public long keyCount() {
+		return this.index.live();
+	}
+
+	/**
+	 * The number of keys in a range. Takes O(log n).
+	 * @param range the range
+	 * @return the number of live keys
+	 */
+	public long count(KeyRange range) {
+		if (range.isSingle()) {
+			return (live(range.start()) != null) ? 1 : 0;
+		}
+		return range.isEmpty() ? 0 : this.index.count(range.start(), range.end());
+	}
+
+	/**
+	 * The size of the keys in a range and of their values. Takes O(log n).
+	 * @param range the range
+	 * @return the number of bytes
+	 */
+	public long dataBytes(KeyRange range) {
+		return this.index.extent(range.start(), range.end(), Integer.MAX_VALUE).bytes();
+	}
+
+	/**
+	 * The size of a range. Takes O(log n).
+	 * @param request the request, with a key and valid enums
+	 * @return the size
+	 */
+	public RangeSize size(RangeRequest request) {
+		return RangeSize.of(this.index, this.revision, request);
+	}
+
+	/**
+	 * Reads one key as it was at an earlier revision.
+	 * @param key the key
+	 * @param atRevision the revision, at most this view's
+	 * @return the key value, or {@code null} if the key did not exist then or that
+	 * revision has been compacted
+	 */
+	public @Nullable KeyValue getAt(byte[] key, long atRevision) {
+		KeyIndex found = this.index.get(key);
+		if (found == null || atRevision < this.compactRevision) {
+			return null;
+		}
+		try {
+			return keyValueAt(found, atRevision);
+		}
+		catch (StaleViewException ex) {
+			return null;
+		}
+	}
+
+	@Nullable KeyValue keyValueAt(KeyIndex key, long atRevision) {
+		if (key.modRevision() <= atRevision) {
+			return key.isLive() ? this.values.keyValue(key) : null;
+		}
+		Revision at = key.at(atRevision);
+		return (at != null) ? this.values.keyValue(at) : null;
+	}
+
+	/**
+	 * Reads the changes between two revisions in order. Blocks on the disk.
+	 * @param from the first change, not below the compact revision
+	 * @param last the last main revision, inclusive
+	 * @param consumer receives each change; returns {@code false} to stop
+	 */
+	public void history(Revision from, long last, ChangeConsumer consumer) {
+		byte[] start = Revision.encode(from.main(), from.sub(), false);
+		byte[] end = Revision.encode(last + 1, 0, false);
+		try (Storage.Scan scan = this.values.storage().scan(Bucket.KEY, start, end)) {
+			while (scan.next()) {
+				byte[] key = scan.key();
+				Revision at = Revision.decode(key);
+				KeyValue stored = KeyValues.decode(at.main(), at.sub(), scan.value());
+				if (!consumer.accept(at, Revision.isTombstone(key), stored)) {
+					return;
+				}
+			}
+		}
+	}
+
+	/** Whether a stored change is the value of its key in this view. */
+	public boolean isCurrent(Revision at, byte[] stored) {
+		KeyIndex key = live(at.keyOf(stored));
+		return key != null && key.modRevision() == at.main() && key.sub() == at.sub();
+	}
+
+	/**
+	 * Returns the index's array for a key, also for a deleted one, which takes no further
+	 * memory to keep.
+	 * @return an array that must not be changed; the argument if the index lacks the key
+	 */
+	public byte[] sharedKey(byte[] key) {
+		KeyIndex found = this.index.get(key);
+		return (found != null) ? found.key() : key;
+	}
+
+	private @Nullable KeyIndex live(byte[] key) {
+		KeyIndex found = this.index.get(key);
+		return (found != null && found.isLive()) ? found : null;
+	}
+
+	public TreeIndex index() {
+		return this.index;
+	}
+
+	public ValueReader values() {
+		return this.values;
+	}
+
+	/** Receives changes in order of their revisions. */
+	@FunctionalInterface
+	public interface ChangeConsumer {
+
+		/**
+		 * Receives one change.
+		 * @param at its revision
+		 * @param delete whether it is a delete
+		 * @param stored the stored key value; a delete only has the key
+		 * @return whether to continue
+		 */
+		boolean accept(Revision at, boolean delete, KeyValue stored);
+
+	}
+
+}

@@ -1,0 +1,137 @@
+package dev.kvserver.server.internal.store.mvcc.view;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.server.internal.store.key.KeyRange;
+import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
+import dev.kvserver.server.internal.store.mvcc.index.KeyValues;
+import dev.kvserver.server.internal.store.mvcc.index.TreeIndex;
+import dev.kvserver.server.internal.store.mvcc.index.ValueReader;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import org.jspecify.annotations.Nullable;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * The read operations of a transaction. A read-only one reads the published store; one
+ * that writes also sees the changes of the current batch. Reading values that are not in
+ * memory blocks on the disk.
+ */
+public abstract class TxnRead {
+
+	/** The revision that reads report. */
+	public abstract long revision();
+
+	/**
+	 * The revision below which history has been compacted.
+	 * @return the compact revision, -1 for none
+	 */
+	public abstract long compactRevision();
+
+	/** Counts a range operation that does not call {@link #range}. */
+	public abstract void noteRange();
+
+	protected abstract TreeIndex index();
+
+	protected abstract ValueReader values();
+
+	/**
+	 * The latest state of a key.
+	 * @param key the key
+	 * @return the state, or {@code null} if the key does not exist
+	 */
+	public @Nullable KeyIndex find(byte[] key) {
+		KeyIndex found = index().get(key);
+		return (found != null && found.isLive()) ? found : null;
+	}
+
+	/**
+	 * All live keys of a range.
+	 * @param range the range
+	 * @return their states in key order
+	 */
+	public List<KeyIndex> findAll(KeyRange range) {
+		if (range.isSingle()) {
+			KeyIndex key = find(range.start());
+			return (key != null) ? List.of(key) : List.of();
+		}
+		// Counting is much faster than comparing each key with the end.
+		TreeIndex index = index();
+		int count = range.isEmpty() ? 0 : index.count(range.start(), range.end());
+		List<KeyIndex> found = new ArrayList<>(count);
+		TreeIndex.Cursor cursor = index.liveCursor(range.start());
+		for (int i = 0; i < count; i++) {
+			found.add(requireNonNull(cursor.next()));
+		}
+		return found;
+	}
+
+	/**
+	 * Counts the keys that a read of an earlier revision visits. Visits them, too.
+	 * @param range a range with an end
+	 * @param keysMax counting ends at this number
+	 * @return the number of live keys and of deleted ones that are not compacted
+	 */
+	public long countWithDeleted(KeyRange range, long keysMax) {
+		long count = 0;
+		TreeIndex.Cursor cursor = index().cursor(range.start());
+		for (KeyIndex key = cursor.next(); key != null && count < keysMax
+				&& range.isBelowEnd(key.key()); key = cursor.next()) {
+			count++;
+		}
+		return count;
+	}
+
+	/**
+	 * The key value of a state.
+	 * @param key a state that this transaction found live
+	 * @return the key value
+	 */
+	public KeyValue keyValue(KeyIndex key) {
+		return values().keyValue(key);
+	}
+
+	/**
+	 * The key value of a state, for a response.
+	 * @param key a state that this transaction found live
+	 * @param memory counts the memory use of the response
+	 * @return the key value
+	 */
+	public KeyValue keyValue(KeyIndex key, ResponseMemory memory) {
+		KeyValue kv = keyValue(key);
+		memory.add(KeyValues.memoryBytes(kv));
+		return kv;
+	}
+
+	/**
+	 * The size of a range.
+	 * @param request the request, with a key and valid enums
+	 * @return the size
+	 */
+	public RangeSize size(RangeRequest request) {
+		return RangeSize.of(index(), revision(), request);
+	}
+
+	/** The size of all keys of a range with their values. */
+	public RangeSize size(KeyRange range) {
+		return RangeSize.of(index(), range);
+	}
+
+	/**
+	 * Reads a range.
+	 * @param request the request, with a key and valid enums
+	 * @param memory counts the memory use of the response
+	 * @return the response, with {@link #revision()} in its header
+	 * @throws dev.kvserver.api.EtcdException {@code COMPACTED}, {@code FUTURE_REV} or
+	 * {@code RESPONSE_TOO_LARGE}
+	 */
+	public RangeResponse.Builder range(RangeRequest request, ResponseMemory memory) {
+		noteRange();
+		return new RangeReader(index(), values(), revision(), compactRevision(), request, memory).read();
+	}
+
+}
