@@ -36,9 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What operators otherwise do with {@code etcdctl}. Operations work on any replica and on
- * a single server, need no open port and no login, and pass no interceptors. All but
- * {@link #members()} are logged.
+ * Administers the cluster from code, as operators do with {@code etcdctl}. Operations
+ * work on any replica and on a single server, need no open port and no login, and pass no
+ * interceptors. All but {@link #members()} are logged.
  * <p>
  * A member is given by its name or its id in hexadecimal. In a cluster without autopilot,
  * only the leader can move the leadership or back up, and a member only defragments

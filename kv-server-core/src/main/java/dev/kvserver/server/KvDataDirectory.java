@@ -21,10 +21,10 @@ import dev.kvserver.server.internal.store.storage.OfflineFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells what kind of server has used a data directory, before a server opens it, and
- * reads the data that no server uses. All methods block on the disk, and change nothing
- * in the directory. Data that needs another release is refused with an exception that
- * names both releases.
+ * Inspects a data directory without starting a server: finds out what kind of server it
+ * belongs to, and saves the data of a stopped server. All methods block on the disk, and
+ * change nothing in the directory. Data that needs another release is refused with an
+ * exception that names both releases.
  *
  * @param dataDirectory the directory, which may not exist
  * @param walDirectory the directory of the log, {@code null} if it is in the data
@@ -36,7 +36,7 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	 * Whether the directory belongs to a single server.
 	 * @return {@code false} if it is new, or was used by a member of a cluster
 	 */
-	public boolean isOfSingleServer() {
+	public boolean belongsToSingleServer() {
 		return kind() == MemberData.Kind.SINGLE;
 	}
 
@@ -44,7 +44,7 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	 * Whether the directory belongs to a member of a cluster that has formed.
 	 * @return {@code true} if the initial members are not needed any more
 	 */
-	public boolean isOfCluster() {
+	public boolean belongsToCluster() {
 		return kind() == MemberData.Kind.MEMBER;
 	}
 
@@ -108,7 +108,7 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	 * @param database the file {@code member/snap/db} in the data directory of the etcd
 	 * @return the number, at least 1; also 1 if the file cannot be read
 	 */
-	public static int votersOfEtcd(Path database) {
+	public static int countEtcdVoters(Path database) {
 		return DatabaseImport.voters(database);
 	}
 
@@ -117,10 +117,10 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	 * several members, and no etcd has served clients with it. A member that restores its
 	 * database takes its ids and the other members from there.
 	 * @param database the file {@code member/snap/db} in the directory
-	 * @return {@code false} also if the file cannot be read
+	 * @return also {@code false} if the file cannot be read
 	 */
-	public static boolean isOfRestoredCluster(Path database) {
-		return DatabaseImport.isOfRestoredCluster(database);
+	public static boolean belongsToRestoredCluster(Path database) {
+		return DatabaseImport.belongsToRestoredCluster(database);
 	}
 
 	private static SetAside describe(Instant time, OfflineFiles files) {

@@ -53,7 +53,7 @@ class AccessMatrixTests {
 	}
 
 	@Test
-	void everyMethodOfEveryServiceHasACell() {
+	void everyMethodOfEveryServiceIsInTheMatrix() {
 		Set<String> asked = new TreeSet<>();
 		this.cells.forEach((cell) -> asked.add(cell.method().getFullMethodName()));
 		Set<String> declared = new TreeSet<>();

@@ -193,7 +193,7 @@ class AuthServerTests {
 	}
 
 	@Test
-	void othersSeeOnlyThemselves() {
+	void nonRootUsersSeeOnlyThemselves() {
 		this.auth.addUser("alice");
 		this.auth.addUser("bob");
 		this.auth.grant("alice", Permission.Type.READ, "k", "");

@@ -76,7 +76,10 @@ class CertificateIdentityTests {
 			.bcryptCost(4)
 			.build())
 		.port(Loopback.port()
-			.tls(TlsOptions.builder(() -> SERVER).clientAuth(ClientAuthentication.OPTIONAL).plaintextToo(true).build())
+			.tls(TlsOptions.builder(() -> SERVER)
+				.clientAuth(ClientAuthentication.OPTIONAL)
+				.allowPlaintext(true)
+				.build())
 			.build())
 		.build());
 

@@ -80,7 +80,7 @@ class EffectTests {
 			new Way(Operation.USE_LEASE, LeaseGrpc.getLeaseKeepAliveMethod(), "ID: 7"));
 
 	@Test
-	void aGuardClosesEveryWayToItsKeys() {
+	void aGuardProtectsItsKeysFromEveryKindOfRequest() {
 		List<KvGuard> guards = List.of((effect) -> !effect.reads("s/") && !effect.writes("s/"),
 				(effect) -> effect.isWithin("own/", "x"));
 		for (KvGuard guard : guards) {
@@ -97,7 +97,7 @@ class EffectTests {
 
 	@ParameterizedTest
 	@CsvSource({ "Range, READ", "Put, PUT", "DeleteRange, DELETE", "DeleteRange, ATTACH" })
-	void aDeniedMethodStandsForItsEffect(String method, Operation operation) {
+	void denyingAMethodDeniesAllRequestsWithTheSameEffect(String method, Operation operation) {
 		try (AuthServer server = open(KvInterceptors.deny(List.of("etcdserverpb.KV/" + method)))) {
 			assertThat(WAYS).filteredOn((way) -> way.operation == operation)
 				.isNotEmpty()
@@ -189,7 +189,7 @@ class EffectTests {
 	}
 
 	@Test
-	void theAuditLogHasTheKeyAndTheRevisionOfEveryWay() {
+	void theAuditLogHasTheKeyAndRevisionOfEveryKindOfWrite() {
 		for (Way way : WAYS) {
 			try (Logged logged = new Logged(CallAudit.CATEGORY); AuthServer server = open(KvInterceptors.audit())) {
 				assertThat(way.call(server)).isEqualTo("OK");

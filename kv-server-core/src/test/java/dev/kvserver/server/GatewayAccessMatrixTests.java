@@ -61,7 +61,7 @@ class GatewayAccessMatrixTests {
 	}
 
 	@Test
-	void everyRouteHasACell() {
+	void everyRouteIsInTheMatrix() {
 		Set<String> asked = new TreeSet<>();
 		Set<String> without = new TreeSet<>();
 		for (AccessCell cell : this.cells) {

@@ -57,7 +57,7 @@ class KvAuthenticatorTests {
 	}
 
 	@Test
-	void callerWithoutOwnTokenNeedsATokenOfEtcd() {
+	void callerWithoutACustomTokenNeedsAnEtcdToken() {
 		assertThat(put(this.server.anonymous(), "a1").isOk()).isFalse();
 		assertThat(put(this.server.login("ann"), "a1").isOk()).isTrue();
 	}

@@ -166,7 +166,7 @@ class KvServerExtensionsTests {
 	}
 
 	@Test
-	void interceptorsAreCalledInTheirOrderForAllCallsOfTheOwnServices() throws Exception {
+	void interceptorsAreCalledInOrderForAllBuiltInServices() throws Exception {
 		List<String> seen = Collections.synchronizedList(new ArrayList<>());
 		this.server.listen(KvServerExtensions.builder()
 			.services(List.of(echo()))

@@ -41,7 +41,7 @@ class MetricsAddressTests {
 		KvServer server = KvServer.open(KvServerOptions.builder()
 			.port(PortOptions.builder()
 				.addresses(Loopback.ANY_PORT)
-				.more(Serves.METRICS, Loopback.ANY_PORT)
+				.addAddresses(Serves.METRICS, Loopback.ANY_PORT)
 				.httpAccess(HttpAccess.of(List.of("http://a:1"), List.of("foo.com")))
 				.build())
 			.build());

@@ -132,7 +132,7 @@ class OperationOptionsTests {
 	}
 
 	@Test
-	void ownRequestsOfTheServerAreCountedButNotLogged() {
+	void internalRequestsAreCountedButNotLogged() {
 		AuthOptions declared = AuthOptions.builder().bcryptCost(4).declaration(AuthDeclaration.ENABLED).build();
 		try (Logged logged = new Logged("dev.kvserver.server.internal.support.metrics");
 				AuthServer server = AuthServer.open(options().auth(declared)

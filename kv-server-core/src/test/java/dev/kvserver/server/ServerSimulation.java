@@ -246,7 +246,7 @@ final class ServerSimulation {
 		}
 	}
 
-	/** A renewal counts from its request, also if the response is delayed. */
+	/** A renewal counts from its request, even if the response is delayed. */
 	private void renew(long id, ExpectedLease lease) {
 		long nowNanos = this.clock.nanoTime();
 		long ttl = server().lessor().renew(id, nowNanos, (lateTtl, failure) -> {

@@ -38,7 +38,7 @@ class SpaceReserveTests {
 	private static final int QUOTA_BYTES = 1_000_000;
 
 	@Test
-	void reserveTakesSmallWritesThatAskForItAndHasAnEnd() {
+	void reserveAcceptsSmallWritesThatRequestItUntilItIsFull() {
 		try (KvServer server = open()) {
 			KvStore store = server.store();
 			fill(store, "a/");

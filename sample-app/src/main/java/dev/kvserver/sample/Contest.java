@@ -7,7 +7,8 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
 
 /**
- * Who competes for a lock or in an election. Each client writes one key below the name.
+ * The clients that compete for a lock or in an election. Each client writes one key below
+ * the name.
  *
  * @param self the name of this instance
  * @param joined whether this instance competes

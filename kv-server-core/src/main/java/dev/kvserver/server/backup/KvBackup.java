@@ -15,8 +15,8 @@ public interface KvBackup {
 	boolean restoresIfEmpty();
 
 	/**
-	 * Whether the server only restores from the location. It then neither owns it, nor
-	 * compares its data with it.
+	 * Whether the server only restores from the location. Such a server does not own the
+	 * location, and does not compare its data with the backups there.
 	 * @return {@code true} if it never writes there
 	 */
 	boolean readOnly();

@@ -8,9 +8,10 @@ import com.google.protobuf.ByteString;
 public interface HttpSink {
 
 	/**
-	 * Whether the client keeps up. What is written anyway waits in memory.
-	 * @return {@code false} when much waits to be sent, until {@link HttpStream#ready()}
-	 * is called
+	 * Whether the client keeps up. Data that is written while it does not is buffered in
+	 * memory.
+	 * @return {@code false} when too much data is waiting to be sent, until
+	 * {@link HttpStream#ready()} is called
 	 */
 	boolean isWritable();
 

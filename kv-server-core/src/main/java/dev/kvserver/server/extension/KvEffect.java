@@ -125,8 +125,8 @@ public interface KvEffect {
 		ATTACH,
 
 		/**
-		 * Renews the lease of the key, or attaches a key to it, after which others may no
-		 * longer be allowed to renew it.
+		 * Renews the lease of the key, or attaches another key to that lease. The latter
+		 * affects this key, since renewing a lease requires access to all of its keys.
 		 */
 		USE_LEASE
 

@@ -42,7 +42,7 @@ public interface KvHttpRequest {
 	ByteString body();
 
 	/** The remote address, {@code null} if unknown. */
-	@Nullable SocketAddress client();
+	@Nullable SocketAddress remoteAddress();
 
 	/**
 	 * The path and the query as the client has sent them, with one character for each
@@ -55,7 +55,7 @@ public interface KvHttpRequest {
 	 * @param name its name
 	 * @return the values in order, empty if it is absent
 	 */
-	default List<String> all(String name) {
+	default List<String> parameterValues(String name) {
 		return parameters().getOrDefault(name, List.of());
 	}
 
@@ -74,8 +74,8 @@ public interface KvHttpRequest {
 	 * @param name its name
 	 * @return the value, empty if it is absent
 	 */
-	default String first(String name) {
-		List<String> values = all(name);
+	default String parameter(String name) {
+		List<String> values = parameterValues(name);
 		return values.isEmpty() ? "" : values.get(0);
 	}
 

@@ -10,7 +10,7 @@ public final class PortException extends RuntimeException {
 
 	private static final long serialVersionUID = 1L;
 
-	private final boolean forMembers;
+	private final boolean peerPort;
 
 	private final boolean inUse;
 
@@ -23,19 +23,19 @@ public final class PortException extends RuntimeException {
 		this(message, cause, false, false);
 	}
 
-	private PortException(String message, @Nullable Throwable cause, boolean forMembers, boolean inUse) {
+	private PortException(String message, @Nullable Throwable cause, boolean peerPort, boolean inUse) {
 		super(message, cause);
-		this.forMembers = forMembers;
+		this.peerPort = peerPort;
 		this.inUse = inUse;
 	}
 
 	/**
-	 * Creates the exception for the port that a member has for the others.
+	 * Creates the exception for the peer port, to which other members connect.
 	 * @param name the name of the member
 	 * @param failure the failure of the port
 	 * @return the exception
 	 */
-	public static PortException forMembers(String name, PortException failure) {
+	public static PortException forPeerPort(String name, PortException failure) {
 		return new PortException(
 				"Member '%s' cannot listen for other members: %s".formatted(name, failure.getMessage()), failure, true,
 				failure.inUse);
@@ -72,11 +72,11 @@ public final class PortException extends RuntimeException {
 	}
 
 	/**
-	 * Whether other members would use the port.
+	 * Whether the failed port is the peer port, to which other members connect.
 	 * @return {@code false} for a port for clients
 	 */
-	public boolean isForMembers() {
-		return this.forMembers;
+	public boolean isPeerPort() {
+		return this.peerPort;
 	}
 
 }

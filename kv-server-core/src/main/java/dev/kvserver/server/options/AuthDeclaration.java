@@ -28,7 +28,7 @@ public record AuthDeclaration(boolean enabled, Map<String, DeclaredUser> users, 
 	/** The name of the user and of the role with all permissions. */
 	public static final String ROOT = "root";
 
-	/** Enables auth, with no other user than a {@code root} without a password. */
+	/** Enables auth, with {@code root} as the only user, who has no password. */
 	public static final AuthDeclaration ENABLED = new AuthDeclaration(true, Map.of(ROOT, DeclaredUser.NO_PASSWORD),
 			Map.of());
 

@@ -73,9 +73,9 @@ public final class ClusterOptions extends KvOptions<ClusterOptions.Builder> {
 	}
 
 	/**
-	 * The options of the cluster of which a single server becomes the first member when
-	 * another one joins, {@code null} if it only lists added members. Requires the same
-	 * as {@code peers}.
+	 * The options that a single server switches to when a second member joins it. With
+	 * {@code null}, it remains a single server, and added members only appear in its
+	 * member list. Requires the same as {@code peers}.
 	 */
 	public @Nullable PeerOptions growth() {
 		return this.values.growth;

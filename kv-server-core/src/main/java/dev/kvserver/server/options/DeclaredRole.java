@@ -8,7 +8,7 @@ import dev.kvserver.api.internal.Checks;
 
 /**
  * A role of an {@link AuthDeclaration}. As in etcd, the permission to write does not
- * include that to read. The empty prefix stands for all keys.
+ * include the permission to read. The empty prefix stands for all keys.
  *
  * @param read the prefixes of the keys that the role can read and watch
  * @param write the prefixes of the keys that the role can put and delete

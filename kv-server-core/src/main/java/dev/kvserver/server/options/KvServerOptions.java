@@ -44,7 +44,8 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 		Checks.require(backup == null || !backup.restoresIfEmpty() || peers == null || peers.autopilot() != null,
 				"backup", backup, "an automatic restore only for a single server, or with the autopilot");
 		if (backup != null && backup.restoresIfEmpty() && peers == null) {
-			// Disable growth: after a data loss, it would restore unaware of its peers.
+			// Disable growth: after losing its data, a member that had grown would
+			// restore a backup without knowing of its peers.
 			this.values.cluster = cluster().toBuilder().growth(null).build();
 		}
 		Checks.require(memoryBytes() > 0, "memoryBytes", memoryBytes(), "above 0");
@@ -267,8 +268,8 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 
 	/**
 	 * The highest format level that this member lets its cluster activate, even if the
-	 * previous deployment cannot read it; 0, the default, for what that one can read. It
-	 * does not lower a level that is active.
+	 * previous deployment cannot read it; 0, the default, for the highest level that the
+	 * previous deployment can read. It does not lower a level that is active.
 	 */
 	public int maxFormatLevel() {
 		return this.values.maxFormatLevel;
@@ -538,8 +539,8 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 		}
 
 		/**
-		 * Sets {@link KvServerOptions#store()}. Options without a data directory leave
-		 * the one that was set before, and its snapshot.
+		 * Sets {@link KvServerOptions#store()}. Options without a data directory keep the
+		 * directory and the snapshot that were set before.
 		 * @param value the options
 		 * @return this builder
 		 */

@@ -30,7 +30,7 @@ public record PortAddress(SocketAddress address, Serves serves, Encryption encry
 	 * Whether it is a network address.
 	 * @return {@code false} for a unix socket
 	 */
-	public boolean isInNetwork() {
+	public boolean isNetworkAddress() {
 		return this.address instanceof InetSocketAddress;
 	}
 

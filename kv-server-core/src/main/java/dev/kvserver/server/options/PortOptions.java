@@ -182,13 +182,13 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 	}
 
 	/**
-	 * The network addresses that serve something.
+	 * The network addresses of one kind.
 	 * @param serves what is served
 	 * @return the addresses in their order, without unix sockets
 	 */
 	public List<PortAddress> listenAddresses(Serves serves) {
 		return listenAddresses().stream()
-			.filter((address) -> address.serves() == serves && address.isInNetwork())
+			.filter((address) -> address.serves() == serves && address.isNetworkAddress())
 			.toList();
 	}
 
@@ -203,7 +203,7 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 	/**
 	 * Whether TLS is available at an address.
 	 * @param address one of the addresses
-	 * @return {@code true} also if clients can choose
+	 * @return also {@code true} if clients can choose
 	 */
 	public boolean acceptsTls(PortAddress address) {
 		return tls() != null && address.encryption() != Encryption.NONE;
@@ -212,10 +212,10 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 	/**
 	 * Whether clients without TLS are served at an address.
 	 * @param address one of the addresses
-	 * @return {@code true} also if clients can choose
+	 * @return also {@code true} if clients can choose
 	 */
 	public boolean acceptsPlaintext(PortAddress address) {
-		return tls() == null || tls().plaintextToo() || address.encryption() != Encryption.DEFAULT;
+		return tls() == null || tls().allowPlaintext() || address.encryption() != Encryption.DEFAULT;
 	}
 
 	/**
@@ -457,7 +457,7 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 		 * @return this builder
 		 */
 		public Builder addresses(List<InetSocketAddress> value) {
-			return listenAddresses(List.of()).more(Serves.ALL, value);
+			return listenAddresses(List.of()).addAddresses(Serves.ALL, value);
 		}
 
 		/**
@@ -466,7 +466,7 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 		 * @param value the addresses or unix sockets
 		 * @return this builder
 		 */
-		public Builder more(Serves serves, List<? extends SocketAddress> value) {
+		public Builder addAddresses(Serves serves, List<? extends SocketAddress> value) {
 			List<PortAddress> next = new ArrayList<>(this.listenAddresses);
 			value.forEach((address) -> next.add(new PortAddress(address, serves, Encryption.DEFAULT)));
 			return listenAddresses(next);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 
 	static {
-		// Each server has these options, and they load its first generated class.
+		// Checked here, since every server loads this class before any generated one.
 		Libraries.requireProtobuf();
 	}
 
@@ -52,7 +52,10 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 				"discardedBranches", discardedBranches(), "names from the log, such as 5f3a9c01d2e4b687-29");
 	}
 
-	/** A number that lacks its unit would evict the sessions of all instances. */
+	/**
+	 * Rejects a tiny quota, which usually means a forgotten unit. It would evict the
+	 * sessions of all instances.
+	 */
 	private static void requireUsableQuota(long bytes, String name) {
 		Checks.require(bytes == 0 || bytes >= 1 << 20, name, bytes,
 				"at least 1MB; a number without a unit means bytes");
@@ -113,10 +116,10 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 	 * The space the data can use before writes are refused with NOSPACE; 0, the default,
 	 * for etcd's 2 GiB; negative for no limit.
 	 * <p>
-	 * A {@link #database()} stores its quota, which is at least 1 MiB and 44 MiB at
-	 * first, and 0 adopts that. It counts the heap that the data and its history take in
-	 * memory. The lowest setting of the running servers applies, once all of them can
-	 * hold it.
+	 * A {@link #database()} stores its quota, and 0 keeps the stored value. That is
+	 * initially 44 MiB, and at least 1 MiB. This quota counts the heap that the data and
+	 * its history take in memory. The lowest setting of the running servers applies, once
+	 * all of them can hold it.
 	 */
 	public long quotaBytes() {
 		return this.values.quotaBytes;
@@ -143,8 +146,9 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 	}
 
 	/**
-	 * The writes that may be given up where two histories have met, by the names in the
-	 * log. Default none.
+	 * The branches of the history whose writes may be discarded if two copies of the data
+	 * have diverged. The server logs their names when it finds the conflict. Default
+	 * none.
 	 */
 	public List<String> discardedBranches() {
 		return this.values.discardedBranches;

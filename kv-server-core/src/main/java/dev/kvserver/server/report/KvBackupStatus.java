@@ -25,7 +25,7 @@ public interface KvBackupStatus {
 	long archivedRevision();
 
 	/**
-	 * The age of the oldest change that could not be restored; zero if there is none.
+	 * The age of the oldest change that is not in the backups yet; zero if there is none.
 	 */
 	Duration unarchived();
 

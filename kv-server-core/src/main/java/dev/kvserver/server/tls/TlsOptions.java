@@ -90,8 +90,8 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 	/**
 	 * Whether the port also accepts connections without TLS. Default is {@code false}.
 	 */
-	public boolean plaintextToo() {
-		return this.values.plaintextToo;
+	public boolean allowPlaintext() {
+		return this.values.allowPlaintext;
 	}
 
 	/** The lowest version. Default is TLS 1.2. */
@@ -116,8 +116,8 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 	 * Whether the certificate of a client must be for its address, as etcd requires it of
 	 * other members. Default is {@code false}.
 	 */
-	public boolean clientAddress() {
-		return this.values.clientAddress;
+	public boolean verifyClientAddress() {
+		return this.values.verifyClientAddress;
 	}
 
 	/**
@@ -141,7 +141,7 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 		if (tls == null || !tls.tlsForAllUrls() || secure.equals(url)) {
 			return List.of(url);
 		}
-		return tls.plaintextToo() ? List.of(secure, url) : List.of(secure);
+		return tls.allowPlaintext() ? List.of(secure, url) : List.of(secure);
 	}
 
 	/**
@@ -175,8 +175,9 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 	protected List<?> namesAndValues() {
 		return Arrays.asList("source", source(), "provider", provider(), "clientAuth", clientAuth(),
 				"allowedCommonNames", allowedCommonNames(), "allowedHostnames", allowedHostnames(), "revocationList",
-				revocationList(), "plaintextToo", plaintextToo(), "minVersion", minVersion(), "maxVersion",
-				maxVersion(), "ciphers", ciphers(), "clientAddress", clientAddress(), "tlsForAllUrls", tlsForAllUrls());
+				revocationList(), "allowPlaintext", allowPlaintext(), "minVersion", minVersion(), "maxVersion",
+				maxVersion(), "ciphers", ciphers(), "verifyClientAddress", verifyClientAddress(), "tlsForAllUrls",
+				tlsForAllUrls());
 	}
 
 	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
@@ -194,7 +195,7 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 
 		private @Nullable Path revocationList;
 
-		private boolean plaintextToo;
+		private boolean allowPlaintext;
 
 		private TlsVersion minVersion = TlsVersion.TLS1_2;
 
@@ -202,7 +203,7 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 
 		private List<String> ciphers = List.of();
 
-		private boolean clientAddress;
+		private boolean verifyClientAddress;
 
 		private boolean tlsForAllUrls;
 
@@ -240,9 +241,9 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 			return this;
 		}
 
-		/** Sets {@link TlsOptions#plaintextToo()}. */
-		public Builder plaintextToo(boolean value) {
-			this.plaintextToo = value;
+		/** Sets {@link TlsOptions#allowPlaintext()}. */
+		public Builder allowPlaintext(boolean value) {
+			this.allowPlaintext = value;
 			return this;
 		}
 
@@ -264,9 +265,9 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 			return this;
 		}
 
-		/** Sets {@link TlsOptions#clientAddress()}. */
-		public Builder clientAddress(boolean value) {
-			this.clientAddress = value;
+		/** Sets {@link TlsOptions#verifyClientAddress()}. */
+		public Builder verifyClientAddress(boolean value) {
+			this.verifyClientAddress = value;
 			return this;
 		}
 

@@ -34,11 +34,12 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * Thread-safe. The asynchronous methods do not block, except that a read may access the
  * disk. Dependent stages of their futures never run on a thread of the server, so they
- * may block. Futures can complete in another order than that of the calls. They fail with
- * an {@link EtcdException} for each error that etcd returns, and with a
+ * may block. Futures can complete in a different order than the calls were made. They
+ * fail with an {@link EtcdException} for each error that etcd returns, and with a
  * {@link KvOutageException} while the majority of a cluster, or the database of the
- * store, is known to be away. The methods with a {@code timeout} block. When it expires,
- * they throw a {@link KvTimeoutException}, and it is unknown whether a write was applied.
+ * store, is known to be unavailable. The methods with a {@code timeout} block. When it
+ * expires, they throw a {@link KvTimeoutException}, and it is unknown whether a write was
+ * applied.
  */
 public interface KvStore {
 

@@ -129,7 +129,7 @@ public abstract class DatabaseServer implements AutoCloseable {
 		server.destroyForcibly().onExit().join();
 	}
 
-	/** Starts a program, as another user than root, whom databases refuse. */
+	/** Starts a program, as a user other than root, whom databases refuse. */
 	Process spawn(List<String> command) {
 		List<String> all = new ArrayList<>();
 		if ("root".equals(System.getProperty("user.name"))) {

@@ -14,7 +14,6 @@ import java.security.spec.RSAPublicKeySpec;
  */
 public final class RsaKeys {
 
-	/** A key pair. */
 	public static final KeyPair FIRST = of(prime(12, 1037), prime(13, 1125));
 
 	/** Another key pair. */

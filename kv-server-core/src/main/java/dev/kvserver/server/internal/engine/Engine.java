@@ -64,7 +64,7 @@ import org.jspecify.annotations.Nullable;
  * <li>what serves requests: watches, limits of space, and the KV requests.</li>
  * </ol>
  * New entries are only applied when all parts exist. The parts are closed in the reverse
- * order, also if a later one cannot be opened.
+ * order, even if a later one cannot be opened.
  */
 public final class Engine implements AutoCloseable {
 

@@ -99,7 +99,7 @@ public final class OfflineSnapshot {
 			MemberData.Kind kind = files.kind();
 			ReplicatedState state;
 			if (kind == MemberData.Kind.MEMBER || kind == MemberData.Kind.WAITING) {
-				state = loader.load(Membership.loadOfCluster(storage, data.memberId(), List.of(), options.version()));
+				state = loader.load(Membership.loadForCluster(storage, data.memberId(), List.of(), options.version()));
 				replayMember(files.layout(), data, state);
 			}
 			else {

@@ -79,7 +79,7 @@ public enum OwnLog implements LogProvider {
 
 	/** Loads the members from the data of a single server. Blocks on the disk. */
 	public static Membership members(KvServerOptions options, OpenedData data) {
-		// The own member may only be in the log.
+		// The entry of this member may still be only in the log.
 		return Membership.load(data.storage(), data.memberId(), ClusterOptions.DEFAULTS.peerUrls(), options.version());
 	}
 

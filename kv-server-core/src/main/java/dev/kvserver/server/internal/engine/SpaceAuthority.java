@@ -1,6 +1,6 @@
 package dev.kvserver.server.internal.engine;
 
-/** Who decides that there is no space for writes. */
+/** The component that decides whether there is space for writes. */
 public enum SpaceAuthority {
 
 	/**

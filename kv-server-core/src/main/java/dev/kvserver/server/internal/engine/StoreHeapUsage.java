@@ -24,7 +24,7 @@ final class StoreHeapUsage {
 		this.withValues = withValues;
 	}
 
-	/** Returns what counts against a limit of so many bytes. */
+	/** Returns the bytes that count against the given limit. */
 	long bytes(long bytesMax) {
 		HistorySize history = this.store.historySize();
 		long bytes = this.store.footprint().heapBytes(this.withValues);

@@ -3,10 +3,10 @@ package dev.kvserver.spring.boot.server;
 import dev.kvserver.spring.boot.leader.KvLeadershipGrantedEvent;
 
 /**
- * Published when the cluster of the embedded server has another leader or none, and once
- * when the application has started. This is the leader of the server's members, which all
- * serve reads and writes. See {@link KvLeadershipGrantedEvent} for the leader of a role
- * in the application.
+ * Published when the cluster of the embedded server gets a new leader or loses its
+ * leader, and once when the application has started. This is the leader of the server's
+ * members, which all serve reads and writes. See {@link KvLeadershipGrantedEvent} for the
+ * leader of a role in the application.
  * <p>
  * Listeners are called one after the other on a thread of their own, and may use the
  * server. Of several changes in a short time, only the last one may be published.

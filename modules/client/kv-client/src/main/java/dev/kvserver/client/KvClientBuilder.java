@@ -109,8 +109,8 @@ public final class KvClientBuilder {
 	/**
 	 * Limits the space that HTTP sessions take in the store. Near the limit, sessions are
 	 * evicted.
-	 * @param bytes at least 1 MB, of which at most three quarters of the store apply; by
-	 * default, what other data leaves of those, or 3/16 of an etcd
+	 * @param bytes at least 1 MB, and capped at three quarters of the store; by default,
+	 * the part of those three quarters that other data leaves free, or 3/16 of an etcd
 	 * @return this builder
 	 */
 	public KvClientBuilder sessionBudgetBytes(long bytes) {
@@ -120,8 +120,8 @@ public final class KvClientBuilder {
 	/**
 	 * Limits the space that the values of shared caches take in the store. Near the
 	 * limit, old values are evicted.
-	 * @param bytes at least 1 MB, of which at most three quarters of the store apply; by
-	 * default, 3/16 of the store
+	 * @param bytes at least 1 MB, and capped at three quarters of the store; by default,
+	 * 3/16 of the store
 	 * @return this builder
 	 */
 	public KvClientBuilder cacheBudgetBytes(long bytes) {
@@ -131,8 +131,8 @@ public final class KvClientBuilder {
 	/**
 	 * Limits the space that rate limits take in the store. At the limit, new names are
 	 * refused.
-	 * @param bytes at least 1 MB, of which at most three quarters of the store apply; by
-	 * default, 3/16 of the store
+	 * @param bytes at least 1 MB, and capped at three quarters of the store; by default,
+	 * 3/16 of the store
 	 * @return this builder
 	 */
 	public KvClientBuilder rateLimitBudgetBytes(long bytes) {
@@ -142,8 +142,8 @@ public final class KvClientBuilder {
 	/**
 	 * Limits the space that all queues together take in the store. From three quarters of
 	 * the limit, only workers can add items.
-	 * @param bytes at least 1 MB, of which at most three quarters of the store apply; by
-	 * default, 3/16 of the store
+	 * @param bytes at least 1 MB, and capped at three quarters of the store; by default,
+	 * 3/16 of the store
 	 * @return this builder
 	 */
 	public KvClientBuilder queueBudgetBytes(long bytes) {

@@ -43,7 +43,10 @@ public final class EventLog implements KvWatchListener {
 		return next(this.events);
 	}
 
-	/** Waits until there are so many keys with a prefix, and returns the newest one. */
+	/**
+	 * Waits until there are the given number of keys with a prefix, and returns the
+	 * newest one.
+	 */
 	public static KvEntry awaitKey(KvClient client, String prefix, int count) {
 		EventLog log = new EventLog();
 		try (KvWatch watch = client.watch(KvWatchRequest.prefix(prefix).initialValues().onlyPuts(), log)) {

@@ -76,7 +76,7 @@ class LostResponseTests {
 
 	@ParameterizedTest
 	@CsvSource({ "true, 0", "true, 5", "false, 0", "false, 5" })
-	void counterTellsItsOwnWriteFromTheSameOfAnother(boolean applied, long start) {
+	void counterDistinguishesItsWriteFromAnIdenticalOneOfAnotherClient(boolean applied, long start) {
 		if (start > 0) {
 			counter(this.far).addAndGet(start);
 		}

@@ -42,7 +42,9 @@ public final class DaemonThreads {
 				threads);
 	}
 
-	/** Returns a pool with up to so many threads, and a queue without a limit. */
+	/**
+	 * Returns a pool with up to the given number of threads, and a queue without a limit.
+	 */
 	public static ThreadPoolExecutor pool(String name, int threads) {
 		return pool(name, threads, Integer.MAX_VALUE);
 	}

@@ -20,10 +20,10 @@ import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.proto.mvccpb.KeyValue;
 
 /**
- * Waits until fewer keys with a prefix are older than the own key than there are permits;
- * with one permit, until there is none. As many of the newest older keys as there are
- * permits are watched, since one of these has to go first. So the release of a lock wakes
- * up one waiter and not all of them. Thread-safe.
+ * Waits until fewer keys with a prefix are older than the caller's key than there are
+ * permits; with one permit, until there is none. As many of the newest older keys as
+ * there are permits are watched, since one of these has to go first. So the release of a
+ * lock wakes up one waiter and not all of them. Thread-safe.
  */
 public final class PredecessorWait {
 
@@ -45,7 +45,7 @@ public final class PredecessorWait {
 	 * Creates an instance for one permit without sending a request.
 	 * @param store the store
 	 * @param prefix the prefix of all keys of the queue
-	 * @param createRevision the revision that created the own key
+	 * @param createRevision the revision that created the caller's key
 	 */
 	public PredecessorWait(KvStore store, ByteString prefix, long createRevision) {
 		this(store::range, store::watch, prefix, createRevision, 1);
@@ -56,7 +56,7 @@ public final class PredecessorWait {
 	 * @param ranges reads from the store
 	 * @param watches watches the store
 	 * @param prefix the prefix of the keys to wait for
-	 * @param createRevision the revision that created the own key
+	 * @param createRevision the revision that created the caller's key
 	 * @param permits the number of holders at a time, above 0
 	 */
 	public PredecessorWait(Function<RangeRequest, CompletableFuture<RangeResponse>> ranges,
@@ -70,8 +70,8 @@ public final class PredecessorWait {
 	}
 
 	/**
-	 * Starts to wait; called once. The own key may have been deleted meanwhile, which the
-	 * caller has to check.
+	 * Starts to wait; called once. The caller's key may have been deleted meanwhile,
+	 * which the caller has to check.
 	 * @return completes on a thread of the store; fails if a request fails, or with the
 	 * reason of {@link #abort}
 	 */

@@ -58,7 +58,6 @@ public final class Requests {
 		return LeaseGrantRequest.newBuilder().setTTL(seconds).build();
 	}
 
-	/** Revokes a lease. */
 	public static LeaseRevokeRequest leaseRevoke(long id) {
 		return LeaseRevokeRequest.newBuilder().setID(id).build();
 	}

@@ -33,8 +33,8 @@ public final class BackupOptions extends KvOptions<BackupOptions.Builder> implem
 	}
 
 	/**
-	 * The age up to which changes are not archived yet, while the location works. Default
-	 * 10 seconds.
+	 * The longest time that a change waits to be archived, while the location works.
+	 * Default 10 seconds.
 	 */
 	public Duration interval() {
 		return this.values.interval;

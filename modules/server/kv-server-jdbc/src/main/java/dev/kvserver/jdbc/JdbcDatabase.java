@@ -70,9 +70,9 @@ public final class JdbcDatabase extends KvOptions<JdbcDatabase.Builder> implemen
 	}
 
 	/**
-	 * The URL of the database, without a login or parameters. Until it is known, which it
-	 * is once a server has opened, this blocks to ask a connection, and returns
-	 * {@code (unknown address)} if there is none.
+	 * The URL of the database, without a login or parameters. Before a server has opened
+	 * the database, this method blocks to read the URL from a connection, and returns
+	 * {@code (unknown address)} if it cannot connect.
 	 */
 	public String address() {
 		String known = this.address;
@@ -139,7 +139,9 @@ public final class JdbcDatabase extends KvOptions<JdbcDatabase.Builder> implemen
 				"initializeSchema", initializeSchema(), "minRevision", minRevision());
 	}
 
-	/** Is compared, but never shown, since its text can contain a password. */
+	/**
+	 * Keeps the data source out of {@code toString()}, where it could show a password.
+	 */
 	private record HiddenSource(DataSource dataSource) {
 
 		@Override

@@ -81,7 +81,7 @@ class DatabaseFailureTests extends OnPostgres {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void instanceThatHasLostNothingWaitsForOneThatHas(boolean startsLater) {
+	void unaffectedInstanceWaitsForOneThatHasLostWrites(boolean startsLater) {
 		KvServer ahead = startInstance();
 		KvServer running = startInstance();
 		this.database.network(running).freeze();

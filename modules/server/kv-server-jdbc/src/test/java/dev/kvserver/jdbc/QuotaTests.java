@@ -63,7 +63,7 @@ class QuotaTests extends OnPostgres {
 	}
 
 	@Test
-	void settingAboveTheOwnHeapIsNeverStored() {
+	void quotaThatExceedsTheLocalHeapIsNeverStored() {
 		assertThatThrownBy(() -> start(USUAL, 80)).hasMessageContaining("too small");
 		KvServer web = start(LARGE, NOT_SET);
 		assertThatThrownBy(() -> start(USUAL, 80)).hasMessageContaining("too small");

@@ -27,7 +27,6 @@ public final class HangingDisk {
 		this.returned.complete(true);
 	}
 
-	/** Returns the disk. */
 	public Disk disk() {
 		return this.disk;
 	}

@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class HealthyClusterTests {
 
 	/** The loggers that warn because something has taken long. */
-	private static final Pattern OF_SLOW_MACHINE = Pattern.compile("\\.(Slow\\w+|NoLeaderWarning) - ");
+	private static final Pattern SLOW_MACHINE_WARNING = Pattern.compile("\\.(Slow\\w+|NoLeaderWarning) - ");
 
 	@Test
 	void onlyAnAbsentMemberCausesWarnings(@TempDir Path directory, CapturedOutput output) {
@@ -49,7 +49,7 @@ class HealthyClusterTests {
 		return output.getAll()
 			.lines()
 			.filter((line) -> line.contains(" WARN ") || line.contains(" ERROR "))
-			.filter(OF_SLOW_MACHINE.asPredicate().negate())
+			.filter(SLOW_MACHINE_WARNING.asPredicate().negate())
 			.toList();
 	}
 

@@ -138,7 +138,9 @@ class GrpcConventionsTests {
 			.isEqualTo("FAILED_PRECONDITION advice for a compaction");
 	}
 
-	/** A put responds on another thread than the one that has delivered its request. */
+	/**
+	 * A put responds on a different thread than the one that has delivered its request.
+	 */
 	@ParameterizedTest
 	@EnumSource
 	void adviceHandlesExceptionsForResponses(WayIn way) {
@@ -202,7 +204,7 @@ class GrpcConventionsTests {
 	}
 
 	@Test
-	void probesAndTheOwnBeansAreNotIntercepted() throws Exception {
+	void probesAndApplicationBeansAreNotIntercepted() throws Exception {
 		this.context.getBean(KvClient.class).put("own", "1");
 		this.context.getBean(KvStore.class).put(put("own")).get();
 		for (String path : List.of("/health", "/livez", "/readyz", "/version", "/metrics")) {

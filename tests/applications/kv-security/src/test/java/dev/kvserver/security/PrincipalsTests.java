@@ -58,7 +58,7 @@ class PrincipalsTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void nameAloneMakesNoUser(WayIn way) {
+	void unmappedPrincipalDoesNotBecomeTheUserWithItsName(WayIn way) {
 		assertThat(way.call(this.context, KVGrpc.getPutMethod(), put("other"), as("root")))
 			.isEqualTo("UNAUTHENTICATED etcdserver: invalid auth token");
 		assertThat(way.call(this.context, KVGrpc.getPutMethod(), put("other"), Map.of()))

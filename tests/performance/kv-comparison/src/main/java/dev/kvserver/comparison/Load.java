@@ -31,8 +31,8 @@ final class Load {
 	/**
 	 * Runs an operation until the time has passed or it returns false. Operations that
 	 * fail are logged and counted separately.
-	 * @param batch only one in so many operations is timed, since reading the clock takes
-	 * as long as a cache hit
+	 * @param batch only one in this many operations is timed, since reading the clock
+	 * takes as long as a cache hit
 	 */
 	static Result run(int threads, int batch, long nanos, Predicate<SplittableRandom> operation)
 			throws InterruptedException, ExecutionException {

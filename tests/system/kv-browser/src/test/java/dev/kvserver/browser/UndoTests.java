@@ -96,7 +96,7 @@ class UndoTests {
 	}
 
 	@Test
-	void onlyMissingKeysIsAChoice() {
+	void restoreCanBeLimitedToMissingKeys() {
 		this.kv.client.put("a", "old");
 		long revision = this.kv.client.put("b", "old");
 		this.kv.client.delete("a");

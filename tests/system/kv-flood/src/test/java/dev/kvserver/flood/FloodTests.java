@@ -147,7 +147,8 @@ class FloodTests {
 		}
 		Instance first = this.serving.get(0);
 		if (SHORT) {
-			// Own data takes the share that the rate limits of a long flood would fill.
+			// The application's data takes the share that the rate limits of a long flood
+			// would fill.
 			double share = await("a limit").until(() -> first.budget("limit", "caches"), (bytes) -> bytes > 0);
 			this.users.work(first, "import/" + (long) share);
 		}

@@ -142,7 +142,7 @@ class SharesTests {
 	}
 
 	private static void failedItemsStayWithinTheLimit(Shop shop, int percent) throws InterruptedException {
-		// Even short reasons of so many items would exceed the limit.
+		// Even short reasons of this many items would exceed the limit.
 		List<String> ids = Stream.generate(() -> shop.mails.add("x")).limit(percent / 100).toList();
 		fill(shop.mails, percent);
 		for (int item = 0; item < ids.size(); item++) {

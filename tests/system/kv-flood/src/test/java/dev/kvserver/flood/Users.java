@@ -22,7 +22,7 @@ final class Users {
 
 	private static final Pattern CSRF_TOKEN = Pattern.compile("name=\"_csrf\" type=\"hidden\" value=\"(.+?)\"");
 
-	/** The new sessions of so many visitors fit well into a tenth of the limit. */
+	/** The new sessions of this many visitors fit well into a tenth of the limit. */
 	static final int VISITS_SURVIVED = 60;
 
 	private static final int IDLE_VISITORS = 40;

@@ -65,7 +65,6 @@ final class Node {
 		return InetAddress.getByAddress(new byte[] { 10, 1, (byte) (1 + number / 250), (byte) (1 + number % 250) });
 	}
 
-	/** Returns the volume of a pod. */
 	Path volume(String pod) {
 		return this.directory.resolve("volumes").resolve(pod);
 	}

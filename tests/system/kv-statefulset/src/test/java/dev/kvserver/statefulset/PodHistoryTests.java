@@ -24,7 +24,7 @@ class PodHistoryTests {
 	}
 
 	@Test
-	void aLostWriteIsFoundAlsoIfItWasOnlyRead() {
+	void aLostWriteIsFoundEvenIfItWasOnlyRead() {
 		assertRejected(List.of(FIRST, SECOND), List.of("1 2 1"), "is lost");
 		assertRejected(List.of(new Operation("app-2", false, 2, 3, 50, 60)), List.of("1 2 1"), "is lost");
 	}

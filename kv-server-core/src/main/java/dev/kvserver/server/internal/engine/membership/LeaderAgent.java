@@ -30,9 +30,9 @@ public final class LeaderAgent implements Agent {
 
 	private final LeaseCheckpoints checkpoints;
 
-	private final Agent ofLeader;
+	private final Agent leaderTasks;
 
-	private final Agent ofFollower;
+	private final Agent followerTasks;
 
 	/** The tasks are run after each update of the term. */
 	public LeaderAgent(KvServerOptions options, Consensus consensus, ReplicatedState state, LeaderTerm term,
@@ -46,8 +46,8 @@ public final class LeaderAgent implements Agent {
 		List<Agent> agents = new ArrayList<>(
 				List.of(this.expiry, this.checkpoints, new TokenExpiry(state.auth(), options.clock())));
 		agents.addAll(tasks);
-		this.ofFollower = CompositeAgent.of(agents);
-		this.ofLeader = new CompositeAgent(this.ofFollower,
+		this.followerTasks = CompositeAgent.of(agents);
+		this.leaderTasks = new CompositeAgent(this.followerTasks,
 				new VersionMonitor(state.membership(), consensus, this.term, options.clock()));
 		if (!this.term.isLeading()) {
 			this.expiry.follow();
@@ -92,7 +92,7 @@ public final class LeaderAgent implements Agent {
 	}
 
 	private Agent work() {
-		return this.term.isLeading() ? this.ofLeader : this.ofFollower;
+		return this.term.isLeading() ? this.leaderTasks : this.followerTasks;
 	}
 
 	@Override

@@ -23,12 +23,12 @@ public final class LeaderTerm implements Proposer {
 	public LeaderTerm(Consensus consensus) {
 		this.consensus = consensus;
 		this.term = consensus.leadership().leadingTerm();
-		this.proposer = consensus.proposerOfLeader(this.term);
+		this.proposer = consensus.leaderProposer(this.term);
 	}
 
 	/**
-	 * Updates the term. Returns whether this member has become the leader, or is no
-	 * longer.
+	 * Updates the term. Returns whether this member has become the leader, or has lost
+	 * the leadership.
 	 */
 	boolean hasChanged() {
 		long now = this.consensus.leadership().leadingTerm();
@@ -36,7 +36,7 @@ public final class LeaderTerm implements Proposer {
 			return false;
 		}
 		this.term = now;
-		this.proposer = this.consensus.proposerOfLeader(now);
+		this.proposer = this.consensus.leaderProposer(now);
 		return true;
 	}
 

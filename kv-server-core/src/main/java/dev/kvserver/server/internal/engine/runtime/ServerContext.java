@@ -53,7 +53,7 @@ public final class ServerContext {
 		return this.ports;
 	}
 
-	/** Returns what closes resources after the last engine, also if the start fails. */
+	/** Returns what closes resources after the last engine, even if the start fails. */
 	public Closer closer() {
 		return this.closer;
 	}

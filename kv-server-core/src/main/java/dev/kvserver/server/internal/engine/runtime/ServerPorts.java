@@ -234,8 +234,8 @@ public final class ServerPorts implements EngineListener {
 	}
 
 	private MetricRegistry replicaMetrics(@Nullable ClientPort open) {
-		MetricRegistry ofPort = (open != null) ? open.ownMetrics() : null;
-		return (ofPort != null) ? ofPort : this.replicaMetrics;
+		MetricRegistry portMetrics = (open != null) ? open.ownMetrics() : null;
+		return (portMetrics != null) ? portMetrics : this.replicaMetrics;
 	}
 
 	/** Adds a listener to all later metrics. Returns a function that removes it. */

@@ -6,12 +6,11 @@ import dev.kvserver.server.report.KvServerHealth;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server reports about itself. {@link LocalStatus} reads it from the own engine. A
- * decorator can add what it knows about other servers. Thread-safe; no method blocks.
+ * What a server reports about itself. {@link LocalStatus} reads it from the local engine.
+ * A decorator can add what it knows about other servers. Thread-safe; no method blocks.
  */
 public interface StatusSource {
 
-	/** Returns the health of the server. */
 	KvServerHealth health();
 
 	/** Whether the member that serves the calls knows a leader. */

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the calls of the application, of clients and of operators.
- * {@link LocalStoreServer} uses the own engine for all of them. A decorator can send them
- * to other servers. Thread-safe.
+ * {@link LocalStoreServer} uses the local engine for all of them. A decorator can send
+ * them to other servers. Thread-safe.
  */
 public interface StoreServer extends AutoCloseable {
 

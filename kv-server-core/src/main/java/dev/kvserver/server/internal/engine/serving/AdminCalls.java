@@ -29,9 +29,7 @@ public interface AdminCalls {
 	 */
 	<Q, A> A call(long memberId, MemberCall<Q, A> call);
 
-	/**
-	 * Calls the own engine, and refuses the calls for other members.
-	 */
+	/** Calls the local engine, and refuses the calls for other members. */
 	final class Local implements AdminCalls {
 
 		private final KvServerOptions options;

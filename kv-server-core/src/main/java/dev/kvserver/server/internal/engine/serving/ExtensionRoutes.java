@@ -50,7 +50,7 @@ final class ExtensionRoutes {
 	/** Returns the routes of handlers for a single path. */
 	List<HttpRoute> routes() {
 		return this.handlers.stream()
-			.filter((handler) -> !isTree(handler))
+			.filter((handler) -> !handlesSubpaths(handler))
 			.flatMap((handler) -> byMethod(handler).values().stream())
 			.toList();
 	}
@@ -59,7 +59,8 @@ final class ExtensionRoutes {
 	List<HttpTree> trees() {
 		Map<String, HttpTree> trees = new HashMap<>();
 		for (KvHttpHandler handler : this.handlers) {
-			if (isTree(handler) && trees.put(handler.path(), new Subtree(handler.path(), byMethod(handler))) != null) {
+			if (handlesSubpaths(handler)
+					&& trees.put(handler.path(), new Subtree(handler.path(), byMethod(handler))) != null) {
 				throw new IllegalArgumentException("Two HTTP handlers for " + handler.path());
 			}
 		}
@@ -73,7 +74,7 @@ final class ExtensionRoutes {
 		}
 	}
 
-	private static boolean isTree(KvHttpHandler handler) {
+	private static boolean handlesSubpaths(KvHttpHandler handler) {
 		return handler.path().endsWith("/");
 	}
 

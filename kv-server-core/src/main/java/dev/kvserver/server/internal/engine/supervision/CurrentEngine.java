@@ -108,7 +108,7 @@ public final class CurrentEngine implements AutoCloseable {
 		this.listeners.add(listener);
 	}
 
-	/** Opens the first engine as the options and the own files say. Blocks. */
+	/** Opens the first engine as the options and the local files say. Blocks. */
 	public void openAsConfigured(LogProvider provider) {
 		KvServerOptions first = options();
 		MemberData files = this.opener.files(first);

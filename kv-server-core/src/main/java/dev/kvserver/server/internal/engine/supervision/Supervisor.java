@@ -177,7 +177,7 @@ public final class Supervisor implements Agent {
 			this.dueNanos = this.clock.nanoTime();
 			return;
 		}
-		if (this.action == FailurePolicy.EXIT && isFilledUp(engine)) {
+		if (this.action == FailurePolicy.EXIT && isDiskFull(engine)) {
 			// Do not exit: a restart would fail, and calls can still be forwarded.
 			logger.error("The disk of this member is full. It returns when there is space", failure.cause());
 			this.planned = true;
@@ -208,7 +208,7 @@ public final class Supervisor implements Agent {
 		}
 	}
 
-	private static boolean isFilledUp(Engine engine) {
+	private static boolean isDiskFull(Engine engine) {
 		DiskAlarm disk = engine.diskAlarm();
 		return disk != null && !engine.failure().isBroken() && disk.expectsFailure();
 	}

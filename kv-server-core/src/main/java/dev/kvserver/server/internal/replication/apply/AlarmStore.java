@@ -30,7 +30,7 @@ public final class AlarmStore {
 
 	private volatile List<AlarmMember> active = List.of();
 
-	/** Determines whether this member has an alarm that is not stored. */
+	/** Supplies the temporary alarm of this member, which is never stored. */
 	private volatile Supplier<@Nullable AlarmMember> temporary = () -> null;
 
 	/** All alarms that were active since the start. */

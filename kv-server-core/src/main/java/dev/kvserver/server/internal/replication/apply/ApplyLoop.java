@@ -117,8 +117,8 @@ public final class ApplyLoop implements Agent, CommitSink {
 	}
 
 	/**
-	 * Sets what receives the number of bytes that requests of other members have stored.
-	 * Requests that only delete do not count. Called before the first entry.
+	 * Sets the listener for the number of bytes that requests of other members have
+	 * stored. Requests that only delete do not count. Called before the first entry.
 	 */
 	public void onSpaceUsed(LongConsumer listener) {
 		this.spaceUsed = listener;
@@ -144,16 +144,17 @@ public final class ApplyLoop implements Agent, CommitSink {
 	}
 
 	/**
-	 * Sets when compacted revisions are removed without pauses and in more steps between
-	 * two batches, which slows down the writers. Called before the first entry.
+	 * Sets the condition under which compacted revisions are removed without pauses and
+	 * in more steps between two batches, which slows down the writers. Called before the
+	 * first entry.
 	 */
 	public void unthrottleWhile(BooleanSupplier urgent) {
 		this.urgent = urgent;
 	}
 
 	/**
-	 * Sets when the state uses so much memory that compacted revisions have to be removed
-	 * before further entries are applied. Called before the replay.
+	 * Sets the condition that detects a memory shortage. While it holds, compacted
+	 * revisions are removed before further entries are applied. Called before the replay.
 	 */
 	public void compactFirstWhile(BooleanSupplier unthrottled) {
 		this.unthrottled = unthrottled;
@@ -276,7 +277,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 		RequestKind kind = RequestKind.of(entry.request());
 		if (kind.isCounted()) {
 			// No caller waits for an entry that is replayed, or that another member got.
-			boolean logged = entry.completion() != null && RequestKind.isOnlyOfClients(entry.request());
+			boolean logged = entry.completion() != null && RequestKind.isClientRequest(entry.request());
 			this.metrics.applied(kind.number(), success, begin, RequestKind.count(entry.request()), logged);
 		}
 	}

@@ -50,13 +50,13 @@ final class AuthApplier implements Applier {
 		if (request.hasPut() || request.hasTxn() || request.hasDeleteRange() || request.hasLeaseRevoke()) {
 			Effect.of(request).check(state, caller, this.lessor::attachedKeys);
 		}
-		else if (!isOfServer(request) && !isCheckedBefore(request)) {
+		else if (!isServerRequest(request) && !isAuthorizedByService(request)) {
 			state.checkAdmin(caller);
 		}
 	}
 
-	/** Whether the server itself proposed the request, and no client can. */
-	private static boolean isOfServer(InternalRaftRequest request) {
+	/** Whether only the server itself can propose this kind of request. */
+	private static boolean isServerRequest(InternalRaftRequest request) {
 		return request.hasLeaseExpire() || request.hasLeaseCheckpoint() || request.hasAuthenticate()
 				|| request.hasClusterVersionSet() || request.hasClusterMemberAttrSet() || request.hasDowngradeInfoSet()
 				|| request.hasRecovery() || request.getFormatLevel() != 0 || request.hasNotedBuild()
@@ -64,7 +64,7 @@ final class AuthApplier implements Applier {
 	}
 
 	/** Whether the service has checked all permissions before it proposed the request. */
-	private static boolean isCheckedBefore(InternalRaftRequest request) {
+	private static boolean isAuthorizedByService(InternalRaftRequest request) {
 		return request.hasLeaseGrant() || request.hasCompaction() || request.hasAlarm() || request.hasMemberAdd()
 				|| request.hasMemberRemove() || request.hasMemberUpdate() || request.hasMemberPromote()
 				|| request.hasLeaseRenew();

@@ -61,8 +61,8 @@ final class AuthRequests {
 			this.auth.note(request.getDeclarationNote(), batch);
 			return EmptyResponse.newBuilder();
 		}
-		Message.Builder ofUser = applyToUser(request, batch);
-		return (ofUser != null) ? ofUser : applyToRole(request, batch);
+		Message.Builder userResponse = applyToUser(request, batch);
+		return (userResponse != null) ? userResponse : applyToRole(request, batch);
 	}
 
 	private Message.Builder login(InternalAuthenticateRequest request) {

@@ -21,7 +21,7 @@ public final class CompactionThrottle {
 	private long nextNanos;
 
 	/**
-	 * Creates a pace.
+	 * Creates a throttle.
 	 * @param pause the pause after each step, 0 for none
 	 * @param clock measures the pause
 	 */

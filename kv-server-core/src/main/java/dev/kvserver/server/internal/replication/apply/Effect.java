@@ -65,7 +65,9 @@ public final class Effect {
 
 	private boolean putsWithoutLease;
 
-	/** Creates an empty effect, whose cost lacks all that depends on the store. */
+	/**
+	 * Creates an empty effect. Its cost excludes everything that depends on the store.
+	 */
 	public Effect() {
 		this(null);
 	}
@@ -77,7 +79,7 @@ public final class Effect {
 	/**
 	 * Describes a request without looking at the store.
 	 * @param request the request; it need not be valid, but its nesting must be limited
-	 * @return the effect, whose cost lacks all that depends on the store
+	 * @return the effect, whose cost excludes everything that depends on the store
 	 */
 	public static Effect of(InternalRaftRequestOrBuilder request) {
 		return new Effect().add(request, 0);
@@ -117,12 +119,10 @@ public final class Effect {
 		return count(walk(request, 0));
 	}
 
-	/** Adds a put. */
 	public Effect add(PutRequest request) {
 		return count(walk(request));
 	}
 
-	/** Adds a deletion. */
 	public Effect add(DeleteRangeRequest request) {
 		return count(walk(request));
 	}

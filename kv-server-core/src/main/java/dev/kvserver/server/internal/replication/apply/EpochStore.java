@@ -27,7 +27,7 @@ public final class EpochStore {
 
 	private long term;
 
-	/** The sum of the revision and the other writes before the current entry. */
+	/** The revision plus {@link #otherWrites}, as of before the current entry. */
 	private long endBefore;
 
 	private volatile EpochPosition published;
@@ -87,7 +87,7 @@ public final class EpochStore {
 		}
 	}
 
-	/** Counts a write that the revision may not show. */
+	/** Counts a write that does not necessarily increase the revision. */
 	void countWrite() {
 		StoredEpochs.putOtherWrites(this.store.batch(), ++this.otherWrites);
 	}

@@ -48,7 +48,7 @@ public final class Membership {
 	private volatile SortedMap<Long, Member> members = Collections.emptySortedMap();
 
 	/** The initial members of a new cluster; empty for a single server. */
-	private final SortedMap<Long, Member> first;
+	private final SortedMap<Long, Member> initialMembers;
 
 	/** The ids of removed members, which cannot be added again. */
 	private final Set<Long> removed = ConcurrentHashMap.newKeySet();
@@ -63,12 +63,12 @@ public final class Membership {
 
 	private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
-	private Membership(long memberId, Collection<Member> first, ClusterVersion version) {
+	private Membership(long memberId, Collection<Member> initialMembers, ClusterVersion version) {
 		this.memberId = memberId;
 		this.version = version;
 		SortedMap<Long, Member> byId = new TreeMap<>(Long::compareUnsigned);
-		first.forEach((member) -> byId.put(member.getID(), member));
-		this.first = Collections.unmodifiableSortedMap(byId);
+		initialMembers.forEach((member) -> byId.put(member.getID(), member));
+		this.initialMembers = Collections.unmodifiableSortedMap(byId);
 	}
 
 	/**
@@ -81,7 +81,7 @@ public final class Membership {
 	 * @return the membership
 	 */
 	public static Membership load(Storage storage, long memberId, List<String> defaultPeerUrls, String version) {
-		Membership membership = loadOfCluster(storage, memberId, List.of(), version);
+		Membership membership = loadForCluster(storage, memberId, List.of(), version);
 		if (membership.member(memberId) == null) {
 			membership.put(Member.newBuilder().setID(memberId).addAllPeerURLs(defaultPeerUrls).build());
 		}
@@ -93,14 +93,15 @@ public final class Membership {
 	 * disk.
 	 * @param storage the storage
 	 * @param memberId the id of this member
-	 * @param first the initial members, which are reported until the log contains the
-	 * members
+	 * @param initialMembers the initial members, which are reported until the log
+	 * contains the members
 	 * @param version the version of this member, as {@code major.minor.patch}
 	 * @return the membership
 	 */
-	public static Membership loadOfCluster(Storage storage, long memberId, Collection<Member> first, String version) {
+	public static Membership loadForCluster(Storage storage, long memberId, Collection<Member> initialMembers,
+			String version) {
 		try (Storage.Scan scan = storage.scan(Bucket.MEMBERS, new byte[0], null)) {
-			Membership membership = new Membership(memberId, first, ClusterVersion.load(storage, version));
+			Membership membership = new Membership(memberId, initialMembers, ClusterVersion.load(storage, version));
 			while (scan.next()) {
 				if (scan.value().length == 0) {
 					membership.removed.add(ByteBuffer.wrap(scan.key()).getLong());
@@ -116,7 +117,6 @@ public final class Membership {
 		}
 	}
 
-	/** This member's id. */
 	public long memberId() {
 		return this.memberId;
 	}
@@ -160,7 +160,7 @@ public final class Membership {
 	}
 
 	private SortedMap<Long, Member> known() {
-		SortedMap<Long, Member> known = isBootstrapped() ? this.members : this.first;
+		SortedMap<Long, Member> known = isBootstrapped() ? this.members : this.initialMembers;
 		Set<Long> left = this.abandoned;
 		if (left.isEmpty()) {
 			return known;
@@ -194,7 +194,7 @@ public final class Membership {
 	 */
 	public Set<Long> others() {
 		Set<Long> others = new TreeSet<>(this.members.keySet());
-		others.addAll(this.first.keySet());
+		others.addAll(this.initialMembers.keySet());
 		others.remove(this.memberId);
 		return others;
 	}
@@ -225,7 +225,7 @@ public final class Membership {
 	 * options
 	 */
 	public boolean isBootstrapped() {
-		return this.first.isEmpty() || this.version.isDecided();
+		return this.initialMembers.isEmpty() || this.version.isDecided();
 	}
 
 	/**
@@ -235,7 +235,10 @@ public final class Membership {
 	 */
 	public List<Member> missing() {
 		return isBootstrapped() ? List.of()
-				: this.first.values().stream().filter((member) -> !this.members.containsKey(member.getID())).toList();
+				: this.initialMembers.values()
+					.stream()
+					.filter((member) -> !this.members.containsKey(member.getID()))
+					.toList();
 	}
 
 	/**
@@ -271,14 +274,14 @@ public final class Membership {
 
 	/**
 	 * Checks that the peer URLs of this member do not belong to another one, which is the
-	 * case if its data directory was copied from there. With its own name, it has moved.
+	 * case if its data directory was copied from there. The check is skipped if the
+	 * stored name equals the configured one, since the member has then only moved.
 	 * @param name the configured name of this member
 	 * @param configured the configured peer URLs of this member
 	 * @throws MembershipException if another member has one of them
 	 */
 	public void requireOwnUrls(String name, List<String> configured) {
-		// A member that joins may only have applied the log up to the one that it
-		// replaces.
+		// A joining member may not have applied the entry that adds it yet.
 		Member self = this.members.get(this.memberId);
 		if (self == null || self.getName().equals(name)) {
 			return;
@@ -314,7 +317,6 @@ public final class Membership {
 		return this.version;
 	}
 
-	/** Returns the metrics about members. */
 	public MemberMetrics metrics() {
 		return this.metrics;
 	}

@@ -5,12 +5,12 @@ import dev.kvserver.proto.extensionpb.Receipt;
 
 /**
  * The ids of the latest transactions that have succeeded, for clients that have lost a
- * response. The history cannot tell them: two instances that add 1 to the same counter
- * write the same bytes.
+ * response. The history cannot tell a client whether its transaction was applied: two
+ * instances that add 1 to the same counter write the same bytes.
  * <p>
  * Each member applies all entries, so any of them can answer. This is not replicated
  * state. It is only in memory, and has no influence on what an entry does. So a receipt
- * also says how far back this member knows. Thread-safe.
+ * also says how far back the records of this member reach. Thread-safe.
  */
 public final class Receipts {
 
@@ -19,7 +19,7 @@ public final class Receipts {
 
 	private final Clock clock;
 
-	/** These are rings, which are allocated for the first id. Guarded by this. */
+	/** The arrays are ring buffers, allocated on first use. Guarded by this. */
 	private long[] ids = {};
 
 	private long[] revisions = {};
@@ -28,10 +28,13 @@ public final class Receipts {
 
 	private int next;
 
-	/** All that was applied after this time is in the rings. Guarded by this. */
+	/** The buffers have every id that was applied after this time. Guarded by this. */
 	private long completeSinceNanos;
 
-	/** Must be created when the state is loaded, since it knows nothing of that. */
+	/**
+	 * Must be called after the state was loaded, since there are no receipts for the
+	 * transactions in that state.
+	 */
 	Receipts(Clock clock) {
 		this.clock = clock;
 		this.completeSinceNanos = clock.nanoTime();
@@ -39,7 +42,7 @@ public final class Receipts {
 
 	/** Creates the receipts of a state that has just been loaded. */
 	public static Receipts create() {
-		// Clients compare the time with their own, so it is not that of a test's clock.
+		// Always the system clock, since clients compare this time with their own.
 		return new Receipts(Clock.system());
 	}
 

@@ -17,9 +17,9 @@ import dev.kvserver.server.internal.store.mvcc.view.TxnRead;
  * @param copiedBytes the size of those keys and values
  * @param responseKeys the keys that are read for the response; only 0 if nothing is read
  * @param responseBytes the minimum memory of the response and its encoded form
- * @param steps how long compares and ranges take, in looks at one key of the index. A
- * small request can name all keys many times. Deletions are not counted, since each key
- * is only deleted once
+ * @param steps how long compares and ranges take, where one step is a visit to one key of
+ * the index. A small request can name all keys many times. Deletions are not counted,
+ * since each key is only deleted once
  */
 public record RequestCost(long storedBytes, long copies, long copiedBytes, long responseKeys, long responseBytes,
 		long steps) {
@@ -61,12 +61,12 @@ public record RequestCost(long storedBytes, long copies, long copiedBytes, long 
 	}
 
 	static RequestCost ofCompare(TxnRead state, Compare compare) {
-		boolean ofValues = compare.getTarget() == Compare.CompareTarget.VALUE;
-		if (compare.getRangeEnd().isEmpty() && !ofValues) {
+		boolean comparesValues = compare.getTarget() == Compare.CompareTarget.VALUE;
+		if (compare.getRangeEnd().isEmpty() && !comparesValues) {
 			return NONE;
 		}
 		RangeSize all = state.size(KeyRange.of(compare.getKey(), compare.getRangeEnd()));
-		return ofSteps(all.keys() + (ofValues ? valueSteps(all, all.keys()) : 0));
+		return ofSteps(all.keys() + (comparesValues ? valueSteps(all, all.keys()) : 0));
 	}
 
 	static RequestCost ofRange(TxnRead state, RangeRequest request, long stepsMax) {
@@ -86,7 +86,7 @@ public record RequestCost(long storedBytes, long copies, long copiedBytes, long 
 		if (request.getSortTarget() == RangeRequest.SortTarget.VALUE) {
 			return keys * SELECT_STEPS + valueSteps(state.size(range), keys);
 		}
-		// The limit for responses applies to the size of these values.
+		// Their size is not counted here, since the limit for responses bounds it.
 		long values = request.getKeysOnly() ? 0 : Math.min(keys, (request.getLimit() > 0) ? request.getLimit() : keys);
 		return keys * SELECT_STEPS + (earlier ? keys : values) * VALUE_STEPS;
 	}

@@ -33,7 +33,7 @@ final class ResponseBuilder {
 	private @Nullable Throwable failure;
 
 	/**
-	 * Creates a reply.
+	 * Creates a builder for one request.
 	 * @param caller receives the response, {@code null} if there is no caller
 	 * @param compaction receives the delayed response to a physical compaction,
 	 * {@code null} for other requests

@@ -114,7 +114,10 @@ public final class SpaceQuota {
 		return this.diskRoomBytes;
 	}
 
-	/** Sets what is called each time a lack of space is found. It must not block. */
+	/**
+	 * Sets the listener that is called each time a lack of space is found. It must not
+	 * block.
+	 */
 	public void onShortage(Runnable listener) {
 		this.onShortage = listener;
 	}
@@ -211,7 +214,7 @@ public final class SpaceQuota {
 		exceeds(0);
 	}
 
-	/** Whether the limit is reached with further bytes, which is then reported. */
+	/** Whether the additional bytes reach the limit. If so, notifies the listener. */
 	private boolean exceeds(long bytes) {
 		if (fits(bytes)) {
 			return false;

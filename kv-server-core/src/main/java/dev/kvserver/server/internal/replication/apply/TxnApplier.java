@@ -40,7 +40,6 @@ final class TxnApplier {
 		this.lessor = lessor;
 	}
 
-	/** Applies a transaction. */
 	TxnResponse.Builder apply(WriteTxn txn, TxnRequest request, ResponseBuilder reply) {
 		Branch path = choose(txn, request);
 		check(txn, path);
@@ -164,15 +163,14 @@ final class TxnApplier {
 		if (before != lease) {
 			this.lessor.detach(before, key);
 		}
-		// Also if the lease is the same: with restored data, the lease can have been
-		// granted after the key was stored, or not exist.
+		// Attach even if the lease is the same: with restored data, the lease can have
+		// been granted after the key was stored, or not exist.
 		if (lease != 0 && this.lessor.exists(lease)) {
 			// Share the index's key array, since a copy would not be accounted for.
 			this.lessor.attach(lease, requireNonNull((replaced != null) ? replaced : txn.find(key)).key());
 		}
 	}
 
-	/** Applies a delete. */
 	DeleteRangeResponse.Builder deleteRange(WriteTxn txn, DeleteRangeRequest request, ResponseBuilder reply) {
 		txn.noteDelete();
 		if (request.getPrevKv()) {

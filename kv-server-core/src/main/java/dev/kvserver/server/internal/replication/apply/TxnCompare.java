@@ -18,7 +18,7 @@ final class TxnCompare {
 	private TxnCompare() {
 	}
 
-	/** Whether all compares are true; also if there are none. */
+	/** Whether all compares are true, which includes an empty list. */
 	static boolean allHold(TxnRead txn, List<Compare> compares) {
 		for (int i = 0; i < compares.size(); i++) {
 			if (!compare(txn, compares.get(i))) {

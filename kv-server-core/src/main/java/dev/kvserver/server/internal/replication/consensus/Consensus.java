@@ -33,7 +33,7 @@ public interface Consensus extends AutoCloseable {
 	 * {@code LEADER_CHANGED}, and is not forwarded to another leader, which may have
 	 * decided differently.
 	 */
-	Proposer proposerOfLeader(long term);
+	Proposer leaderProposer(long term);
 
 	/**
 	 * Calls the reader when this member has applied everything that any member had
@@ -45,8 +45,8 @@ public interface Consensus extends AutoCloseable {
 
 	/**
 	 * Like {@link #readIndex}, for a read that acknowledges an earlier write. All that
-	 * the reader sees must be durable. That only takes more in a log whose entries can be
-	 * visible before they are durable.
+	 * the reader sees must be durable. This only differs from {@code readIndex} for a log
+	 * whose entries can be visible before they are durable.
 	 */
 	default void readDurable(ReadBarrier.Reader reader) {
 		readIndex(reader);
@@ -105,7 +105,7 @@ public interface Consensus extends AutoCloseable {
 	 * @param isolated whether to disconnect it
 	 */
 	default void isolate(boolean isolated) {
-		// Only members that have connections to each other can lose them.
+		// By default, there are no connections between members to cut.
 	}
 
 	/**

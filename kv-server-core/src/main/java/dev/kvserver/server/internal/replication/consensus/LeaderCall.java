@@ -33,9 +33,7 @@ public enum LeaderCall {
 	 * Checks whether enough members are running for a change of members.
 	 */
 	MAY_CHANGE_MEMBERS(InternalRaftRequest.getDefaultInstance(), EmptyResponse.getDefaultInstance()),
-	/**
-	 * Responds when the votes that count are those of the listed members.
-	 */
+	/** Responds once the voters in Raft's configuration match the list of members. */
 	AWAIT_VOTERS(Empty.getDefaultInstance(), Empty.getDefaultInstance()),
 
 	/**

@@ -74,10 +74,6 @@ public final class Leadership {
 		return this.state.leaderId;
 	}
 
-	/**
-	 * Whether a leader is known.
-	 * @return {@code true} if there is a leader
-	 */
 	public boolean hasLeader() {
 		return this.state.leaderId != NO_LEADER;
 	}

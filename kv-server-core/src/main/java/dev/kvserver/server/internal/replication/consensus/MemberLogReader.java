@@ -24,7 +24,7 @@ public interface MemberLogReader {
 	 * options can be changed. Blocks on the disk.
 	 * @param disk the disk
 	 * @param layout its directories, of which that of the consensus exists
-	 * @return {@code true} also if the directory is empty, since the first start of the
+	 * @return also {@code true} if the directory is empty, since the first start of the
 	 * member was interrupted
 	 */
 	boolean isWaiting(Disk disk, DataLayout layout);

@@ -8,10 +8,6 @@ public final class NewerSnapshotException extends RuntimeException {
 
 	private static final long serialVersionUID = 1L;
 
-	/**
-	 * Creates an exception.
-	 * @param index the last entry that the snapshot contains
-	 */
 	public NewerSnapshotException(long index) {
 		super("the leader has sent a snapshot up to entry " + index);
 	}

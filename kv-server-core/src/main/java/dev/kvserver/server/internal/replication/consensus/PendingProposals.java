@@ -254,7 +254,7 @@ public final class PendingProposals implements Agent, Proposer {
 	 * Whether there is only one proposal, so that the leader has received all others that
 	 * were sent to it. Any thread.
 	 */
-	public boolean isSingle() {
+	public boolean hasSingleProposal() {
 		return this.pending.size() == 1;
 	}
 
@@ -264,7 +264,7 @@ public final class PendingProposals implements Agent, Proposer {
 	 * @param id the id of the proposal
 	 * @param memberId the id of the member
 	 */
-	public static boolean isFrom(long id, long memberId) {
+	public static boolean isProposedBy(long id, long memberId) {
 		return (id ^ (memberId << MEMBER_SHIFT)) >>> MEMBER_SHIFT == 0;
 	}
 
@@ -316,7 +316,10 @@ public final class PendingProposals implements Agent, Proposer {
 		return work;
 	}
 
-	/** With a new id, a late refusal of the old leader cannot cause a third attempt. */
+	/**
+	 * Uses a new id, so that a late refusal by the old leader cannot cause a third
+	 * attempt.
+	 */
 	private void sendAgain(long id) {
 		Pending lost = this.pending.remove(id);
 		if (lost != null) {

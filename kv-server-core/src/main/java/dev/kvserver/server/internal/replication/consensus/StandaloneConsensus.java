@@ -86,7 +86,7 @@ public final class StandaloneConsensus implements Consensus {
 	}
 
 	@Override
-	public Proposer proposerOfLeader(long term) {
+	public Proposer leaderProposer(long term) {
 		return this.loop;
 	}
 

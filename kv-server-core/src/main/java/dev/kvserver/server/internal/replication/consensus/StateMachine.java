@@ -74,9 +74,9 @@ public interface StateMachine extends CommitSink, LeaderCallHandler {
 	void verify(Path directory, long index);
 
 	/**
-	 * Sets what is notified when the stored state turns out to be damaged, so that this
-	 * member has to leave the work to the others. A member without others continues with
-	 * what it can still read, like a single server.
+	 * Sets the listener that is notified when the stored state turns out to be damaged,
+	 * so that this member has to leave the work to the others. A member without others
+	 * continues with what it can still read, like a single server.
 	 * @param listener receives a description on any thread, possibly repeatedly; must not
 	 * block
 	 */

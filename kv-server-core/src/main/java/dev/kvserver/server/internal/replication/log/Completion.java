@@ -76,7 +76,7 @@ public interface Completion {
 	 * must not block
 	 */
 	default void onAbandoned(Runnable action) {
-		// The caller waits for the outcome.
+		// By default, the caller never stops waiting.
 	}
 
 	/** Whether the caller no longer waits, so that a read can be skipped. */

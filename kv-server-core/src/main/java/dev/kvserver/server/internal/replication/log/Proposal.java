@@ -97,7 +97,7 @@ public final class Proposal implements Completion {
 		record(true);
 	}
 
-	/** For etcd, every request that was logged is a success. */
+	/** Records the duration. As in etcd, any logged request counts as a success. */
 	private void record(boolean success) {
 		RequestKind kind = RequestKind.of(this.request);
 		if (kind.isCounted()) {

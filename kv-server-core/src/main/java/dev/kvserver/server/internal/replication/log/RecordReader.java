@@ -18,7 +18,7 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * Reads single records of a {@link SegmentLog} while others are appended. Sequential
- * reads are fast, also if several readers are at different positions. For other reads,
+ * reads are fast, even if several readers are at different positions. For other reads,
  * the segment is read from its start. Thread-safe.
  *
  * @param <M> the type of the messages

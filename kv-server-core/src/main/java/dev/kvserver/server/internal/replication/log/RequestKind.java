@@ -97,7 +97,7 @@ public enum RequestKind {
 	 * @param request the entry
 	 * @return {@code false} if it may be the server's own
 	 */
-	public static boolean isOnlyOfClients(InternalRaftRequest request) {
+	public static boolean isClientRequest(InternalRaftRequest request) {
 		return request.hasPut() || request.hasTxn() || request.hasDeleteRange() || request.hasLeaseGrant()
 				|| request.hasLeaseRevoke() || request.hasAuthenticate();
 	}
@@ -111,7 +111,6 @@ public enum RequestKind {
 		return ordinal();
 	}
 
-	/** Whether requests of this kind are counted. */
 	public boolean isCounted() {
 		return this != OTHER;
 	}

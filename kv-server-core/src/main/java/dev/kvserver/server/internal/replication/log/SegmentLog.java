@@ -217,10 +217,6 @@ public final class SegmentLog implements Log {
 		return this.appendedBytes;
 	}
 
-	/**
-	 * The number of files.
-	 * @return the number
-	 */
 	public int fileCount() {
 		return this.sealed.count() + 1;
 	}

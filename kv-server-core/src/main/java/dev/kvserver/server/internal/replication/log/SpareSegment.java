@@ -50,7 +50,7 @@ final class SpareSegment {
 
 	/**
 	 * Turns the file into a segment.
-	 * @param segment the segment, which may have another size than requested
+	 * @param segment the segment, which may differ from the requested size
 	 * @param directory the log's directory
 	 * @return the open file; its name is durable
 	 */

@@ -91,7 +91,7 @@ public final class Authorizer {
 	/** Whether the locks of a caller may use the reserve of a full store. */
 	public boolean mayUseReserve(Credentials credentials) {
 		AuthState state = this.auth.state();
-		AuthInfo info = limited(credentials, state);
+		AuthInfo info = restrictedCaller(credentials, state);
 		return info == null || state.mayWrite(info, RESERVE);
 	}
 
@@ -149,7 +149,7 @@ public final class Authorizer {
 	 */
 	public void checkRenew(Credentials credentials, @Nullable Lease lease) {
 		AuthState state = this.auth.state();
-		AuthInfo info = limited(credentials, state);
+		AuthInfo info = restrictedCaller(credentials, state);
 		if (info == null) {
 			return;
 		}
@@ -171,7 +171,7 @@ public final class Authorizer {
 	/** Checks the permission to read keys. */
 	public void checkKeys(Credentials credentials, Iterable<byte[]> keys) {
 		AuthState state = this.auth.state();
-		AuthInfo info = limited(credentials, state);
+		AuthInfo info = restrictedCaller(credentials, state);
 		if (info != null) {
 			for (byte[] key : keys) {
 				state.checkRead(info, KeyRange.single(key));
@@ -181,7 +181,7 @@ public final class Authorizer {
 	}
 
 	/** Identifies the caller; returns {@code null} if it may access all keys. */
-	private @Nullable AuthInfo limited(Credentials credentials, AuthState state) {
+	private @Nullable AuthInfo restrictedCaller(Credentials credentials, AuthState state) {
 		if (!state.enabled()) {
 			return null;
 		}
@@ -195,7 +195,6 @@ public final class Authorizer {
 		return this.auth.identify(credentials, this.auth.state());
 	}
 
-	/** Users and roles. */
 	public AuthState state() {
 		return this.auth.state();
 	}

@@ -32,7 +32,6 @@ public final class CallerIdentity {
 		return this.principal;
 	}
 
-	/** Sets the {@link #principal()}. */
 	public void setPrincipal(String principal) {
 		this.principal = principal;
 	}

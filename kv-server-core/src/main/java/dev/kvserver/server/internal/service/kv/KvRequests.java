@@ -166,7 +166,7 @@ public final class KvRequests {
 			RequestChecks.check(request);
 			long begin = Histogram.begin();
 			if (asksForReceipt(request)) {
-				// This barrier can write to the log, so the permission comes first.
+				// Check the permission first, since this barrier can write to the log.
 				RequestStep.ifPermitted(this.barrier, completion,
 						() -> this.authorizer.checkRead(this.credentials, request), (user) -> this.barrier.awaitDurable(
 								RequestStep.afterBarrier(completion, () -> read(request, begin, completion))));
@@ -248,7 +248,7 @@ public final class KvRequests {
 	}
 
 	private ResponseMemory inline() {
-		return ResponseMemory.uncounted(this.large.isShort() ? ResponseMemory.FREE_BYTES : BYTES_INLINE_MAX);
+		return ResponseMemory.uncounted(this.large.isMemoryShort() ? ResponseMemory.FREE_BYTES : BYTES_INLINE_MAX);
 	}
 
 	private void readFromDisk(RangeRequest request, AuthInfo info, long begin, Completion completion) {

@@ -23,11 +23,6 @@ public final class KvService extends KVGrpc.KVImplBase {
 
 	private final RangeStreams streams;
 
-	/**
-	 * Creates the service.
-	 * @param requests executes the requests
-	 * @param streams executes RangeStream
-	 */
 	public KvService(KvRequests requests, RangeStreams streams) {
 		this.requests = requests;
 		this.streams = streams;

@@ -29,7 +29,8 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * Admits puts, deletions and transactions to the log by their {@link Effect}. Every write
- * of a key takes these steps, also one of a lock, an election or the embedded store:
+ * of a key takes these steps, including those of a lock, an election or the embedded
+ * store:
  * <ol>
  * <li>the quota, the validation and the permissions, in the order of etcd's errors;</li>
  * <li>a turn among the {@link ExpensiveTxns}, if it visits many keys;</li>
@@ -115,7 +116,8 @@ final class KvWrites {
 	}
 
 	/**
-	 * The limit of the heap can be that of another server, which has to apply the same.
+	 * The most that one request may copy. This also respects the heap quota, which can
+	 * come from a smaller server that has to apply the same request.
 	 */
 	private long copiedBytesMax() {
 		return Math.min(this.copyMemoryBytes, Math.max(this.valueBytesMax, this.quota.heap().bytesMax() / 4));

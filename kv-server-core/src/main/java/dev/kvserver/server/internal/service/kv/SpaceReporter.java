@@ -23,7 +23,7 @@ import dev.kvserver.server.internal.support.metrics.LogLimit;
 import dev.kvserver.server.options.KvServerOptions;
 
 /**
- * Tells what takes the space of the store. Our client gets a {@link SpaceReport}, from
+ * Reports how the space of the store is used. Our client gets a {@link SpaceReport}, from
  * which it derives the budgets of sessions, caches and rate limits. The operator gets a
  * warning with the largest prefixes when the store is full or nearly so. Any thread.
  */
@@ -31,7 +31,10 @@ final class SpaceReporter {
 
 	private static final Logger logger = LoggerFactory.getLogger(SpaceReporter.class);
 
-	/** The index does not add up the lengths of keys apart from those of their values. */
+	/**
+	 * The assumed length of a key after its prefix. The index only has the combined size
+	 * of keys and values.
+	 */
 	private static final int BYTES_AFTER_PREFIX = 40;
 
 	private final MvccStore store;
@@ -95,7 +98,7 @@ final class SpaceReporter {
 				.setUsedBytes(size)
 				.build());
 		}
-		// From there on, the client refuses new sessions.
+		// Warn at the level at which the client starts to refuse new sessions.
 		if (report.getLimitsList()
 			.stream()
 			.anyMatch((limit) -> limit.getUsedBytes() >= BudgetBounds.BUDGETED_SHARE * limit.getCapacityBytes())) {
@@ -116,10 +119,11 @@ final class SpaceReporter {
 	private long liveHeapBytes(HeapQuota.Limit limit) {
 		Footprint before = this.store.footprint();
 		long all = this.quota.heap().bytes(limit);
-		// A commit or a compaction between these reads must not pass for live data.
-		long ofStore = Math.max(before.heapBytes(limit.holdsValues()),
+		// Use the larger size, so that a concurrent commit or compaction is not mistaken
+		// for live data.
+		long storeBytes = Math.max(before.heapBytes(limit.holdsValues()),
 				this.store.footprint().heapBytes(limit.holdsValues()));
-		return before.liveHeapBytes(limit.holdsValues()) + Math.max(0, all - ofStore);
+		return before.liveHeapBytes(limit.holdsValues()) + Math.max(0, all - storeBytes);
 	}
 
 	/** Logs the largest prefixes on another thread, once in each minute. */

@@ -41,7 +41,7 @@ final class TrafficRing {
 		this.adaptedNanos = nowNanos;
 	}
 
-	/** One in so many requests is to be sampled; at least 1. */
+	/** The sampling interval n, at least 1: one in n requests is sampled. */
 	int weight() {
 		return this.weight;
 	}

@@ -72,7 +72,10 @@ public final class TrafficSampler {
 		return chosen ? new Sampled(request, weight, current, completion) : completion;
 	}
 
-	/** The size is computed recursively, and the request has not been checked yet. */
+	/**
+	 * Whether it is safe to compute the size of a request. That is recursive, and the
+	 * nesting has not been validated yet.
+	 */
 	private static boolean isMeasurable(Message request) {
 		return !(request instanceof TxnRequest txn) || NestingLimit.fits(txn);
 	}

@@ -265,16 +265,16 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	/**
 	 * Completes a request with the response of the leader, if the caller has permission.
 	 */
-	private void respond(LeaseTimeToLiveRequest request, LeaseTimeToLiveResponse ofLeader, Credentials credentials,
-			Completion completion) {
-		LeaseTimeToLiveResponse.Builder response = ofLeader.toBuilder();
+	private void respond(LeaseTimeToLiveRequest request, LeaseTimeToLiveResponse leaderResponse,
+			Credentials credentials, Completion completion) {
+		LeaseTimeToLiveResponse.Builder response = leaderResponse.toBuilder();
 		if (!request.getKeys() || response.getTTL() < 0) {
 			completion.done(response.setHeader(this.headers.current()).build());
 			return;
 		}
 		this.times.whenFresh(completion, () -> RequestStep.on(this.readers, completion, () -> {
 			Lease lease = this.lessor.find(response.getID());
-			respondWithKeys(ofLeader, (lease != null) ? lease::keys : List::of, credentials, completion);
+			respondWithKeys(leaderResponse, (lease != null) ? lease::keys : List::of, credentials, completion);
 		}));
 	}
 

@@ -10,12 +10,12 @@ import io.grpc.Context;
  */
 public interface CallMemoryTracker {
 
-	/** The holder of the current call, or {@code null} if its transport has none. */
+	/** The tracker of the current call, or {@code null} if its transport has none. */
 	Context.Key<CallMemoryTracker> CURRENT = Context.key("dev.kvserver.server.internal.service.rpc.CallMemoryTracker");
 
 	/**
 	 * Takes over the memory before the response is sent. Any thread.
-	 * @param taken the memory, which the holder releases
+	 * @param taken the memory, which this tracker releases
 	 */
 	void hold(ResponseMemory taken);
 

@@ -89,7 +89,7 @@ public final class LargeResponses {
 	}
 
 	/** Whether even responses of medium size have to wait for memory. */
-	public boolean isShort() {
+	public boolean isMemoryShort() {
 		return this.budget.isUsedUp();
 	}
 

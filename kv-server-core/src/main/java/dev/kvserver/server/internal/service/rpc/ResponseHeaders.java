@@ -13,7 +13,6 @@ public final class ResponseHeaders {
 
 	private final long clusterId;
 
-	/** The ID of this member. */
 	private final long memberId;
 
 	/** Returns the store's current revision; any thread, never blocks. */

@@ -32,7 +32,7 @@ public final class WatchThrottle {
 
 	/**
 	 * Creates a throttle.
-	 * @param bytesMax the size of the responses from which on watchers wait, above 0
+	 * @param bytesMax the size of the responses from which watchers wait, above 0
 	 */
 	public WatchThrottle(long bytesMax) {
 		this.budget = new MemoryBudget(bytesMax);

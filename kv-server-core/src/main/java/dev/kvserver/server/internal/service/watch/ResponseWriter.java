@@ -59,7 +59,6 @@ final class ResponseWriter {
 		this.outbox = outbox;
 	}
 
-	/** A header with this revision. */
 	ResponseHeader.Builder header(long revision) {
 		return this.prototype.get().toBuilder().setRevision(revision);
 	}

@@ -22,8 +22,8 @@ import dev.kvserver.server.internal.shared.options.MemoryShare;
  * behind and does not accept fragments; a single revision may exceed it
  * @param batchBytesMax responses of a stream of this total size in bytes are sent before
  * the end of the turn
- * @param fragmentBytes the encoded size in bytes from which on a response is split, if
- * the watcher accepts fragments
+ * @param fragmentBytes the encoded size in bytes from which a response is split, if the
+ * watcher accepts fragments
  * @param progressIntervalNanos the interval of progress notifications in nanoseconds;
  * raised to 100 ms if lower
  * @param watchersBytesMax the maximum memory use of the watchers of a stream in bytes,

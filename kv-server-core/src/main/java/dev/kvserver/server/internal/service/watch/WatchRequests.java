@@ -105,7 +105,8 @@ public final class WatchRequests {
 		if (this.loop.position() < received.revision()) {
 			return true;
 		}
-		return received.request().hasProgressRequest() && stream.watchers().stream().anyMatch(Watcher::isBeginning);
+		return received.request().hasProgressRequest()
+				&& stream.watchers().stream().anyMatch(Watcher::isInitialCatchUp);
 	}
 
 	private void handle(WatchStream stream, WatchStream.Received received) {

@@ -114,7 +114,7 @@ final class Watcher {
 	}
 
 	/** Whether it has no start revision and has not caught up yet. */
-	boolean isBeginning() {
+	boolean isInitialCatchUp() {
 		return this.beginning;
 	}
 

@@ -123,10 +123,6 @@ public interface BackupSource {
 	/** The state of the member at one position. Used by one thread. */
 	interface State extends AutoCloseable {
 
-		/**
-		 * Returns the position.
-		 * @return the position
-		 */
 		StorePosition position();
 
 		/**

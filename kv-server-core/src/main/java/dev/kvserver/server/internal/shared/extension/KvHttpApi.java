@@ -22,7 +22,7 @@ public interface KvHttpApi {
 	 * @param request the request. Its body can be three times as large as the largest
 	 * request of the server; a larger one gets status 413
 	 * @param calls makes calls for the client of this request, until this method returns
-	 * @return the response, with no other stream than one of {@code calls}; an exception
+	 * @return the response, whose stream, if any, is one of {@code calls}; an exception
 	 * results in status 500
 	 */
 	KvHttpResponse handle(KvHttpRequest request, ServiceCalls calls);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * while it arrives, and has an empty {@code body}.
  */
 public record ReceivedRequest(String method, String path, Map<String, List<String>> parameters,
-		Map<String, List<String>> headers, ByteString body, HttpBody content, @Nullable SocketAddress client,
+		Map<String, List<String>> headers, ByteString body, HttpBody content, @Nullable SocketAddress remoteAddress,
 		String target) implements KvHttpRequest {
 
 	/**
@@ -27,7 +27,7 @@ public record ReceivedRequest(String method, String path, Map<String, List<Strin
 	/** The same request without a body. */
 	public ReceivedRequest withoutBody() {
 		return new ReceivedRequest(this.method, this.path, this.parameters, this.headers, ByteString.EMPTY,
-				HttpBody.of(ByteString.EMPTY), this.client, this.target);
+				HttpBody.of(ByteString.EMPTY), this.remoteAddress, this.target);
 	}
 
 }

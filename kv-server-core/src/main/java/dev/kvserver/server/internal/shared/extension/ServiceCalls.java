@@ -47,7 +47,7 @@ public interface ServiceCalls {
 	 * @param request the only request
 	 * @param encoder converts one response at a time, or returns {@code null} to leave it
 	 * out. May block, on the threads of {@link KvServerInterceptor}s
-	 * @return the body, which ends with the call, also if that fails. The call is
+	 * @return the body, which ends with the call, even if that fails. The call is
 	 * canceled if another one follows, or the HTTP response does not have this body
 	 * @throws io.grpc.StatusRuntimeException if the call ends before the first part
 	 */

@@ -113,15 +113,15 @@ public final class ClusterSecret implements TlsSource {
 
 	/**
 	 * Returns the options for the peer port. They use TLS whatever the scheme of a URL.
-	 * @param plaintextToo whether members without a secret are accepted too, and thus
+	 * @param allowPlaintext whether members without a secret are accepted too, and thus
 	 * anyone; for the time in which a running cluster gets its first secret
 	 * @return the options
 	 */
-	public TlsOptions options(boolean plaintextToo) {
+	public TlsOptions options(boolean allowPlaintext) {
 		return TlsOptions.builder(this)
 			.clientAuth(ClientAuthentication.REQUIRE)
 			.minVersion(TlsVersion.TLS1_3)
-			.plaintextToo(plaintextToo)
+			.allowPlaintext(allowPlaintext)
 			.tlsForAllUrls(true)
 			.build();
 	}

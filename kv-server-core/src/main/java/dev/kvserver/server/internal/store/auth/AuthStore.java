@@ -402,7 +402,7 @@ public final class AuthStore {
 				EtcdError.INVALID_AUTH_MGMT);
 		Role role = existingRole(request.getName());
 		List<Permission> permissions = new ArrayList<>(role.getKeyPermissionList());
-		Predicate<Permission> sameRange = (permission) -> isOn(permission, granted.getKey(), granted.getRangeEnd());
+		Predicate<Permission> sameRange = (permission) -> hasRange(permission, granted.getKey(), granted.getRangeEnd());
 		int replaced = Iterables.indexOf(permissions, sameRange::test);
 		permissions.removeIf(sameRange);
 		permissions.add((replaced >= 0) ? replaced : permissions.size(), granted);
@@ -410,7 +410,7 @@ public final class AuthStore {
 		putRole(role.toBuilder().clearKeyPermission().addAllKeyPermission(permissions).build(), batch);
 	}
 
-	private static boolean isOn(Permission permission, ByteString key, ByteString rangeEnd) {
+	private static boolean hasRange(Permission permission, ByteString key, ByteString rangeEnd) {
 		return permission.getKey().equals(key) && permission.getRangeEnd().equals(rangeEnd);
 	}
 
@@ -425,7 +425,7 @@ public final class AuthStore {
 		Role role = existingRole(request.getRole());
 		List<Permission> permissions = new ArrayList<>(role.getKeyPermissionList());
 		boolean removed = permissions
-			.removeIf((permission) -> isOn(permission, request.getKey(), request.getRangeEnd()));
+			.removeIf((permission) -> hasRange(permission, request.getKey(), request.getRangeEnd()));
 		refuseIf(!removed, EtcdError.PERMISSION_NOT_GRANTED);
 		putRole(role.toBuilder().clearKeyPermission().addAllKeyPermission(permissions).build(), batch);
 	}

@@ -28,8 +28,8 @@ final class BoltNode {
 	}
 
 	/** Creates a leaf. Its elements are either all buckets or all values. */
-	static BoltNode leaf(boolean ofBuckets) {
-		return new BoltNode(BoltFormat.FLAG_LEAF, ofBuckets ? BoltFormat.FLAG_BUCKET : 0);
+	static BoltNode leaf(boolean holdsBuckets) {
+		return new BoltNode(BoltFormat.FLAG_LEAF, holdsBuckets ? BoltFormat.FLAG_BUCKET : 0);
 	}
 
 	static BoltNode branch() {

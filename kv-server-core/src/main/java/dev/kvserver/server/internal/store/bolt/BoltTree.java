@@ -32,9 +32,9 @@ final class BoltTree {
 
 	private byte @Nullable [] lastKey;
 
-	BoltTree(BoltWriter writer, boolean ofBuckets) {
+	BoltTree(BoltWriter writer, boolean holdsBuckets) {
 		this.writer = writer;
-		this.levels.add(BoltNode.leaf(ofBuckets));
+		this.levels.add(BoltNode.leaf(holdsBuckets));
 	}
 
 	void put(byte[] key, ByteBuffer value) {

@@ -241,7 +241,7 @@ public final class MvccStore implements AutoCloseable {
 	 * size, but has at least one key
 	 * @return the part
 	 * @throws dev.kvserver.api.EtcdException {@code FUTURE_REV}, or {@code COMPACTED},
-	 * also if the revision was compacted after {@code pinned}
+	 * which is also thrown if the revision was compacted after {@code pinned}
 	 */
 	public RangeChunk chunk(StoreView pinned, RangeRequest request, long bytesMax) {
 		long revision = (request.getRevision() > 0) ? request.getRevision() : pinned.revision();

@@ -111,7 +111,7 @@ public final class WriteTxn extends TxnRead {
 			this.events = null;
 		}
 		else if (this.events != null) {
-			this.events.add(this.store.newEvent(after, value, beforeThis(before, this.events)));
+			this.events.add(this.store.newEvent(after, value, stateBeforeTxn(before, this.events)));
 		}
 	}
 
@@ -119,7 +119,7 @@ public final class WriteTxn extends TxnRead {
 	 * The live state before this transaction. Watchers get it as the previous value of
 	 * each change, even if the transaction changes the key several times.
 	 */
-	private @Nullable KeyIndex beforeThis(@Nullable KeyIndex before, List<StoreEvent> earlier) {
+	private @Nullable KeyIndex stateBeforeTxn(@Nullable KeyIndex before, List<StoreEvent> earlier) {
 		if (before == null || before.modRevision() <= this.beginRevision) {
 			return (before != null && before.isLive()) ? before : null;
 		}

@@ -76,7 +76,7 @@ final class DatabaseCheck {
 	 * Whether the log of etcd has only added several members, as after
 	 * {@code etcdutl snapshot restore}. A member that runs adds its client URLs.
 	 */
-	boolean isOfRestoredCluster() {
+	boolean belongsToRestoredCluster() {
 		return this.voters > 1 && this.consistentIndex == this.members.size()
 				&& this.members.values().stream().noneMatch((member) -> member.contains("\"clientURLs\""));
 	}
@@ -129,7 +129,7 @@ final class DatabaseCheck {
 				case ALARM -> AlarmMember.parseFrom(key).isInitialized();
 				case AUTH_USERS -> User.parseFrom(value).isInitialized();
 				case AUTH_ROLES -> Role.parseFrom(value).isInitialized();
-				case AUTH -> isAuth(text(key), value);
+				case AUTH -> isValidAuthEntry(text(key), value);
 				case META -> isMeta(text(key), value);
 				case CLUSTER, MEMBERS, MEMBERS_REMOVED -> true;
 			};
@@ -166,7 +166,7 @@ final class DatabaseCheck {
 		return id != 0 && key.length == Long.BYTES && ByteBuffer.wrap(key).getLong() == id;
 	}
 
-	private static boolean isAuth(String name, byte[] value) throws InvalidProtocolBufferException {
+	private static boolean isValidAuthEntry(String name, byte[] value) throws InvalidProtocolBufferException {
 		return switch (name) {
 			case "authEnabled" -> value.length == 1;
 			case "authRevision" -> value.length == Long.BYTES;
@@ -184,12 +184,12 @@ final class DatabaseCheck {
 		}
 		return switch (name) {
 			case MetaNames.SCHEDULED_COMPACT_REV, MetaNames.FINISHED_COMPACT_REV -> isRevision(value);
-			case MetaNames.REPLACED -> isHistory(text(value));
+			case MetaNames.REPLACED -> isValidEpochHistory(text(value));
 			default -> true;
 		};
 	}
 
-	private static boolean isHistory(String text) {
+	private static boolean isValidEpochHistory(String text) {
 		try {
 			EpochHistory.decode(text);
 			return true;

@@ -146,10 +146,10 @@ public final class DatabaseImport implements AutoCloseable {
 	/**
 	 * Whether {@link #cluster()} would return a cluster. Blocks.
 	 * @param path the database of an etcd
-	 * @return {@code false} also if the file cannot be read
+	 * @return also {@code false} if the file cannot be read
 	 */
-	public static boolean isOfRestoredCluster(Path path) {
-		return members(path).isOfRestoredCluster();
+	public static boolean belongsToRestoredCluster(Path path) {
+		return members(path).belongsToRestoredCluster();
 	}
 
 	private static DatabaseCheck members(Path path) {
@@ -198,7 +198,7 @@ public final class DatabaseImport implements AutoCloseable {
 	private void readLog(Path log) throws IOException {
 		EtcdLog read = EtcdLog.read(log, this.check.consistentIndex());
 		MemberIdentity identity = read.identity();
-		if (identity != null && this.check.isOfRestoredCluster()) {
+		if (identity != null && this.check.belongsToRestoredCluster()) {
 			this.cluster = new RestoredCluster(identity, this.check.members());
 		}
 		this.unsaved = read.requests(this.check.voters() <= 1)
@@ -219,13 +219,13 @@ public final class DatabaseImport implements AutoCloseable {
 				throw new RestoreException(
 						"Cannot restore: the log of etcd, %s, contains unknown requests".formatted(log), null);
 			}
-			boolean ofMembers = request.hasClusterVersionSet() || request.hasClusterMemberAttrSet()
+			boolean concernsMembers = request.hasClusterVersionSet() || request.hasClusterMemberAttrSet()
 					|| request.hasDowngradeInfoSet();
 			boolean read = request.getAllFields()
 				.keySet()
 				.stream()
 				.allMatch((field) -> READ_FIELDS.contains(field.getName()));
-			return (ofMembers || read) ? null : UnknownFields.without(request);
+			return (concernsMembers || read) ? null : UnknownFields.without(request);
 		}
 		catch (InvalidProtocolBufferException ex) {
 			return null;

@@ -65,7 +65,7 @@ final class DatabaseWalk implements AutoCloseable {
 	}
 
 	/** Whether the writer is in the bucket of the keys. */
-	boolean isAtKeys() {
+	boolean isInKeyBucket() {
 		return this.scan != null && BUCKETS[this.bucket] == DatabaseBucket.KEY;
 	}
 

@@ -176,7 +176,7 @@ public final class SnapshotMerge {
 				this.build);
 		try (Storage.Pinned pin = others.pin(); DatabaseWalk walk = new DatabaseWalk(pin, member, writer)) {
 			while (walk.next()) {
-				if (walk.isAtKeys()) {
+				if (walk.isInKeyBucket()) {
 					writeKeys(writer);
 				}
 			}

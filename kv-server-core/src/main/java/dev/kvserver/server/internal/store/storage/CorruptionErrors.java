@@ -10,23 +10,23 @@ import dev.kvserver.server.internal.shared.failure.MembershipException;
 /** The errors for files that are damaged or missing, with the remedy. */
 public final class CorruptionErrors {
 
-	private static final String OF_SERVER = "Restore the data directory from a backup, or empty it to start afresh";
+	private static final String SERVER_ADVICE = "Restore the data directory from a backup, or empty it to start afresh";
 
 	/** Restarting a member from a backup or without data would violate Raft's safety. */
-	private static final String OF_MEMBER = "Replace this member: run 'etcdctl member remove' for it. "
+	private static final String MEMBER_ADVICE = "Replace this member: run 'etcdctl member remove' for it. "
 			+ MembershipException.JOIN + ". If too few members are left for that, force a new cluster on the one "
 			+ "with the highest Raft index in 'etcdctl endpoint status' "
 			+ "('kv.cluster.force-new-cluster', etcd: --force-new-cluster)";
 
 	/** The advice if it is unknown whether the store belongs to a cluster member. */
-	private static final String OF_STORE = "If this server is a member of a cluster, remove it from the cluster and "
-			+ "add it again with an empty data directory. If no other member has the data, restore a backup";
+	private static final String STORE_ADVICE = "If this server is a member of a cluster, remove it from the cluster "
+			+ "and add it again with an empty data directory. If no other member has the data, restore a backup";
 
 	private CorruptionErrors() {
 	}
 
 	static StorageException ofStore(String problem, @Nullable Throwable cause) {
-		return new DamagedDataException(problem, OF_STORE, cause);
+		return new DamagedDataException(problem, STORE_ADVICE, cause);
 	}
 
 	/**
@@ -34,7 +34,7 @@ public final class CorruptionErrors {
 	 * @param problem the file and what is wrong with it, without a period at the end
 	 */
 	public static StorageException ofServer(String problem) {
-		return new DamagedDataException(problem, OF_SERVER, null);
+		return new DamagedDataException(problem, SERVER_ADVICE, null);
 	}
 
 	/** Like {@link #ofServer}, for the damage at an offset of a file. */
@@ -48,8 +48,8 @@ public final class CorruptionErrors {
 	 */
 	public static StorageException ofMember(String problem) {
 		// The cause has the problem and the remedy as separate texts.
-		MembershipException cause = new MembershipException(problem, OF_MEMBER, true);
-		return new DamagedDataException(problem, OF_MEMBER, cause);
+		MembershipException cause = new MembershipException(problem, MEMBER_ADVICE, true);
+		return new DamagedDataException(problem, MEMBER_ADVICE, cause);
 	}
 
 	/** Whether a failure is one of {@link #ofServer} or {@link #atOffset}. */

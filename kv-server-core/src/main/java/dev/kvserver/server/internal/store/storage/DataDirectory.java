@@ -140,9 +140,9 @@ public final class DataDirectory implements AutoCloseable {
 				return lock;
 			}
 			requireOwn(disk, directory, logDirectory);
-			Disk.Lock ofLog = lock(disk, logDirectory, "directory of the log");
+			Disk.Lock logLock = lock(disk, logDirectory, "directory of the log");
 			return () -> {
-				ofLog.close();
+				logLock.close();
 				lock.close();
 			};
 		}
@@ -179,7 +179,7 @@ public final class DataDirectory implements AutoCloseable {
 			return;
 		}
 		for (Path above = logDirectory; above != null; above = above.getParent()) {
-			if (MetaFile.isOne(disk, DataFile.META.in(above))) {
+			if (MetaFile.isMetaFile(disk, DataFile.META.in(above))) {
 				throw new StorageException(
 						"The directory of the log %s lies in the data directory %s of another server. Choose another "
 							.formatted(logDirectory, above) + "directory of the log for this one",

@@ -56,7 +56,7 @@ public record DataLayout(Path root, Path log) {
 	}
 
 	/** The directory of the log can have other files, too. */
-	static boolean isOfLog(Path file) {
+	static boolean isLogFile(Path file) {
 		return isSegment(file) || file.endsWith(CONSENSUS) || file.endsWith("spare.tmp");
 	}
 

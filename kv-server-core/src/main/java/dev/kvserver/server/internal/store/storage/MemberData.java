@@ -71,7 +71,7 @@ public class MemberData {
 	/** Whether a member of a cluster has written any of its own files. */
 	public boolean hasFilesOfMember() {
 		return !list(this.layout.consensus()).isEmpty() || this.layout.progress().stream().anyMatch(this.disk::exists)
-				|| (has(DataFile.META) && MetaFile.isOfMember(this.disk, this.layout.path(DataFile.META)));
+				|| (has(DataFile.META) && MetaFile.belongsToMember(this.disk, this.layout.path(DataFile.META)));
 	}
 
 	/** Whether the directory of the log has the entries of a single server. */
@@ -104,12 +104,12 @@ public class MemberData {
 			this.disk.createDirectories(DataLayout.moving(root));
 			boolean separate = !log.equals(root) && !log.equals(DataFile.LOG.in(root)) && this.disk.exists(log);
 			if (separate) {
-				collect(log, DataLayout::isOfLog);
+				collect(log, DataLayout::isLogFile);
 			}
-			collect(root, (file) -> DataFile.isData(file) || (log.equals(root) && DataLayout.isOfLog(file)));
-			Path ofLog = (separate && this.disk.exists(log)) ? complete(log, name) : null;
-			Path ofData = complete(root, name);
-			return (ofLog != null) ? List.of(ofData, ofLog) : List.of(ofData);
+			collect(root, (file) -> DataFile.isData(file) || (log.equals(root) && DataLayout.isLogFile(file)));
+			Path logTarget = (separate && this.disk.exists(log)) ? complete(log, name) : null;
+			Path dataTarget = complete(root, name);
+			return (logTarget != null) ? List.of(dataTarget, logTarget) : List.of(dataTarget);
 		}
 	}
 

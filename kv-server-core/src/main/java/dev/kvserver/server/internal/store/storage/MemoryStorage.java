@@ -158,7 +158,7 @@ public final class MemoryStorage implements Storage {
 		return true;
 	}
 
-	/** Returns the heap for an entry whose key and value have so many bytes. */
+	/** Returns the heap for an entry whose key and value have the given total size. */
 	public static long heapBytesOf(int sizeBytes) {
 		return OVERHEAD_BYTES + MemoryAccount.arrayBytes(sizeBytes);
 	}

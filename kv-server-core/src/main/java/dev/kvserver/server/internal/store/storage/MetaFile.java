@@ -85,12 +85,12 @@ final class MetaFile {
 	}
 
 	/** Whether a file exists and has the first line of a meta file. */
-	static boolean isOne(Disk disk, Path file) {
+	static boolean isMetaFile(Disk disk, Path file) {
 		return contentOrNothing(disk, file).startsWith(FIRST_LINE);
 	}
 
 	/** Whether a file exists and says that the files of Raft have been created. */
-	static boolean isOfMember(Disk disk, Path file) {
+	static boolean belongsToMember(Disk disk, Path file) {
 		return contentOrNothing(disk, file).contains("\nraft true\n");
 	}
 

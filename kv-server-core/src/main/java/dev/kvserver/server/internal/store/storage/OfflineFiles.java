@@ -138,7 +138,7 @@ public final class OfflineFiles {
 	}
 
 	private List<Path> logFiles() {
-		return list(logDirectory()).stream().filter(DataLayout::isOfLog).toList();
+		return list(logDirectory()).stream().filter(DataLayout::isLogFile).toList();
 	}
 
 	private static List<Path> list(Path directory) {

@@ -52,7 +52,7 @@ final class UnpackedLibrary {
 			JarEntry entry = connection.getJarEntry();
 			String user = System.getProperty("user.name", "").replaceAll("\\W", "_");
 			Path directory = temporary.resolve("kv-server-%s-%08x".formatted(user, entry.getCrc()));
-			if (!isOwn(directory)) {
+			if (!isOwnedByCurrentUser(directory)) {
 				return null;
 			}
 			Path file = directory.resolve(name);
@@ -64,7 +64,7 @@ final class UnpackedLibrary {
 	}
 
 	/** Compares the owner with that of a new file, which is the current user. */
-	private static boolean isOwn(Path directory) throws IOException {
+	private static boolean isOwnedByCurrentUser(Path directory) throws IOException {
 		try {
 			Files.createDirectory(directory, OwnerOnly.DIRECTORY.attributes(directory));
 			return true;

@@ -50,7 +50,7 @@ public final class CertificateNames {
 	 * names are used, and {@code *} can replace the first label.
 	 * @param host a name or an IP address
 	 */
-	public static boolean isFor(X509Certificate certificate, String host) throws CertificateException {
+	public static boolean isValidFor(X509Certificate certificate, String host) throws CertificateException {
 		byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
 		if (address == null) {
 			return hosts(certificate).stream().anyMatch((name) -> ServerTrustManager.matches(name, host));

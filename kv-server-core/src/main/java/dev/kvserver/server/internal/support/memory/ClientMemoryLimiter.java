@@ -135,7 +135,7 @@ public final class ClientMemoryLimiter {
 
 	private boolean isExceeded(Share share) {
 		return share.bytes.get() - share.ordered.get() > share.bytesMax
-				&& (!share.ofUnauthenticated || this.loginRequired.getAsBoolean());
+				&& (!share.unauthenticatedOnly || this.loginRequired.getAsBoolean());
 	}
 
 	/** Orders event loops to evict, until enough memory is about to be released. */
@@ -143,12 +143,12 @@ public final class ClientMemoryLimiter {
 		long excess = share.bytes.get() - share.ordered.get() - share.bytesMax + share.bytesMax / 16;
 		while (isExceeded(share)) {
 			List<EvictionCandidate> chosen = choose(
-					(each) -> each.account.bytes(share.ofUnauthenticated) - each.ordered.get());
+					(each) -> each.account.bytes(share.unauthenticatedOnly) - each.ordered.get());
 			if (chosen.isEmpty()) {
 				return;
 			}
 			warn("Clients%s keep more than %d MB in open connections, calls and watchers"
-				.formatted(share.ofUnauthenticated ? " without a login" : "", share.bytesMax >> 20), chosen.get(0));
+				.formatted(share.unauthenticatedOnly ? " without a login" : "", share.bytesMax >> 20), chosen.get(0));
 			for (int i = 0; i < chosen.size() && excess > 0; i++) {
 				long bytes = Math.min(excess, chosen.get(i).bytes());
 				excess -= bytes;
@@ -161,12 +161,12 @@ public final class ClientMemoryLimiter {
 	}
 
 	private void evictStreams(Connection connection, long bytes, Share share) {
-		long target = connection.account.bytes(share.ofUnauthenticated) - connection.ordered.addAndGet(bytes);
+		long target = connection.account.bytes(share.unauthenticatedOnly) - connection.ordered.addAndGet(bytes);
 		order(connection.loop, bytes, share, () -> {
 			try {
 				// Calls may have ended meanwhile.
-				long left = connection.account.bytes(share.ofUnauthenticated) - target;
-				connection.account.evictStreams(Math.min(bytes, left), share.ofUnauthenticated);
+				long left = connection.account.bytes(share.unauthenticatedOnly) - target;
+				connection.account.evictStreams(Math.min(bytes, left), share.unauthenticatedOnly);
 			}
 			finally {
 				connection.ordered.addAndGet(-bytes);
@@ -179,7 +179,7 @@ public final class ClientMemoryLimiter {
 	 * evicted for them. Bytes of unauthenticated callers count toward both limits.
 	 */
 	private void order(Loop loop, long bytes, Share share, Runnable eviction) {
-		List<Share> shares = share.ofUnauthenticated ? List.of(share, this.all) : List.of(share);
+		List<Share> shares = share.unauthenticatedOnly ? List.of(share, this.all) : List.of(share);
 		shares.forEach((each) -> each.ordered.addAndGet(bytes));
 		loop.order(() -> {
 			try {
@@ -330,7 +330,7 @@ public final class ClientMemoryLimiter {
 		private final long bytesMax;
 
 		/** Whether only owners without a login count. */
-		private final boolean ofUnauthenticated;
+		private final boolean unauthenticatedOnly;
 
 		/** The memory in use. */
 		private final AtomicLong bytes;
@@ -341,16 +341,16 @@ public final class ClientMemoryLimiter {
 		/** The part of the limit that large HTTP bodies can reserve. */
 		private final MemoryBudget bodies;
 
-		Share(long bytesMax, boolean ofUnauthenticated, AtomicLong bytes, AtomicLong ordered, MemoryBudget bodies) {
+		Share(long bytesMax, boolean unauthenticatedOnly, AtomicLong bytes, AtomicLong ordered, MemoryBudget bodies) {
 			this.bytesMax = bytesMax;
-			this.ofUnauthenticated = ofUnauthenticated;
+			this.unauthenticatedOnly = unauthenticatedOnly;
 			this.bytes = bytes;
 			this.ordered = ordered;
 			this.bodies = bodies;
 		}
 
-		Share(long bytesMax, boolean ofUnauthenticated) {
-			this(bytesMax, ofUnauthenticated, new AtomicLong(), new AtomicLong(),
+		Share(long bytesMax, boolean unauthenticatedOnly) {
+			this(bytesMax, unauthenticatedOnly, new AtomicLong(), new AtomicLong(),
 					new MemoryBudget(Math.max(1, bytesMax / 4)));
 		}
 

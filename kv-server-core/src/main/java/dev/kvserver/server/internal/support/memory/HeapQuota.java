@@ -40,7 +40,7 @@ public final class HeapQuota {
 
 	private final AtomicBoolean full = new AtomicBoolean();
 
-	/** Creates a limit of so many bytes. */
+	/** Creates a limit with the given size. */
 	public HeapQuota(long bytesMax) {
 		this.shareBytes = bytesMax;
 		this.limits = List.of(new Limit(bytesMax, true, Source.HEAP));

@@ -7,7 +7,6 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class LeaseMetrics {
 
-	/** Leases granted. */
 	private final Counter granted = new Counter();
 
 	/** Renewals. */

@@ -8,7 +8,6 @@ public final class OperationMetrics {
 	/** Reads. */
 	private final Counter ranges = new Counter();
 
-	/** Puts. */
 	private final Counter puts = new Counter();
 
 	/** Deletes, each of a key or a range. */

@@ -26,7 +26,6 @@ public final class StoreMetrics {
 	/** How long reading the store takes, with name 0. */
 	private final OutcomeHistograms ranges = DurationHistograms.ofSteps(List.of(""));
 
-	/** Slow reads. */
 	private final SlowRequests slowReads = new SlowRequests("A request of kind");
 
 	/** How long a write to the storage takes. */

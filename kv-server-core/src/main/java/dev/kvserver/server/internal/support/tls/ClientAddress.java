@@ -27,7 +27,7 @@ final class ClientAddress {
 	static void check(X509Certificate certificate, InetAddress address) throws CertificateException {
 		List<String> hosts = CertificateNames.hosts(certificate);
 		boolean anywhere = hosts.isEmpty() && !CertificateNames.hasAddresses(certificate);
-		if (anywhere || CertificateNames.isFor(certificate, address.getHostAddress())) {
+		if (anywhere || CertificateNames.isValidFor(certificate, address.getHostAddress())) {
 			return;
 		}
 		String name = hosts.isEmpty() ? "" : nameOf(address);

@@ -62,7 +62,7 @@ public final class ClientCertificates {
 		if (!this.commonNames.isEmpty() && !this.commonNames.contains(CertificateNames.commonName(own))) {
 			throw new CertificateException("client certificate authentication failed: its common name is not allowed");
 		}
-		if (!this.hostnames.isEmpty() && !isForAllowedHost(own)) {
+		if (!this.hostnames.isEmpty() && !matchesAllowedHost(own)) {
 			throw new CertificateException("client certificate authentication failed: its host names are not allowed");
 		}
 		if (this.revoked != null) {
@@ -70,9 +70,9 @@ public final class ClientCertificates {
 		}
 	}
 
-	private boolean isForAllowedHost(X509Certificate certificate) throws CertificateException {
+	private boolean matchesAllowedHost(X509Certificate certificate) throws CertificateException {
 		for (String host : this.hostnames) {
-			if (CertificateNames.isFor(certificate, host)) {
+			if (CertificateNames.isValidFor(certificate, host)) {
 				return true;
 			}
 		}

@@ -50,13 +50,13 @@ public final class TlsContext {
 
 	private final @Nullable ClientCertificates clients;
 
-	private final boolean clientAddress;
+	private final boolean verifyClientAddress;
 
 	private TlsContext(Map<Protocols, SslContext> contexts, @Nullable ClientCertificates clients,
-			boolean clientAddress) {
+			boolean verifyClientAddress) {
 		this.contexts = contexts;
 		this.clients = clients;
-		this.clientAddress = clientAddress;
+		this.verifyClientAddress = verifyClientAddress;
 	}
 
 	/**
@@ -77,7 +77,7 @@ public final class TlsContext {
 		for (Protocols protocols : Protocols.values()) {
 			contexts.put(protocols, open(options, material, clients, protocols));
 		}
-		return new TlsContext(contexts, clients, options.clientAddress());
+		return new TlsContext(contexts, clients, options.verifyClientAddress());
 	}
 
 	private static SslContext open(TlsOptions options, TlsMaterial material, @Nullable ClientCertificates clients,
@@ -180,7 +180,7 @@ public final class TlsContext {
 		X509Certificate[] chain = ClientCertificates.of(session);
 		if (this.clients != null && chain.length > 0) {
 			this.clients.check(chain);
-			if (this.clientAddress && remote instanceof InetSocketAddress client) {
+			if (this.verifyClientAddress && remote instanceof InetSocketAddress client) {
 				ClientAddress.check(chain[0], client.getAddress());
 			}
 		}

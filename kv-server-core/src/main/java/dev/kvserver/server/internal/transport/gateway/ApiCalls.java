@@ -88,7 +88,7 @@ final class ApiCalls implements ServiceCalls {
 		this.memory = memory;
 		this.headers = new LinkedHashMap<>(query.headers());
 		this.query = new ReceivedRequest(query.method(), query.path(), Map.of(), this.headers, ByteString.EMPTY,
-				HttpBody.of(ByteString.EMPTY), query.client(), query.target());
+				HttpBody.of(ByteString.EMPTY), query.remoteAddress(), query.target());
 	}
 
 	@Override

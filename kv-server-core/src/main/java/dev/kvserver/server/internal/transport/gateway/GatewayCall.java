@@ -416,7 +416,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	/** As for a call over gRPC, but without a client certificate. */
 	@Override
 	public final Attributes getAttributes() {
-		SocketAddress client = this.query.client();
+		SocketAddress client = this.query.remoteAddress();
 		Attributes.Builder attributes = Attributes.newBuilder().set(ResponseParts.TAKEN, true);
 		return ((client != null) ? attributes.set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, client) : attributes).build();
 	}

@@ -74,7 +74,7 @@ final class AccessCheck {
 	 */
 	@Nullable KvHttpResponse checkDnsRebinding(HttpRequest head, boolean loopback, Predicate<String> checked) {
 		String host = host(authority(head)).toLowerCase(Locale.ROOT);
-		if (!checked.test(host) || isOwnHost(host) || !(isOfBrowser(head) || (loopback && host.contains(".")))) {
+		if (!checked.test(host) || isOwnHost(host) || !(comesFromBrowser(head) || (loopback && host.contains(".")))) {
 			return null;
 		}
 		return KvHttpResponse.error(421, """
@@ -88,7 +88,7 @@ final class AccessCheck {
 	 * {@code Accept-Language} without {@code Sec-Fetch-Mode}. Node.js sends both headers,
 	 * whereas browsers omit the mode for a host name without TLS.
 	 */
-	private static boolean isOfBrowser(HttpRequest head) {
+	private static boolean comesFromBrowser(HttpRequest head) {
 		return head.headers().get(HttpHeaderNames.USER_AGENT, "").startsWith("Mozilla/")
 				|| (head.headers().contains(HttpHeaderNames.ACCEPT_LANGUAGE) && !head.headers().contains(FETCH_MODE));
 	}

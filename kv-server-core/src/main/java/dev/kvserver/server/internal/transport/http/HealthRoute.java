@@ -31,13 +31,13 @@ public final class HealthRoute {
 	}
 
 	private static CompletionStage<KvHttpResponse> respond(HealthCheck check, ReceivedRequest request) {
-		List<String> excluded = request.all("exclude");
+		List<String> excluded = request.parameterValues("exclude");
 		for (AlarmType alarm : check.alarms()) {
 			if (!excluded.contains(alarm.name())) {
 				return CompletableFuture.completedFuture(unhealthy(reason(alarm)));
 			}
 		}
-		boolean serializable = request.first("serializable").equals("true");
+		boolean serializable = request.parameter("serializable").equals("true");
 		if (!serializable && !check.hasLeader()) {
 			// This needs no login, so the address and the message are left out.
 			return CompletableFuture

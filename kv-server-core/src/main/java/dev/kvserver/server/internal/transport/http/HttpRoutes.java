@@ -122,12 +122,12 @@ public final class HttpRoutes {
 	}
 
 	/** Whether web pages may send requests, as far as {@link HttpAccess} allows it. */
-	boolean areForBrowsers() {
+	boolean allowsBrowsers() {
 		return this.forBrowsers;
 	}
 
 	/** Whether a request is for the server's own web pages. */
-	boolean isForPages(RequestTarget target) {
+	boolean isPageRequest(RequestTarget target) {
 		return this.pages != null && this.pages.contains(target.routed());
 	}
 

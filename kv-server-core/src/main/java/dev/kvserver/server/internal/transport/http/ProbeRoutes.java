@@ -68,11 +68,11 @@ public final class ProbeRoutes {
 		checks.forEach((name, check) -> counted.put(name, () -> runAndCount(path, name, check)));
 		List<HttpRoute> routes = new ArrayList<>();
 		routes.add(HttpRoute.get(path, (request) -> {
-			if (starting.getAsBoolean() && !request.all("exclude").contains("application")) {
+			if (starting.getAsBoolean() && !request.parameterValues("exclude").contains("application")) {
 				return CompletableFuture.completedFuture(STARTING.respond(false, this.health));
 			}
 			Map<String, Check> included = new LinkedHashMap<>(counted);
-			request.all("exclude").forEach(included::remove);
+			request.parameterValues("exclude").forEach(included::remove);
 			return respond(included, request);
 		}));
 		counted.forEach((name, check) -> routes

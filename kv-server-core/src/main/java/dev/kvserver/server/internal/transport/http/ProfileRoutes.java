@@ -88,7 +88,7 @@ public final class ProfileRoutes {
 
 	/** Includes garbage, unless it is collected first. */
 	private CompletionStage<KvHttpResponse> heap(ReceivedRequest request) {
-		boolean collect = request.first("gc").equals("1");
+		boolean collect = request.parameter("gc").equals("1");
 		return collect ? diagnose("gcClassHistogram") : diagnose("gcClassHistogram", "-all");
 	}
 
@@ -110,7 +110,7 @@ public final class ProfileRoutes {
 	}
 
 	private CompletionStage<KvHttpResponse> profile(ReceivedRequest request) {
-		int seconds = seconds(request.first("seconds"));
+		int seconds = seconds(request.parameter("seconds"));
 		if (seconds < 0) {
 			return completedFuture(
 					KvHttpResponse.error(400, "seconds: a number from 1 to " + SECONDS_MAX + " is expected"));

@@ -55,7 +55,7 @@ public final class RequestFilter {
 
 	/** The response to a refused request, {@code null} if the request is accepted. */
 	@Nullable KvHttpResponse refusal(HttpRequest head, RequestTarget target) {
-		if (!this.routes.areForBrowsers()) {
+		if (!this.routes.allowsBrowsers()) {
 			return null;
 		}
 		KvHttpResponse refused = this.secure ? this.routes.refusal(target, this.commonName)
@@ -69,16 +69,16 @@ public final class RequestFilter {
 
 	/** The value of {@code Access-Control-Allow-Origin}, {@code null} for none. */
 	@Nullable String origin(HttpRequest head, RequestTarget target) {
-		return this.routes.areForBrowsers() ? access(target).allowedOrigin(head) : null;
+		return this.routes.allowsBrowsers() ? access(target).allowedOrigin(head) : null;
 	}
 
 	/** Adds the headers that every response for a target has. */
 	KvHttpResponse complete(RequestTarget target, KvHttpResponse reply) {
-		return this.routes.isForPages(target) ? WebPages.protect(reply) : reply;
+		return this.routes.isPageRequest(target) ? WebPages.protect(reply) : reply;
 	}
 
 	private AccessCheck access(RequestTarget target) {
-		return this.routes.isForPages(target) ? this.pageAccess : this.access;
+		return this.routes.isPageRequest(target) ? this.pageAccess : this.access;
 	}
 
 }

@@ -14,14 +14,14 @@ final class FloodGuard {
 
 	private static final int USELESS_MAX = 10_000;
 
-	/** Changing the windows of so many streams takes less than a tenth of a second. */
+	/** Changing the windows of this many streams takes less than a tenth of a second. */
 	private static final int CHANGED_WINDOWS_MAX = 2_000_000;
 
 	private final Http2Connection connection;
 
 	private final int resetsMax;
 
-	private final boolean ofMembers;
+	private final boolean peerPort;
 
 	private int resets;
 
@@ -37,7 +37,7 @@ final class FloodGuard {
 	FloodGuard(Http2Connection connection, Http2Limits limits) {
 		this.connection = connection;
 		this.resetsMax = limits.resetsMax();
-		this.ofMembers = limits.ofMembers();
+		this.peerPort = limits.peerPort();
 	}
 
 	/**
@@ -46,7 +46,7 @@ final class FloodGuard {
 	 */
 	void reset() {
 		// A replica resets a forwarded call whenever one of its clients cancels.
-		if (this.resetsMax == 0 || (this.ofMembers && this.connection.account().isLoggedIn())) {
+		if (this.resetsMax == 0 || (this.peerPort && this.connection.account().isLoggedIn())) {
 			return;
 		}
 		long now = System.nanoTime();

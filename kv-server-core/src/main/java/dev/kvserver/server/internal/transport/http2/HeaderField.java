@@ -24,7 +24,7 @@ public final class HeaderField {
 	HeaderField(String name, String value) {
 		this.name = name;
 		this.value = value;
-		this.valid = isName(name) && isValue(value);
+		this.valid = isValidName(name) && isValue(value);
 		this.perRequest = name.equals(PER_REQUEST);
 	}
 
@@ -70,7 +70,7 @@ public final class HeaderField {
 		return this == other || (this.name.equals(other.name) && this.value.equals(other.value));
 	}
 
-	private static boolean isName(String name) {
+	private static boolean isValidName(String name) {
 		int begin = name.startsWith(":") ? 1 : 0;
 		for (int i = begin; i < name.length(); i++) {
 			char next = name.charAt(i);

@@ -426,7 +426,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		}
 		int at = output().frame(Http2FrameTypes.PING, Http2Flags.ACK, 0, Long.BYTES);
 		System.arraycopy(in, from, output().buffer(), at, Long.BYTES);
-		if (this.pings.isTooMany(this.turnNanos, this.streams.count() > 0)) {
+		if (this.pings.exceedsLimit(this.turnNanos, this.streams.count() > 0)) {
 			fail(new ConnectionError(Http2Error.ENHANCE_YOUR_CALM, "too_many_pings"));
 		}
 	}

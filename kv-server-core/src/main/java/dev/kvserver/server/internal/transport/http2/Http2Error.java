@@ -44,7 +44,7 @@ public enum Http2Error {
 	}
 
 	/** Whether the client has caused the error. */
-	boolean isFault() {
+	boolean isCausedByClient() {
 		return this != CANCEL && this != NO_ERROR && this != INTERNAL_ERROR;
 	}
 

@@ -10,7 +10,7 @@ package dev.kvserver.server.internal.transport.http2;
  * limit
  * @param resetsMax how many unanswered streams of a connection may be reset within 30
  * seconds, 0 for no limit
- * @param ofMembers whether connections with a login are those of other replicas
+ * @param peerPort whether connections with a login are those of other replicas
  * @param pingNanosMin the minimum time between two pings of a client
  * @param pingsWithoutStream whether clients may also send pings while no stream is open
  * @param keepAliveNanos after which time without input the server sends a ping, 0 for
@@ -19,7 +19,7 @@ package dev.kvserver.server.internal.transport.http2;
  * @param handshakeNanos how long a client may take to send its settings
  * @param memory the memory that all connections share
  */
-public record Http2Limits(int windowBytes, int headerBytesMax, int streamsMax, int resetsMax, boolean ofMembers,
+public record Http2Limits(int windowBytes, int headerBytesMax, int streamsMax, int resetsMax, boolean peerPort,
 		long pingNanosMin, boolean pingsWithoutStream, long keepAliveNanos, long keepAliveTimeoutNanos,
 		long handshakeNanos, Http2Memory memory) {
 }

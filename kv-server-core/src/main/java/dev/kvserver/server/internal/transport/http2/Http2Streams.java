@@ -174,7 +174,7 @@ final class Http2Streams {
 		if (!end) {
 			abandon(id);
 		}
-		if (error.isFault()) {
+		if (error.isCausedByClient()) {
 			this.connection.guard().reset();
 		}
 	}
@@ -400,7 +400,7 @@ final class Http2Streams {
 		else {
 			cancel(stream);
 		}
-		if (error.isFault()) {
+		if (error.isCausedByClient()) {
 			this.connection.guard().reset();
 		}
 	}

@@ -39,7 +39,7 @@ final class PingPolicy {
 	 * @param hasStreams whether a stream is open
 	 * @return whether the connection has to be closed
 	 */
-	boolean isTooMany(long nowNanos, boolean hasStreams) {
+	boolean exceedsLimit(long nowNanos, boolean hasStreams) {
 		boolean idle = !hasStreams && !this.limits.pingsWithoutStream();
 		long min = idle ? IDLE_NANOS_MIN : this.limits.pingNanosMin();
 		if (this.cleared) {

@@ -12,7 +12,6 @@ final class CallCounters {
 	/** The metrics of all calls. */
 	private final CallMetrics calls;
 
-	/** The metrics of the method. */
 	private final MethodMetrics method;
 
 	private final MethodDescriptor.MethodType type;

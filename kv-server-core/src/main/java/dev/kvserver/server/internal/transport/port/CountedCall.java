@@ -26,7 +26,7 @@ import dev.kvserver.server.internal.support.metrics.Histogram;
  * arrives, is malformed or too large. It has one message in each direction, regardless of
  * the result.</li>
  * <li>A stream starts with its headers. If the client may send several messages, their
- * end counts as another one, also if the call is cancelled.</li>
+ * end counts as another one, even if the call is cancelled.</li>
  * </ul>
  * The end of a call and its cancellation may be reported by different threads; the first
  * one counts.

@@ -42,7 +42,7 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 	private static final int WRITABLE_BYTES = 64 << 10;
 
 	/** Connection-specific headers, which HTTP/2 forbids. */
-	private static final Set<String> OF_HTTP1 = Set.of("connection", "transfer-encoding", "keep-alive");
+	private static final Set<String> HTTP1_HEADERS = Set.of("connection", "transfer-encoding", "keep-alive");
 
 	/** The memory for a part of a body, in addition to its content. */
 	private static final int PART_BYTES = 128;
@@ -184,7 +184,7 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 		fields.status(head.status().code());
 		for (Map.Entry<String, String> field : head.headers()) {
 			String name = field.getKey().toLowerCase(Locale.ROOT);
-			if (!OF_HTTP1.contains(name)) {
+			if (!HTTP1_HEADERS.contains(name)) {
 				fields.add(name, field.getValue());
 			}
 		}

@@ -132,7 +132,7 @@ final class MessageReader {
 
 	/**
 	 * The memory that the next message may need while it arrives and when it is parsed.
-	 * Only called if {@link #hasRest()}.
+	 * Only called if {@link #hasPartialMessage()}.
 	 * @param shape its structure, {@code null} if it is unknown
 	 */
 	long nextHeapBytes(@Nullable MessageSizeEstimator shape) {
@@ -150,7 +150,7 @@ final class MessageReader {
 
 	/** Whether a message is incomplete, and larger than the given size. */
 	boolean isReceivingAbove(int sizeBytes) {
-		return hasRest() && !hasNext() && size() > sizeBytes;
+		return hasPartialMessage() && !hasNext() && size() > sizeBytes;
 	}
 
 	/** Discards what was not read. */
@@ -160,7 +160,7 @@ final class MessageReader {
 	}
 
 	/** Whether a message is incomplete. Like grpc-go, ignores a part of a prefix. */
-	boolean hasRest() {
+	boolean hasPartialMessage() {
 		return this.to - this.from >= PREFIX_BYTES;
 	}
 

@@ -81,7 +81,7 @@ final class PortServer {
 	 * @throws PortException if the socket cannot be opened
 	 */
 	Channel open(PortAddress listenAddress, @Nullable HttpRoutes http) {
-		boolean unix = !listenAddress.isInNetwork();
+		boolean unix = !listenAddress.isNetworkAddress();
 		SocketAddress address = (listenAddress.address() instanceof UnixDomainSocketAddress file)
 				? new DomainSocketAddress(file.getPath().toFile()) : listenAddress.address();
 		PortTls settings = this.options.acceptsTls(listenAddress) ? this.tls : null;

@@ -168,7 +168,7 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Call
 	}
 
 	/**
-	 * Releases the memory of the response, also if it is reserved later. Called on the
+	 * Releases the memory of the response, even if it is reserved later. Called on the
 	 * event loop.
 	 */
 	final void releaseMemory() {

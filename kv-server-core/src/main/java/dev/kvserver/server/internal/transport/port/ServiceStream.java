@@ -542,9 +542,9 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		}
 		MethodDescriptor.MethodType type = this.method.descriptor().getType();
 		if (type == MethodDescriptor.MethodType.UNARY && !this.messageSeen) {
-			refuse(UnreadableMessage.missing(this.reader.hasRest()));
+			refuse(UnreadableMessage.missing(this.reader.hasPartialMessage()));
 		}
-		else if (type != MethodDescriptor.MethodType.UNARY && this.reader.hasRest()) {
+		else if (type != MethodDescriptor.MethodType.UNARY && this.reader.hasPartialMessage()) {
 			refuse(Status.INTERNAL.withDescription("unexpected EOF"));
 		}
 		else if (type == MethodDescriptor.MethodType.SERVER_STREAMING && !this.messageSeen) {
@@ -601,8 +601,8 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 	@Override
 	public MemoryBudget requests() {
 		Http2Memory shared = connection().shared();
-		MemoryBudget ofUsers = this.method.isShortLived() ? shared.requests() : shared.messages();
-		return account().isUnauthenticated() ? shared.unauthenticatedRequests() : ofUsers;
+		MemoryBudget userBudget = this.method.isShortLived() ? shared.requests() : shared.messages();
+		return account().isUnauthenticated() ? shared.unauthenticatedRequests() : userBudget;
 	}
 
 	@Override

@@ -22,7 +22,7 @@ final class Sockets implements AutoCloseable {
 
 	void add(PortAddress listenAddress, Channel channel) {
 		this.all.add(channel);
-		if (listenAddress.isInNetwork()) {
+		if (listenAddress.isNetworkAddress()) {
 			this.addresses.computeIfAbsent(listenAddress.serves(), (any) -> new ArrayList<>())
 				.add(channel.localAddress());
 		}

@@ -98,7 +98,7 @@ class BackupLocationReaderTests {
 	}
 
 	@Test
-	void aLocationThatFailsOrHangsIsNoEvidence() {
+	void nothingIsConcludedFromALocationThatFailsOrHangs() {
 		this.location.readable = false;
 		this.reader.refresh();
 		assertThat(this.reader.view()).isEqualTo(BackupLocationView.UNREACHABLE);

@@ -21,7 +21,7 @@ class ConfiguredStartTests {
 			if-empty, EMPTY,     true,  OPEN
 			if-empty, WAITING,   false, OPEN
 			""")
-	void onlyAServerWithoutAnyWriteTurnsToItsBackups(String backups, MemberData.Kind found, boolean hasLog,
+	void backupsAreOnlyConsultedIfTheServerHasNoData(String backups, MemberData.Kind found, boolean hasLog,
 			ConfiguredStart expected) {
 		assertThat(ConfiguredStart.of(!backups.equals("none"), backups.equals("if-empty"), found, hasLog))
 			.isEqualTo(expected);

@@ -36,7 +36,7 @@ class StartAdmissionTests {
 	}
 
 	@Test
-	void onlyDataThatWasInUseServesBesideALivingOwnerWithoutWrites() {
+	void onlyPreviouslyUsedDataMayStartWhileABackupOwnerWithoutWritesRuns() {
 		Owner blank = owner(EpochHistory.BLANK.withId(3), Presence.ALIVE);
 		assertThat(admit(OLD, blank)).isEqualTo(GRANTED);
 		assertThat(admit(OLD, owner(COPY, Presence.GONE)))
@@ -47,7 +47,7 @@ class StartAdmissionTests {
 	}
 
 	@Test
-	void aRefusalBeginsWithTheChoiceThatLosesNothing() {
+	void refusalMessageListsTheLosslessOptionFirst() {
 		assertThat(message(admit(OLD, owner(LATER, Presence.GONE)))).contains("is ahead of the data here (revision 10")
 			.containsSubsequence("which loses nothing", LATER.branch(OLD));
 		assertThat(message(admit(OTHER, owner(LATER, Presence.GONE)))).containsSubsequence("it has other writes",
@@ -76,7 +76,7 @@ class StartAdmissionTests {
 	}
 
 	@Test
-	void aRecoveryPassesTheRevisionsOfAllTimelines() {
+	void recoveryRaisesTheRevisionAboveAllTimelines() {
 		assertThat(recover(OTHER, owner(OLD, Presence.GONE), owner(LATER, Presence.GONE)))
 			.isEqualTo(new StartAdmission.Recovery(List.of(), 20, true));
 	}

@@ -43,7 +43,7 @@ class MetricWarningsTests {
 			etcd_network_peer_round_trip_time_seconds, round trips to member a1
 			etcd_server_request_duration_seconds, requests of the type Put
 			""")
-	void moreThanOneInAHundredIsSlow(String name, String what) {
+	void warnsIfMoreThanOnePercentIsSlow(String name, String what) {
 		set(name, bucket("0.128", 99), bucket("0.512", 99), bucket("+Inf", 100));
 		assertThat(this.warnings.check()).isEmpty();
 		set(name, bucket("0.128", 197), bucket("0.512", 198), bucket("+Inf", 200));

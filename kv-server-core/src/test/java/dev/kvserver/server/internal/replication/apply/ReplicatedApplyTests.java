@@ -90,7 +90,7 @@ class ReplicatedApplyTests {
 
 	@Test
 	void replacementMayStartWithTheStateBeforeTheRemovalOfItsPredecessor() {
-		Membership membership = Membership.loadOfCluster(new MemoryStorage(), LEARNER.getID(), List.of(), "3.7.0");
+		Membership membership = Membership.loadForCluster(new MemoryStorage(), LEARNER.getID(), List.of(), "3.7.0");
 		apply(membership, FIRST);
 		membership.requireOwnUrls("first", FIRST.getPeerURLsList());
 		apply(membership, LEARNER);
@@ -130,7 +130,7 @@ class ReplicatedApplyTests {
 		MemoryStorage storage = new MemoryStorage();
 		// A member that joins later has other initial members in its options.
 		List<Member> first = (memberId < 99) ? List.of(FIRST, SECOND) : List.of(member(99, false));
-		Membership membership = Membership.loadOfCluster(storage, memberId, first, "3.7.0");
+		Membership membership = Membership.loadForCluster(storage, memberId, first, "3.7.0");
 		ApplyLoop loop = loop(storage, membership);
 		long index = 0;
 		for (InternalRaftRequest request : requests) {

@@ -171,7 +171,7 @@ class RevisionTimesTests implements Clock {
 	}
 
 	@Test
-	void rowIsAsOldAsItsLastRevisionAlsoIfTheTimeOfDayIsSetAhead() {
+	void rowIsAsOldAsItsLastRevisionEvenIfTheTimeOfDayIsSetAhead() {
 		RevisionTimes times = open(1);
 		apply(times, 2, 2000);
 		apply(times, 3, 2900);

@@ -47,7 +47,10 @@ class EntryLevelsTests {
 	}
 
 	private static void describe(Descriptors.Descriptor message, Map<String, String> types) {
-		List<FieldDescriptor> fields = message.getFields().stream().filter(EntryLevelsTests::isOfFirstLevel).toList();
+		List<FieldDescriptor> fields = message.getFields()
+			.stream()
+			.filter(EntryLevelsTests::belongsToFirstLevel)
+			.toList();
 		String line = message.getFullName()
 				+ fields.stream().map(EntryLevelsTests::describe).collect(Collectors.joining());
 		if (types.put(message.getFullName(), line) == null) {
@@ -62,14 +65,14 @@ class EntryLevelsTests {
 				: field.getEnumType()
 					.getValues()
 					.stream()
-					.filter(EntryLevelsTests::isOfFirstLevel)
+					.filter(EntryLevelsTests::belongsToFirstLevel)
 					.map(Descriptors.EnumValueDescriptor::getNumber)
 					.toList()
 					.toString();
 		return " " + field.getName() + "=" + field.getNumber() + values;
 	}
 
-	private static boolean isOfFirstLevel(Descriptors.GenericDescriptor part) {
+	private static boolean belongsToFirstLevel(Descriptors.GenericDescriptor part) {
 		return EntryLevels.CURRENT.additions().stream().noneMatch((added) -> added.name().equals(part.getFullName()));
 	}
 

@@ -29,7 +29,7 @@ class TrafficSamplerTests {
 	private final TrafficSampler traffic = new TrafficSampler(this.clock);
 
 	@Test
-	void requestsAreLeftAloneWhileNobodyLooks() {
+	void requestsAreNotSampledUntilAReportIsRequested() {
 		assertThat(this.traffic.sample(PUT, IGNORED)).isSameAs(IGNORED);
 		this.traffic.sampleAndReport();
 		assertThat(this.traffic.sample(PUT, IGNORED)).isNotSameAs(IGNORED);

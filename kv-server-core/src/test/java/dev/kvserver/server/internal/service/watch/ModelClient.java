@@ -214,7 +214,7 @@ final class ModelClient {
 		}
 
 		/** Only such a revision is sent in steps, between which a compaction can come. */
-		private boolean isOfLargeRevision(Event event) {
+		private boolean belongsToLargeRevision(Event event) {
 			List<Event> all = this.history.events()
 				.stream()
 				.filter((each) -> each.getKv().getModRevision() == event.getKv().getModRevision() && wants(each))
@@ -288,7 +288,7 @@ final class ModelClient {
 		void compacted(long compactRevision) {
 			assertThat(this.ended).isFalse();
 			assertThat(this.fragments)
-				.allMatch((event) -> isOfLargeRevision(event) && event.getKv().getModRevision() < compactRevision);
+				.allMatch((event) -> belongsToLargeRevision(event) && event.getKv().getModRevision() < compactRevision);
 			this.fragments.clear();
 			// The previous values of a revision are lost with the revision before it.
 			assertThat(compactRevision).isLessThanOrEqualTo(
@@ -299,8 +299,9 @@ final class ModelClient {
 
 		boolean hasLostLargeRevision() {
 			Event expected = nextExpected();
-			return !this.ended && expected != null && isOfLargeRevision(expected) && expected.getKv().getModRevision()
-					- (this.request.getPrevKv() ? 1 : 0) < this.history.compactRevision();
+			return !this.ended && expected != null && belongsToLargeRevision(expected)
+					&& expected.getKv().getModRevision() - (this.request.getPrevKv() ? 1 : 0) < this.history
+						.compactRevision();
 		}
 
 		void complete() {

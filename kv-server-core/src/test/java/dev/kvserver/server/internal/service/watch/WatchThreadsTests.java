@@ -53,7 +53,7 @@ class WatchThreadsTests {
 
 	@ParameterizedTest
 	@MethodSource("seeds")
-	void streamsThatComeWhileItIsWrittenMissNothing(long seed) throws InterruptedException {
+	void streamsOpenedDuringWritesMissNoEvents(long seed) throws InterruptedException {
 		WatchLoop loop = new WatchLoop(this.store::view, () -> WatchFixture.HEADER, WatchFixture.smallBounds(),
 				System::nanoTime, 1);
 		try (LoopThread thread = new LoopThread("test-watch", loop, this.failure::set)) {

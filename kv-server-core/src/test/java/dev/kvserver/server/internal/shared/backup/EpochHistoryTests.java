@@ -25,7 +25,7 @@ class EpochHistoryTests {
 	}
 
 	@Test
-	void aChangeOfUsersIsAWriteAndATermAloneIsNone() {
+	void userChangeCountsAsAWriteButANewTermDoesNot() {
 		assertThat(OLD.contains(OLD.then(0xb, 27, 1))).isFalse();
 		assertThat(OLD.then(0xc, 27, 0)).isEqualTo(OLD);
 	}
@@ -47,7 +47,7 @@ class EpochHistoryTests {
 	}
 
 	@Test
-	void aSingleWriteIsABranch() {
+	void oneWriteIsEnoughForHistoriesToDiverge() {
 		EpochHistory next = OLD.then(0xb, 28, 0);
 		assertThat(next.hasBranch(next.branch(OLD))).isTrue();
 	}
@@ -100,7 +100,7 @@ class EpochHistoryTests {
 	}
 
 	@Test
-	void aRecoveryIsNoWriteOfAClient() {
+	void recoveryDoesNotCountAsAClientWrite() {
 		EpochHistory once = LATER.after(RecoveryRequest.newBuilder().setId(1).setRevision(100).build());
 		EpochHistory twice = once
 			.after(RecoveryRequest.newBuilder().setPreviousId(1).setId(2).setRevision(200).build());

@@ -46,7 +46,7 @@ class SelfSignedTests {
 		certificate.verify(certificate.getPublicKey());
 		assertThat(certificate.getVersion()).isEqualTo(3);
 		for (String host : HOSTS) {
-			assertThat(CertificateNames.isFor(certificate, host)).as(host).isTrue();
+			assertThat(CertificateNames.isValidFor(certificate, host)).as(host).isTrue();
 		}
 		assertThat(certificate.getExtendedKeyUsage()).containsExactly("1.3.6.1.5.5.7.3.1");
 		assertThat(certificate.getNotBefore().toInstant()).isBefore(Instant.now());

@@ -152,7 +152,8 @@ final class ModelChecks implements EventSink {
 		boolean overtaken = this.store.view().compactRevision() > old.revision();
 		for (KeyValue kv : this.reference.at(old.revision()).values()) {
 			try {
-				assertThat(old.values().keyValue(requireNonNull(old.index().get(kv.getKey().toByteArray())))).isEqualTo(kv);
+				assertThat(old.values().keyValue(requireNonNull(old.index().get(kv.getKey().toByteArray()))))
+					.isEqualTo(kv);
 			}
 			catch (StaleViewException ex) {
 				assertThat(overtaken).isTrue();

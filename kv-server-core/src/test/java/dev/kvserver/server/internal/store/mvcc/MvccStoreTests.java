@@ -345,7 +345,7 @@ class MvccStoreTests {
 	}
 
 	@Test
-	void aJobThatBeginsAfterTheEndDoesNothing() {
+	void backgroundJobDoesNothingAfterTheStoreIsClosed() {
 		Deque<Runnable> jobs = new ArrayDeque<>();
 		this.store = MvccStore.open(this.storage, new MvccOptions(0, LIMIT), jobs::add, null);
 		put("a", "1");

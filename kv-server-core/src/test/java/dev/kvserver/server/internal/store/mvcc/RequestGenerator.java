@@ -214,7 +214,6 @@ final class RequestGenerator {
 		return range.build();
 	}
 
-	/** A read-only txn. */
 	TxnRequest readOnlyTxn() {
 		TxnRequest.Builder txn = TxnRequest.newBuilder().addCompare(compare());
 		for (int i = this.random.nextInt(3); i > 0; i--) {

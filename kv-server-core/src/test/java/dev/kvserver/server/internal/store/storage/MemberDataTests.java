@@ -59,7 +59,7 @@ class MemberDataTests {
 	void singleServerWithAnEmptyDirectoryForAClusterHasData() throws IOException {
 		use(this.directory, this.directory.resolve("log"));
 		Files.createDirectory(this.directory.resolve("log").resolve("raft"));
-		assertThat(new KvDataDirectory(this.directory, null).isOfSingleServer()).isTrue();
+		assertThat(new KvDataDirectory(this.directory, null).belongsToSingleServer()).isTrue();
 	}
 
 	private static MemberData files(Path data, Path wal) {

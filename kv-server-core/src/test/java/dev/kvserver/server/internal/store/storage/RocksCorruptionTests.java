@@ -94,7 +94,7 @@ class RocksCorruptionTests {
 	}
 
 	@Test
-	void otherFailuresAreNoDamage() throws IOException {
+	void otherFailuresAreNotReportedAsCorruption() throws IOException {
 		Files.createDirectory(this.directory.resolve("saved"));
 		try (Storage storage = openFilled()) {
 			assertThatExceptionOfType(StorageException.class).isThrownBy(() -> use(storage, "save"));

@@ -35,12 +35,12 @@ class CertificateNamesTests {
 		X509Certificate certificate = CERTIFICATES.withNames(new GeneralName(GeneralName.dNSName, "a.example.com"),
 				new GeneralName(GeneralName.dNSName, "*.any.org"), new GeneralName(GeneralName.iPAddress, "10.0.0.1"),
 				new GeneralName(GeneralName.iPAddress, "::1"));
-		assertThat(CertificateNames.isFor(certificate, host)).isEqualTo(expected);
+		assertThat(CertificateNames.isValidFor(certificate, host)).isEqualTo(expected);
 	}
 
 	@Test
 	void theCommonNameIsNotUsedAsHost() throws CertificateException {
-		assertThat(CertificateNames.isFor(CERTIFICATES.client("a.example.com").getCertificate(), "a.example.com"))
+		assertThat(CertificateNames.isValidFor(CERTIFICATES.client("a.example.com").getCertificate(), "a.example.com"))
 			.isFalse();
 	}
 

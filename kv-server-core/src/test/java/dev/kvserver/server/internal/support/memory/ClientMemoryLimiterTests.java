@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Who is evicted. All owners are on one event loop, whose tasks the test runs. */
+/**
+ * Tests which clients are evicted. All owners are on one event loop, whose tasks the test
+ * runs.
+ */
 class ClientMemoryLimiterTests {
 
 	private static final int LIMIT = 1_000_000;

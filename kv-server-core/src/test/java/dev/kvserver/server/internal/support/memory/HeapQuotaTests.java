@@ -16,7 +16,7 @@ class HeapQuotaTests {
 	private final HeapQuota memory = new HeapQuota(160);
 
 	@Test
-	void watchesCountAgainstTheOwnShareAndKeysAgainstTheLimit() {
+	void watchesCountAgainstTheLocalShareAndKeysAgainstTheLimit() {
 		this.memory.count(this.keys::get);
 		this.memory.countLocal(this.watches::get);
 		this.memory.limit(List.of(new HeapQuota.Limit(40, true, HeapQuota.Source.QUOTA)));

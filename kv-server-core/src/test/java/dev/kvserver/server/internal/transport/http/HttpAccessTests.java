@@ -46,7 +46,7 @@ class HttpAccessTests {
 	@ParameterizedTest
 	@CsvSource({ "127.0.0.1:23790, 127.0.0.1", "FOO.com, FOO.com", "bar.evil.com, bar.evil.com", "[::2]:99, ::2",
 			"bar:1:2, bar:1:2" })
-	void othersAreMisdirected(String host, String named) {
+	void unlistedHostsAreRefusedAsMisdirected(String host, String named) {
 		String response = get(host, "Origin: http://a:1\r\n");
 		assertThat(statusOf(response)).isEqualTo("HTTP/1.1 421 Misdirected Request");
 		assertThat(response).contains("Content-Type: text/plain; charset=utf-8", "X-Content-Type-Options: nosniff")

@@ -155,7 +155,6 @@ class WebSocketConnectionTests {
 		}
 	}
 
-	/** The status of a close frame. */
 	private static int closeStatus(String frame) {
 		assertThat(frame).startsWith("\u0088");
 		return frame.charAt(2) << 8 | frame.charAt(3);

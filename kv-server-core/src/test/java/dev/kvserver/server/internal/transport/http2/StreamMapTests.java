@@ -44,7 +44,7 @@ class StreamMapTests {
 
 	/** Otherwise a client could choose ids for which each search visits all streams. */
 	@Test
-	void thePlacesOfIdsDifferBetweenConnections() {
+	void idsAreHashedDifferentlyForEachConnection() {
 		Http2Connection connection = new TestConnection().connection;
 		List<StreamMap> maps = List.of(new StreamMap(), new StreamMap());
 		for (int id = 1; id < 200; id += 2) {

@@ -30,7 +30,7 @@ class LargeBodiesTests {
 	private static final TestCertificates CERTIFICATES = new TestCertificates();
 
 	private final OpenPort server = new OpenPort(
-			(options) -> options.tls(CERTIFICATES.options().plaintextToo(true).build()), 12 << 20);
+			(options) -> options.tls(CERTIFICATES.options().allowPlaintext(true).build()), 12 << 20);
 
 	private final HttpClient client = new TlsClient(CERTIFICATES.authority(), null).http();
 

@@ -69,8 +69,8 @@ class ListenersTests {
 	private Path directory;
 
 	private static OpenPort open(UnaryOperator<PortOptions.Builder> more) {
-		return new OpenPort(
-				(options) -> more.apply(options.more(Serves.HTTP, ANY_PORT).more(Serves.METRICS, ANY_PORT)));
+		return new OpenPort((options) -> more
+			.apply(options.addAddresses(Serves.HTTP, ANY_PORT).addAddresses(Serves.METRICS, ANY_PORT)));
 	}
 
 	private static int port(List<SocketAddress> addresses) {
@@ -133,7 +133,7 @@ class ListenersTests {
 
 	@Test
 	void plaintextMayBeServedBesideTlsOnEachAddress() throws IOException {
-		TlsOptions tls = CERTIFICATES.options().plaintextToo(true).build();
+		TlsOptions tls = CERTIFICATES.options().allowPlaintext(true).build();
 		TlsClient client = new TlsClient(CERTIFICATES.authority(), null);
 		try (OpenPort server = open((options) -> options.tls(tls));
 				RawConnection http = new RawConnection(port(server.port.addresses(Serves.HTTP)))) {
@@ -228,7 +228,7 @@ class ListenersTests {
 		try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
 			List<InetSocketAddress> address = List.of((InetSocketAddress) taken.getLocalSocketAddress());
 			assertThatExceptionOfType(PortException.class)
-				.isThrownBy(() -> new OpenPort((options) -> options.more(Serves.METRICS, address)).close())
+				.isThrownBy(() -> new OpenPort((options) -> options.addAddresses(Serves.METRICS, address)).close())
 				.withMessageContaining(":" + taken.getLocalPort())
 				.withMessageContaining("Address already in use");
 		}
@@ -255,13 +255,13 @@ class ListenersTests {
 		Platform.assumeEpoll();
 		Path file = this.directory.resolve("kv.sock");
 		try (OpenPort server = new OpenPort((options) -> options.addresses(List.of())
-			.more(Serves.ALL, List.of(UnixDomainSocketAddress.of(file))))) {
+			.addAddresses(Serves.ALL, List.of(UnixDomainSocketAddress.of(file))))) {
 			assertThat(overUnix(file)).isEqualTo(ServingStatus.SERVING);
 			assertThat(ask(file)).startsWith("HTTP/1.1 200 OK").contains("etcdserver");
 			assertThat(server.port.addresses()).isEmpty();
 			assertThatExceptionOfType(PortException.class)
 				.isThrownBy(() -> new OpenPort(
-						(options) -> options.more(Serves.ALL, List.of(UnixDomainSocketAddress.of(file))))
+						(options) -> options.addAddresses(Serves.ALL, List.of(UnixDomainSocketAddress.of(file))))
 					.close())
 				.withMessageContaining("Address already in use");
 			assertThat(overUnix(file)).isEqualTo(ServingStatus.SERVING);
@@ -306,15 +306,15 @@ class ListenersTests {
 		}
 		assertThat(stale).exists();
 		try (OpenPort server = new OpenPort(
-				(options) -> options.more(Serves.ALL, List.of(UnixDomainSocketAddress.of(stale))))) {
+				(options) -> options.addAddresses(Serves.ALL, List.of(UnixDomainSocketAddress.of(stale))))) {
 			assertThat(overUnix(stale)).isEqualTo(ServingStatus.SERVING);
 			assertThat(health(server.channel())).isEqualTo(ServingStatus.SERVING);
 		}
 		Path data = Files.writeString(this.directory.resolve("data"), "precious");
 		assertThatExceptionOfType(PortException.class)
-			.isThrownBy(
-					() -> new OpenPort((options) -> options.more(Serves.ALL, List.of(UnixDomainSocketAddress.of(data))))
-						.close())
+			.isThrownBy(() -> new OpenPort(
+					(options) -> options.addAddresses(Serves.ALL, List.of(UnixDomainSocketAddress.of(data))))
+				.close())
 			.withMessageContaining("is not a socket");
 		assertThat(data).hasContent("precious");
 	}
@@ -324,7 +324,7 @@ class ListenersTests {
 		Path file = this.directory.resolve("kv.sock");
 		assertThatExceptionOfType(PortException.class)
 			.isThrownBy(() -> new OpenPort((options) -> options.transport(PortTransport.NIO)
-				.more(Serves.ALL, List.of(UnixDomainSocketAddress.of(file)))).close())
+				.addAddresses(Serves.ALL, List.of(UnixDomainSocketAddress.of(file)))).close())
 			.withMessageContaining("need the epoll transport");
 	}
 

@@ -33,9 +33,9 @@ class TlsAbuseTests {
 
 	private final TlsClient client = new TlsClient(CERTIFICATES.authority(), null);
 
-	private static OpenPort open(boolean plaintextToo, int timeoutMillis) {
+	private static OpenPort open(boolean allowPlaintext, int timeoutMillis) {
 		return new OpenPort((options) -> options.handshakeTimeout(Duration.ofMillis(timeoutMillis))
-			.tls(CERTIFICATES.options().plaintextToo(plaintextToo).build()));
+			.tls(CERTIFICATES.options().allowPlaintext(allowPlaintext).build()));
 	}
 
 	private static ServingStatus health(Channel channel) {
@@ -55,10 +55,10 @@ class TlsAbuseTests {
 	 */
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void aThousandSilentConnectionsAreClosedAndDoNotAffectOthers(boolean plaintextToo) throws IOException {
+	void aThousandSilentConnectionsAreClosedAndDoNotAffectOthers(boolean allowPlaintext) throws IOException {
 		List<RawConnection> silent = new ArrayList<>();
 		warmUp();
-		try (CapturedLog log = CapturedLog.ofRejections(); OpenPort server = open(plaintextToo, 5_000)) {
+		try (CapturedLog log = CapturedLog.ofRejections(); OpenPort server = open(allowPlaintext, 5_000)) {
 			RawConnection good = new RawConnection(this.client.connect(server.port.port()));
 			silent.add(good);
 			for (int i = 0; i < 1_200; i++) {
@@ -117,8 +117,8 @@ class TlsAbuseTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void connectionsThatAreResetLeaveNoResources(boolean plaintextToo) throws IOException {
-		try (OpenPort server = open(plaintextToo, 60_000); CapturedLog log = CapturedLog.ofRejections()) {
+	void connectionsThatAreResetLeaveNoResources(boolean allowPlaintext) throws IOException {
+		try (OpenPort server = open(allowPlaintext, 60_000); CapturedLog log = CapturedLog.ofRejections()) {
 			server.connect().reset();
 			server.connect().send(CLIENT_HELLO).reset();
 			Socket plain = new Socket(InetAddress.getLoopbackAddress(), server.port.port());

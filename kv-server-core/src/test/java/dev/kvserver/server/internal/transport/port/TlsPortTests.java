@@ -239,7 +239,7 @@ class TlsPortTests {
 	@Test
 	void hostNamesAreNotCheckedOverTlsButOriginsAre() throws IOException {
 		this.server.close();
-		this.server = new OpenPort((options) -> options.tls(CERTIFICATES.options().plaintextToo(true).build())
+		this.server = new OpenPort((options) -> options.tls(CERTIFICATES.options().allowPlaintext(true).build())
 			.httpAccess(HttpAccess.of(List.of("http://a:1"), List.of("foo.com"))));
 		String request = "GET /version HTTP/1.1\r\nHost: evil\r\nOrigin: ";
 		try (RawConnection plain = this.server.connect();
@@ -303,7 +303,7 @@ class TlsPortTests {
 	@ParameterizedTest
 	@EnumSource(TlsProvider.class)
 	void plaintextMayBeServedBesideTls(TlsProvider provider) throws IOException {
-		start((tls) -> tls.provider(provider).plaintextToo(true));
+		start((tls) -> tls.provider(provider).allowPlaintext(true));
 		assertThat(health(this.server.channel())).isEqualTo(ServingStatus.SERVING);
 		assertThat(health(this.server.channel(this.client))).isEqualTo(ServingStatus.SERVING);
 		assertThat(this.client.ask(this.server.port.port())).isEqualTo(VERSION);

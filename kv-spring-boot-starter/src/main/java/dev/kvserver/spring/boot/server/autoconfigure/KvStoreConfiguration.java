@@ -16,7 +16,10 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 class KvStoreConfiguration {
 
-	/** Backs off for the application's own options, which it would not describe. */
+	/**
+	 * Backs off if the application defines {@code KvServerOptions}, since those already
+	 * contain the options of the store.
+	 */
 	@Bean
 	@ConditionalOnMissingBean({ StoreOptions.class, KvServerOptions.class })
 	StoreOptions kvStoreOptions(KvServerProperties properties) {

@@ -25,7 +25,7 @@ final class ServerRuntimeHints implements RuntimeHintsRegistrar {
 		hints.reflection().registerTypeIfPresent(classLoader, V2Setup.API_CLASS);
 		hints.reflection().registerTypeIfPresent(classLoader, BackupOptionsMapper.BACKUP_CLASS);
 		hints.resources().registerPattern("*/*/libzstd-jni*");
-		// The hints of the endpoint only reach the interface.
+		// The endpoint's hints only cover the interface, and not this record.
 		new BindingReflectionHintsRegistrar().registerReflectionHints(hints.reflection(), Reports.KvBackupStatus.class);
 		new MessageRuntimeHints().registerHints(hints, classLoader);
 	}

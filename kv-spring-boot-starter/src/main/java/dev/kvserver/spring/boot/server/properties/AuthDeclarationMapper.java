@@ -74,9 +74,9 @@ final class AuthDeclarationMapper {
 		Map<String, T> merged = new TreeMap<>(bound);
 		bound.forEach((name, value) -> {
 			String plain = KnownProperties.plain(name);
-			T ofVariables = plain.equals(name) ? null : merged.remove(plain);
-			if (ofVariables != null) {
-				merged.put(name, merge.apply(value, ofVariables));
+			T fromVariables = plain.equals(name) ? null : merged.remove(plain);
+			if (fromVariables != null) {
+				merged.put(name, merge.apply(value, fromVariables));
 			}
 		});
 		return merged;

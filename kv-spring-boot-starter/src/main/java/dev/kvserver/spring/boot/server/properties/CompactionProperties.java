@@ -44,8 +44,8 @@ public class CompactionProperties {
 	}
 
 	void applyTo(KvServerOptions.Builder server) {
-		// No heap limits the history of a copy, and each snapshot and start has all of
-		// it.
+		// Keep less with a copy directory: the heap does not limit the history there, and
+		// every snapshot and every start has to process all of it.
 		String byDefault = (server.build().store().copyDirectory() != null) ? "5m" : "1h";
 		OptionsMapper.of("kv.server.compaction", server)
 			.set("retention", Objects.requireNonNullElse(this.retention, byDefault),

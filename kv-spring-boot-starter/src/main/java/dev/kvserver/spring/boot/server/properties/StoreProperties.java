@@ -137,7 +137,7 @@ public class StoreProperties {
 		return this.type == StoreType.MEMORY || this.dataDirEmpty;
 	}
 
-	/** Whether the type is another one than that of a database. */
+	/** Whether a type other than {@code jdbc} is set. */
 	public boolean excludesDatabase() {
 		return this.type != null && this.type != StoreType.JDBC;
 	}

@@ -101,7 +101,7 @@ class GrpcServerConsentTests {
 	/** As after processing ahead of time, the conditions have not seen the property. */
 	@ParameterizedTest
 	@ValueSource(strings = { "spring.grpc.server.enabled", "spring.grpc.server.factory.enabled" })
-	void propertyThatComesTooLateIsNoConsent(String property) {
+	void propertyThatIsSetTooLateDoesNotCountAsConsent(String property) {
 		BeanFactoryPostProcessor late = (beans) -> {
 			TestPropertyValues.of(property + "=false").applyTo(beans.getBean(ConfigurableEnvironment.class));
 			SpringProperties.setFlag(AotDetector.AOT_ENABLED);

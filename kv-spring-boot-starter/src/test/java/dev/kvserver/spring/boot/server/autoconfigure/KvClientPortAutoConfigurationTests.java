@@ -129,7 +129,7 @@ class KvClientPortAutoConfigurationTests {
 	}
 
 	@Test
-	void lifecycleOfTheUserIsUsed() {
+	void customLifecycleIsUsed() {
 		this.contextRunner.withUserConfiguration(OwnLifecycles.class)
 			.run((context) -> assertThat(context).doesNotHaveBean(KvServerStartStopLifecycle.class)
 				.doesNotHaveBean(KvServerDrainLifecycle.class));

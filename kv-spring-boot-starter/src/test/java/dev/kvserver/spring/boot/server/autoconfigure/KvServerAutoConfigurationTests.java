@@ -110,7 +110,7 @@ class KvServerAutoConfigurationTests {
 	}
 
 	@Test
-	void clockOfTheUserIsUsed() {
+	void customClockIsUsed() {
 		this.contextRunner.withUserConfiguration(OwnClock.class).run((context) -> {
 			assertThat(context).hasSingleBean(Clock.class).doesNotHaveBean("kvClock");
 			assertThat(options(context).clock()).isSameAs(context.getBean("ownClock"));
@@ -128,7 +128,7 @@ class KvServerAutoConfigurationTests {
 	}
 
 	@Test
-	void serverOfTheUserIsUsed() {
+	void customServerIsUsed() {
 		this.contextRunner.withUserConfiguration(OwnServer.class).run((context) -> {
 			assertThat(context).hasSingleBean(KvServer.class).doesNotHaveBean("kvServer");
 			assertThat(context).hasSingleBean(KvStore.class);
@@ -192,7 +192,7 @@ class KvServerAutoConfigurationTests {
 	}
 
 	@Test
-	void storeOfTheUserIsUsed() {
+	void customStoreIsUsed() {
 		this.contextRunner.withUserConfiguration(OwnStore.class)
 			.run((context) -> assertThat(context).hasSingleBean(KvStore.class).doesNotHaveBean("kvStore"));
 	}

@@ -174,7 +174,7 @@ class KvServerTlsTests {
 				assertThat(tls.provider()).isEqualTo(TlsProvider.JDK);
 				assertThat(tls.clientAuth()).isEqualTo(ClientAuthentication.OPTIONAL);
 				assertThat(tls.allowedCommonNames()).containsExactly("a", "b");
-				assertThat(tls.plaintextToo()).isTrue();
+				assertThat(tls.allowPlaintext()).isTrue();
 				assertThat(tls.minVersion()).isEqualTo(TlsVersion.TLS1_2);
 				assertThat(tls.maxVersion()).isEqualTo(TlsVersion.TLS1_2);
 				assertThat(tls.ciphers()).hasSize(2);

@@ -101,7 +101,7 @@ class ReplacedBeansTests {
 	}
 
 	@Test
-	void replacedStoreHoldsForEveryEntrance(@TempDir Path directory) {
+	void replacedStoreAppliesToEveryKindOfAccess(@TempDir Path directory) {
 		Path ignored = directory.resolve("ignored");
 		StoreOptions own = StoreOptions.builder().dataDirectory(directory.resolve("own")).build();
 		this.runner.withPropertyValues("kv.server.store.data-dir=" + ignored)
@@ -142,7 +142,7 @@ class ReplacedBeansTests {
 	}
 
 	@Test
-	void ownOptionsLeaveNoBeanThatSaysSomethingElse() {
+	void customOptionsLeaveNoContradictingBean() {
 		ApplicationContextRunner own = new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class))
 			.withBean(KvServerOptions.class, () -> KvServerOptions.builder().build());

@@ -47,7 +47,7 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 	private static final Pattern AMONG_CELLS = Pattern.compile(INFIX + "\\d");
 
 	/** Whether a name may sort among the cells of another counter. */
-	static boolean isAmongCells(String name) {
+	static boolean collidesWithCells(String name) {
 		return AMONG_CELLS.matcher(name).find();
 	}
 
@@ -151,7 +151,7 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 
 	/**
 	 * Returns the sum of these cells.
-	 * @throws KvDecodeException if a cell has something else than a {@code long}
+	 * @throws KvDecodeException if a cell has something other than a {@code long}
 	 */
 	long sum() {
 		return this.entries.stream().mapToLong(Cells::parse).sum();

@@ -399,7 +399,7 @@ final class Contender {
 		if (error != null && Futures.failedWith(error, EtcdError.LEASE_NOT_FOUND)) {
 			attempt();
 		}
-		else if (error != null && CallFailures.isLoss(error) && ++this.losses <= CallFailures.LOSSES_MAX) {
+		else if (error != null && CallFailures.isConnectionLost(error) && ++this.losses <= CallFailures.LOSSES_MAX) {
 			Futures.onDone(revoked, (ended, never) -> attempt());
 		}
 		else {
@@ -471,7 +471,7 @@ final class Contender {
 		}
 	}
 
-	/** The lease may have expired while waiting, and the own key with it. */
+	/** The lease may have expired while waiting, and this contender's key with it. */
 	private void verify(OwnedKey position) {
 		Futures.onDone(inSpan(() -> this.reader.readAsync(position.check())), (found, error) -> {
 			if (found == null) {

@@ -64,7 +64,8 @@ public final class KvCounter {
 	/**
 	 * Reads the value from the server.
 	 * @return the value
-	 * @throws KvDecodeException if one of its keys has something else than a {@code long}
+	 * @throws KvDecodeException if one of its keys has something other than a
+	 * {@code long}
 	 */
 	public long get() {
 		return read().live(this.scheduler.timer()).sum();
@@ -87,7 +88,8 @@ public final class KvCounter {
 	 * wrap around.
 	 * @param delta the number, which may be negative
 	 * @return the new value
-	 * @throws KvDecodeException if one of its keys has something else than a {@code long}
+	 * @throws KvDecodeException if one of its keys has something other than a
+	 * {@code long}
 	 * @throws KvConflictException if other writers have won for the whole request timeout
 	 * @throws KvException if the sum is not a {@code long}, or the request fails. If the
 	 * outcome is unknown, the number is added once or not at all
@@ -208,7 +210,7 @@ public final class KvCounter {
 		}
 	}
 
-	/** Compares no number, so that a busy counter can be changed, too. */
+	/** Does not compare the value, so that concurrent additions cause no conflict. */
 	private TxnRequest.Builder ifSameCounter(Cells cells) {
 		KvEntry first = cells.find(this.key);
 		return TxnRequest.newBuilder()

@@ -57,7 +57,7 @@ public final class KvCounters {
 	 * digit, like the cells of another counter
 	 */
 	public KvCounter counter(String name) {
-		if (Cells.isAmongCells(name)) {
+		if (Cells.collidesWithCells(name)) {
 			throw new IllegalArgumentException("name: '" + name
 					+ "' (expected: no /cell- followed by a digit, which the cells of a counter have)");
 		}

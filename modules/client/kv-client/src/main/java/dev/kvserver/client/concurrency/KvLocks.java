@@ -357,7 +357,7 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	private CompletableFuture<?> stop() {
-		// First, or a waiter could get what a holder loses.
+		// Cancel waiters first, or one could acquire a lock that is revoked below.
 		contenders().forEach(Contender::cancel);
 		return this.sessions.endIdleAfter(contenders().stream().map(Contender::stop));
 	}

@@ -19,7 +19,7 @@ import dev.kvserver.api.internal.LockKeys;
  * @param kind the kind
  * @param name the name of the ownership
  * @param key the prefix of the keys of all contenders, without the slash
- * @param value the value of the own key
+ * @param value the value of the contender's key
  * @param permits the number of permits of a semaphore, otherwise 1
  */
 record LockSpec(Kind kind, String name, String key, ByteString value, int permits) {
@@ -29,7 +29,7 @@ record LockSpec(Kind kind, String name, String key, ByteString value, int permit
 		return value.substring(0, Math.min(value.size(), 40)).toStringUtf8().split(" ", 2)[0];
 	}
 
-	/** The prefix of the own key. */
+	/** The prefix of the contender's key. */
 	ByteString ownPrefix() {
 		return prefix(switch (this.kind) {
 			case LOCK, ELECTION, PERMIT -> "";

@@ -46,7 +46,7 @@ public interface KvOwnership extends AutoCloseable {
 
 	/**
 	 * Whether the ownership is valid: its lease cannot have expired by the client's
-	 * clock, and the server has not reported that its key is gone. There is no request.
+	 * clock, and the server has not reported that its key is gone. Sends no request.
 	 * @return {@code false} once it was closed or is lost
 	 */
 	boolean isHeld();

@@ -160,7 +160,8 @@ public final class KvQueue<T> {
 		if (this.consumers.stream().anyMatch(QueueConsumer::isWorkingOnCurrentThread)) {
 			return 1;
 		}
-		boolean mayBeWorker = this.consumers.stream().anyMatch((each) -> each.isWorkingOutside(this.items.name()));
+		boolean mayBeWorker = this.consumers.stream()
+			.anyMatch((each) -> each.holdsClaimOfOtherQueue(this.items.name()));
 		return mayBeWorker ? QueueItems.EXTENDED_SHARE : Budgets.PRODUCERS_SHARE;
 	}
 
@@ -323,7 +324,7 @@ public final class KvQueue<T> {
 			return;
 		}
 		try {
-			// The consumer that has taken the item may have a deadline.
+			// Use a new consumer, since the original one may have a deadline.
 			fail(new QueueConsumer(this.scheduler), claimed,
 					"Its last attempt has ended with " + cause.getClass().getName(),
 					FailureReason.describe(cause, this.policy.keepMessages()));

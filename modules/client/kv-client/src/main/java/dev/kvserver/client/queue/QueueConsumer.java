@@ -153,8 +153,8 @@ final class QueueConsumer {
 		return this.thread == Thread.currentThread() && claim != null && claim.isHeld();
 	}
 
-	/** Whether this holds a claim of another queue than the given one. */
-	boolean isWorkingOutside(String queue) {
+	/** Whether this holds a claim of a queue other than the given one. */
+	boolean holdsClaimOfOtherQueue(String queue) {
 		OwnedKey claim = this.ownership;
 		return claim != null && claim.isHeld() && !claim.name().equals(queue);
 	}

@@ -479,7 +479,7 @@ final class QueueItems {
 		catch (InterruptedException | RuntimeException ex) {
 			// The claim may exist. It is deleted with its lease.
 			CompletableFuture<?> revoked = session.revoke();
-			if (CallFailures.isLoss(ex)) {
+			if (CallFailures.isConnectionLost(ex)) {
 				consumer.await(revoked);
 				return null;
 			}

@@ -337,7 +337,7 @@ public final class KvStm {
 		this.writes.put(write.key(), write);
 	}
 
-	/** An own write has no revisions yet. */
+	/** A value that this transaction has written has no revisions yet. */
 	private @Nullable KvEntry current(ByteString key) {
 		BufferedWrite own = this.writes.get(key);
 		if (own == null) {

@@ -209,7 +209,10 @@ public final class KvTxn {
 		return request.build();
 	}
 
-	/** After a loss, the store only tells whether the first branch has written. */
+	/**
+	 * Whether the result can be reconstructed after a lost response. The store then only
+	 * reveals whether the first branch has written.
+	 */
 	private boolean isRecoverable() {
 		return !this.success.writes.isEmpty() && this.success.reads.isEmpty() && this.failure.writes.isEmpty();
 	}

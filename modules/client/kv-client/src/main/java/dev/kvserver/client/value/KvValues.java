@@ -119,7 +119,7 @@ public final class KvValues<T> {
 	}
 
 	/**
-	 * The keys with a prefix, as values of one type. There is no request.
+	 * The keys with a prefix, as values of one type. Sends no request.
 	 * @param <T> the type of the values
 	 * @param client the client
 	 * @param prefix the prefix, such as {@code orders/}; empty for all keys
@@ -439,7 +439,7 @@ public final class KvValues<T> {
 	}
 
 	private KvWatch watch(KvWatchRequest request, Consumer<KvTypedEntry<T>> listener) {
-		KvWatchListener changes = new Changes<>(this, listener, request.withInitialValues());
+		KvWatchListener changes = new Changes<>(this, listener, request.includesInitialValues());
 		KvWatch watch = this.watcher.watch(request, this.encrypted ? this.encryption.decrypting(changes) : changes);
 		try {
 			Futures.await(new RequestTimeout(this.scheduler.requestTimeout(), false).withTimeout(watch.started()));
@@ -475,7 +475,10 @@ public final class KvValues<T> {
 		return this.encrypted ? this.encryption.awaitGate().encrypt(name, encoded) : encoded;
 	}
 
-	/** Decrypts an entry. What cannot be read is not absent, or it would be replaced. */
+	/**
+	 * Decrypts an entry. An unreadable value causes an exception, since callers would
+	 * overwrite it if it counted as absent.
+	 */
 	KvEntry decrypt(KvEntry stored) {
 		KvEntry entry = this.encrypted ? this.encryption.awaitGate().decrypt(stored) : stored;
 		if (entry == null) {

@@ -17,21 +17,22 @@ public final class KvWatchRequest {
 	private final Values values;
 
 	private KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevision, @Nullable List<KvEntry> knownValues,
-			boolean withInitialValues, boolean withPrevious, Set<KvEvent.Type> types) {
+			boolean includesInitialValues, boolean includesPreviousValues, Set<KvEvent.Type> types) {
 		Checks.notNegative(startRevision, "startRevision");
 		if (knownValues != null && startRevision == 0) {
 			throw new IllegalArgumentException("Known values need a start revision");
 		}
-		if (withInitialValues && startRevision > 0) {
+		if (includesInitialValues && startRevision > 0) {
 			throw new IllegalArgumentException("Initial values cannot be combined with a start revision");
 		}
 		if (types.isEmpty()) {
 			throw new IllegalArgumentException("Neither puts nor deletions are watched");
 		}
-		if ((withInitialValues || knownValues != null) && !types.contains(KvEvent.Type.PUT)) {
+		if ((includesInitialValues || knownValues != null) && !types.contains(KvEvent.Type.PUT)) {
 			throw new IllegalArgumentException("Current values are puts, which are not watched");
 		}
-		this.values = new Values(key, rangeEnd, startRevision, knownValues, withInitialValues, withPrevious, types);
+		this.values = new Values(key, rangeEnd, startRevision, knownValues, includesInitialValues,
+				includesPreviousValues, types);
 	}
 
 	/**
@@ -60,9 +61,9 @@ public final class KvWatchRequest {
 	 * @return the request
 	 */
 	public static KvWatchRequest range(ByteString key, ByteString rangeEnd) {
-		boolean withInitialValues = false;
-		boolean withPrevious = false;
-		return new KvWatchRequest(key, rangeEnd, 0, null, withInitialValues, withPrevious,
+		boolean includesInitialValues = false;
+		boolean includesPreviousValues = false;
+		return new KvWatchRequest(key, rangeEnd, 0, null, includesInitialValues, includesPreviousValues,
 				Set.of(KvEvent.Type.PUT, KvEvent.Type.DELETE));
 	}
 
@@ -90,13 +91,13 @@ public final class KvWatchRequest {
 	}
 
 	/** Whether to deliver the current values first, as puts. */
-	public boolean withInitialValues() {
-		return this.values.withInitialValues();
+	public boolean includesInitialValues() {
+		return this.values.includesInitialValues();
 	}
 
 	/** Whether events have the previous value. */
-	public boolean withPrevious() {
-		return this.values.withPrevious();
+	public boolean includesPreviousValues() {
+		return this.values.includesPreviousValues();
 	}
 
 	/** The types of events to deliver, at least one. */
@@ -110,7 +111,8 @@ public final class KvWatchRequest {
 	 * @return the changed request
 	 */
 	public KvWatchRequest fromRevision(long revision) {
-		return new KvWatchRequest(key(), rangeEnd(), revision, null, withInitialValues(), withPrevious(), types());
+		return new KvWatchRequest(key(), rangeEnd(), revision, null, includesInitialValues(), includesPreviousValues(),
+				types());
 	}
 
 	/**
@@ -128,8 +130,8 @@ public final class KvWatchRequest {
 	 * @return the changed request
 	 */
 	public KvWatchRequest afterRead(List<KvEntry> values, long revision) {
-		return new KvWatchRequest(key(), rangeEnd(), revision + 1, List.copyOf(values), withInitialValues(),
-				withPrevious(), types());
+		return new KvWatchRequest(key(), rangeEnd(), revision + 1, List.copyOf(values), includesInitialValues(),
+				includesPreviousValues(), types());
 	}
 
 	/**
@@ -143,7 +145,8 @@ public final class KvWatchRequest {
 	 * @return the changed request
 	 */
 	public KvWatchRequest initialValues() {
-		return new KvWatchRequest(key(), rangeEnd(), startRevision(), knownValues(), true, withPrevious(), types());
+		return new KvWatchRequest(key(), rangeEnd(), startRevision(), knownValues(), true, includesPreviousValues(),
+				types());
 	}
 
 	/**
@@ -151,7 +154,7 @@ public final class KvWatchRequest {
 	 * @return the changed request
 	 */
 	public KvWatchRequest previousValues() {
-		return new KvWatchRequest(key(), rangeEnd(), startRevision(), knownValues(), withInitialValues(), true,
+		return new KvWatchRequest(key(), rangeEnd(), startRevision(), knownValues(), includesInitialValues(), true,
 				types());
 	}
 
@@ -177,15 +180,15 @@ public final class KvWatchRequest {
 	 * @return the changed request
 	 */
 	public KvWatchRequest only(Set<KvEvent.Type> types) {
-		return new KvWatchRequest(key(), rangeEnd(), startRevision(), knownValues(), withInitialValues(),
-				withPrevious(), Set.copyOf(types));
+		return new KvWatchRequest(key(), rangeEnd(), startRevision(), knownValues(), includesInitialValues(),
+				includesPreviousValues(), Set.copyOf(types));
 	}
 
 	/**
 	 * Whether deletions are delivered.
 	 * @return {@code true} if they are one of the {@link #types()}
 	 */
-	public boolean withDeletes() {
+	public boolean includesDeletes() {
 		return types().contains(KvEvent.Type.DELETE);
 	}
 
@@ -206,7 +209,7 @@ public final class KvWatchRequest {
 
 	/** The settings, by which instances are compared. */
 	private record Values(ByteString key, ByteString rangeEnd, long startRevision, @Nullable List<KvEntry> knownValues,
-			boolean withInitialValues, boolean withPrevious, Set<KvEvent.Type> types) {
+			boolean includesInitialValues, boolean includesPreviousValues, Set<KvEvent.Type> types) {
 	}
 
 }

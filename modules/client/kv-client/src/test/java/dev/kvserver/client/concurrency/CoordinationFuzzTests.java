@@ -20,7 +20,7 @@ class CoordinationFuzzTests extends DecoderFuzzing {
 	@Override
 	protected void decode(ByteString value) {
 		assertThat(LockSpec.permitsOf(value).length()).isLessThan(100);
-		if (Cells.isAmongCells(value.toStringUtf8())) {
+		if (Cells.collidesWithCells(value.toStringUtf8())) {
 			assertThat(value.toStringUtf8()).contains("/cell-");
 		}
 		try {

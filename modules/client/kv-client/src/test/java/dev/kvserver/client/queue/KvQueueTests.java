@@ -156,7 +156,7 @@ class KvQueueTests {
 	}
 
 	@Test
-	void foreignValueIsNoFormat() throws Exception {
+	void foreignValueIsNotMistakenForAFormatMarker() throws Exception {
 		for (String value : List.of("", "2", "format-level=99999999999", "format-level=1")) {
 			this.client.put("a/format", value);
 			this.far.add(1);

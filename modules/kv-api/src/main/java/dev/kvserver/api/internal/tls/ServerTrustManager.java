@@ -86,7 +86,7 @@ public final class ServerTrustManager extends X509ExtendedTrustManager {
 
 	@Override
 	public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-		if (socket instanceof SSLSocket secure && isForUnusualHost(chain[0], secure.getHandshakeSession())) {
+		if (socket instanceof SSLSocket secure && matchesNonSniHost(chain[0], secure.getHandshakeSession())) {
 			this.delegate.checkServerTrusted(SigningCertificate.inChain(chain), type);
 		}
 		else {
@@ -96,7 +96,7 @@ public final class ServerTrustManager extends X509ExtendedTrustManager {
 
 	@Override
 	public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-		if (isForUnusualHost(chain[0], engine.getHandshakeSession())) {
+		if (matchesNonSniHost(chain[0], engine.getHandshakeSession())) {
 			this.delegate.checkServerTrusted(SigningCertificate.inChain(chain), type);
 		}
 		else {
@@ -104,10 +104,10 @@ public final class ServerTrustManager extends X509ExtendedTrustManager {
 		}
 	}
 
-	private static boolean isForUnusualHost(X509Certificate certificate, @Nullable SSLSession session)
+	private static boolean matchesNonSniHost(X509Certificate certificate, @Nullable SSLSession session)
 			throws CertificateException {
 		String peer = (session != null) ? session.getPeerHost() : null;
-		if (peer == null || isUsual(peer)) {
+		if (peer == null || isValidSniName(peer)) {
 			return false;
 		}
 		// gRPC leaves the port in a name that is not valid in a URI.
@@ -117,7 +117,7 @@ public final class ServerTrustManager extends X509ExtendedTrustManager {
 			.anyMatch((name) -> DNS_NAME.equals(name.get(0)) && matches(String.valueOf(name.get(1)), host));
 	}
 
-	private static boolean isUsual(String host) {
+	private static boolean isValidSniName(String host) {
 		try {
 			return !new SNIHostName(host).getAsciiName().isEmpty();
 		}

@@ -57,7 +57,7 @@ class S3LocationTests {
 	}
 
 	@Test
-	void anInvalidLocationIsNotRepeated() {
+	void errorMessageDoesNotQuoteAnInvalidLocation() {
 		for (String text : List.of("s3:bucket", "s3://", "s3://id:hunter2@bucket", "s3://host:9000/bucket",
 				"s3://bucket/a//b", "s3://bucket/..", "s3://bucket?secret=hunter2", "s3://bucket?endpoint=host",
 				"s3://bucket?region=", "s3://bucket?endpoint=http://id:hunter2@host")) {

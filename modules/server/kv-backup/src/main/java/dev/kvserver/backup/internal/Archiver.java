@@ -158,7 +158,7 @@ final class Archiver {
 	}
 
 	/**
-	 * Archives the changes of a member that stops, also if it does not lead: it cannot
+	 * Archives the changes of a member that stops, even if it does not lead: it cannot
 	 * know whether the leader will outlive it.
 	 * @return a manifest that covers all its changes, {@code null} if there is none
 	 */

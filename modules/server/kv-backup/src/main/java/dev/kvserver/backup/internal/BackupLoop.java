@@ -129,15 +129,15 @@ final class BackupLoop {
 	}
 
 	private static String describe(Throwable failure) {
-		return String.valueOf(isForUsers(failure) ? failure.getMessage() : failure);
+		return String.valueOf(hasUserMessage(failure) ? failure.getMessage() : failure);
 	}
 
-	private static boolean isForUsers(Throwable failure) {
+	private static boolean hasUserMessage(Throwable failure) {
 		return failure instanceof BackupException || failure instanceof UnsupportedFormatException;
 	}
 
 	private void report(Throwable failure) {
-		boolean expected = isForUsers(failure) || failure instanceof IOException;
+		boolean expected = hasUserMessage(failure) || failure instanceof IOException;
 		String text = this.failurePrefix + describe(failure);
 		if (this.problem.isEmpty() || System.nanoTime() - this.loggedNanos > LOG_NANOS) {
 			this.loggedNanos = System.nanoTime();

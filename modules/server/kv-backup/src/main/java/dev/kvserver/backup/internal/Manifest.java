@@ -246,7 +246,7 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 	}
 
 	/**
-	 * Who has written a manifest.
+	 * The server that has written a manifest.
 	 *
 	 * @param clusterId see {@link BackupOwner#clusterId()}
 	 * @param tokenHash stands for the token of the cluster

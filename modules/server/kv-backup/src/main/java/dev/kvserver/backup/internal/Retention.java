@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes what a {@link RetentionPlan} gives up. Of other timelines, it only considers
- * those whose data the own one continues.
+ * those whose data this server's timeline continues.
  */
 final class Retention {
 

@@ -28,7 +28,7 @@ import com.google.common.collect.Comparators;
  *
  * @param timelines the ancestors to delete, oldest first, so that an interruption leaves
  * no orphan
- * @param snapshots the snapshots to delete from the own timeline
+ * @param snapshots the snapshots to delete from this server's timeline
  */
 record RetentionPlan(List<Manifest> timelines, List<BackupObject> snapshots) {
 

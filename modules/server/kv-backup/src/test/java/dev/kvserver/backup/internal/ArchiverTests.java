@@ -38,8 +38,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Who writes which timeline, in orders of events that real servers rarely have. The index
- * of a change is its revision.
+ * Tests which server writes which timeline, in orders of events that real servers rarely
+ * have. The index of a change is its revision.
  */
 class ArchiverTests {
 

@@ -108,7 +108,7 @@ class BackupFormatTests extends BackupFixture {
 
 	/** Its writer has ended before it could write the manifest. */
 	@Test
-	void laterSegmentIsNoDamage() throws IOException {
+	void segmentOfALaterFormatIsNotReportedAsDamaged() throws IOException {
 		try (KvServer server = startVerified(null)) {
 			archive(server, "a", "1");
 		}
@@ -136,7 +136,7 @@ class BackupFormatTests extends BackupFixture {
 	}
 
 	@Test
-	void manifestWithoutALevelIsNoDamage() throws IOException {
+	void manifestWithoutALevelIsNotReportedAsDamaged() throws IOException {
 		writeManifest(Manifest.newName(Instant.now()), "format=2\n");
 		assertThatThrownBy(() -> backups().list()).hasMessageContaining("before the first release");
 	}

@@ -12,7 +12,7 @@ class BackupLoopTests {
 
 	/** A member that has nothing to upload does not try the location when it stops. */
 	@Test
-	void aShutdownDoesNotEndAProblem() {
+	void shutdownDoesNotReportAProblemAsResolved() {
 		Duration minute = Duration.ofMinutes(1);
 		BackupLoop loop = new BackupLoop("loop", "", minute, minute, (last, retry) -> {
 			if (!last) {

@@ -40,7 +40,7 @@ class BackupsTests extends BackupFixture {
 
 	@Test
 	@Tag("integration")
-	void aTimeGivesTheLastStateBeforeIt() {
+	void restoreToAPointInTimeReturnsTheLastStateBeforeIt() {
 		this.offset = Duration.ofMinutes(-30);
 		this.options = this.options.toBuilder().interval(Duration.ofHours(1)).build();
 		KvServer server = startVerified("data");

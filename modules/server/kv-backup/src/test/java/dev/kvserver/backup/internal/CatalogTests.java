@@ -125,7 +125,7 @@ class CatalogTests {
 	}
 
 	@Test
-	void aTimelineWithoutASnapshotOrWritesHasNoPoint() {
+	void aTimelineWithoutASnapshotOrWritesHasNoRestorePoint() {
 		Timeline first = timeline(manifest(1, OLD, 0), 5);
 		assertThat(catalog(first, timeline(manifest(2, LATER, 1))).find(RestorePoint.LATEST)).isEqualTo(first);
 		assertThat(catalog(first, timeline(manifest(2, OLD, 1)), timeline(manifest(3, LATER, 2), 12))

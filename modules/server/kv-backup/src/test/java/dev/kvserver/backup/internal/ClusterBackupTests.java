@@ -140,7 +140,7 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	@Test
-	void membersThatStopInTurnArchiveTheirWritesAlsoIfAnOlderManifestArrivesLast() {
+	void membersThatStopInTurnArchiveTheirWritesEvenIfAnOlderManifestArrivesLast() {
 		int leader = startWithRareRounds();
 		KvServer first = member((leader + 1) % 3);
 		putAndApply(first, "a");

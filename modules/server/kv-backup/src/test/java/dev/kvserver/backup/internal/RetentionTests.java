@@ -81,7 +81,7 @@ class RetentionTests extends BackupFixture {
 	}
 
 	@Test
-	void aLocationThatForbidsDeletionIsNoFailure() {
+	void aLocationThatForbidsDeletionCausesNoFailure() {
 		this.options = this.options.toBuilder().retention(Duration.ofHours(1)).build();
 		this.location.fail("delete");
 		KvServer server = startVerified(null);

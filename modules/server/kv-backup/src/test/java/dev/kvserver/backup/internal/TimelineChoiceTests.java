@@ -207,7 +207,7 @@ class TimelineChoiceTests extends BackupFixture {
 	}
 
 	@Test
-	void ofTwoHistoriesTheFirstChoiceKeepsBoth() {
+	void firstAdvisedOptionKeepsBothDivergedHistories() {
 		write(startVerified("blue"), "old");
 		write(start(server("blue", null)), "blue");
 		write(restoring("green"), "green");
@@ -261,7 +261,7 @@ class TimelineChoiceTests extends BackupFixture {
 	}
 
 	@Test
-	void aServerWithAnotherNameIsNoSuccessor() {
+	void aServerWithADifferentNameIsNotTreatedAsASuccessor() {
 		write(startVerified(null), "production");
 		assertThatException()
 			.isThrownBy(
@@ -271,7 +271,7 @@ class TimelineChoiceTests extends BackupFixture {
 	}
 
 	@Test
-	void aTimeInAGapIsRefused() {
+	void restoreToATimeInAGapOfTheArchiveIsRefused() {
 		write(startVerified("data"), "old");
 		write(start(server("data", null)), "new");
 		Instant time = Instant.now();

@@ -50,7 +50,7 @@ class WrongClockTests extends BackupFixture {
 	/** Without snapshots in between, a restore passes the wrong times. */
 	@ParameterizedTest
 	@ValueSource(longs = { 30 * 24 * 60, -450, -535, -30 * 24 * 60 })
-	void aTimeGivesTheRightStateOrIsRefused(long wrongMinute) {
+	void restoreToAPointInTimeIsCorrectOrRefused(long wrongMinute) {
 		Duration year = Duration.ofDays(365);
 		this.options = this.options.toBuilder().snapshotInterval(year).verifyInterval(year).build();
 		KvServer server = startAt(null, -600);

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KvConsole {
 
-	/** The path of the console. */
 	public static final String PATH = "/console/";
 
 	private static final Set<String> METHODS = Set.of("etcdserverpb.KV/Range", "etcdserverpb.KV/Txn",
@@ -105,7 +104,10 @@ public final class KvConsole {
 	private static String location(KvServer server) {
 		PortOptions port = server.options().port();
 		List<PortAddress> addresses = port.httpAddresses();
-		PortAddress first = addresses.stream().filter(PortAddress::isInNetwork).findFirst().orElse(addresses.get(0));
+		PortAddress first = addresses.stream()
+			.filter(PortAddress::isNetworkAddress)
+			.findFirst()
+			.orElse(addresses.get(0));
 		if (!(first.address() instanceof InetSocketAddress network)) {
 			return PATH + " on the unix socket " + first.address();
 		}

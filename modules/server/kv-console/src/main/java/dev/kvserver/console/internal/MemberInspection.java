@@ -72,7 +72,7 @@ final class MemberInspection {
 
 	OverviewResponse.Builder overview(CallerRanges caller) {
 		KvServerStatus status = StatusReader.read(this.engine, this.options, this.clientUrls.get());
-		KvClusterStatus hasAutopilot = this.cluster.get();
+		KvClusterStatus autopilotStatus = this.cluster.get();
 		KvDatabase database = this.options.store().database();
 		OverviewResponse.Builder response = OverviewResponse.newBuilder()
 			.setViewer(viewer(caller))
@@ -81,11 +81,11 @@ final class MemberInspection {
 			.setRelease(status.version())
 			.setNowMillis(this.engine.clock().now().toEpochMilli())
 			.setDurable(database != null || this.engine.data() instanceof OpenedData.OnDisk)
-			.addAllWarnings(warnings(hasAutopilot))
+			.addAllWarnings(warnings(autopilotStatus))
 			.addAllAlarms(status.alarms())
 			.setMaxTxnOps(this.options.maxTxnOps())
 			.setMaxRequestBytes(this.options.port().maxRequestBytes());
-		MemberStates.describe(status, hasAutopilot, StatusReader.formats(this.engine), response);
+		MemberStates.describe(status, autopilotStatus, StatusReader.formats(this.engine), response);
 		if (database != null) {
 			// Instances do not vote, so any number of them can fail.
 			response.setDatabase(database.location()).clearFailuresTolerated();
@@ -117,12 +117,12 @@ final class MemberInspection {
 			.build();
 	}
 
-	private List<String> warnings(@Nullable KvClusterStatus hasAutopilot) {
+	private List<String> warnings(@Nullable KvClusterStatus autopilotStatus) {
 		boolean twoVoters = this.options.store().database() == null
 				&& StatusReader.hasTwoVoters(this.engine.membership().members());
-		List<String> ofMembers = twoVoters ? List.of(StatusReader.TWO_VOTERS) : List.of();
-		List<String> ofCluster = (hasAutopilot != null) ? hasAutopilot.warnings() : ofMembers;
-		return Stream.concat(Stream.of(healthReason()), ofCluster.stream())
+		List<String> memberWarnings = twoVoters ? List.of(StatusReader.TWO_VOTERS) : List.of();
+		List<String> clusterWarnings = (autopilotStatus != null) ? autopilotStatus.warnings() : memberWarnings;
+		return Stream.concat(Stream.of(healthReason()), clusterWarnings.stream())
 			.filter((warning) -> !warning.isEmpty())
 			.toList();
 	}

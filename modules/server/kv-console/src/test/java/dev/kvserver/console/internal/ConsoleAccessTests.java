@@ -130,7 +130,7 @@ class ConsoleAccessTests {
 
 	@Test
 	@Tag("integration")
-	void clientCertificateIsNoLogin() throws Exception {
+	void clientCertificateDoesNotCountAsALogin() throws Exception {
 		X509Bundle ca = new CertificateBuilder().subject("CN=ca").setIsCertificateAuthority(true).buildSelfSigned();
 		X509Bundle root = new CertificateBuilder().subject("CN=root").addSanIpAddress("127.0.0.1").buildIssuedBy(ca);
 		TlsMaterial material = TlsMaterial.of(root.toKeyManagerFactory(), ca.toTrustManagerFactory());

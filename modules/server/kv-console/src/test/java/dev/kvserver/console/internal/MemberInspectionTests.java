@@ -247,7 +247,7 @@ class MemberInspectionTests {
 	}
 
 	@Test
-	void requestsAreOnlySampledForTenSecondsAfterALook() {
+	void requestsAreOnlySampledForTenSecondsAfterAQuery() {
 		open();
 		put("before", "");
 		assertThat(overview("root").getActivity().hasWrites()).isFalse();

@@ -113,7 +113,7 @@ final class AutopilotFlags {
 			}
 			ClusterFlags.check(values);
 		}
-		else if (directories.data().isOfCluster() || directories.data().isOfSingleServer()) {
+		else if (directories.data().belongsToCluster() || directories.data().belongsToSingleServer()) {
 			throw new FlagException("--initial-cluster does not contain --name " + GoText.quote(name)
 					+ ", which has data in " + directories.directory() + "; to remove a member, list it after the "
 					+ "first --cluster-size members; to let it forward its calls instead, remove its data");

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The arguments after {@code etcd backup}. A flag that would have no effect is refused,
- * and so is an empty value: a restore must not do something else than was meant.
+ * and so is an empty value: a restore must not do anything unintended.
  */
 final class BackupArguments extends SubcommandArguments {
 
@@ -56,25 +56,25 @@ final class BackupArguments extends SubcommandArguments {
 			    --key FILE            Its private key. Default: $ETCDCTL_KEY
 			""";
 
-	private static final Set<String> OF_ALL = Set.of("backup-location", "backup-key-file", "config-file");
+	private static final Set<String> COMMON_FLAGS = Set.of("backup-location", "backup-key-file", "config-file");
 
-	private static final Map<String, Set<String>> OF_COMMAND = Map.of("list", Set.of(), "verify", Set.of("timeline"),
-			"restore", Set.of("timeline", "revision", "time", "output", "data-dir", "prefix"));
+	private static final Map<String, Set<String>> FLAGS_BY_COMMAND = Map.of("list", Set.of(), "verify",
+			Set.of("timeline"), "restore", Set.of("timeline", "revision", "time", "output", "data-dir", "prefix"));
 
-	private static final Map<String, Set<String>> OF_TARGET = Map.of("output", Set.of("keep-revision"), "data-dir",
-			Set.of(), "prefix", Set.of("dry-run", "only-missing", "counters-and-queues", "endpoints", "user",
-					"password", "cacert", "cert", "key"));
+	private static final Map<String, Set<String>> FLAGS_BY_TARGET = Map.of("output", Set.of("keep-revision"),
+			"data-dir", Set.of(), "prefix", Set.of("dry-run", "only-missing", "counters-and-queues", "endpoints",
+					"user", "password", "cacert", "cert", "key"));
 
 	private static final Set<String> WITHOUT_VALUE = Set.of("keep-revision", "dry-run", "only-missing",
 			"counters-and-queues");
 
 	BackupArguments(List<String> arguments, Map<String, String> environment) throws UsageException {
 		super("backup", arguments, environment);
-		Set<String> allowed = OF_COMMAND.get(command());
+		Set<String> allowed = FLAGS_BY_COMMAND.get(command());
 		if (allowed == null) {
 			throw new UsageException("expected list, verify or restore after 'etcd backup'");
 		}
-		read((name) -> OF_ALL.contains(name) || allowed.contains(name) || allowed.contains(targetOf(name)),
+		read((name) -> COMMON_FLAGS.contains(name) || allowed.contains(name) || allowed.contains(targetOf(name)),
 				WITHOUT_VALUE);
 		if (command().equals("restore")) {
 			checkTarget();
@@ -83,7 +83,7 @@ final class BackupArguments extends SubcommandArguments {
 
 	/** Returns the target to which a flag belongs, empty for none. */
 	private static String targetOf(String name) {
-		return OF_TARGET.entrySet()
+		return FLAGS_BY_TARGET.entrySet()
 			.stream()
 			.filter((target) -> target.getValue().contains(name))
 			.map(Map.Entry::getKey)
@@ -92,7 +92,7 @@ final class BackupArguments extends SubcommandArguments {
 	}
 
 	private void checkTarget() throws UsageException {
-		if (OF_TARGET.keySet().stream().filter(this::has).count() != 1) {
+		if (FLAGS_BY_TARGET.keySet().stream().filter(this::has).count() != 1) {
 			throw new UsageException("expected exactly one of --output, --data-dir and --prefix");
 		}
 		for (String name : given()) {

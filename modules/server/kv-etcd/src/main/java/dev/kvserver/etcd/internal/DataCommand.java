@@ -43,9 +43,9 @@ final class DataCommand {
 			Without --data-dir and such a file, the defaults are $ETCD_DATA_DIR and $ETCD_WAL_DIR.
 			""";
 
-	private static final Set<String> OF_ALL = Set.of("data-dir", "wal-dir", "config-file");
+	private static final Set<String> COMMON_FLAGS = Set.of("data-dir", "wal-dir", "config-file");
 
-	private static final Map<String, Set<String>> OF_COMMAND = Map.of("list", Set.of(), "snapshot",
+	private static final Map<String, Set<String>> FLAGS_BY_COMMAND = Map.of("list", Set.of(), "snapshot",
 			Set.of("set-aside", "output"));
 
 	private final SubcommandArguments arguments;
@@ -61,11 +61,11 @@ final class DataCommand {
 	}
 
 	private String result(CommandProgress progress) throws UsageException, FlagException {
-		Set<String> allowed = OF_COMMAND.get(this.arguments.command());
+		Set<String> allowed = FLAGS_BY_COMMAND.get(this.arguments.command());
 		if (allowed == null) {
 			throw new UsageException("expected list or snapshot after 'etcd data'");
 		}
-		this.arguments.read((name) -> OF_ALL.contains(name) || allowed.contains(name), Set.of());
+		this.arguments.read((name) -> COMMON_FLAGS.contains(name) || allowed.contains(name), Set.of());
 		return this.arguments.command().equals("list") ? list(directory()) : snapshot(directory(), progress);
 	}
 

@@ -97,7 +97,7 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 		Path replaced = replaced();
 		Path database = replaced.resolve(DATABASE);
 		try {
-			if (isOfEtcd()) {
+			if (hasEtcdData()) {
 				requireStopped();
 				// Remove a stale marker: etcd may have run again since an import.
 				Files.deleteIfExists(member().resolve(IMPORTED));
@@ -166,11 +166,11 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 
 	/** Whether there is data of an etcd that was not imported completely. */
 	boolean needsImport() {
-		return isOfEtcd() || (Files.exists(replaced().resolve(DATABASE)) && !isImported());
+		return hasEtcdData() || (Files.exists(replaced().resolve(DATABASE)) && !isImported());
 	}
 
 	/** Whether the directory has the data of an etcd. */
-	boolean isOfEtcd() {
+	boolean hasEtcdData() {
 		return Files.exists(member().resolve(DATABASE));
 	}
 
@@ -186,7 +186,7 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 			throw new FatalException("the directory has data of this server and of an etcd", "error",
 					"move either 'snap' and 'wal', or all other files of " + member() + " to another directory");
 		}
-		int voters = KvDataDirectory.votersOfEtcd(database);
+		int voters = KvDataDirectory.countEtcdVoters(database);
 		if (voters > 1 && !forced) {
 			throw new FatalException("the data belongs to a member of an etcd cluster", "error",
 					"it lists " + voters + " members, and the others would continue without this one. Stop them, start "
@@ -198,8 +198,8 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 	 * Whether {@code etcdutl snapshot restore} has prepared it for one of several
 	 * members.
 	 */
-	boolean isOfRestoredCluster() {
-		return KvDataDirectory.isOfRestoredCluster(member().resolve(DATABASE))
+	boolean belongsToRestoredCluster() {
+		return KvDataDirectory.belongsToRestoredCluster(member().resolve(DATABASE))
 				&& !Files.exists(member().resolve(COMPLETE));
 	}
 

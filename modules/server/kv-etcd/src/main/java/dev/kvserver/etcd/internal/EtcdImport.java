@@ -84,7 +84,7 @@ final class EtcdImport {
 	void giveBack() {
 		Path member = this.directories.member();
 		try {
-			if (this.directories.log() != null || this.directories.isOfEtcd()) {
+			if (this.directories.log() != null || this.directories.hasEtcdData()) {
 				throw new IOException("the files are in several directories");
 			}
 			if (Files.exists(member)) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class SecretFlags {
 
 	/** The certificate flags, which would have no effect with a shared secret. */
-	private static final List<EtcdFlag> OF_CERTIFICATES = List.of(EtcdFlag.PEER_CERT_FILE, EtcdFlag.PEER_KEY_FILE,
+	private static final List<EtcdFlag> CERTIFICATE_FLAGS = List.of(EtcdFlag.PEER_CERT_FILE, EtcdFlag.PEER_KEY_FILE,
 			EtcdFlag.PEER_CLIENT_CERT_FILE, EtcdFlag.PEER_CLIENT_KEY_FILE, EtcdFlag.PEER_TRUSTED_CA_FILE,
 			EtcdFlag.PEER_CERT_ALLOWED_CN, EtcdFlag.PEER_CERT_ALLOWED_HOSTNAME, EtcdFlag.PEER_CRL_FILE,
 			EtcdFlag.PEER_AUTO_TLS);
@@ -42,7 +42,7 @@ final class SecretFlags {
 			}
 			return null;
 		}
-		for (EtcdFlag flag : OF_CERTIFICATES) {
+		for (EtcdFlag flag : CERTIFICATE_FLAGS) {
 			if (!values.isDefault(flag)) {
 				throw new FlagException("--peer-secret-file cannot be combined with --" + flag.flagName()
 						+ "; members use either the secret or certificates");

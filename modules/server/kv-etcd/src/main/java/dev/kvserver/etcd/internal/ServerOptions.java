@@ -190,10 +190,11 @@ final class ServerOptions {
 			return AutopilotFlags.peers(this.values);
 		}
 		if (restore == null) {
-			return ClusterFlags.peers(this.values, directories.data().isOfCluster());
+			return ClusterFlags.peers(this.values, directories.data().belongsToCluster());
 		}
-		return (!this.values.bool(EtcdFlag.FORCE_NEW_CLUSTER) && KvDataDirectory.isOfRestoredCluster(restore.from()))
-				? ClusterFlags.peers(this.values, true) : null;
+		return (!this.values.bool(EtcdFlag.FORCE_NEW_CLUSTER)
+				&& KvDataDirectory.belongsToRestoredCluster(restore.from())) ? ClusterFlags.peers(this.values, true)
+						: null;
 	}
 
 	private HttpEndpoints endpoints() {

@@ -199,7 +199,7 @@ final class ServerProcess {
 			ClusterFlags.discover(this.values);
 			ClusterFlags.check(this.values);
 		}
-		else if (directories.isOfEtcd() && (forced || !directories.isOfRestoredCluster())) {
+		else if (directories.hasEtcdData() && (forced || !directories.belongsToRestoredCluster())) {
 			ClusterFlags.requireStandalone(this.values);
 			directories.requireStandalone(forced);
 		}
@@ -221,10 +221,10 @@ final class ServerProcess {
 				return new FatalException(withoutFile, "error", GoFiles.cannotOpen(ex.getFile(), ex));
 			}
 		}
-		boolean ofTokens = reason instanceof InvalidOptionException invalid
+		boolean invalidTokenOption = reason instanceof InvalidOptionException invalid
 				&& Set.of("auth.token", "auth.tokenTimeToLive").contains(invalid.option());
 		return new FatalException(otherwise, "error",
-				ofTokens ? "auth: invalid auth options" : String.valueOf(reason.getMessage()));
+				invalidTokenOption ? "auth: invalid auth options" : String.valueOf(reason.getMessage()));
 	}
 
 	private void listen(KvServer server) throws FatalException {

@@ -207,7 +207,7 @@ final class TlsFlags {
 			tls.allowedCommonNames(names)
 				.allowedHostnames(hosts)
 				.revocationList(revoked.isEmpty() ? null : Path.of(revoked))
-				.clientAddress(
+				.verifyClientAddress(
 						this.side.equals(Side.PEER) && !this.values.bool(EtcdFlag.PEER_SKIP_CLIENT_SAN_VERIFICATION));
 		}
 		return tls.build();

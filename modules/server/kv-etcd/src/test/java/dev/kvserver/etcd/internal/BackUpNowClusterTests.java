@@ -67,7 +67,7 @@ class BackUpNowClusterTests {
 	}
 
 	@Test
-	void withoutItAFollowerNamesTheLeader() throws Exception {
+	void withoutTheAutopilotAFollowerNamesTheLeader() throws Exception {
 		start(false, "a", "b", "c");
 		await().untilAsserted(() -> {
 			List<String> replies = new ArrayList<>();

@@ -150,7 +150,7 @@ class DataCommandTests {
 		try (KvServer server = start("a", wal)) {
 			revision = put(server, "second");
 		}
-		assertThat(new KvDataDirectory(path("a/member"), null).isOfCluster()).isEqualTo(member);
+		assertThat(new KvDataDirectory(path("a/member"), null).belongsToCluster()).isEqualTo(member);
 		for (String name : reverted) {
 			for (Path file : files(path(name))) {
 				Files.delete(file);

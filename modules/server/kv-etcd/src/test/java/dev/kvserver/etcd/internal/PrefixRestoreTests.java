@@ -342,7 +342,7 @@ class PrefixRestoreTests {
 	}
 
 	@Test
-	void onlyMissingKeysIsAChoice() throws Exception {
+	void restoreCanBeLimitedToMissingKeys() throws Exception {
 		List.of("/a", "/b").forEach((key) -> this.client.put(key, "old"));
 		long revision = archive();
 		this.client.delete("/a");

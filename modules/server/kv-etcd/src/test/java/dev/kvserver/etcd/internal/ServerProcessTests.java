@@ -135,7 +135,7 @@ class ServerProcessTests {
 	}
 
 	@Test
-	void failedRestoreIsCalledSo() throws FlagException, IOException {
+	void failedRestoreIsReportedAsARestoreFailure() throws FlagException, IOException {
 		FlagValues flags = flags();
 		Path database = Files.createDirectories(this.directory.resolve("data/member/snap")).resolve("db");
 		Files.writeString(database, "no database");

@@ -147,7 +147,7 @@ final class FirstStart implements Agent {
 		List<PeerRefusal.Kind> foreign = this.others.stream()
 			.filter((id) -> !this.withoutLog.contains(id))
 			.flatMap((id) -> this.refusals.apply(id).stream())
-			.filter(PeerRefusal.Kind::isOfOtherCluster)
+			.filter(PeerRefusal.Kind::isClusterMismatch)
 			.toList();
 		return 1 + found > missing && this.withLog.isEmpty() && !foreign.contains(PeerRefusal.Kind.OTHER_CLUSTER)
 				&& (missing == foreign.size() || (this.options.startWithMajority() && waited));
@@ -171,8 +171,8 @@ final class FirstStart implements Agent {
 
 		@Override
 		public void done(Message response) {
-			boolean ofLeader = !((BoolValue) response).getValue();
-			if (ofLeader || isClusterNew(this.memberId)) {
+			boolean fromLeader = !((BoolValue) response).getValue();
+			if (fromLeader || isClusterNew(this.memberId)) {
 				decide(true);
 			}
 		}

@@ -73,7 +73,7 @@ final class IdentityCheck implements Agent {
 		String reason = refusal.reason();
 		// Start scripts look for etcd's field.
 		logger.atWarn()
-			.addKeyValue("error", refusal.kind().isOfOtherCluster() ? PeerService.OTHER_CLUSTER : reason)
+			.addKeyValue("error", refusal.kind().isClusterMismatch() ? PeerService.OTHER_CLUSTER : reason)
 			.log("Member {} rejects this one: {}", Long.toHexString(id), reason);
 		if (refusal.kind() == PeerRefusal.Kind.REMOVED) {
 			this.removed = true;

@@ -230,7 +230,7 @@ final class JRaftNode {
 			return;
 		}
 		Closure done = (status) -> {
-			if (isNotTaken(status)) {
+			if (wasNotAppended(status)) {
 				notTaken.run();
 			}
 		};
@@ -256,7 +256,7 @@ final class JRaftNode {
 	 * A leader that steps down reports the same error for entries that it has appended,
 	 * with another text. The next leader may commit those.
 	 */
-	static boolean isNotTaken(Status status) {
+	static boolean wasNotAppended(Status status) {
 		RaftError error = status.getRaftError();
 		String text = String.valueOf(status.getErrorMsg());
 		return error == RaftError.EBUSY || error == RaftError.ENODESHUTDOWN
@@ -278,9 +278,9 @@ final class JRaftNode {
 		return index(this.node::getLastAppliedLogIndex);
 	}
 
-	private long index(LongSupplier ofNode) {
+	private long index(LongSupplier nodeIndex) {
 		try {
-			return this.running ? ofNode.getAsLong() : 0;
+			return this.running ? nodeIndex.getAsLong() : 0;
 		}
 		catch (IllegalStateException ex) {
 			return 0;

@@ -242,8 +242,8 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 
 	@Override
 	public void onError(RaftException failure) {
-		boolean ofDisk = failure.getStatus().getRaftError() == RaftError.EIO;
-		fail(ofDisk ? new StorageException("the log has failed: " + failure.getStatus().getErrorMsg(), failure)
+		boolean diskFailure = failure.getStatus().getRaftError() == RaftError.EIO;
+		fail(diskFailure ? new StorageException("the log has failed: " + failure.getStatus().getErrorMsg(), failure)
 				: failure);
 	}
 

@@ -77,8 +77,8 @@ final class ProgressRecorder implements LogListener, AutoCloseable {
 	 * block.
 	 * @return whether it was taken
 	 */
-	boolean adopt(LogIdentity ofLeader) {
-		LogIdentity next = new LogIdentity(ofLeader.origin(), ofLeader.id(), false);
+	boolean adopt(LogIdentity leaderLog) {
+		LogIdentity next = new LogIdentity(leaderLog.origin(), leaderLog.id(), false);
 		return !this.history.updateAndGet((own) -> own.confirmed() ? own : next).confirmed();
 	}
 

@@ -349,7 +349,7 @@ final class RaftMember implements RaftConsensus {
 			notTaken(id);
 		}
 		else {
-			this.peers.link(leaderId).propose(id, entry, current, this.proposals.isSingle());
+			this.peers.link(leaderId).propose(id, entry, current, this.proposals.hasSingleProposal());
 		}
 	}
 
@@ -376,7 +376,7 @@ final class RaftMember implements RaftConsensus {
 	}
 
 	@Override
-	public Proposer proposerOfLeader(long term) {
+	public Proposer leaderProposer(long term) {
 		return this.proposals.ofLeader(term);
 	}
 

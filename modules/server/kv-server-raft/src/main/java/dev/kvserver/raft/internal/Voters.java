@@ -113,11 +113,11 @@ final class Voters implements Agent {
 	 * @param request the request in the entry
 	 */
 	void log(InternalRaftRequest request, ByteBuffer entry, long term, Runnable notTaken) {
-		boolean ofVoters = request.hasMemberAdd() || request.hasMemberPromote() || request.hasMemberRemove();
-		if (!ofVoters && !this.node.isFull()) {
+		boolean changesVoters = request.hasMemberAdd() || request.hasMemberPromote() || request.hasMemberRemove();
+		if (!changesVoters && !this.node.isFull()) {
 			this.node.log(entry, term, notTaken);
 		}
-		else if (ofVoters && this.leadership.isLeading()) {
+		else if (changesVoters && this.leadership.isLeading()) {
 			this.changes.add(new Change(request, entry, term, notTaken, System.nanoTime()));
 			this.wakeUp.run();
 		}
@@ -301,7 +301,7 @@ final class Voters implements Agent {
 			@Override
 			public void run(Status status) {
 				Voters.this.busy = false;
-				if (JRaftNode.isNotTaken(status)) {
+				if (JRaftNode.wasNotAppended(status)) {
 					change.notTaken.run();
 				}
 			}

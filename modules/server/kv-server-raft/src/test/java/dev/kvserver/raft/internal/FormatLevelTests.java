@@ -61,7 +61,7 @@ class FormatLevelTests {
 	}
 
 	@Test
-	void singleServerThatSkipsAReleaseKeepsTheWayBack(@TempDir Path directory) {
+	void singleServerThatSkipsAReleaseCanBeRolledBack(@TempDir Path directory) {
 		KvServerOptions.Builder builder = KvServerOptions.builder().dataDirectory(directory);
 		KvServerOptions options = builder.build();
 		try (LogMessages log = new LogMessages("dev.kvserver")) {
@@ -74,7 +74,7 @@ class FormatLevelTests {
 	}
 
 	@Test
-	void clusterThatSkipsAReleaseKeepsTheWayBack(@TempDir Path directory) {
+	void clusterThatSkipsAReleaseCanBeRolledBack(@TempDir Path directory) {
 		try (ServerCluster cluster = new ServerCluster(directory, 2).customize(new ReplicaTemplate().voters(2))) {
 			start(cluster, Release.FIRST, 0, 1);
 			cluster.put(0, "key");

@@ -169,7 +169,7 @@ class ForwardingTests {
 				this.ca.toTrustManagerFactory());
 		TlsOptions tls = TlsOptions.builder(() -> material)
 			.clientAuth(ClientAuthentication.REQUIRE)
-			.plaintextToo(true)
+			.allowPlaintext(true)
 			.build();
 		this.cluster = new ServerCluster(directory, 5).customize(this.template.voters(3));
 		this.template.clientPort = (port) -> port.tls(tls).maxBufferedBytes(4 << 20);

@@ -50,14 +50,14 @@ class JRaftNodeTests {
 		ToyMember follower = this.cluster.follower();
 		// Alone, it cannot become the leader.
 		follower.isolate(true);
-		assertThat(JRaftNode.isNotTaken(refusal(follower, ANY_TERM))).isTrue();
+		assertThat(JRaftNode.wasNotAppended(refusal(follower, ANY_TERM))).isTrue();
 	}
 
 	@Test
 	void entryForAnotherTermIsNotTaken() {
 		try (ToyCluster single = new ToyCluster(this.directory.resolve("single"), 1)) {
 			ToyMember leader = single.leader();
-			assertThat(JRaftNode.isNotTaken(refusal(leader, leader.consensus().leadership().term() + 1))).isTrue();
+			assertThat(JRaftNode.wasNotAppended(refusal(leader, leader.consensus().leadership().term() + 1))).isTrue();
 		}
 	}
 
@@ -76,7 +76,7 @@ class JRaftNodeTests {
 		await("the entry").until(() -> node.getLastLogIndex() > last);
 		leader.node().close();
 		assertThat(status.join().getRaftError()).isEqualTo(RaftError.EPERM);
-		assertThat(JRaftNode.isNotTaken(status.join())).isFalse();
+		assertThat(JRaftNode.wasNotAppended(status.join())).isFalse();
 	}
 
 	@Test

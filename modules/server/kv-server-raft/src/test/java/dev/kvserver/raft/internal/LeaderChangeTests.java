@@ -80,7 +80,7 @@ class LeaderChangeTests {
 	private static void proposeAsLeader(ToyMember member, long term) {
 		PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("1")).build();
 		Answer answer = new Answer();
-		member.consensus().proposerOfLeader(term).propose(InternalRaftRequest.newBuilder().setPut(put).build(), answer);
+		member.consensus().leaderProposer(term).propose(InternalRaftRequest.newBuilder().setPut(put).build(), answer);
 		answer.future.join();
 	}
 

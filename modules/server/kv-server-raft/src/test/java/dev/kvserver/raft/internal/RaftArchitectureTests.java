@@ -32,7 +32,7 @@ class RaftArchitectureTests {
 		.importPackages("dev.kvserver.raft.internal");
 
 	/** The packages that work with the server. All others only know its log. */
-	private static final String[] OF_SERVER = { "..raft.internal.server", "..raft.internal.forwarding",
+	private static final String[] SERVER_PACKAGES = { "..raft.internal.server", "..raft.internal.forwarding",
 			"..raft.internal.autopilot", "..raft.internal.member", "..raft.internal.port" };
 
 	@Test
@@ -44,7 +44,7 @@ class RaftArchitectureTests {
 	@Test
 	void adviceToTheOperatorIsNotLimited() {
 		noClasses().that()
-			.resideInAnyPackage(OF_SERVER)
+			.resideInAnyPackage(SERVER_PACKAGES)
 			.should()
 			.dependOnClassesThat()
 			.areAssignableTo(LoggerFactory.class)
@@ -55,7 +55,7 @@ class RaftArchitectureTests {
 	void raftDoesNotUseTheStateOfTheServer() {
 		assertThat(CLASSES).hasSizeGreaterThan(20);
 		noClasses().that()
-			.resideOutsideOfPackages(OF_SERVER)
+			.resideOutsideOfPackages(SERVER_PACKAGES)
 			.should()
 			.dependOnClassesThat()
 			.resideInAnyPackage("dev.kvserver.server", "..internal.engine..", "..internal.transport..",

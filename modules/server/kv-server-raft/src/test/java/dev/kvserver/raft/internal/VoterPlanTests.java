@@ -22,7 +22,7 @@ class VoterPlanTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 2, 3, 4, 5 })
-	void listedMajorityIsOneInRaftAfterEachStep(int size) {
+	void majorityOfListedMembersIsARaftMajorityAfterEachStep(int size) {
 		Set<Long> first = ids(size);
 		for (Set<Long> running : subsets(ids(size + 2))) {
 			if (running.contains(1L) && isMajority(running, first)) {

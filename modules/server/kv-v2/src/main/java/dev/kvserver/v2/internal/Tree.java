@@ -42,7 +42,7 @@ final class Tree {
 				(leased != null) ? leased.getLease() : 0);
 	}
 
-	/** The node at this path, also if it is only implied by keys below it. */
+	/** The node at this path, even if it is only implied by keys below it. */
 	@Nullable Node node(String path) {
 		Node node = stored(path);
 		boolean implied = node == null && (path.isEmpty() || !below(path, "/").isEmpty());

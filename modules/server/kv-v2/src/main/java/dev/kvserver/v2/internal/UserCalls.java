@@ -36,7 +36,8 @@ final class UserCalls {
 	UserCalls(KvHttpRequest query, ServiceCalls calls, BasicLogins logins) {
 		this.calls = calls;
 		this.logins = logins;
-		this.address = (query.client() instanceof InetSocketAddress client) ? client.getAddress().getHostAddress() : "";
+		this.address = (query.remoteAddress() instanceof InetSocketAddress client)
+				? client.getAddress().getHostAddress() : "";
 		this.credentials = BasicLogins.credentials(query.header("authorization"));
 		this.token = (this.credentials != null) ? logins.token(this.credentials, this.address) : "";
 		if (!this.token.isEmpty()) {

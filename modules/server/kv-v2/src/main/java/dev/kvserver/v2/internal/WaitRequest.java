@@ -157,7 +157,7 @@ final class WaitRequest {
 			.toList()) {
 			Node node = after.stored(path);
 			Node previous = before.stored(path);
-			if (node == null && previous != null && !isInDeleted(path, index)) {
+			if (node == null && previous != null && !isInDeletedDirectory(path, index)) {
 				changes.add(deletion(previous, after, index));
 				this.deleted = changes.get(changes.size() - 1).node().path() + '/';
 				this.deletedAt = index;
@@ -185,7 +185,7 @@ final class WaitRequest {
 	}
 
 	/** A directory is deleted just before its content. */
-	private boolean isInDeleted(String path, long index) {
+	private boolean isInDeletedDirectory(String path, long index) {
 		return index == this.deletedAt && path.startsWith(this.deleted);
 	}
 

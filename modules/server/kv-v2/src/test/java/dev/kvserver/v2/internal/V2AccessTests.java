@@ -102,7 +102,7 @@ class V2AccessTests {
 	}
 
 	@Test
-	void writerCreatesTheParentsThatItMay() {
+	void writerCreatesTheParentDirectoriesThatItHasPermissionFor() {
 		auth("role/add", "{'name':'db'}");
 		grant("db", "old/service/db/", "WRITE");
 		enableAuth("old/", "READ", "db");

@@ -92,8 +92,8 @@ final class CacheEvictor implements Evictor {
 	}
 
 	/**
-	 * Returns the names up to the one with which those from an index on take so many
-	 * bytes.
+	 * Returns the shortest prefix of the list in which the entries from index
+	 * {@code from} on take the given number of bytes.
 	 */
 	private CompletableFuture<List<ByteString>> enoughOf(List<ByteString> names, int from, long bytes,
 			Budget.Shortage shortage) {

@@ -101,7 +101,7 @@ final class CacheLoads {
 		return this.copy.miss(key, id, this.feed.confirmed(this.timer.nanoTime())).localOnly();
 	}
 
-	/** Looks for a value. If there is none, the result allows to store one. */
+	/** Looks for a value. If there is none, the result allows the caller to store one. */
 	CompletableFuture<LookupResult> find(CacheMiss miss) {
 		return read(miss).thenCompose(this::mark);
 	}

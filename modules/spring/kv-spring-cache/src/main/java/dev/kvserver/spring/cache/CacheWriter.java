@@ -206,7 +206,7 @@ final class CacheWriter {
 		return this.shared.put(miss, bytes, this.feed.announce(change))
 			.<@Nullable Written>thenApply((response) -> written(change, miss, response, null))
 			.exceptionallyCompose((failure) -> {
-				if (CallFailures.isLoss(failure)) {
+				if (CallFailures.isConnectionLost(failure)) {
 					// A second put could overwrite a newer value, but an eviction is
 					// safe.
 					return sendLocalPut(change, miss, null).<@Nullable Written>thenApply((evicted) -> null);

@@ -89,7 +89,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	private volatile Function<String, CacheFormat> formats;
 
 	/**
-	 * Creates a manager, also if the store is unavailable.
+	 * Creates a manager, even if the store is unavailable.
 	 * @param client the client, which is not closed with the manager
 	 * @param properties the settings, which must not change afterwards
 	 * @throws InvalidConfigurationPropertyValueException if a setting is invalid

@@ -118,7 +118,7 @@ final class Instances implements AutoCloseable {
 			return ((CoherentCache) cache()).forInvocation(Caller.CHANGE, false);
 		}
 
-		/** Loads a value until it is in the local copy, also if a request times out. */
+		/** Loads a value until it is in the local copy, even if a request times out. */
 		void hold(Object key, String value) {
 			await("a local copy").until(() -> {
 				afterTheBound().get(key, () -> value);

@@ -43,7 +43,7 @@ final class FailedReads {
 		return attribute(SessionRepositoryFilter.SESSION_REPOSITORY_ATTR) != null;
 	}
 
-	static boolean isForActuator() {
+	static boolean isActuatorRequest() {
 		return attribute(ACTUATOR) != null;
 	}
 

@@ -210,7 +210,7 @@ public final class KvSession implements Session {
 		return this.accessed;
 	}
 
-	/** Sets the timeout. With 0, the session ends, and a negative one is no limit. */
+	/** Sets the timeout. With 0, the session ends, and a negative one means no limit. */
 	@Override
 	public void setMaxInactiveInterval(Duration interval) {
 		change(() -> {
@@ -278,7 +278,7 @@ public final class KvSession implements Session {
 	}
 
 	/** Whether a request for the Actuator has read the session, and changed nothing. */
-	synchronized boolean isOnlyProlongedByActuator() {
+	synchronized boolean isUnchangedActuatorRead() {
 		return this.readByActuator && this.assigned.stream().noneMatch(this.values::containsKey)
 				&& this.id.equals(this.first.id()) && this.timeout.equals(this.first.timeout())
 				&& this.encoded.equals(this.first.attributes());

@@ -46,7 +46,7 @@ public class KvSessionRepository implements FindByIndexNameSessionRepository<KvS
 
 	@Override
 	public void save(KvSession session) {
-		if (session.isOnlyProlongedByActuator()) {
+		if (session.isUnchangedActuatorRead()) {
 			// The Actuator must also answer if the store can only be read.
 			var unused = session.save();
 		}
@@ -58,7 +58,7 @@ public class KvSessionRepository implements FindByIndexNameSessionRepository<KvS
 	@Override
 	public @Nullable KvSession findById(String id) {
 		FailedReads.rethrow();
-		boolean actuator = FailedReads.isForActuator();
+		boolean actuator = FailedReads.isActuatorRequest();
 		try {
 			StoredSession stored = await(() -> actuator ? briefly(this.store.find(id)) : this.store.find(id));
 			KvSession session = (stored != null) ? new KvSession(this.store, stored, this.flushMode) : null;

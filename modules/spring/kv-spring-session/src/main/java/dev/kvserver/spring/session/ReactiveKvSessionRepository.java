@@ -34,7 +34,7 @@ public class ReactiveKvSessionRepository
 	@Override
 	public Mono<Void> save(KvSession session) {
 		return Mono.defer(() -> {
-			boolean awaited = !session.isOnlyProlongedByActuator();
+			boolean awaited = !session.isUnchangedActuatorRead();
 			CompletableFuture<?> saved = session.save();
 			// The Actuator must also answer if the store can only be read.
 			return awaited ? Mono.fromFuture(saved, true).then() : Mono.empty();

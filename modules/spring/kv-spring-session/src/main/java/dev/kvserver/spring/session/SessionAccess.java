@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 record SessionAccess(Instant accessed, Duration timeout, EvictionPriority priority, Set<String> indexes, int dataBytes,
 		long dataDigest) {
 
-	/** A longer timeout is no limit. etcd has no leases of more than 285 years. */
+	/**
+	 * A longer timeout counts as unlimited. etcd has no leases of more than 285 years.
+	 */
 	private static final Duration TIMEOUT_MAX = Duration.ofDays(100 * 365);
 
 	/** The format level that introduced this encoding. */

@@ -315,7 +315,7 @@ final class SessionStore {
 	 */
 	private CompletableFuture<@Nullable StoredSession> unlessFull(Throwable failure, StoredSession current,
 			SessionRecord refused, Conflicts conflicts) {
-		boolean full = OverBudgetException.isNoRoom(failure);
+		boolean full = OverBudgetException.isOutOfSpace(failure);
 		if (full && refused.isLogoutOf(current.content())) {
 			return delete(current, conflicts);
 		}

@@ -262,7 +262,7 @@ abstract class SessionContract<S extends Session> {
 	}
 
 	@Test
-	void negativeTimeoutIsNoLimit() {
+	void negativeTimeoutMeansNoLimit() {
 		S session = saved(Map.of());
 		session.setMaxInactiveInterval(Duration.ofSeconds(-1));
 		session.setLastAccessedTime(Instant.EPOCH);

@@ -360,7 +360,7 @@ class OpenConnectionsTests {
 
 	}
 
-	/** Who holds the states. */
+	/** The client that holds the states. */
 	enum Holders {
 
 		/** Authentication is disabled. */

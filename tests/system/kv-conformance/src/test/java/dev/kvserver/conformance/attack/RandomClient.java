@@ -165,7 +165,7 @@ final class RandomClient implements AutoCloseable {
 			if (response == null) {
 				return ends ? method.getFullName() + ": " + failure : "";
 			}
-			boolean failed = response.statusCode() != 200 && isOurs(response.body());
+			boolean failed = response.statusCode() != 200 && isServerFailure(response.body());
 			return failed ? method.getFullName() + ": " + response.body() : "";
 		});
 	}
@@ -191,7 +191,7 @@ final class RandomClient implements AutoCloseable {
 	}
 
 	/** Whether an error text is that of an unexpected failure of the server. */
-	private static boolean isOurs(String text) {
+	private static boolean isServerFailure(String text) {
 		return text.contains("unexpected") || text.contains("Exception") || text.equals("null");
 	}
 
@@ -219,7 +219,8 @@ final class RandomClient implements AutoCloseable {
 			boolean late = status.getCode() == Status.Code.DEADLINE_EXCEEDED && this.ends;
 			boolean lost = status.getCode() == Status.Code.UNAVAILABLE
 					&& !"etcdserver: unhealthy cluster".equals(status.getDescription());
-			boolean failed = !status.isOk() && (late || lost || isOurs(String.valueOf(status.getDescription())));
+			boolean failed = !status.isOk()
+					&& (late || lost || isServerFailure(String.valueOf(status.getDescription())));
 			this.failure.complete(failed ? this.method.getFullName() + ": " + status : "");
 		}
 

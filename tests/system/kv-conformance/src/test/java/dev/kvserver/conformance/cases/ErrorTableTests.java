@@ -54,7 +54,7 @@ class ErrorTableTests {
 
 	@ParameterizedTest
 	@MethodSource("rows")
-	void errorIsThatOfTheRowOnBoth(ErrorRow row) throws IOException {
+	void bothServersReturnTheErrorInTheTable(ErrorRow row) throws IOException {
 		assumeTrue(!row.name().contains("Downgrade") || EtcdBinary.reference().isAtLeast(3, 7));
 		if (!row.name().equals(ErrorTable.SIGNED_TOKENS)) {
 			assertThatItIsThatOfTheRow(row, this.servers);

@@ -249,7 +249,7 @@ class KvClientCasesTests {
 	}
 
 	@Test
-	void tlsIsSpokenWithACertificateOfItsOwn(@TempDir Path directory) throws IOException {
+	void clientConnectsWithAClientCertificate(@TempDir Path directory) throws IOException {
 		TlsFiles files = new TlsFiles(directory);
 		TlsFiles.Identity alice = files.client("alice");
 		try (EtcdProcess secure = EtcdProcess.startFast(EtcdBinary.reference(),

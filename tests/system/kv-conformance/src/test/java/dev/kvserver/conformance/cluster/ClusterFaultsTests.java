@@ -110,7 +110,7 @@ class ClusterFaultsTests {
 	private static void inject(Fault fault, ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice,
 			FaultRounds rounds) {
 		CompletableFuture<Void> second = CompletableFuture.completedFuture(null);
-		if (!Fault.OF_NETWORK.contains(fault) && dice.chance(50)) {
+		if (!Fault.NETWORK_FAULTS.contains(fault) && dice.chance(50)) {
 			Dice choices = new Dice(dice.below(1 << 30));
 			second = ProcessCluster.inBackground(() -> disturbNetwork(cluster, network, choices));
 		}
@@ -121,7 +121,7 @@ class ClusterFaultsTests {
 
 	private static void disturbNetwork(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice choices) {
 		Waiting.pause(Duration.ofMillis(choices.below(SECOND_FAULT_DELAY_MILLIS)));
-		Fault fault = choices.pick(Fault.OF_NETWORK);
+		Fault fault = choices.pick(Fault.NETWORK_FAULTS);
 		LOGGER.info("{} meanwhile", fault);
 		fault.run(cluster, network, choices, () -> FaultRounds.pause(choices));
 	}

@@ -272,7 +272,7 @@ enum Fault {
 	/**
 	 * The faults that only concern the network. One can happen during any other fault.
 	 */
-	static final List<Fault> OF_NETWORK = List.of(PARTITION_OF_LEADER, PARTITION_OF_FOLLOWER, ONE_WAY_PARTITION,
+	static final List<Fault> NETWORK_FAULTS = List.of(PARTITION_OF_LEADER, PARTITION_OF_FOLLOWER, ONE_WAY_PARTITION,
 			ONE_WAY_ISOLATION, REFUSED_CONNECTIONS, BRIDGE_PARTITION, SLOW_NETWORK);
 
 	/** The faults that take several times as long as the others. */

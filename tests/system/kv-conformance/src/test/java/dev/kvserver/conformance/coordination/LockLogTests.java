@@ -22,7 +22,7 @@ class LockLogTests {
 	private final LockLog log = new LockLog();
 
 	@Test
-	void whatIsTrueIsAccepted() {
+	void correctHistoryIsAccepted() {
 		this.log.held(new LockLog.Held("l/1", 2));
 		this.log.held(new LockLog.Held("l/1", 4));
 		this.log.held(new LockLog.Held("l/2", 5));
@@ -40,13 +40,13 @@ class LockLogTests {
 	}
 
 	@Test
-	void writeOfWhoHasLostTheLockIsSeen() {
+	void writeByAFormerHolderIsDetected() {
 		this.log.written(new LockLog.Written(2, true, 6));
 		assertRefused("but the key was gone");
 	}
 
 	@Test
-	void writeOfWhoStillWaitsIsSeen() {
+	void writeByAWaiterIsDetected() {
 		this.log.written(new LockLog.Written(3, true, 4));
 		assertRefused("but the lock was held with token 2");
 	}

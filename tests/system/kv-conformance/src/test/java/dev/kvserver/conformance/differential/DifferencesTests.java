@@ -89,7 +89,7 @@ class DifferencesTests {
 	}
 
 	@Test
-	void orderOfTiesIsOpen() {
+	void orderOfTiesMayDiffer() {
 		assertThat(differences(BY_VERSION, range(kv("c", 2), kv("a", 1), kv("b", 1)),
 				range(kv("c", 2), kv("b", 1), kv("a", 1))))
 			.isEmpty();
@@ -101,7 +101,7 @@ class DifferencesTests {
 	}
 
 	@Test
-	void whichOfTheTiesALimitLeavesIsOpen() {
+	void tiedKeysThatALimitKeepsMayDiffer() {
 		RangeResponse left = range(kv("c", 2), kv("a", 1)).toBuilder().setMore(true).build();
 		RangeResponse right = range(kv("c", 2), kv("b", 1)).toBuilder().setMore(true).build();
 		RangeResponse other = range(kv("d", 2), kv("b", 1)).toBuilder().setMore(true).build();

@@ -52,15 +52,10 @@ public final class OpenCall {
 		return open;
 	}
 
-	/** Cancels the call. */
 	public void cancel() {
 		this.call.cancel("no longer wanted", null);
 	}
 
-	/**
-	 * Returns the call.
-	 * @return the call
-	 */
 	public Call what() {
 		return this.what;
 	}

@@ -42,7 +42,6 @@ record Write(long number, List<ByteString> putKeys, List<ByteString> deletedKeys
 		return ByteString.copyFromUtf8("written by " + this.number);
 	}
 
-	/** Returns the request. */
 	TxnRequest request() {
 		TxnRequest.Builder txn = TxnRequest.newBuilder();
 		for (ByteString key : this.deletedKeys) {

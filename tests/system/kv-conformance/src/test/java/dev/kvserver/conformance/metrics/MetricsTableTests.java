@@ -77,7 +77,7 @@ class MetricsTableTests {
 	}
 
 	@Test
-	void theTableIsWhole() {
+	void theTableIsComplete() {
 		assertThat(rows()).hasSize(116);
 	}
 
@@ -130,7 +130,7 @@ class MetricsTableTests {
 	}
 
 	@Test
-	void whatDashboardsLookAtHasANumber() {
+	void metricsThatDashboardsUseHaveValues() {
 		List<String> watched = rows().stream()
 			.filter(TableRow::watched)
 			.map(TableRow::name)

@@ -92,7 +92,8 @@ final class OursMain {
 		return PortOptions.builder()
 			.addresses(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))
 			.httpAccess(HttpAccess.ANY)
-			.tls(tls ? TlsOptions.builder(new SelfSigned(null, Set.of("localhost"))).plaintextToo(true).build() : null);
+			.tls(tls ? TlsOptions.builder(new SelfSigned(null, Set.of("localhost"))).allowPlaintext(true).build()
+					: null);
 	}
 
 	/** No other member uses the URL. The long timeout allows for a busy machine. */

@@ -24,7 +24,7 @@ public final class JetcdWatches {
 
 	/** Whether a call with these headers can be jetcd's. */
 	static boolean matches(Metadata headers) {
-		if (headers.containsKey(ResponseParts.OF_REPLICA)) {
+		if (headers.containsKey(ResponseParts.REPLICA_HEADER)) {
 			return headers.containsKey(FORWARDED);
 		}
 		String agent = headers.get(USER_AGENT);

@@ -32,14 +32,14 @@ public final class ResponseParts {
 	 * In the metadata of each call that a replica forwards. It keeps etcd's clients from
 	 * getting all permissions by using an unprotected peer port by mistake.
 	 */
-	public static final Metadata.Key<String> OF_REPLICA = Metadata.Key.of("kv-replica",
+	public static final Metadata.Key<String> REPLICA_HEADER = Metadata.Key.of("kv-replica",
 			Metadata.ASCII_STRING_MARSHALLER);
 
 	private ResponseParts() {
 	}
 
 	/** Whether the transport of a call joins parts into one message. */
-	public static boolean areTakenBy(ServerCall<?, ?> call) {
+	public static boolean areSupportedBy(ServerCall<?, ?> call) {
 		return Boolean.TRUE.equals(call.getAttributes().get(TAKEN));
 	}
 

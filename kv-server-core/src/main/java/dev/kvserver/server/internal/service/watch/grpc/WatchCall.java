@@ -83,10 +83,11 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 		call.setOnReadyThreshold(READY_BYTES);
 		this.throttle = call.getAttributes().get(WatchThrottle.KEY);
 		this.takesMany = Boolean.TRUE.equals(call.getAttributes().get(EncodedMessages.TAKEN));
-		this.wrapsParts = headers.containsKey(ResponseParts.WRAPPED) && headers.containsKey(ResponseParts.OF_REPLICA);
+		this.wrapsParts = headers.containsKey(ResponseParts.WRAPPED)
+				&& headers.containsKey(ResponseParts.REPLICA_HEADER);
 		// Another replica must not get a message that its heap cannot hold.
-		this.takesParts = headers.containsKey(ResponseParts.OF_REPLICA) ? this.wrapsParts
-				: ResponseParts.areTakenBy(call);
+		this.takesParts = headers.containsKey(ResponseParts.REPLICA_HEADER) ? this.wrapsParts
+				: ResponseParts.areSupportedBy(call);
 		this.jetcd = JetcdWatches.matches(headers);
 		this.stream = loop.open(this, authorizer);
 		call.request(1);

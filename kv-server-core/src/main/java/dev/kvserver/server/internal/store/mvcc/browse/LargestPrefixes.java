@@ -30,7 +30,7 @@ public final class LargestPrefixes {
 
 	private static final int NAME_BYTES_MAX = 80;
 
-	/** The first one is used by which the named folders have half of the space. */
+	/** Tried in this order, until the reported folders cover half of the space. */
 	private static final List<String> SEPARATORS = List.of("/", ":", ".", "-", "_");
 
 	private final VisibleKeys keys;

@@ -64,7 +64,8 @@ public final class UndoReader {
 
 	private DifferenceResponse page(DifferenceRequest request, Predicate<KeyValue> leaseExists, Instant now) {
 		DifferenceResponse all = new ChangeReader(this.keys).difference(request);
-		// Who names a single key asks for it, even if it is a counter or an item.
+		// A key that is requested by name is restored even if it belongs to a counter or
+		// a queue.
 		RestoreRule rule = new RestoreRule((key) -> get(key, request.getFromRevision()),
 				(key) -> get(key, this.keys.revision()), leaseExists, request.getOnlyMissing(), request.getExact());
 		DifferenceResponse.Builder response = all.toBuilder().clearDifferences();

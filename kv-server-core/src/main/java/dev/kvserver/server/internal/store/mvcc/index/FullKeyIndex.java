@@ -7,8 +7,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state of a key that has all its data itself: that of each live key, and that of a
- * deleted key after a compaction or from a checkpoint.
+ * A self-contained state of a key, unlike a {@code Tombstone}. Every live key has one. So
+ * does a deleted key after a compaction, or when it is loaded from a checkpoint.
  */
 final class FullKeyIndex extends KeyIndex {
 
@@ -72,7 +72,7 @@ final class FullKeyIndex extends KeyIndex {
 			pairs = Arrays.copyOf(pairs, Math.max(2, at + Math.max(2, at / 4 * 2)));
 		}
 		pairs[at] = modRevision();
-		pairs[at + 1] = latestSecond();
+		pairs[at + 1] = latestDetails();
 		return pairs;
 	}
 

@@ -14,22 +14,27 @@ import dev.kvserver.server.internal.support.memory.MemoryAccount;
  * Earlier changes are pairs of longs in an array that successive states share. A state
  * only reads its own {@code olderCount} pairs, and only the newest state appends to the
  * array. So a put on a key with a thousand revisions adds 16 bytes and copies nothing.
- * The second long has the sub revision, the size of the value and the mark of a
- * tombstone. An example, after put(2) put(5) delete(7) put(9): <pre>
+ * The first long of a pair is the main revision. The second one has the details of the
+ * change: its sub revision, the size of its value, and a tombstone flag. An example,
+ * after put(2) put(5) delete(7) put(9):
+ *
+ * <pre>
  * older      (2,0) (5,0) (7,0)x        x marks a tombstone
  * latest     (9,0)  create 9, version 1
  * compact(5) ->  older (5,0) (7,0)x    the newest at or below 5 stays
  * compact(7) ->  older (7,0)x          a tombstone exactly at the revision stays
  * compact(8) ->  older empty
- * </pre> The value is a cache of the stored value of the latest change. It may be dropped
- * and loaded again at any time, since the value of a revision never changes.
+ * </pre>
+ *
+ * The value is a cache of the stored value of the latest change. It may be dropped and
+ * loaded again at any time, since the value of a revision never changes.
  * <p>
  * The accessors of this class return what applies to a deleted key. {@link FullKeyIndex}
  * overrides them.
  */
 public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 
-	/** The bits of a pair's second number below the size of the value. */
+	/** The number of low bits of the details that hold the sub revision. */
 	private static final int SUB_BITS = 31;
 
 	private static final long TOMBSTONE = 1L << 62;
@@ -110,14 +115,19 @@ public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 		return new Tombstone(full(), main, sub);
 	}
 
-	/** This state as one that does not depend on another. Only for the newest state. */
+	/** Returns a self-contained form of this state. Only valid for the newest state. */
 	abstract FullKeyIndex full();
 
-	/** The {@code i}th number in the pairs of the earlier changes. */
+	/**
+	 * The {@code i}th long of the earlier changes: a main revision at an even index, and
+	 * its details at the following one.
+	 */
 	public abstract long older(int i);
 
-	/** The second number of the pair for the latest change. */
-	long latestSecond() {
+	/**
+	 * The sub revision, value size and tombstone flag of the latest change, in one long.
+	 */
+	long latestDetails() {
 		return isLive() ? this.sub | (long) valueBytes() << SUB_BITS : this.sub | TOMBSTONE;
 	}
 
@@ -284,7 +294,7 @@ public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 		return isLive() ? keyHeapBytes(this.key.length) + liveExtraBytes() : 0;
 	}
 
-	/** The same for any key of a length that has a lease. */
+	/** The {@link #liveHeapBytes()} of a key of the given length that has a lease. */
 	static long leasedHeapBytes(int keyLength) {
 		return keyHeapBytes(keyLength) + DELETION_BYTES + LEASE_BYTES;
 	}
@@ -332,14 +342,14 @@ public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 		return bytes;
 	}
 
-	/** The sub revision and the mark of a pair's second number, as a small number. */
-	public static long packedSub(long second) {
-		return (second & Integer.MAX_VALUE) << 1 | ((second & TOMBSTONE) != 0 ? 1 : 0);
+	/** The sub revision and the tombstone flag of a change, as a small number. */
+	public static long packedSub(long details) {
+		return (details & Integer.MAX_VALUE) << 1 | ((details & TOMBSTONE) != 0 ? 1 : 0);
 	}
 
-	/** The size of the value in a pair's second number. */
-	public static long valueBytes(long second) {
-		return second >>> SUB_BITS & Integer.MAX_VALUE;
+	/** Extracts the size of the value from the details of a change. */
+	public static long valueBytes(long details) {
+		return details >>> SUB_BITS & Integer.MAX_VALUE;
 	}
 
 	/** The reverse of {@link #packedSub} and {@link #valueBytes(long)}. */

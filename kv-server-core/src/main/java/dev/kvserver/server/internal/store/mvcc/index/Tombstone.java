@@ -1,13 +1,16 @@
 package dev.kvserver.server.internal.store.mvcc.index;
 
 /**
- * The state of a key after its deletion. One revision can delete all keys, and readers
- * need the previous states until it is published. New full states would more than double
- * the index meanwhile. So this one refers to the previous state for the history.
+ * The state of a deleted key. It stores the revision of the deletion, and reads the key's
+ * history from the previous state instead of holding it itself.
+ * <p>
+ * That keeps it small. A single request can delete all keys, and their previous states
+ * stay in memory until the deletion is published. A {@code FullKeyIndex} for each
+ * deletion would more than double the size of the index during that time.
  */
 final class Tombstone extends KeyIndex {
 
-	/** The size of this object. */
+	/** The heap size of an instance. */
 	static final int BYTES = 32;
 
 	private final FullKeyIndex before;
@@ -32,7 +35,7 @@ final class Tombstone extends KeyIndex {
 		if (i < 2 * this.before.olderCount()) {
 			return this.before.older(i);
 		}
-		return (i % 2 == 0) ? this.before.modRevision() : this.before.latestSecond();
+		return (i % 2 == 0) ? this.before.modRevision() : this.before.latestDetails();
 	}
 
 	@Override

@@ -32,8 +32,8 @@ public final class ValueReader {
 	}
 
 	/**
-	 * The same without the disk; throws a {@link NotInMemoryException} instead of reading
-	 * from it.
+	 * Returns a reader that throws a {@link NotInMemoryException} instead of reading from
+	 * the disk.
 	 */
 	public ValueReader inMemory() {
 		return new ValueReader(this.storage, this.cache, this.staged, true);

@@ -15,7 +15,6 @@ import dev.kvserver.server.internal.store.mvcc.index.TreeIndex;
  */
 public record RangeSize(long keys, long bytes) {
 
-	/** No keys. */
 	public static final RangeSize NONE = new RangeSize(0, 0);
 
 	static RangeSize of(TreeIndex index, long currentRevision, RangeRequest request) {

@@ -92,7 +92,7 @@ class CheckpointTests {
 	}
 
 	@Test
-	void aCompactionBelowItLeavesItUseful() {
+	void remainsUsableAfterACompactionAtAnEarlierRevision() {
 		putKeys(2 * MIN);
 		runJobs();
 		this.store.compact(5, null);

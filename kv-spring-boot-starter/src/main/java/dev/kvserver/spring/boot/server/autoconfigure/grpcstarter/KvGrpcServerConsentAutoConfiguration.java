@@ -77,8 +77,7 @@ public final class KvGrpcServerConsentAutoConfiguration {
 	}
 
 	private static boolean hasServerProperty(ConfigurableEnvironment environment) {
-		// The property that the message offers also counts in a source that lists no
-		// names.
+		// Look up "enabled" directly, since some sources cannot list their names.
 		return environment.containsProperty(PREFIX + ".enabled") || environment.getPropertySources()
 			.stream()
 			.filter((source) -> !source.getName().equals(KvUnusedGrpcServerAutoConfiguration.PROPERTY_SOURCE))

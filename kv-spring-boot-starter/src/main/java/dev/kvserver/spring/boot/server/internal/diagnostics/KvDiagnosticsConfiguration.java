@@ -58,7 +58,7 @@ public final class KvDiagnosticsConfiguration {
 	@ConditionalOnMissingBean(name = "kvStoreWrapperCheck")
 	SmartInitializingSingleton kvStoreWrapperCheck(KvServer server, ApplicationContext context) {
 		return () -> context.getBeansOfType(KvStore.class, false, false).forEach((name, store) -> {
-			// Our own wrappers need no advice.
+			// Do not warn about the wrappers of this project.
 			if (store != server.store() && !(store instanceof ForwardingKvStore)) {
 				logger.warn("The KvStore bean '" + name + "' only sees the application's own calls, not those of "
 						+ "etcdctl and other clients. For these, define a KvServerInterceptor or a KvGuard bean "

@@ -93,7 +93,7 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 	private static FailureAnalysis port(PortException cause) {
 		String action = cause.isInUse() ? actionWhenInUse() : actionOtherwise();
 		return new FailureAnalysis("The KV server could not open its port: " + cause.getMessage() + ".",
-				cause.isForMembers() ? actionForMembers() : action, cause);
+				cause.isPeerPort() ? actionForMembers() : action, cause);
 	}
 
 	private static String actionForMembers() {
@@ -133,7 +133,7 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 	}
 
 	private static FailureAnalysis storage(StorageException cause) {
-		// A second instance meets the lock of the directory before the busy port.
+		// A second instance fails on the directory lock before it tries the port.
 		String shared = (cause instanceof DirectoryInUseException)
 				? "If another instance of this application uses the directory, " + SECOND_INSTANCE : "";
 		return new FailureAnalysis("The KV server cannot use its data: " + cause.getMessage(),

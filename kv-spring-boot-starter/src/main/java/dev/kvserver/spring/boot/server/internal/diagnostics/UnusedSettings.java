@@ -23,11 +23,14 @@ public final class UnusedSettings {
 	/** The name of the bean that logs the warnings. */
 	public static final String BEAN_NAME = "kvUnusedSettingsWarning";
 
-	/** The others below this prefix also concern interceptors, or turn the server off. */
-	private static final List<String> OF_SPRINGS_SERVER = below("spring.grpc.server.", "port", "address", "ssl",
+	/**
+	 * The properties that only affect that server. Others with this prefix also configure
+	 * interceptors, or turn the server off.
+	 */
+	private static final List<String> SPRING_SERVER_PROPERTIES = below("spring.grpc.server.", "port", "address", "ssl",
 			"keepalive", "inbound", "shutdown", "netty", "inprocess", "reflection");
 
-	private static final List<String> OF_CLIENT_PORT = below("kv.", "console", "server.http", "server.v2",
+	private static final List<String> CLIENT_PORT_PROPERTIES = below("kv.", "console", "server.http", "server.v2",
 			"server.listen.addresses", "server.listen.http-addresses", "server.listen.metrics-addresses",
 			"server.listen.max-connections", "server.grpc.keepalive.time", "server.grpc.keepalive.timeout",
 			"server.grpc.handshake-timeout", "server.grpc.max-concurrent-streams", "server.grpc.max-metadata-size",
@@ -53,13 +56,13 @@ public final class UnusedSettings {
 	/** Logs one warning for each server that is off, if it has such properties. */
 	public void log(KvServerProperties properties) {
 		if (!SpringGrpcServer.existsIn(this.context) && !ServletGrpcServer.existsIn(this.context)) {
-			warn(OF_SPRINGS_SERVER,
+			warn(SPRING_SERVER_PROPERTIES,
 					"Spring Boot's gRPC server is off. The client port of the KV server has its settings "
 							+ "below 'kv.server'. To serve etcd on the application's gRPC server, "
 							+ "see docs/embed/grpc-server.md");
 		}
 		if (!properties.getListen().isEnabled()) {
-			List<String> unused = new ArrayList<>(OF_CLIENT_PORT);
+			List<String> unused = new ArrayList<>(CLIENT_PORT_PROPERTIES);
 			if (!properties.getInProcess().isEnabled()) {
 				unused.addAll(ALSO_IN_PROCESS);
 			}

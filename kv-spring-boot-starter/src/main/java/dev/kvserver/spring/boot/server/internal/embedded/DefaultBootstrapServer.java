@@ -67,7 +67,7 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	private final ManagedServer managed;
 
 	/** What the directories contained before a snapshot was restored. */
-	private final Set<File> foreign;
+	private final Set<File> preexistingFiles;
 
 	/** Whether the data directory or the database had no data before. */
 	private final boolean fresh;
@@ -89,7 +89,7 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		this.declared = declared;
 		this.database = database;
 		this.options = options;
-		this.foreign = (options.store().restore() != null) ? files() : Set.of();
+		this.preexistingFiles = (options.store().restore() != null) ? files() : Set.of();
 		this.managed = new ManagedServer(ManagedServer.DEFAULT_FACTORY, options);
 		this.server = this.managed.server();
 		this.fresh = fresh;
@@ -182,7 +182,7 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	private static boolean hasData(StoreOptions store) {
 		Path data = store.dataDirectory();
 		KvDataDirectory directory = (data != null) ? new KvDataDirectory(data, store.walDirectory()) : null;
-		return directory != null && (directory.isOfSingleServer() || directory.isOfCluster());
+		return directory != null && (directory.belongsToSingleServer() || directory.belongsToCluster());
 	}
 
 	/**
@@ -282,7 +282,9 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		if (this.restored && this.options.cluster().peers() == null && next.cluster().peers() != null
 				&& next.store().restore() != null) {
 			// Discard the restored files, or each replica would have its own history.
-			files().stream().filter((file) -> !this.foreign.contains(file)).forEach(FileSystemUtils::deleteRecursively);
+			files().stream()
+				.filter((file) -> !this.preexistingFiles.contains(file))
+				.forEach(FileSystemUtils::deleteRecursively);
 			this.restored = false;
 		}
 		return this.restored ? next.toBuilder().restore(null).build() : next;
@@ -294,11 +296,11 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	 * bootstrapped without its backup, or from the wrong one.
 	 */
 	private void requireSameStore(KvServerOptions next) {
-		KvDatabase ofContext = next.store().database();
-		if (this.database != null && ofContext != null) {
-			this.database.requireSameTables(ofContext);
+		KvDatabase contextDatabase = next.store().database();
+		if (this.database != null && contextDatabase != null) {
+			this.database.requireSameTables(contextDatabase);
 		}
-		else if (this.database != null || ofContext != null) {
+		else if (this.database != null || contextDatabase != null) {
 			throw new InvalidPropertiesException(
 					"The database has changed after the KV server was opened to import configuration.",
 					"Set 'kv.server.store.type', 'spring.datasource.url' and 'kv.server.store.jdbc.*' to their final "
@@ -319,7 +321,7 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 							+ "The files of profiles and a StoreOptions bean come too late.");
 		}
 		// Each start would change the quota of all instances for a moment.
-		if (ofContext != null && (isOverridden(this.declared.quotaBytes(), next.store().quotaBytes())
+		if (contextDatabase != null && (isOverridden(this.declared.quotaBytes(), next.store().quotaBytes())
 				|| isOverridden(this.declared.keyQuotaBytes(), next.store().keyQuotaBytes()))) {
 			throw new InvalidPropertiesException(
 					"The quota has changed after the KV server was opened to import configuration.",

@@ -88,7 +88,7 @@ public final class DefaultEmbeddedServer implements EmbeddedServer {
 		return this.server.options().store().backup() != null;
 	}
 
-	/** A member of a cluster has the file if it was a single server before. */
+	/** Also applies to a cluster member, which may have begun as a single server. */
 	@Override
 	public List<Path> secretFiles() {
 		Path data = this.server.options().store().dataDirectory();

@@ -25,9 +25,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 
 /**
- * The time in which a starting application waits for a majority of its cluster, since
- * other replicas can be much later than the timeout of a request. It ends with the
- * majority, after {@code kv.cluster.start-timeout}, when the member has to leave its
+ * Lets a starting application wait for a majority of its cluster, since other replicas
+ * can take much longer to start than the timeout of a request. The wait ends when there
+ * is a majority, after {@code kv.cluster.start-timeout}, when the member has to leave its
  * cluster, or when the JVM shuts down. A single server never waits. Thread-safe.
  */
 public final class MajorityWait implements AutoCloseable {

@@ -39,7 +39,6 @@ public final class InterceptorChain {
 	/** The name of the interceptor of a resource server with opaque tokens. */
 	public static final String OPAQUE_TOKEN_BEAN = "opaqueTokenAuthenticationProcessInterceptor";
 
-	/** The names of the built-in interceptors. */
 	private static final List<String> BUILT_IN_NAMES = Stream.of(BuiltInInterceptors.FIRST, BuiltInInterceptors.LAST)
 		.flatMap(List::stream)
 		.toList();

@@ -130,7 +130,7 @@ final class SecurityGuards {
 					return true;
 				}
 				catch (AuthenticationException ex) {
-					// The overview only asks what to leave out, so it needs no login.
+					// The overview omits what is refused, instead of failing.
 					if (method.equals(InspectGrpc.getOverviewMethod().getFullMethodName())) {
 						return false;
 					}

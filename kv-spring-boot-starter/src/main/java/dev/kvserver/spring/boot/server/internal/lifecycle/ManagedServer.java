@@ -24,7 +24,6 @@ public final class ManagedServer implements AutoCloseable {
 		this.server = factory.open(ServerOptionsMapper.checkMemory(options));
 	}
 
-	/** Returns the open server. */
 	public KvServer server() {
 		return this.server;
 	}

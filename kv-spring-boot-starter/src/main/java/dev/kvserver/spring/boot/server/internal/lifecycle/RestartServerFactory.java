@@ -34,7 +34,7 @@ public final class RestartServerFactory implements KvServerFactory {
 			return KvServer.open(options);
 		}
 		if (kept.options.equals(options)) {
-			// They are equal, but use the SSL bundles of the new context.
+			// The options are equal, but refer to the new context's SSL bundles.
 			ServerInternals.of(kept.server).replaceOptions(options);
 			return kept.server;
 		}

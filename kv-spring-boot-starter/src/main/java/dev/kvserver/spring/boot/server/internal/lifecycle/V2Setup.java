@@ -24,7 +24,6 @@ public final class V2Setup implements AutoCloseable {
 	/** What the server needs; empty if the API is disabled. */
 	private final List<KvHttpApi> apis;
 
-	/** Ends it. */
 	private final Runnable onClose;
 
 	public V2Setup(List<KvHttpApi> apis, Runnable onClose) {

@@ -226,7 +226,7 @@ enum KvMeter {
 	MESSAGES_SENT(COUNTER, "kv.grpc.messages.sent", "grpc_server_msg_sent_total", "Messages to clients."),
 	STREAMS_FAILED(COUNTER, "kv.grpc.streams.failed", "etcd_network_server_stream_failures_total",
 			"Watch and keep-alive streams that an unexpected error has ended."),
-	// As summaries, these two would double what the meters cost a read.
+	// Counters, since summaries would double the metering overhead of a read.
 	RECEIVED(COUNTER, "kv.grpc.received", "bytes", "etcd_network_client_grpc_received_bytes_total",
 			"Bytes received from clients."),
 	SENT(COUNTER, "kv.grpc.sent", "bytes", "etcd_network_client_grpc_sent_bytes_total", "Bytes sent to clients."),
@@ -296,8 +296,8 @@ enum KvMeter {
 
 	/**
 	 * Whether a series that is still 0 has a meter. That holds for gauges, and for the
-	 * counters of the alerts, the dashboard and the store: a query does not see the
-	 * increase with which a series begins.
+	 * counters of the alerts, the dashboard and the store: a query for an increase would
+	 * miss the first value of a new series.
 	 */
 	boolean existsBeforeUse() {
 		return switch (this) {

@@ -36,7 +36,7 @@ final class RecordedMeters {
 
 	private final Map<List<String>, Series> series = new ConcurrentHashMap<>();
 
-	/** The registrar has one thread. */
+	/** The {@code registrar} must be single-threaded. */
 	RecordedMeters(KvMeter meter, MeterRegistry registry, Executor registrar) {
 		this.meter = meter;
 		this.registry = registry;
@@ -86,7 +86,7 @@ final class RecordedMeters {
 
 		private volatile @Nullable LongConsumer target;
 
-		/** Guarded by this, like their number. */
+		/** Guarded by this, as is {@code waitingCount}. */
 		private LongStream.Builder waiting = LongStream.builder();
 
 		private int waitingCount;

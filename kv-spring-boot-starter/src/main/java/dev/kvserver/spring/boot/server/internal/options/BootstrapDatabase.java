@@ -20,7 +20,7 @@ public interface BootstrapDatabase extends AutoCloseable {
 	boolean hasStore();
 
 	/** Fails the start unless the database of the context leads to the same tables. */
-	void requireSameTables(KvDatabase ofContext);
+	void requireSameTables(KvDatabase contextDatabase);
 
 	@Override
 	void close();

@@ -54,12 +54,12 @@ final class ClusterOptionsMapper {
 	 * Creates the options of an instance with a database, which has no peers.
 	 */
 	static ClusterOptions ofDatabase(KvClusterProperties properties, String storeName) {
-		Map<String, Boolean> ofMembers = new TreeMap<>(Map.of("members", !properties.getMembers().isEmpty(), "service",
-				StringUtils.hasText(properties.getService()), "discovery-srv",
+		Map<String, Boolean> memberSettings = new TreeMap<>(Map.of("members", !properties.getMembers().isEmpty(),
+				"service", StringUtils.hasText(properties.getService()), "discovery-srv",
 				StringUtils.hasText(properties.getDiscoverySrv()), "listen-addresses",
 				!properties.getListenAddresses().isEmpty(), "force-new-cluster",
 				properties.getForceNewCluster() != null));
-		ofMembers.forEach((name, set) -> {
+		memberSettings.forEach((name, set) -> {
 			if (set) {
 				throw new InvalidPropertiesException(
 						"'kv.cluster." + name + "' is set, but instances with a store in a database form no cluster.",
@@ -88,7 +88,7 @@ final class ClusterOptionsMapper {
 		this.properties.peerOptions(self());
 		Path data = this.store.dataDirectory();
 		KvDataDirectory directory = (data != null) ? new KvDataDirectory(data, this.store.walDirectory()) : null;
-		boolean clustered = directory != null && directory.isOfCluster();
+		boolean clustered = directory != null && directory.belongsToCluster();
 		Replicas replicas = initial.replicas(this.name, security.hasCertificates(), clustered);
 		Map<String, List<String>> members = replicas.voters();
 		List<String> urls = Objects.requireNonNullElse(replicas.own(), this.properties.getPeerUrls());
@@ -100,7 +100,7 @@ final class ClusterOptionsMapper {
 			throw new IllegalArgumentException(
 					"Members of a cluster require 'kv.server.store.data-dir', or a StoreOptions bean with a directory");
 		}
-		boolean used = clustered || (directory != null && directory.isOfSingleServer());
+		boolean used = clustered || (directory != null && directory.belongsToSingleServer());
 		boolean unlisted = client && replicas.own() == null;
 		if (unlisted && used) {
 			throw new IllegalArgumentException("They do not contain '" + this.name + "', which has data in " + data

@@ -43,19 +43,19 @@ public final class PeerSecurity {
 	 * Reads the properties.
 	 * @param bundles the application's SSL bundles, if it has any
 	 * @param data the data directory, {@code null} for in-memory data
-	 * @param ofClients the TLS options of the client port, {@code null} for none
+	 * @param clientTls the TLS options of the client port, {@code null} for none
 	 * @throws InvalidPropertiesException if the secret or the certificates are not safe
 	 */
 	PeerSecurity(KvClusterProperties properties, @Nullable SslBundles bundles, @Nullable Path data,
-			@Nullable TlsOptions ofClients) {
+			@Nullable TlsOptions clientTls) {
 		TlsOptions certificates = TlsOptionsMapper.ofPeers(properties.getTls(), bundles, data);
 		ClusterSecret secret = secret(properties);
 		if (secret != null && certificates != null) {
 			throw new InvalidPropertiesException("Both 'kv.cluster.secret' and 'kv.cluster.tls' are set.",
 					"Remove one of them: members use either the secret or their certificates.");
 		}
-		if (certificates != null && ofClients != null) {
-			requireNamesForSharedAuthority(certificates, ofClients);
+		if (certificates != null && clientTls != null) {
+			requireNamesForSharedAuthority(certificates, clientTls);
 		}
 		this.insecure = properties.isInsecure();
 		this.tls = (secret != null) ? secret.options(this.insecure) : certificates;
@@ -94,13 +94,13 @@ public final class PeerSecurity {
 		if (named) {
 			return;
 		}
-		for (X509Certificate ofMembers : authorities(members)) {
+		for (X509Certificate memberCa : authorities(members)) {
 			if (authorities(clients).stream()
-				.anyMatch((ofClients) -> Authorities.includes(ofMembers, ofClients)
-						|| Authorities.includes(ofClients, ofMembers))) {
+				.anyMatch((clientCa) -> Authorities.includes(memberCa, clientCa)
+						|| Authorities.includes(clientCa, memberCa))) {
 				throw new InvalidPropertiesException(
 						"Both 'kv.cluster.tls.bundle' and 'kv.server.tls.bundle' trust the CA '"
-								+ ofMembers.getSubjectX500Principal()
+								+ memberCa.getSubjectX500Principal()
 								+ "', so the certificate of any client would be that of a member.",
 						"Set 'kv.cluster.tls.allowed-common-names' or 'kv.cluster.tls.allowed-hostnames' to the "
 								+ "names of the members, or use a CA of their own for them.");

@@ -96,8 +96,7 @@ public final class PodDefaults {
 					+ "'kv.server.store.type' or a StoreOptions bean chooses another place");
 		}
 		if (store.database() != null) {
-			// Names need not differ, but operators look for the pod in the list of
-			// instances.
+			// Use the pod's name, so that operators find it in the list of instances.
 			if (this.kubernetes && server.getName() == null) {
 				server.setName(this.host.get().replaceFirst("\\..*", ""));
 			}
@@ -122,8 +121,8 @@ public final class PodDefaults {
 		Matcher own = HOST.matcher(qualified);
 		server.setName(name);
 		// The Service can be named without the domains that the resolver adds.
-		boolean ofOtherService = own.matches() && !(own.group("service") + ".").startsWith(cluster.getService() + ".");
-		if (this.kubernetes && (ofOtherService || !InitialMembers.POD.matcher(name).matches())) {
+		boolean inOtherService = own.matches() && !(own.group("service") + ".").startsWith(cluster.getService() + ".");
+		if (this.kubernetes && (inOtherService || !InitialMembers.POD.matcher(name).matches())) {
 			cluster.useOtherPods();
 		}
 	}
@@ -139,7 +138,7 @@ public final class PodDefaults {
 			return false;
 		}
 		boolean single = cluster.getSize() == null && data != null
-				&& new KvDataDirectory(data, store.walDirectory()).isOfSingleServer();
+				&& new KvDataDirectory(data, store.walDirectory()).belongsToSingleServer();
 		if (cluster.hasAddresses() || single || !this.clusters.getAsBoolean()) {
 			return false;
 		}

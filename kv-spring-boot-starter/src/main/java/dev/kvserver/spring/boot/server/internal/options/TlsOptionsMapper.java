@@ -129,7 +129,7 @@ final class TlsOptionsMapper {
 		set("allowed-common-names", this.properties.getAllowedCommonNames(), this.options::allowedCommonNames);
 		set("allowed-hostnames", this.properties.getAllowedHostnames(), this.options::allowedHostnames);
 		set("crl", this.properties.getCrl(), (file) -> this.options.revocationList(Path.of(file)));
-		set("plaintext-on-same-port", this.properties.isPlaintextOnSamePort(), this.options::plaintextToo);
+		set("plaintext-on-same-port", this.properties.isPlaintextOnSamePort(), this.options::allowPlaintext);
 		set("min-version", this.properties.getMinVersion(), this.options::minVersion);
 		set("max-version", this.properties.getMaxVersion(), this.options::maxVersion);
 		set("ciphers", this.properties.getCiphers(), this.options::ciphers);
@@ -139,7 +139,8 @@ final class TlsOptionsMapper {
 	/** As in etcd, a trust store makes certificates mandatory. */
 	private void verifyMembers(PeerTlsProperties peers) {
 		if (this.options.build().source() instanceof SslBundleTlsSource bundle && bundle.load().trust() != null) {
-			this.options.clientAuth(ClientAuthentication.REQUIRE).clientAddress(!peers.isSkipClientSanVerification());
+			this.options.clientAuth(ClientAuthentication.REQUIRE)
+				.verifyClientAddress(!peers.isSkipClientSanVerification());
 		}
 	}
 

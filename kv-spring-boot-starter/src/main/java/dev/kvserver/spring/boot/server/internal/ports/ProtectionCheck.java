@@ -96,8 +96,9 @@ public final class ProtectionCheck {
 	}
 
 	/**
-	 * Returns what applies the same rule to each call on another gRPC server. A server
-	 * that the application builds in code need not follow any properties.
+	 * Returns the interceptors that apply the same rule to each call on another gRPC
+	 * server. A server that the application builds in code need not follow any
+	 * properties.
 	 * @return the interceptors, none if all connections are allowed
 	 */
 	public List<ServerInterceptor> connectionChecks() {
@@ -111,7 +112,7 @@ public final class ProtectionCheck {
 		TlsOptions tls = this.clientPort.tls();
 		List<PortAddress> addresses = this.clientPort.listenAddresses(Serves.ALL);
 		boolean allPlaintext = !addresses.isEmpty() && addresses.stream().allMatch(this.clientPort::acceptsPlaintext);
-		return (tls == null || tls.plaintextToo() || allPlaintext) ? null : tls;
+		return (tls == null || tls.allowPlaintext() || allPlaintext) ? null : tls;
 	}
 
 	/** Returns what the other port lacks, or {@code null}. */

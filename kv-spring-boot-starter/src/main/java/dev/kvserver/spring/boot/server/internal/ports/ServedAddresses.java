@@ -35,26 +35,26 @@ public final class ServedAddresses {
 	private final boolean advertisesOthers;
 
 	/** Guarded by this. */
-	private final Map<Object, List<ServedAddress>> ofOtherServers = new LinkedHashMap<>();
+	private final Map<Object, List<ServedAddress>> otherServerAddresses = new LinkedHashMap<>();
 
-	private volatile List<ServedAddress> ofClientPort = List.of();
+	private volatile List<ServedAddress> clientPortAddresses = List.of();
 
 	public ServedAddresses(KvServer server, KvServerProperties properties, KvClusterProperties cluster) {
 		this.server = server;
 		this.podHost = ServerOptionsMapper.podHost(server.options(), cluster);
-		// URLs that the application has chosen are the whole list, as in etcd. In a pod,
-		// the options also have URLs if it has chosen none.
+		// As in etcd, nothing is added to explicitly advertised URLs. In a pod, check the
+		// property, since the options then contain default URLs.
 		this.advertisesOthers = (this.podHost != null) ? properties.getListen().getAdvertise().isEmpty()
 				: server.options().advertisedUrls().isEmpty();
 	}
 
 	/** Returns all addresses, those of the client port first. */
 	public synchronized List<ServedAddress> all() {
-		return Stream.concat(this.ofClientPort.stream(), others()).toList();
+		return Stream.concat(this.clientPortAddresses.stream(), others()).toList();
 	}
 
 	private Stream<ServedAddress> others() {
-		return this.ofOtherServers.values().stream().flatMap(List::stream);
+		return this.otherServerAddresses.values().stream().flatMap(List::stream);
 	}
 
 	/** Reads the addresses of the client port, which must be open. */
@@ -66,16 +66,17 @@ public final class ServedAddresses {
 		List<ServedAddress> addresses = new ArrayList<>();
 		for (PortAddress address : port.listenAddresses()) {
 			if (address.serves() == Serves.ALL) {
-				addresses.add(ofClientPort(address, protocols, boundForGrpc));
+				addresses.add(clientPortAddresses(address, protocols, boundForGrpc));
 			}
 			else if (address.serves() == Serves.HTTP) {
-				addresses.add(ofClientPort(address, "http", boundForHttp));
+				addresses.add(clientPortAddresses(address, "http", boundForHttp));
 			}
 		}
-		this.ofClientPort = List.copyOf(addresses);
+		this.clientPortAddresses = List.copyOf(addresses);
 	}
 
-	private ServedAddress ofClientPort(PortAddress address, String protocols, Iterator<InetSocketAddress> bound) {
+	private ServedAddress clientPortAddresses(PortAddress address, String protocols,
+			Iterator<InetSocketAddress> bound) {
 		PortOptions port = this.server.options().port();
 		SocketAddress socket = (address.address() instanceof InetSocketAddress network)
 				? new InetSocketAddress(network.getAddress(), bound.next().getPort()) : address.address();
@@ -88,7 +89,7 @@ public final class ServedAddresses {
 	 * @param owner identifies that server, which may have other addresses after a restart
 	 */
 	public synchronized void serverStarted(Object owner, List<ServedAddress> addresses) {
-		this.ofOtherServers.put(owner, addresses);
+		this.otherServerAddresses.put(owner, addresses);
 		if (this.advertisesOthers) {
 			ServerInternals.of(this.server).advertiseOtherServers(others().flatMap(this::url).toList());
 		}

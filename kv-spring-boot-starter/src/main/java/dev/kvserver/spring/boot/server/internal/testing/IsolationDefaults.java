@@ -59,7 +59,6 @@ public final class IsolationDefaults {
 	private static final Map<String, Object> CLIENT = Map.of("kv.client.endpoints", "", "kv.client.username", "",
 			"kv.client.tls.bundle", "", "kv.config.fail-fast", "false", "kv.registration.drain-delay", "0");
 
-	/** All defaults. */
 	public static final Map<String, Object> PROPERTIES = properties();
 
 	private static final String NAME = "kvTestDefaults";

@@ -120,7 +120,7 @@ class KvServerHealthContributorAutoConfigurationTests {
 	}
 
 	@Test
-	void indicatorOfTheUserIsUsed() {
+	void customIndicatorIsUsed() {
 		this.contextRunner.withUserConfiguration(OwnIndicator.class)
 			.run((context) -> assertThat(context).hasBean("kvHealthIndicator").doesNotHaveBean("kvHealthContributor"));
 	}

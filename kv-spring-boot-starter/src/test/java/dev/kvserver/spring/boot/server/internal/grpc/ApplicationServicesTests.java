@@ -57,7 +57,7 @@ class ApplicationServicesTests {
 				"spring.grpc.server.port=0");
 
 	@Test
-	void onlyNamedServicesAreServedAndTheyStayOnTheOwnServer() {
+	void onlyNamedServicesAreServedAndTheyStayOnTheApplicationsServer() {
 		this.contextRunner.withPropertyValues("kv.server.grpc.services=orders").run((context) -> {
 			int port = context.getBean(KvServer.class).port();
 			assertThat(call(port, "app.Orders")).isEqualTo("OK");

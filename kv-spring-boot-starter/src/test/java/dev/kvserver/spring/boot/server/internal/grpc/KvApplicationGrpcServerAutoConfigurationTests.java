@@ -369,7 +369,7 @@ class KvApplicationGrpcServerAutoConfigurationTests {
 	}
 
 	@Test
-	void servicesOfTheUserAreTaken() {
+	void customServicesAreUsed() {
 		this.contextRunner.withPropertyValues(EXPOSE)
 			.withBean("kvClusterService", BindableServiceOfTheUser.class, BindableServiceOfTheUser::new)
 			.run((context) -> assertThat(context.getBean(GrpcServiceDiscoverer.class).listServiceNames())

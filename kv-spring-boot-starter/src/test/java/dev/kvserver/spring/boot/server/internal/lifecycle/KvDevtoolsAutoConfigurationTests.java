@@ -164,7 +164,7 @@ class KvDevtoolsAutoConfigurationTests {
 	}
 
 	@Test
-	void factoryOfTheUserIsUsed() {
+	void customFactoryIsUsed() {
 		this.contextRunner.withBean("own", KvServerFactory.class, () -> KvServer::open)
 			.run((context) -> assertThat(context).hasSingleBean(KvServerFactory.class).hasBean("own"));
 	}

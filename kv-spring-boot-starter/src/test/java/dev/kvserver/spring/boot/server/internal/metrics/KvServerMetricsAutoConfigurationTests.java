@@ -62,7 +62,7 @@ class KvServerMetricsAutoConfigurationTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-	private static final Set<KvMeter> OF_SINGLE_SERVER = EnumSet
+	private static final Set<KvMeter> SINGLE_SERVER_METERS = EnumSet
 		.complementOf(EnumSet.of(KvMeter.FAILURES_TOLERATED, KvMeter.DECISION_NEEDED, KvMeter.BACKUP_UNARCHIVED,
 				KvMeter.BACKUP_VERIFIED, KvMeter.BACKUP_SNAPSHOT, KvMeter.BACKUP_PROBLEMS, KvMeter.BACKUP_FAILURES,
 				KvMeter.DATABASE_UP, KvMeter.DATABASE_INSTANCES, KvMeter.DATABASE_STATEMENTS, KvMeter.DATABASE_FAILURES,
@@ -76,7 +76,7 @@ class KvServerMetricsAutoConfigurationTests {
 	void everyMeterHasAMetricOfItsType() {
 		this.contextRunner.withPropertyValues("kv.server.http.metrics-level=extensive").run((context) -> {
 			KvServer server = context.getBean(KvServer.class);
-			for (KvMeter meter : OF_SINGLE_SERVER) {
+			for (KvMeter meter : SINGLE_SERVER_METERS) {
 				MetricFamily family = requireNonNull(ServerInternals.of(server).metric(meter.family()), meter.family());
 				assertThat(family.type()).as(meter.family()).isIn(switch (meter.kind()) {
 					case GAUGE, STATE -> List.of(MetricType.GAUGE);
@@ -108,7 +108,7 @@ class KvServerMetricsAutoConfigurationTests {
 					assertThatException().isThrownBy(() -> client.put("", ""));
 				}
 				ServerInternals.of(server).controls().alarm(AlarmType.NOSPACE, true, TIMEOUT);
-				await().untilAsserted(() -> OF_SINGLE_SERVER.stream()
+				await().untilAsserted(() -> SINGLE_SERVER_METERS.stream()
 					.filter((meter) -> !meter.family().startsWith("process_"))
 					.forEach((meter) -> assertThat(values(registry, meter)).as(meter.meterName())
 						.containsExactlyInAnyOrderElementsOf(values(server, meter, atStart))));

@@ -184,7 +184,7 @@ class ProtectionCheckTests {
 			"spring.grpc.server.ssl.client-auth=optional, without a trusted certificate",
 			"spring.grpc.server.ssl.secure=false, without a trusted certificate",
 			"spring.grpc.server.ssl.bundle=other, also trusts the CA" })
-	void eachGapIsNamed(String setting, String gap) {
+	void eachMissingProtectionIsReported(String setting, String gap) {
 		assertRefused(this.asAdvised.withPropertyValues(setting), gap);
 	}
 

@@ -12,7 +12,6 @@ public final class ClientInternals {
 	private ClientInternals() {
 	}
 
-	/** Returns the parts of a client. */
 	public static ClientParts of(KvClient client) {
 		ClientParts parts = Accessor.PARTS.of(client);
 		if (parts == null) {

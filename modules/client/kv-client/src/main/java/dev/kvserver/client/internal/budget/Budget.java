@@ -43,7 +43,7 @@ public final class Budget {
 	/** Nothing is evicted for a write that takes a larger part of the limit. */
 	private static final double WRITE_SHARE_MAX = 0.5;
 
-	/** A write gives up after so many rounds in a row that have evicted nothing. */
+	/** A write gives up after this many rounds in a row that have evicted nothing. */
 	private static final int FRUITLESS_ROUNDS_MAX = 16;
 
 	/** What an instance may write without a measurement. Half of it starts one. */
@@ -209,9 +209,9 @@ public final class Budget {
 	}
 
 	/**
-	 * The own size does not count, or small writes could keep a large one waiting. Where
-	 * room is kept for others, measurements get more frequent towards it, so that sixteen
-	 * instances together only take one write each from it.
+	 * The size of this write is not counted, or small writes could keep a large one
+	 * waiting. Where room is kept for others, measurements get more frequent towards it,
+	 * so that sixteen instances together only take one write each from it.
 	 */
 	private boolean isTooFarAhead(WriteCost write) {
 		double room = (write.limitShare() < 1) ? Math.max(0, write.limitShare() - this.usage.fill()) : 1;
@@ -324,7 +324,7 @@ public final class Budget {
 		if (resource == null) {
 			return CompletableFuture.completedFuture(0L);
 		}
-		boolean urgent = now.overLimit(largest) != null || !now.isOnlySqueezed(resource);
+		boolean urgent = now.overLimit(largest) != null || !now.isDisplacedByOtherData(resource);
 		return feature.evict(new Shortage(resource, now.limitBytes(resource), now.keys(), urgent))
 			.thenApply((evicted) -> {
 				this.evictions.add(evicted);
@@ -383,7 +383,10 @@ public final class Budget {
 			return this.resource.getRangeBytes();
 		}
 
-		/** Returns what so many keys take, whose names and values have so many bytes. */
+		/**
+		 * Returns the space for a number of keys with the given total size of names and
+		 * values.
+		 */
 		public long cost(long count, long bytes) {
 			return Usage.cost(this.resource, count, bytes);
 		}

@@ -15,7 +15,7 @@ public final class OverBudgetException extends KvException {
 	}
 
 	/** Whether a write has failed, since its budget or the whole store has no room. */
-	public static boolean isNoRoom(Throwable failure) {
+	public static boolean isOutOfSpace(Throwable failure) {
 		return Futures.unwrap(failure) instanceof OverBudgetException
 				|| Futures.failedWith(failure, EtcdError.NO_SPACE);
 	}

@@ -50,7 +50,8 @@ final class SpaceGauge {
 	private static final double UNREAD_MAX = 1.0 / 8;
 
 	/**
-	 * Near the limit, they are also read after a pause of so many times the last read.
+	 * Near the limit, they are also read after a pause of this multiple of the last
+	 * read's duration.
 	 */
 	private static final int PAUSE_PER_READ = 20;
 

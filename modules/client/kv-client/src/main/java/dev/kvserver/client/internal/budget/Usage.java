@@ -49,7 +49,7 @@ record Usage(List<SpaceLimit> resources, long keys, ToLongFunction<SpaceLimit> l
 		return divided().max(Comparator.comparingDouble(this::fill)).orElseThrow();
 	}
 
-	/** Which part of the limit so many keys and bytes take. */
+	/** The fraction of the limit that the given keys and bytes take. */
 	double share(long count, long bytes) {
 		return divided().mapToDouble((resource) -> (double) cost(resource, count, bytes) / limitBytes(resource))
 			.max()
@@ -96,7 +96,7 @@ record Usage(List<SpaceLimit> resources, long keys, ToLongFunction<SpaceLimit> l
 	/**
 	 * Whether nothing would be evicted if other data took an eighth of the store less.
 	 */
-	boolean isOnlySqueezed(SpaceLimit resource) {
+	boolean isDisplacedByOtherData(SpaceLimit resource) {
 		long lessBytes = Math.max(0, resource.getOtherBytes() - resource.getCapacityBytes() / 8);
 		return fill(resource.toBuilder().setOtherBytes(lessBytes).build()) <= EVICTED_FROM;
 	}

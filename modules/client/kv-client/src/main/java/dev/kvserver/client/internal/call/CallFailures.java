@@ -105,7 +105,7 @@ public final class CallFailures {
 				|| (failure instanceof KvException known && known.code() == Status.Code.UNAVAILABLE);
 	}
 
-	/** Whether a call has failed for a state of the store, so that a visitor gets 503. */
+	/** Whether a call has failed because the store is down or full (status 503). */
 	public static boolean isUnavailableOrFull(Throwable failure) {
 		return isUnavailable(failure) || (failure instanceof EtcdException etcd && etcd.error() == EtcdError.NO_SPACE);
 	}
@@ -116,7 +116,7 @@ public final class CallFailures {
 	}
 
 	/** Whether a call has failed because its connection or its server has ended. */
-	public static boolean isLoss(Throwable failure) {
+	public static boolean isConnectionLost(Throwable failure) {
 		RuntimeException cause = Futures.unwrap(failure);
 		return (cause instanceof KvUnavailableException && !(cause instanceof KvOutageException))
 				|| Futures.failedWith(cause, EtcdError.STOPPED) || Futures.failedWith(cause, EtcdError.LEADER_CHANGED);

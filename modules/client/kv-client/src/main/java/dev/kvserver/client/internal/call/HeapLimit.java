@@ -17,7 +17,7 @@ public final class HeapLimit {
 	 */
 	public static final long BYTES = Runtime.getRuntime().maxMemory() / 4;
 
-	/** The size from which on a caller that accepts parts gets one. */
+	/** The size from which a caller that accepts parts gets one. */
 	public static final long PART_BYTES = Math.min(BYTES / 8, 16 << 20);
 
 	/** The size of the objects around a key and its value. */

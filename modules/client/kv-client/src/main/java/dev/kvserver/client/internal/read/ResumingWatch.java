@@ -112,12 +112,12 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		this.next = request.startRevision();
 		List<KvEntry> known = request.knownValues();
 		this.revisionKnown = known != null;
-		this.followsValues = request.withInitialValues() || known != null;
-		this.keys = (this.followsValues && request.withDeletes()) ? new DeliveredKeys(copied) : null;
+		this.followsValues = request.includesInitialValues() || known != null;
+		this.keys = (this.followsValues && request.includesDeletes()) ? new DeliveredKeys(copied) : null;
 		if (this.keys != null && known != null) {
 			this.keys.add(known.stream().map(DeliveredKeys::initial).toList());
 		}
-		this.initial = request.withInitialValues() ? currentValues() : null;
+		this.initial = request.includesInitialValues() ? currentValues() : null;
 	}
 
 	private InitialValues currentValues() {
@@ -274,13 +274,13 @@ final class ResumingWatch implements KvWatch, Recoverable {
 			.setKey(this.request.key())
 			.setRangeEnd(this.request.rangeEnd())
 			.setStartRevision(revision)
-			.setPrevKv(this.request.withPrevious())
+			.setPrevKv(this.request.includesPreviousValues())
 			.setFragment(true)
 			.setProgressNotify(true);
 		if (!this.request.types().contains(KvEvent.Type.PUT)) {
 			create.addFilters(WatchCreateRequest.FilterType.NOPUT);
 		}
-		if (!this.request.withDeletes()) {
+		if (!this.request.includesDeletes()) {
 			create.addFilters(WatchCreateRequest.FilterType.NODELETE);
 		}
 		return create.setUnusedValues(this.unused).build();

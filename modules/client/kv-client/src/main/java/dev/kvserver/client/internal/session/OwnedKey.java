@@ -77,12 +77,12 @@ public final class OwnedKey implements KvOwnership {
 		session.use(this::lose);
 	}
 
-	private boolean isOwn(KvEntry entry) {
+	private boolean matchesOwnership(KvEntry entry) {
 		return entry.createRevision() == this.token && entry.lease() == this.session.id();
 	}
 
 	private void compare(@Nullable KvEntry entry) {
-		if (this.state != State.HELD || (entry != null && isOwn(entry))) {
+		if (this.state != State.HELD || (entry != null && matchesOwnership(entry))) {
 			return;
 		}
 		logger.warn("'{}' is lost: its key {} was {}", this.name, this.key.toStringUtf8(),
@@ -201,7 +201,7 @@ public final class OwnedKey implements KvOwnership {
 			.thenApply((response) -> response.getResponses(0).getResponseDeleteRange())
 			.handle((deleted, failure) -> {
 				boolean own = deleted != null && deleted.getPrevKvsCount() > 0
-						&& isOwn(KvEntry.of(deleted.getPrevKvs(0)));
+						&& matchesOwnership(KvEntry.of(deleted.getPrevKvs(0)));
 				closed(own);
 				return held && (own || deleted == null);
 			});

@@ -29,7 +29,7 @@ import dev.kvserver.client.internal.write.Leases;
  */
 final class Reservation {
 
-	/** A key counts as contended for so many writes after a conflict or a wait. */
+	/** A key counts as contended for this many writes after a conflict or a wait. */
 	private static final int CONTENDED_WRITES = 64;
 
 	private static final int WRITES_BETWEEN_CHECKS = 16;
@@ -113,7 +113,7 @@ final class Reservation {
 				|| (this.turn.held && this.writesLeft <= 0)) {
 			end().run();
 		}
-		boolean losing = isLosing();
+		boolean losing = keepsConflicting();
 		if (this.turn.held || (!losing && this.writesLeft > 0)) {
 			return attempt.apply(false);
 		}
@@ -131,7 +131,7 @@ final class Reservation {
 				&& ownFunctionNanos < SLOW_FUNCTION_NANOS;
 	}
 
-	private boolean isLosing() {
+	private boolean keepsConflicting() {
 		return this.conflicts >= ((this.functionNanos < SLOW_FUNCTION_NANOS) ? CONFLICTS_BEFORE_RESERVING : 2);
 	}
 
@@ -194,7 +194,7 @@ final class Reservation {
 			if (this.nextTurn.isOlderThan(this.nextTurn.leaseNanos)) {
 				this.nextTurn.release().run();
 			}
-			if (!isLosing() && !this.nextTurn.held) {
+			if (!keepsConflicting() && !this.nextTurn.held) {
 				return unlessTaken(this.turn, this.attempt);
 			}
 			return unlessTaken(this.turn, () -> unlessTaken(this.nextTurn, this::reserve));

@@ -31,7 +31,7 @@ final class ExpiringLeases {
 	private static final long BYTES_MAX = 4 << 20;
 
 	/**
-	 * If so many ids of a deadline were taken, a later one is tried, in growing steps.
+	 * If this many ids of a deadline were taken, a later one is tried, in growing steps.
 	 */
 	private static final int GRANTS_PER_DEADLINE = 10;
 

@@ -21,7 +21,7 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
  */
 public final class Expiry {
 
-	/** A lease has at most so many keys, since the server deletes them in one step. */
+	/** A lease has at most this many keys, since the server deletes them in one step. */
 	public static final int KEYS_PER_LEASE_MAX = 1_000;
 
 	private static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(100 * 365);

@@ -42,7 +42,7 @@ final class Failovers {
 
 	private static final long TERM_POLL_MILLIS = 300;
 
-	/** A timeout that is reported sooner is a refusal, and no wait for a leader. */
+	/** An earlier timeout means that the server refused without awaiting a leader. */
 	private static final long SERVER_TIMEOUT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
 	private final RequestTimeout timeouts;
@@ -70,8 +70,8 @@ final class Failovers {
 	}
 
 	/**
-	 * Returns the response, or a {@link CallFailures#isLoss loss} if the leader changes
-	 * before it.
+	 * Returns the response, or a {@link CallFailures#isConnectionLost loss} if the leader
+	 * changes before it.
 	 */
 	<T> CompletableFuture<T> untilFailover(CompletableFuture<T> response) {
 		KvStore store = this.external;
@@ -124,7 +124,7 @@ final class Failovers {
 		});
 	}
 
-	/** The requests of one call, of which one follows the other. */
+	/** The successive attempts of one call. */
 	final class Attempts {
 
 		private final long beginNanos = System.nanoTime();
@@ -153,13 +153,14 @@ final class Failovers {
 		<T> CompletableFuture<T> send(CompletableFuture<T> response,
 				Function<RuntimeException, CompletableFuture<T>> afterLoss) {
 			long sentNanos = System.nanoTime();
-			// The store knows that it is away, so a delay would not help.
+			// The store is known to be unavailable, so a delay would not help.
 			boolean failedAtOnce = response.isCompletedExceptionally();
 			return untilFailover(response).exceptionallyCompose((failure) -> {
 				RuntimeException cause = Futures.unwrap(failure);
 				boolean timedOut = cause instanceof KvTimeoutException
 						&& System.nanoTime() - sentNanos >= SERVER_TIMEOUT_NANOS_MIN;
-				if (!(timedOut || CallFailures.isLoss(cause)) || ++this.losses > CallFailures.LOSSES_MAX || isOver()) {
+				if (!(timedOut || CallFailures.isConnectionLost(cause)) || ++this.losses > CallFailures.LOSSES_MAX
+						|| isOver()) {
 					return CompletableFuture.failedFuture(cause);
 				}
 				CompletableFuture<?> paused = failedAtOnce ? CompletableFuture.completedFuture(true) : pause();

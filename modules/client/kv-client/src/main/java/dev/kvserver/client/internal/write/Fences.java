@@ -51,11 +51,11 @@ final class Fences {
 
 	/** Whether a guarded transaction may only have failed because of its guard. */
 	CompletableFuture<Boolean> isGuardRefused(long id, Throwable failure) {
-		if (!isDenial(failure)) {
+		if (!isPermissionDenied(failure)) {
 			return CompletableFuture.completedFuture(Futures.failedWith(failure, EtcdError.TOO_MANY_OPS));
 		}
 		return this.sender.range(Requests.range(key(id))).handle((absent, readFailure) -> {
-			boolean refused = readFailure != null && isDenial(readFailure);
+			boolean refused = readFailure != null && isPermissionDenied(readFailure);
 			if (refused) {
 				this.denied = true;
 			}
@@ -71,7 +71,7 @@ final class Fences {
 		}).handle((response, failure) -> failure == null);
 	}
 
-	private static boolean isDenial(Throwable failure) {
+	private static boolean isPermissionDenied(Throwable failure) {
 		return Futures.unwrap(failure) instanceof KvException known && known.code() == Status.Code.PERMISSION_DENIED;
 	}
 

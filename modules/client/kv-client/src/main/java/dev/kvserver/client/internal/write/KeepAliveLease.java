@@ -120,7 +120,7 @@ public final class KeepAliveLease implements KvLease {
 	}
 
 	/**
-	 * Revokes the lease. Completes when the server has responded, also if it is called
+	 * Revokes the lease. Completes when the server has responded, even if it is called
 	 * again.
 	 */
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled

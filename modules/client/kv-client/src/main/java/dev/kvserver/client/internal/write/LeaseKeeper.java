@@ -80,7 +80,7 @@ public final class LeaseKeeper implements Leases {
 	public CompletableFuture<LeaseGrantResponse> claim(long id, Duration timeToLive) {
 		LeaseGrantRequest request = Requests.leaseGrant(timeToLive).toBuilder().setID(id).build();
 		return this.executor.sender().grant(request).whenComplete((granted, failure) -> {
-			if (failure != null && CallFailures.isLoss(failure)) {
+			if (failure != null && CallFailures.isConnectionLost(failure)) {
 				var unused = Futures.detached(() -> revoke(id));
 			}
 		});

@@ -83,7 +83,7 @@ class LimitTests {
 	}
 
 	@Test
-	void floodBesideOwnDataIsEvicted() {
+	void floodBesideApplicationDataIsEvicted() {
 		IntStream.range(0, 30).forEach((key) -> this.client.put("values/" + key, ITEM));
 		Budget sessions = sessions();
 		IntStream.range(100, 200).forEach((key) -> write(sessions, key, ITEM.length()));
@@ -154,7 +154,7 @@ class LimitTests {
 	}
 
 	@Test
-	void reasonsLeaveRoomForWorkers() throws Exception {
+	void failureReasonsLeaveRoomForWorkers() throws Exception {
 		this.budgets.setLimit(BudgetKind.QUEUES, 40_000);
 		KvQueue<String> queue = new KvQueues(this.client, KvQueues.DEFAULT_PREFIX, Duration.ofDays(1)).queue("mails",
 				KvCodec.text(), 1);
@@ -233,7 +233,7 @@ class LimitTests {
 	}
 
 	@Test
-	void ownDataEvictsNothingFromALimitThatIsSet() {
+	void applicationDataCausesNoEvictionUnderAnExplicitLimit() {
 		this.budgets.setLimit(BudgetKind.SESSIONS, 3 * MEGABYTE);
 		Budget sessions = sessions();
 		write(sessions, 0, MEGABYTE);

@@ -68,7 +68,7 @@ class KeyQueuesTests {
 	}
 
 	@Test
-	void refusalsOfABudgetAreNoOutage() throws Exception {
+	void budgetRefusalsDoNotCountAsAnOutage() throws Exception {
 		KeyQueues queues = ClientInternals.of(this.client).keyQueues();
 		CompletableFuture<Boolean> refusal = new CompletableFuture<>();
 		List<CompletableFuture<Boolean>> results = Stream.of(refusal, refusal, CompletableFuture.completedFuture(true))

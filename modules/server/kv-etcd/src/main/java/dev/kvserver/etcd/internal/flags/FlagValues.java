@@ -83,7 +83,6 @@ public final class FlagValues {
 		return (String) value(flag);
 	}
 
-	/** The value of a boolean flag. */
 	public boolean bool(EtcdFlag flag) {
 		return (Boolean) value(flag);
 	}
@@ -112,7 +111,6 @@ public final class FlagValues {
 		return ((List<?>) value(flag)).stream().map(EtcdUrl.class::cast).toList();
 	}
 
-	/** The feature gates. */
 	public FeatureGates gates() {
 		return (FeatureGates) value(EtcdFlag.FEATURE_GATES);
 	}

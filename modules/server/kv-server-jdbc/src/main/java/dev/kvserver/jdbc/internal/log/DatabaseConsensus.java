@@ -181,7 +181,7 @@ public final class DatabaseConsensus implements Consensus {
 	}
 
 	@Override
-	public Proposer proposerOfLeader(long term) {
+	public Proposer leaderProposer(long term) {
 		return this.outbox.pending().ofLeader(term);
 	}
 

@@ -48,10 +48,10 @@ final class DatabaseContact {
 
 	/**
 	 * Notes that a round has succeeded, and that its rows were applied.
-	 * @return the time that does not count for leases, 0 without a stall. That is taken
-	 * to begin with the last append, since reads can work while writes wait
+	 * @return the time that does not count for leases, 0 without a stall. A stall is
+	 * assumed to begin with the last append, since reads can work while writes wait
 	 */
-	long made(long nowNanos, boolean appended) {
+	long succeeded(long nowNanos, boolean appended) {
 		long uncountedNanos = 0;
 		if (isStalled(nowNanos)) {
 			uncountedNanos = Math.max(0, nowNanos - this.writableNanos - STALL_NANOS / 2);

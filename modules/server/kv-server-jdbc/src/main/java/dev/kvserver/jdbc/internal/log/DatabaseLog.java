@@ -9,7 +9,7 @@ import dev.kvserver.jdbc.internal.sql.SharedLog;
 import dev.kvserver.proto.databasepb.Batch;
 
 /**
- * The way of one engine to the log.
+ * What an engine needs to access the log in the database.
  *
  * @param memberId the id of this instance
  * @param connection the connection for the log, with {@link #TIMEOUT_SECONDS}

@@ -37,7 +37,7 @@ final class DatabaseLoop implements Agent {
 
 	private static final long POLL_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(125);
 
-	/** The time between two polls is this part of the time since the last change. */
+	/** The poll interval is the time since the last change, divided by this number. */
 	private static final int QUIET_SHARE = 32;
 
 	private final DatabaseLog log;
@@ -214,7 +214,7 @@ final class DatabaseLoop implements Agent {
 		long nowNanos = this.clock.nanoTime();
 		long othersLaterNanos = this.backoff.reset(nowNanos);
 		boolean outage = this.contact.gapNanos(nowNanos) > DatabaseContact.OUTAGE_NANOS;
-		long uncountedNanos = this.contact.made(nowNanos, appended) + othersLaterNanos;
+		long uncountedNanos = this.contact.succeeded(nowNanos, appended) + othersLaterNanos;
 		if (outage) {
 			this.follower.restartLeases(othersLaterNanos);
 			this.presence.endTerm();

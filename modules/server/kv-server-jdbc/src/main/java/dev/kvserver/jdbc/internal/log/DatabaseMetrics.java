@@ -7,8 +7,8 @@ import dev.kvserver.server.internal.support.metrics.Counter;
 import dev.kvserver.server.internal.support.metrics.MetricRegistry;
 
 /**
- * The metrics about the database. They belong to the server, so they also count what an
- * earlier engine has met.
+ * The metrics about the database. They belong to the server, so they also count the
+ * events of earlier engines.
  */
 public final class DatabaseMetrics {
 
@@ -21,7 +21,7 @@ public final class DatabaseMetrics {
 	/** The failed attempts to write a snapshot or to delete the log. */
 	private final Counter snapshotFailures = new Counter();
 
-	/** How often the database was found to have gone back. */
+	/** How often the database was found to have lost committed rows. */
 	private final Counter losses = new Counter();
 
 	public Counter statements() {

@@ -21,13 +21,16 @@ final class LeaseEntries {
 		return InternalRaftRequest.newBuilder().setLeaseRenew(LeaseKeepAliveRequest.newBuilder().setID(lease)).build();
 	}
 
-	/** Returns a decision without the leases about which it is wrong. */
+	/**
+	 * Returns a leader's decision without the leases that have more time left than it
+	 * assumes.
+	 */
 	static InternalRaftRequest retain(InternalRaftRequest decision, RemainingTime check) {
 		if (decision.hasLeaseExpire()) {
 			List<Long> expired = decision.getLeaseExpire().getIDsList();
 			return decision.toBuilder()
 				.setLeaseExpire(LeaseExpireRequest.newBuilder()
-					.addAllIDs(expired.stream().filter((lease) -> check.isAtMost(lease, 0)).toList()))
+					.addAllIDs(expired.stream().filter((lease) -> check.expiresWithin(lease, 0)).toList()))
 				.build();
 		}
 		if (decision.hasLeaseCheckpoint()) {
@@ -35,7 +38,7 @@ final class LeaseEntries {
 			return decision.toBuilder()
 				.setLeaseCheckpoint(LeaseCheckpointRequest.newBuilder()
 					.addAllCheckpoints(times.stream()
-						.filter((time) -> check.isAtMost(time.getID(), time.getRemainingTTL()))
+						.filter((time) -> check.expiresWithin(time.getID(), time.getRemainingTTL()))
 						.toList()))
 				.build();
 		}
@@ -45,8 +48,8 @@ final class LeaseEntries {
 	/** What is known of the time that leases have left. */
 	interface RemainingTime {
 
-		/** Whether a lease certainly has no more than so many seconds left. */
-		boolean isAtMost(long lease, long seconds);
+		/** Whether a lease is certain to end within the given number of seconds. */
+		boolean expiresWithin(long lease, long seconds);
 
 	}
 

@@ -26,9 +26,9 @@ import dev.kvserver.server.internal.support.proto.UnknownFields;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies rows of the log to the state of this instance, and completes its own proposals
- * among them. Used by the thread of the log; the lock lets another one take a snapshot
- * between two pages.
+ * Applies rows of the log to the state of this instance, and completes this instance's
+ * proposals among them. Used by the thread of the log; the lock lets another one take a
+ * snapshot between two pages.
  */
 final class LogFollower {
 
@@ -140,7 +140,8 @@ final class LogFollower {
 		flush();
 		EpochHistory history = this.parts.state().epochs().published().history();
 		if (history.revision() < row.getMinRevision()) {
-			// A claim in the same row may have given the nonce to a new store as its id.
+			// Negated, since a claim in the same row may have used the nonce as the id of
+			// a new store.
 			RecoveryRequest.Builder recovery = RecoveryRequest.newBuilder()
 				.setPreviousId(history.id())
 				.setId(-row.getNonce())

@@ -116,7 +116,7 @@ final class LogState {
 				&& this.lastRows.values().stream().allMatch((row) -> row >= this.serverSince);
 	}
 
-	/** Takes the next row, and returns those of its fields that count. */
+	/** Processes the next row, and returns it with only the fields that take effect. */
 	Batch accept(long seq, Batch row) {
 		long writer = row.getWriter();
 		Long previous = this.lastRows.get(writer);
@@ -184,7 +184,7 @@ final class LogState {
 		}
 	}
 
-	/** Removes what other rows have overtaken from a decision. */
+	/** Removes the parts of a leader's decision that other rows have made obsolete. */
 	private InternalRaftRequest limit(InternalRaftRequest decision) {
 		int level = decision.getFormatLevel();
 		if (level != 0 && this.instances.values().stream().anyMatch((each) -> build(each).defaultLevel() < level)) {
@@ -210,7 +210,7 @@ final class LogState {
 		this.instances = Map.copyOf(changed);
 	}
 
-	/** Ends the term, so that no decision counts that was made before. */
+	/** Ends the term, which invalidates all pending decisions of its leader. */
 	void depose() {
 		this.leader = 0;
 	}

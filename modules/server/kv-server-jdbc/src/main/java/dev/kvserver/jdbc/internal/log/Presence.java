@@ -12,7 +12,7 @@ import dev.kvserver.server.internal.replication.consensus.Leadership;
 
 /**
  * Keeps this instance listed, and replaces a leader that has become silent. Silence is
- * measured by the own clock, and only while the database answers. A wrong guess does no
+ * measured by the local clock, and only while the database answers. A wrong guess does no
  * harm: the leader only decides about leases, and an instance that was removed joins
  * again.
  * <p>
@@ -31,7 +31,7 @@ final class Presence {
 
 	private static final long INSTANCE_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-	/** After so long without a stall, the earlier ones are no reason to give way. */
+	/** Earlier stalls are forgotten after this time without a new one. */
 	private static final long FORGIVEN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
 	private final long self;

@@ -16,15 +16,22 @@ import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.store.lease.Lease;
 
 /**
- * The proposals of this instance. Each stays here until it was found in the log or has
- * failed, so one whose row did not arrive or did not count is in the next row again. Any
- * thread can propose; the thread of the log takes them.
+ * The proposals that this instance still has to write to the log in the database. A
+ * proposal stays queued until it has been read back from the log, or has failed. So if a
+ * row is lost, or {@link LogState} ignores it, its proposals are sent again with the next
+ * row.
+ * <p>
+ * There are two kinds of proposals. A <em>request</em> is valid under any leader. A
+ * <em>decision</em>, such as the expiry of a lease, is made by the leader, and is only
+ * valid in that leader's term.
+ * <p>
+ * Any thread can propose. Only the log thread takes proposals from the queue.
  */
 final class ProposalOutbox {
 
 	/**
-	 * The size at which a row is complete. It does not depend on the heap, since every
-	 * instance has to read the row.
+	 * No more proposals are added to a row of this size. The limit does not depend on the
+	 * local heap, since every instance has to read the row.
 	 */
 	private static final int ROW_BYTES = 1 << 20;
 
@@ -49,14 +56,15 @@ final class ProposalOutbox {
 	}
 
 	/**
-	 * Runs a read as the answer to a proposal without an effect, which is then durable.
+	 * Proposes a no-op, and runs the read when that is committed. Everything that the
+	 * read sees is then durable.
 	 */
 	void afterNextCommit(ReadBarrier.Reader reader) {
 		this.pending.propose(InternalRaftRequest.newBuilder().setNoOp(true).build(),
 				Completion.of((applied) -> reader.ready(), reader::failed));
 	}
 
-	/** Forgets the proposals that are complete, and returns whether there are others. */
+	/** Drops completed proposals from the head, and returns whether any remain. */
 	boolean hasProposals() {
 		for (Queued first = this.queue.peek(); first != null; first = this.queue.peek()) {
 			if (this.pending.find(first.id()) != null) {
@@ -68,9 +76,11 @@ final class ProposalOutbox {
 	}
 
 	/**
-	 * Adds the oldest proposals to a row. All earlier rows must have been looked up.
-	 * @param row has the term in which this instance may decide, or 0
-	 * @param stalled whether decisions wait, since the leases are about to be prolonged
+	 * Adds the oldest pending proposals to a row. The caller must first have read the log
+	 * to its end, so that no proposal is added that is already there.
+	 * @param row the row; its term is the one in which this instance leads, or 0
+	 * @param stalled whether to hold back decisions, because the database has stalled and
+	 * the leases are about to be extended
 	 */
 	void addTo(Batch.Builder row, boolean stalled) {
 		long bytes = 0;
@@ -85,7 +95,7 @@ final class ProposalOutbox {
 				row.addRequests(request);
 			}
 			else if (next.term() == row.getTerm()) {
-				row.addDecisions(LeaseEntries.retain(request, this::hasAtMost));
+				row.addDecisions(LeaseEntries.retain(request, this::expiresWithin));
 			}
 			else {
 				this.pending.refuse(next.id(), EtcdError.LEADER_CHANGED.exception());
@@ -93,15 +103,19 @@ final class ProposalOutbox {
 		}
 	}
 
-	/** A renewal can have been applied since the decision was proposed. */
-	private boolean hasAtMost(long id, long seconds) {
+	/**
+	 * Checks the remaining time of a lease again, since the lease may have been renewed
+	 * after the decision was proposed.
+	 */
+	private boolean expiresWithin(long id, long seconds) {
 		Lease lease = this.parts.state().lessor().find(id);
 		return lease != null
 				&& lease.remainingNanos(this.parts.options().clock().nanoTime()) <= TimeUnit.SECONDS.toNanos(seconds);
 	}
 
 	/**
-	 * A proposal, whose request is not referred to, since it can time out in an outage.
+	 * A queued proposal. It holds the id instead of the request, so that the memory of a
+	 * request that times out during an outage can be freed.
 	 */
 	private record Queued(long id, long term) {
 	}

@@ -44,7 +44,10 @@ public final class QuotaCheck {
 		return Quotas.with(Quotas.DEFAULT, this.self.getSetting());
 	}
 
-	/** Requires room for the own setting, or without one, for the stored quota. */
+	/**
+	 * Requires room for the quota that this instance configures, or else for the stored
+	 * quota.
+	 */
 	void requireQuota(Quota stored) {
 		if (Quotas.admits(stored, this.self)) {
 			return;
@@ -65,8 +68,8 @@ public final class QuotaCheck {
 	}
 
 	/**
-	 * Refuses a snapshot before it fills the heap. Its quota alone is no reason, since a
-	 * later row can have lowered that.
+	 * Refuses a snapshot before it fills the heap. The quota in the snapshot is not
+	 * checked, since a later row may have lowered it.
 	 */
 	public void requireSnapshot(SnapshotHeader header) {
 		requireData(this.self.getHasCopy() ? header.getIndexBytes() : header.getHeapBytes(),
@@ -116,7 +119,7 @@ public final class QuotaCheck {
 		return megabytesFor(memoryMegabytes << 20, (heap) -> share.applyAsLong(heap - heap / 9));
 	}
 
-	/** Searches the megabytes of which a share has so many bytes. */
+	/** Finds the least memory, in megabytes, whose share has the given size. */
 	private long megabytesFor(long bytes, LongUnaryOperator share) {
 		long tooFew = this.options.memoryBytes() >> 20;
 		long enough = Integer.MAX_VALUE;

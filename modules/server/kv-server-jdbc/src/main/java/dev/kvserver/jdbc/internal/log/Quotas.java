@@ -28,7 +28,7 @@ final class Quotas {
 		return Quota.newBuilder().setBytes(bytes).setKeyBytes(keyBytes).build();
 	}
 
-	/** Replaces those numbers of a quota that a setting has. */
+	/** Returns the quota, overridden by the fields that are set in {@code setting}. */
 	static Quota with(Quota quota, Quota setting) {
 		return quota.toBuilder().mergeFrom(setting).build();
 	}

@@ -36,7 +36,7 @@ final class SnapshotWriter implements Agent {
 
 	private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-	/** The age of a snapshot from which all instances are expected to be past it. */
+	/** The time within which all instances are expected to have passed a snapshot. */
 	private static final Duration RETENTION = Duration.ofSeconds(15);
 
 	private static final long LOG_BYTES_MIN = 8 << 20;
@@ -99,7 +99,7 @@ final class SnapshotWriter implements Agent {
 			return;
 		}
 		if (newest != null && newest.id() != this.keptId) {
-			if (this.table.isHeldBefore(newest)) {
+			if (this.table.isOlderSnapshotHeld(newest)) {
 				return;
 			}
 			this.table.deleteBefore(newest);

@@ -200,7 +200,7 @@ enum Dialect {
 		return "dev/kvserver/jdbc/schema-" + this.name + ".sql";
 	}
 
-	/** Returns the condition that the database is no standby. */
+	/** Returns the condition that the database is not a standby. */
 	String primary() {
 		return this.primary;
 	}

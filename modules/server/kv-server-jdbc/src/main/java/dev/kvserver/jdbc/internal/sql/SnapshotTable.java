@@ -157,7 +157,7 @@ public final class SnapshotTable {
 	}
 
 	/** Whether an instance is still loading an earlier snapshot than this one. */
-	public boolean isHeldBefore(Snapshot newer) throws SQLException {
+	public boolean isOlderSnapshotHeld(Snapshot newer) throws SQLException {
 		String query = "SELECT created, " + this.connection.dialect().now()
 				+ " FROM kv_snapshot WHERE part = ? AND seq < ?";
 		return this.connection.query(query, (row) -> age(row, 1), HOLD, newer.position().seq())

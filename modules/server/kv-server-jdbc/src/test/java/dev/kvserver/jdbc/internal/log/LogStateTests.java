@@ -174,7 +174,7 @@ class LogStateTests {
 	}
 
 	@Test
-	void leaderThatLeavesMakesRoom() {
+	void leaderThatLeavesCanBeReplaced() {
 		append(row(1).addLeave(1));
 
 		assertThat(this.log.leader()).isZero();

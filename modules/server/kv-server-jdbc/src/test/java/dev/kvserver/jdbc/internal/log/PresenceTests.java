@@ -42,12 +42,12 @@ class PresenceTests {
 		this.nowNanos += TimeUnit.MILLISECONDS.toNanos(millis);
 		Batch.Builder row = Batch.newBuilder();
 		this.presence.addTo(row, this.nowNanos);
-		this.presence.update(this.nowNanos, this.contact.made(this.nowNanos, true));
+		this.presence.update(this.nowNanos, this.contact.succeeded(this.nowNanos, true));
 		return row.build();
 	}
 
 	@Test
-	void stallDelaysDecisionsAndRepeatedOnesOfferTheTerm() {
+	void stallDelaysDecisionsAndRepeatedStallsMakeTheLeaderOfferToResign() {
 		assertThat(roundAfter(0).getTerm()).isEqualTo(1);
 
 		assertThat(roundAfter(2_000)).isEqualTo(Batch.getDefaultInstance());

@@ -44,8 +44,7 @@ class ProposalOutboxTests {
 
 	@Test
 	void expiryDoesNotEndALeaseThatHasTimeAgain() {
-		assertThat(propose(leader().consensus().proposerOfLeader(this.run.leader().leadingTerm()), EXPIRY))
-			.isCompleted();
+		assertThat(propose(leader().consensus().leaderProposer(this.run.leader().leadingTerm()), EXPIRY)).isCompleted();
 		assertThat(leader().lessor().find(LEASE)).isNotNull();
 	}
 
@@ -59,7 +58,7 @@ class ProposalOutboxTests {
 
 	@Test
 	void decisionOfAnotherTermFailsBeforeItsTimeout() {
-		assertThat(propose(leader().consensus().proposerOfLeader(this.run.leader().leadingTerm() + 1), EXPIRY))
+		assertThat(propose(leader().consensus().leaderProposer(this.run.leader().leadingTerm() + 1), EXPIRY))
 			.isCompletedExceptionally();
 	}
 

@@ -91,9 +91,9 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 		if (leader == null || build == null || build.supports(leader.getFormatLevel())) {
 			return null;
 		}
-		Build ofLeader = Build.decode(leader.getBuild());
+		Build leaderBuild = Build.decode(leader.getBuild());
 		return new UnsupportedFormatException("The cluster", leader.getFormatLevel(),
-				(ofLeader != null) ? ofLeader.version() : "", build);
+				(leaderBuild != null) ? leaderBuild.version() : "", build);
 	}
 
 	/** Whether another replica has all writes that local clients may have seen. */
@@ -318,7 +318,7 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 		return places.stream().anyMatch((place) -> isAt(member, place));
 	}
 
-	/** Whether the own configuration of a replica says that it should vote. */
+	/** Whether a replica's own configuration says that it should vote. */
 	static boolean wantsToVote(ReplicaState replica) {
 		return replica.getVotersList().stream().anyMatch((each) -> each.getName().equals(replica.getPlace().getName()));
 	}

@@ -29,7 +29,7 @@ final class ForceNewClusterPolicy {
 	/** Returns {@code otherwise} unless this replica is to force a new cluster. */
 	static StartAction of(StartContext now, StartAction otherwise) {
 		ClusterView view = now.view();
-		if (!view.self().getHasData() || !(now.isNamedToForce() || isChosen(view)) || view.hasMajority()) {
+		if (!view.self().getHasData() || !(now.isForcedMember() || isChosen(view)) || view.hasMajority()) {
 			return otherwise;
 		}
 		String leaders = ClusterView.names(view.others().filter(ClusterView::leads));
@@ -61,7 +61,7 @@ final class ForceNewClusterPolicy {
 					+ "To give that data up, move it away");
 		}
 		return StartPolicy.admitted(now.admission(true), new StartAction.Force(
-				now.isNamedToForce() ? OPTION + " names it" : "the writes of the majority were given up"));
+				now.isForcedMember() ? OPTION + " names it" : "the writes of the majority were given up"));
 	}
 
 	/**
@@ -100,7 +100,7 @@ final class ForceNewClusterPolicy {
 	 */
 	static boolean holdsBack(StartContext now) {
 		String named = now.forcedMember();
-		return named != null && !now.isNamedToForce()
+		return named != null && !now.isForcedMember()
 				&& now.view()
 					.others()
 					.filter((each) -> each.getPlace().getName().equals(named))

@@ -44,7 +44,7 @@ final class ReplicaCalls implements ServerInterceptor {
 	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
-		if (!headers.containsKey(ResponseParts.OF_REPLICA)) {
+		if (!headers.containsKey(ResponseParts.REPLICA_HEADER)) {
 			return Statuses.refuse(call, NO_REPLICA);
 		}
 		CallMemoryTracker.CURRENT.get().account().logIn();

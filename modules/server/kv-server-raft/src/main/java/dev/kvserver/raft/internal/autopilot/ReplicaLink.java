@@ -54,7 +54,7 @@ public final class ReplicaLink implements AutoCloseable {
 	public ReplicaLink(String url, InetSocketAddress address, @Nullable TlsOptions tls, Duration timeout) {
 		URI uri = URI.create(url);
 		Metadata headers = new Metadata();
-		headers.put(ResponseParts.OF_REPLICA, "true");
+		headers.put(ResponseParts.REPLICA_HEADER, "true");
 		this.store = GrpcKvStore.on(NettyChannelBuilder.forAddress(address, credentials(uri, tls))
 			.overrideAuthority(uri.getRawAuthority())
 			.maxInboundMessageSize(Integer.MAX_VALUE)

@@ -49,7 +49,7 @@ final class SpaceRule {
 		else if (raised && majorityHasSpace(view)) {
 			propose(AlarmAction.DEACTIVATE, view, engine);
 		}
-		return !raised && isAnyVoterShort(view);
+		return !raised && isAnyVoterOutOfSpace(view);
 	}
 
 	/** Names the members that are short of space; empty if there are none. */
@@ -74,10 +74,10 @@ final class SpaceRule {
 	}
 
 	private static boolean stopsWrites(ClusterView view) {
-		return isAnyVoterShort(view) && !majorityHasSpace(view);
+		return isAnyVoterOutOfSpace(view) && !majorityHasSpace(view);
 	}
 
-	private static boolean isAnyVoterShort(ClusterView view) {
+	private static boolean isAnyVoterOutOfSpace(ClusterView view) {
 		return !runningVoters(view).stream().allMatch(SpaceRule::hasSpace);
 	}
 
@@ -92,7 +92,7 @@ final class SpaceRule {
 
 	private static void propose(AlarmAction action, ClusterView view, Engine engine) {
 		engine.consensus()
-			.proposerOfLeader(view.self().getTerm())
+			.leaderProposer(view.self().getTerm())
 			.propose(AlarmStore.request(action, ALARM.getAlarm(), 0), Completion.of((response) -> {
 			}, (failure) -> logger.debug("The alarm NOSPACE could not be changed. This is tried again", failure)));
 	}

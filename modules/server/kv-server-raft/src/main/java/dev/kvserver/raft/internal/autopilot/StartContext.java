@@ -33,7 +33,7 @@ record StartContext(KvServerOptions options, LocalData own, ClusterView view, Ba
 		return this.own.directory().forceDone().equals(member) ? null : member;
 	}
 
-	boolean isNamedToForce() {
+	boolean isForcedMember() {
 		return this.options.name().equals(forcedMember());
 	}
 

@@ -150,7 +150,7 @@ final class StartPolicy {
 			return keep(this.leader);
 		}
 		boolean listed = ClusterView.lists(this.leader, id);
-		if (replaceable && !listed && this.now.forcedMember() != null && this.now.own().directory().isOfMember()) {
+		if (replaceable && !listed && this.now.forcedMember() != null && this.now.own().directory().belongsToMember()) {
 			return new StartAction.Leave(UNLISTED);
 		}
 		return new StartAction.Resume("it has data",
@@ -208,7 +208,7 @@ final class StartPolicy {
 					: this.peers.existing() && !this.view.members().stream().allMatch(MemberLists::hasRun);
 			return added ? new StartAction.Join("the leader has added it", this.view.members()) : StartAction.NONE;
 		}
-		if (this.now.isNamedToForce()) {
+		if (this.now.isForcedMember()) {
 			return new StartAction.Refuse(
 					ForceNewClusterPolicy.OPTION + " names this instance, but it has no data, so no cluster "
 							+ "is forced. Name one that has data. To start a new cluster, remove the option",

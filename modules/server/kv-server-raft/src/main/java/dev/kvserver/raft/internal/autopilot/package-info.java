@@ -34,8 +34,8 @@
  * ({@code MembershipPlanner.lostWrites}). So no revision is given out twice from then on,
  * and each side has a write by which the operator can name it.
  * <p>
- * The application's calls use the own engine while it votes and has what the leader had a
- * round ago. Otherwise {@code RoutedKvStore} sends them to the peer port of a member
+ * The application's calls use the local engine while it votes and has what the leader had
+ * a round ago. Otherwise {@code RoutedKvStore} sends them to the peer port of a member
  * ({@code ReplicaLink}), which serves etcd's services there with all permissions. A
  * member refuses such calls before it executes them ({@code ReplicaCalls}), so they can
  * be sent elsewhere.

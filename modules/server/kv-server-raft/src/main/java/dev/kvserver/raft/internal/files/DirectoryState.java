@@ -26,7 +26,7 @@ public record DirectoryState(MemberData.Kind kind, @Nullable MemberIdentity iden
 			Instant.EPOCH, false, "");
 
 	/** Whether it belongs to a member of a cluster, even if a part of it was lost. */
-	public boolean isOfMember() {
+	public boolean belongsToMember() {
 		return this.kind == MemberData.Kind.MEMBER || this.kind == MemberData.Kind.WAITING;
 	}
 

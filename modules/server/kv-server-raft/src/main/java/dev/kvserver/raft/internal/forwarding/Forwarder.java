@@ -55,11 +55,11 @@ public final class Forwarder implements AutoCloseable {
 	private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(10);
 
 	/** The member-specific methods outside the Maintenance service. */
-	private static final Set<String> OF_MEMBER = Set.of(InspectGrpc.SERVICE_NAME + "/Overview",
+	private static final Set<String> MEMBER_METHODS = Set.of(InspectGrpc.SERVICE_NAME + "/Overview",
 			InspectGrpc.SERVICE_NAME + "/Load");
 
 	/** The method that only the leader executes. */
-	private static final String OF_LEADER = InspectGrpc.SERVICE_NAME + "/BackUp";
+	private static final String LEADER_METHOD = InspectGrpc.SERVICE_NAME + "/BackUp";
 
 	private final Autopilot autopilot;
 
@@ -135,10 +135,10 @@ public final class Forwarder implements AutoCloseable {
 	 * Returns the interceptors of an engine, after one that forwards what the engine
 	 * cannot serve. Member-specific calls, such as Status, are not forwarded.
 	 * @param added the interceptors of the application
-	 * @param ofEngine the interceptors of the engine
+	 * @param engineInterceptors the interceptors of the engine
 	 */
-	List<ServerInterceptor> before(List<ServerInterceptor> added, List<ServerInterceptor> ofEngine) {
-		return Stream.concat(Stream.of(diverting(added)), ofEngine.stream()).toList();
+	List<ServerInterceptor> before(List<ServerInterceptor> added, List<ServerInterceptor> engineInterceptors) {
+		return Stream.concat(Stream.of(diverting(added)), engineInterceptors.stream()).toList();
 	}
 
 	private ServerInterceptor diverting(List<ServerInterceptor> added) {
@@ -155,15 +155,15 @@ public final class Forwarder implements AutoCloseable {
 	}
 
 	private boolean isDiverted(String method) {
-		if (method.equals(OF_LEADER) && isLedByOther()) {
+		if (method.equals(LEADER_METHOD) && hasRemoteLeader()) {
 			// The routes prefer the leader.
 			return true;
 		}
-		return this.autopilot.forwards() && !method.startsWith("grpc.") && !OF_MEMBER.contains(method)
+		return this.autopilot.forwards() && !method.startsWith("grpc.") && !MEMBER_METHODS.contains(method)
 				&& !method.startsWith(MaintenanceGrpc.SERVICE_NAME);
 	}
 
-	private boolean isLedByOther() {
+	private boolean hasRemoteLeader() {
 		long leaderId = this.autopilot.status().leaderId();
 		return leaderId != 0 && this.autopilot.routes().find(leaderId) != null;
 	}
@@ -190,7 +190,7 @@ public final class Forwarder implements AutoCloseable {
 			Metadata sent = caller.headers();
 			condition.addTo(sent);
 			sent.put(LeaderInterceptor.HAS_LEADER, Boolean.toString(wantsLeader));
-			if (ResponseParts.areTakenBy(call)) {
+			if (ResponseParts.areSupportedBy(call)) {
 				sent.put(ResponseParts.WRAPPED, "true");
 			}
 			JetcdWatches.forward(headers, sent);

@@ -70,13 +70,14 @@ public final class ForwardingStoreServer implements StoreServer {
 
 			@Override
 			public <Q, A> A call(long memberId, MemberCall<Q, A> call) {
-				return isOwn(memberId) ? own.call(memberId, call) : MemberCall.await(routes.send(memberId, call));
+				return isServedLocally(memberId) ? own.call(memberId, call)
+						: MemberCall.await(routes.send(memberId, call));
 			}
 
 		};
 	}
 
-	private boolean isOwn(long memberId) {
+	private boolean isServedLocally(long memberId) {
 		Engine engine = this.current.get();
 		return engine != null
 				&& ((memberId == AdminCalls.ANY) ? !this.autopilot.forwards() : memberId == engine.data().memberId());

@@ -42,7 +42,7 @@ public record ReportedCaller(@Nullable String token, @Nullable String user) {
 
 	static final ReportedCaller ANONYMOUS = new ReportedCaller(null, null);
 
-	private static final Metadata.Key<String> OF_CLIENT = Metadata.Key.of("kv-client",
+	private static final Metadata.Key<String> CLIENT_HEADER = Metadata.Key.of("kv-client",
 			Metadata.ASCII_STRING_MARSHALLER);
 
 	private static final Metadata.Key<byte[]> USER = Metadata.Key.of("kv-user-bin", Metadata.BINARY_BYTE_MARSHALLER);
@@ -63,7 +63,7 @@ public record ReportedCaller(@Nullable String token, @Nullable String user) {
 	/** Returns new metadata for a call to a member. */
 	public Metadata headers() {
 		Metadata headers = new Metadata();
-		headers.put(OF_CLIENT, "true");
+		headers.put(CLIENT_HEADER, "true");
 		if (this.token != null) {
 			headers.put(CredentialsReader.TOKEN, this.token);
 		}
@@ -75,7 +75,7 @@ public record ReportedCaller(@Nullable String token, @Nullable String user) {
 
 	/** Whether a call on the peer port is that of a client, not of the replica itself. */
 	public static boolean isIn(Metadata headers) {
-		return headers.containsKey(OF_CLIENT);
+		return headers.containsKey(CLIENT_HEADER);
 	}
 
 	/**

@@ -125,7 +125,7 @@ final class MemberDirectoryOpener extends DirectoryOpener {
 
 	/** Whether this is the directory of a single server that becomes a member. */
 	boolean hasOwnLog(DataDirectory directory) {
-		return !directory.isFresh() && !this.found.isOfMember();
+		return !directory.isFresh() && !this.found.belongsToMember();
 	}
 
 }

@@ -35,7 +35,7 @@ enum MemberStart {
 		if (!hasIds) {
 			return NEW;
 		}
-		return (force || found.isOfMember()) ? RESUME : GROW;
+		return (force || found.belongsToMember()) ? RESUME : GROW;
 	}
 
 }

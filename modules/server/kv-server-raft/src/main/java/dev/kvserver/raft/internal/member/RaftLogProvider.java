@@ -97,8 +97,8 @@ public final class RaftLogProvider implements LogProvider {
 		return (this.peers.autopilot() != null) ? start.forced() : this.peers.forceNewCluster();
 	}
 
-	private Membership members(KvServerOptions options, OpenedData data, boolean ofSingleServer) {
-		Membership members = ofSingleServer ? OwnLog.members(options, data) : Membership.loadOfCluster(data.storage(),
+	private Membership members(KvServerOptions options, OpenedData data, boolean singleServer) {
+		Membership members = singleServer ? OwnLog.members(options, data) : Membership.loadForCluster(data.storage(),
 				data.memberId(), MemberLists.initial(this.peers, options.cluster().token()), options.version());
 		members.requireMember();
 		members.requireOwnUrls(options.name(), options.cluster().peerUrls());

@@ -16,7 +16,7 @@ import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import org.slf4j.Logger;
 
 /**
- * The files of another member's store, which must not replace the own store unless they
+ * The files of another member's store, which must not replace the local store unless they
  * are intact. All methods block on the disk.
  *
  * @param files their directory

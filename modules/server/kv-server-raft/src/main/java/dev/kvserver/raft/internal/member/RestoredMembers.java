@@ -28,7 +28,7 @@ final class RestoredMembers {
 	 * @param version the version of this member, as {@code major.minor.patch}
 	 */
 	public static void store(Storage storage, RestoredCluster cluster, String version) {
-		Membership membership = Membership.loadOfCluster(storage, cluster.identity().memberId(), List.of(), version);
+		Membership membership = Membership.loadForCluster(storage, cluster.identity().memberId(), List.of(), version);
 		try (WriteBatch batch = storage.newBatch()) {
 			for (Member member : cluster.members()) {
 				// Each member adds its name itself, which shows that it has run.

@@ -72,7 +72,8 @@ final class CommitNotifier {
 	/** Whether a follower has proposed an entry. Local proposals have a completion. */
 	private static boolean hasProposed(long memberId, List<LogEntry> entries) {
 		for (LogEntry entry : entries) {
-			if (entry.completion() == null && PendingProposals.isFrom(entry.request().getHeader().getID(), memberId)) {
+			if (entry.completion() == null
+					&& PendingProposals.isProposedBy(entry.request().getHeader().getID(), memberId)) {
 				return true;
 			}
 		}

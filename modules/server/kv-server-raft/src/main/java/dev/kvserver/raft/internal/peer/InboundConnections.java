@@ -72,7 +72,7 @@ final class InboundConnections {
 	}
 
 	/** Whether a connection is the newest one, and all are from the same process. */
-	boolean isOnly(PeerInbox caller, long nowNanos) {
+	boolean isNewestOfSingleProcess(PeerInbox caller, long nowNanos) {
 		List<PeerInbox> candidates = candidates(nowNanos);
 		return !candidates.isEmpty() && candidates.get(candidates.size() - 1) == caller
 				&& candidates.stream().allMatch((other) -> other.process().equals(caller.process()));

@@ -34,7 +34,7 @@ interface PeerCall {
 
 		void received(byte[] message);
 
-		/** Called last, also if no connection was possible. */
+		/** Called last, even if no connection was possible. */
 		void ended(Status status);
 
 	}

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class PeerConnection {
 
 	/**
-	 * Up to so many bytes may be on their way when a thread writes to a socket itself, so
-	 * that they always fit into its buffer.
+	 * Up to this many bytes may be on their way when a thread writes to a socket itself,
+	 * so that they always fit into its buffer.
 	 */
 	private static final int DIRECT_BYTES_MAX = Http2Frames.PAYLOAD_BYTES_MAX - Http2Frames.MESSAGE_HEAD_BYTES;
 

@@ -60,7 +60,7 @@ public final class PeerRefusal extends Exception {
 		OTHER;
 
 		/** Whether the two members have different cluster IDs. */
-		public boolean isOfOtherCluster() {
+		public boolean isClusterMismatch() {
 			return this == OTHER_CLUSTER || this == OTHER_NEW_CLUSTER;
 		}
 

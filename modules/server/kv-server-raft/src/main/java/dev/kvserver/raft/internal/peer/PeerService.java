@@ -102,7 +102,7 @@ public final class PeerService {
 		if (receiver == null) {
 			return reject(call, Status.UNAVAILABLE.withDescription("this member is not running"));
 		}
-		if (isFromItselfToAnother(receiver.self(), headers)) {
+		if (isMisdirectedSelfCall(receiver.self(), headers)) {
 			return reject(call, Status.UNAVAILABLE.withDescription("its address is that of this member"));
 		}
 		PeerRefusal refusal = refusal(receiver, headers);
@@ -154,7 +154,7 @@ public final class PeerService {
 	 * A member that replaces another one at the same address tries to reach that one,
 	 * until it has applied its removal. This is no reason for a warning.
 	 */
-	private static boolean isFromItselfToAnother(MemberIdentity self, Metadata headers) {
+	private static boolean isMisdirectedSelfCall(MemberIdentity self, Metadata headers) {
 		return number(headers, PeerMethods.CLUSTER) == self.clusterId() && sender(headers) == self.memberId()
 				&& number(headers, PeerMethods.TO) != self.memberId();
 	}

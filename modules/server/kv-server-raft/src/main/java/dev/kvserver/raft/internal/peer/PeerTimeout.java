@@ -15,7 +15,7 @@ final class PeerTimeout {
 	/** The time with fast responses after which the timeout is halved. */
 	private static final long SHRINK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-	/** The timeout does not shrink below so many round trips. */
+	/** The timeout does not shrink below this many round trips. */
 	private static final int ROUND_TRIPS_MIN = 4;
 
 	private final long nanosMin;

@@ -263,7 +263,7 @@ public final class Peers implements Agent, AutoCloseable {
 	 * Whether another process has the identity of this member, and is reached at its
 	 * address. Connects to this address.
 	 * @param process the number of this process
-	 * @return {@code false} also if that is not known yet
+	 * @return also {@code false} if that is not known yet
 	 */
 	public boolean isDuplicated(long process) {
 		PeerLink own = link(this.self.memberId());

@@ -77,7 +77,8 @@ final class ReverseCall extends ServerCall.Listener<byte[]> implements PeerCall 
 	@Override
 	public boolean isSilent(long nowNanos, long limitNanos) {
 		InboundConnections inbound = this.route.inbound();
-		return !inbound.isOnly(this.caller, nowNanos) || !inbound.hasProbed(this.caller, nowNanos - 2 * limitNanos);
+		return !inbound.isNewestOfSingleProcess(this.caller, nowNanos)
+				|| !inbound.hasProbed(this.caller, nowNanos - 2 * limitNanos);
 	}
 
 	@Override

@@ -92,7 +92,7 @@ final class PeerEndpoints {
 		if (self == null) {
 			return CompletableFuture.completedFuture(NO_MEMBER);
 		}
-		CompletionStage<KvHttpResponse> reply = request.first("linearizable").equals("true") ? latestMembers(self)
+		CompletionStage<KvHttpResponse> reply = request.parameter("linearizable").equals("true") ? latestMembers(self)
 				: CompletableFuture.completedFuture(members(self));
 		String id = Long.toHexString(self.membership().memberId());
 		return reply.thenApply((sent) -> sent.with(PeerMember.MEMBER_ID, id));

@@ -69,8 +69,10 @@ final class RaftRequests {
 		String mismatch = mismatch(self, request);
 		KvHttpResponse refusal = (mismatch != null) ? KvHttpResponse.error(412, mismatch) : sameCluster;
 		if (this.limit.admit() >= 0) {
-			logger.warn("rejected a Raft message of an etcd, which cannot be a member of this cluster: "
-					+ "remote-addr {}, error: {}", request.client(), refusal.body().toStringUtf8().strip());
+			logger.warn(
+					"rejected a Raft message of an etcd, which cannot be a member of this cluster: "
+							+ "remote-addr {}, error: {}",
+					request.remoteAddress(), refusal.body().toStringUtf8().strip());
 		}
 		return refusal.with(PeerMember.CLUSTER_ID, self.cluster());
 	}

@@ -21,7 +21,6 @@ public final class JRaftLoggers {
 		return getLogger(type.getName());
 	}
 
-	/** Creates a logger. */
 	public static Logger getLogger(String name) {
 		return name.startsWith(Node.class.getPackageName()) ? LimitedLogger.withoutWarnings(name)
 				: LimitedLogger.getLogger(name);

@@ -55,7 +55,7 @@ public final class RaftServerProvider implements ServerProvider {
 			return PeerPort.open(options.cluster().port(), MemoryPlan.of(options));
 		}
 		catch (PortException ex) {
-			throw PortException.forMembers(options.name(), ex);
+			throw PortException.forPeerPort(options.name(), ex);
 		}
 	}
 

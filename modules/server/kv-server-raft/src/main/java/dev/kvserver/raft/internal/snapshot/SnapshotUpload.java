@@ -79,7 +79,7 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 	 * Whether a member needs the entries that follow the state it receives, or has
 	 * received.
 	 * @param matchIndex returns the last log index of a member by its id
-	 * @param recent the index from which on a member has caught up
+	 * @param recent the index from which a member has caught up
 	 * @return {@code true} if the log should not be shortened
 	 */
 	public boolean isWanted(LongUnaryOperator matchIndex, long recent) {

@@ -106,7 +106,7 @@ class ClusterViewTests {
 	}
 
 	@Test
-	void theLeaderIsTheOwnOneOrElseOneWithTheOwnWrites() {
+	void prefersTheLocalMembersLeaderThenOneThatHasItsWrites() {
 		ReplicaState lacking = member(2, 2).setTerm(9).build();
 		ReplicaState having = holder(3, 5).setLeaderId(3).build();
 		assertThat(view(holder(1, 5).build(), lacking, having).leader()).isEqualTo(having);
@@ -171,7 +171,7 @@ class ClusterViewTests {
 	}
 
 	@Test
-	void aMajorityNeedsACandidateThatVotesAndHasTheOwnHistory() {
+	void aMajorityNeedsAVotingCandidateWithTheLocalHistory() {
 		ReplicaState.Builder other = holder(2, 5, 2).setHistory(EpochHistory.BLANK.then(0xb, 5, 0).epochs());
 		assertThat(view(holder(1, 5, 1, 2, 3).build(), other.build()).hasMajority()).isFalse();
 		assertThat(view(holder(1, 5, 2).build(), holder(2, 5, 2, 3, 4).build()).hasMajority()).isFalse();

@@ -92,7 +92,7 @@ class StartPolicyTests {
 	}
 
 	@Test
-	void aForceWaitsUntilAddressesCanHaveResolved() {
+	void forcingAClusterWaitsForAddressesToResolve() {
 		this.forced = "m1";
 		silence(2, ClusterView.Cause.UNKNOWN_HOST, 12);
 		assertThat(decide(member(1, OLD))).isInstanceOf(StartAction.Wait.class);
@@ -246,7 +246,7 @@ class StartPolicyTests {
 	}
 
 	@Test
-	void aForceGivesUpNoWritesOfAMemberThatReturns() {
+	void forcingAClusterDiscardsNoWritesOfAReturningMember() {
 		this.defect = "removed";
 		this.forced = "m2";
 		ReplicaState.Builder leader = leader(FORCED).removeMembers(0).addRemovedIds(1);

@@ -101,7 +101,7 @@ class PeerServiceTests {
 
 		PeerInbox second = probe(11, now);
 		assertThat(this.inbound.current(now)).isNull();
-		assertThat(this.inbound.isOnly(first, now)).isFalse();
+		assertThat(this.inbound.isNewestOfSingleProcess(first, now)).isFalse();
 
 		this.inbound.probed(second, now + 5 * SECOND);
 		assertThat(this.inbound.current(now + 5 * SECOND)).isSameAs(second);

@@ -138,7 +138,7 @@ class PeerSocketTests {
 
 	/** A proxy without a member, for example. */
 	@Test
-	void errorOfAnotherHttpServerIsNoAcceptance() throws Exception {
+	void errorOfAnotherHttpServerIsNotMistakenForAcceptance() throws Exception {
 		byte[] notFound = { (byte) 0x8d };
 		try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
 			Received received = new Received();

@@ -37,7 +37,7 @@ public final class KvTemplate {
 	}
 
 	/**
-	 * The keys with a prefix, as values of a class. There is no request.
+	 * The keys with a prefix, as values of a class. Sends no request.
 	 * @param <T> the type of the values
 	 * @param prefix the prefix, such as {@code orders/}
 	 * @param type their class
@@ -49,7 +49,7 @@ public final class KvTemplate {
 	}
 
 	/**
-	 * The keys with a prefix, as values of a generic type. There is no request.
+	 * The keys with a prefix, as values of a generic type. Sends no request.
 	 * @param <T> the type of the values
 	 * @param prefix the prefix, such as {@code carts/}
 	 * @param type their type

@@ -70,7 +70,7 @@ public class KvLockRegistry implements ExpirableLockRegistry<DistributedLock>, R
 		}
 	}
 
-	/** No escaped text is a single percent sign. */
+	/** An empty key becomes "%", which escaping never produces for another key. */
 	private static String name(Object lockKey) {
 		Assert.isTrue(lockKey instanceof String || lockKey instanceof Number || lockKey instanceof UUID,
 				() -> "The key of a lock must be a string, a number or a UUID, but is a "

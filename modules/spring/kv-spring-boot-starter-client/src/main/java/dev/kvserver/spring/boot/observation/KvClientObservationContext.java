@@ -43,7 +43,7 @@ public final class KvClientObservationContext extends SenderContext<Metadata> {
 	}
 
 	/**
-	 * The method of etcd's API, also if the server is embedded.
+	 * The method of etcd's API, even if the server is embedded.
 	 * @return the method
 	 */
 	public MethodDescriptor<?, ?> getMethod() {

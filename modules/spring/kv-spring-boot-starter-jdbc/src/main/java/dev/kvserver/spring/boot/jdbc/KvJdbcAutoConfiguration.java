@@ -43,11 +43,11 @@ public final class KvJdbcAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	StoreConnections kvStoreConnections(KvServerProperties properties,
-			@KvDataSource ObjectProvider<DataSource> qualified, ObjectProvider<DataSource> ofApplication,
+			@KvDataSource ObjectProvider<DataSource> qualified, ObjectProvider<DataSource> applicationSources,
 			ApplicationContext context) {
 		StoreProperties store = properties.getStore();
 		return store.excludesDatabase() ? StoreConnections.NONE
-				: new DataSourceChoice(store.getJdbc(), context).choose(qualified, ofApplication);
+				: new DataSourceChoice(store.getJdbc(), context).choose(qualified, applicationSources);
 	}
 
 	@Bean

@@ -25,12 +25,12 @@ final class ReplacedDatabaseAutoConfiguration {
 	@Bean
 	@Lazy
 	StoreConnections kvStoreConnections(KvServerProperties properties,
-			@KvDataSource ObjectProvider<DataSource> qualified, ObjectProvider<DataSource> ofApplication,
+			@KvDataSource ObjectProvider<DataSource> qualified, ObjectProvider<DataSource> applicationSources,
 			ApplicationContext context) {
 		StoreProperties store = properties.getStore();
-		return (store.excludesDatabase() || ofApplication.stream().anyMatch(DataSourceBeans::isEmbeddedDatabase))
+		return (store.excludesDatabase() || applicationSources.stream().anyMatch(DataSourceBeans::isEmbeddedDatabase))
 				? StoreConnections.NONE
-				: new DataSourceChoice(store.getJdbc(), context).choose(qualified, ofApplication);
+				: new DataSourceChoice(store.getJdbc(), context).choose(qualified, applicationSources);
 	}
 
 }

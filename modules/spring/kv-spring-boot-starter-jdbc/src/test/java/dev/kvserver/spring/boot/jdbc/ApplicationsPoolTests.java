@@ -53,7 +53,7 @@ class ApplicationsPoolTests {
 
 	private static final String IMPORT = "spring.config.import=kv:";
 
-	private static final String OF_STORE = " FROM pg_stat_activity WHERE application_name = 'kv-server' "
+	private static final String STORE_CONNECTIONS = " FROM pg_stat_activity WHERE application_name = 'kv-server' "
 			+ "AND datname = current_database()";
 
 	@AutoClose
@@ -66,7 +66,7 @@ class ApplicationsPoolTests {
 	@AfterEach
 	void allConnectionsEndWithTheirContext() {
 		this.started.forEach(ConfigurableApplicationContext::close);
-		await().until(() -> count(OF_STORE) == 0);
+		await().until(() -> count(STORE_CONNECTIONS) == 0);
 	}
 
 	@Test
@@ -122,7 +122,7 @@ class ApplicationsPoolTests {
 				name.move(moved.port());
 				await().untilAsserted(() -> assertThat(jdbc.queryForObject("SELECT inet_server_port()", Integer.class))
 					.isEqualTo(moved.port()));
-				await().until(() -> count(OF_STORE) == 0);
+				await().until(() -> count(STORE_CONNECTIONS) == 0);
 				assertBothWork(old);
 				KvOwnership held = start(Shop.class, url).getBean(KvLocks.class).acquire("stock");
 				assertThat(old.getBean(KvLocks.class).tryAcquire("stock")).isNull();
@@ -140,7 +140,7 @@ class ApplicationsPoolTests {
 				HIKARI + "schema=Stage-1", "spring.datasource.connection-fetch=lazy");
 		try (Connection only = shop.getBean(DataSource.class).getConnection()) {
 			assertThat(only.getMetaData().getUserName()).isEqualTo(Postgres.USER);
-			execute("SELECT pg_terminate_backend(pid, 30000)" + OF_STORE);
+			execute("SELECT pg_terminate_backend(pid, 30000)" + STORE_CONNECTIONS);
 			assertStoreWorks(shop);
 		}
 		assertThat(count(" FROM \"Stage-1\".kv_store")).isOne();
@@ -154,7 +154,7 @@ class ApplicationsPoolTests {
 		ConfigurableApplicationContext shop = start(Refreshed.class);
 		TestPropertyValues.of("spring.datasource.username=refreshed").applyTo(shop);
 		shop.getBean(RefreshScope.class).refreshAll();
-		await().until(() -> count(OF_STORE + " AND usename <> 'refreshed'") == 0);
+		await().until(() -> count(STORE_CONNECTIONS + " AND usename <> 'refreshed'") == 0);
 		assertBothWork(shop);
 	}
 
@@ -192,7 +192,7 @@ class ApplicationsPoolTests {
 	}
 
 	private void disconnect(String user) {
-		assertThat(count(OF_STORE + " AND usename = '" + user + "'")).isPositive();
+		assertThat(count(STORE_CONNECTIONS + " AND usename = '" + user + "'")).isPositive();
 		execute("SELECT pg_terminate_backend(pid, 30000) FROM pg_stat_activity WHERE usename = '" + user + "'");
 	}
 

@@ -109,7 +109,7 @@ public final class KvTestCluster implements AutoCloseable {
 		return start(members, auth, MemoryPlan.inApplication(MemoryPlan.heapBytes()));
 	}
 
-	/** Starts a cluster whose members divide so many bytes of the heap. */
+	/** Starts a cluster whose members divide the given amount of the heap. */
 	static KvTestCluster start(int members, AuthOptions auth, long memoryBytes) {
 		try {
 			KvTestCluster cluster = new KvTestCluster(Files.createTempDirectory("kv-test-cluster"), members, auth,

@@ -196,7 +196,7 @@ class KvFixturesTests {
 		}
 
 		@Test
-		void clockOfTheUserIsKept(@Autowired Clock clock) {
+		void customClockIsKept(@Autowired Clock clock) {
 			assertThat(clock).isNotInstanceOf(VirtualClock.class);
 		}
 

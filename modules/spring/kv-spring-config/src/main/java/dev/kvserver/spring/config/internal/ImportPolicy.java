@@ -132,7 +132,7 @@ final class ImportPolicy {
 			return this.expressions.contains(uniform) ? null : "its value has an expression or a placeholder, "
 					+ "or a part of one, and it is not listed in 'kv.config.allow-expressions'";
 		}
-		return (isLogLevel(uniform) && !isLevel(text)) ? "its value is not a log level" : null;
+		return (isLogLevel(uniform) && !isValidLevel(text)) ? "its value is not a log level" : null;
 	}
 
 	private static boolean isLogLevel(String uniform) {
@@ -140,7 +140,7 @@ final class ImportPolicy {
 	}
 
 	/** YAML reads 'off' as false. */
-	private static boolean isLevel(String text) {
+	private static boolean isValidLevel(String text) {
 		String level = text.trim();
 		return level.equals("false") || Arrays.stream(LogLevel.values())
 			.anyMatch((known) -> known.name().toLowerCase(Locale.ROOT).equals(level.toLowerCase(Locale.ROOT)));

@@ -46,7 +46,7 @@ class PeerFuzzTests extends FuzzTarget {
 	/** The incarnation and the id that precede the request of a proposal. */
 	private static final byte[] ENTRY_HEAD = new byte[2 * Long.BYTES];
 
-	private static final Set<MessageKind> OF_RIVALS = EnumSet.of(MessageKind.APPEND, MessageKind.COMMITTED,
+	private static final Set<MessageKind> RIVAL_MESSAGES = EnumSet.of(MessageKind.APPEND, MessageKind.COMMITTED,
 			MessageKind.VOTE, MessageKind.TIMEOUT_NOW, MessageKind.INSTALL_SNAPSHOT);
 
 	private final ServerCluster cluster = new ServerCluster(this.directory, 1).startAll();
@@ -106,7 +106,7 @@ class PeerFuzzTests extends FuzzTarget {
 	private static boolean mayEndLeadership(byte[] message) {
 		int at = PeerMessage.HEAD_BYTES + ENTRY_HEAD.length;
 		if (PeerMessage.kind(message) != MessageKind.PROPOSAL || message.length < at) {
-			return OF_RIVALS.contains(PeerMessage.kind(message));
+			return RIVAL_MESSAGES.contains(PeerMessage.kind(message));
 		}
 		try {
 			InternalRaftRequest request = InternalRaftRequest.parser().parseFrom(message, at, message.length - at);

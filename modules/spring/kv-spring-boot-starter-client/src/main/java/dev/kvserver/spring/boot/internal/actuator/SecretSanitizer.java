@@ -37,7 +37,7 @@ public final class SecretSanitizer implements SanitizingFunction {
 			.of("kv.cluster.secret", "kv.cluster.previous-secret", "kv.client.password", "kv.backup.s3.secret-key",
 					"kv.encryption.secret", "kv.rate-limit.secret", "kv.server.store.jdbc.password")
 			.map((name) -> binder.bind(name, String.class).orElseGet(() -> ""));
-		Stream<String> ofUsers = binder.bind("kv.server.auth.users", Bindable.mapOf(String.class, String.class))
+		Stream<String> userSecrets = binder.bind("kv.server.auth.users", Bindable.mapOf(String.class, String.class))
 			.orElseGet(Map::of)
 			.entrySet()
 			.stream()
@@ -46,7 +46,7 @@ public final class SecretSanitizer implements SanitizingFunction {
 		Stream<String> listed = Stream.of("kv.backup.encryption-keys", "kv.encryption.previous-secrets")
 			.flatMap((name) -> binder.bind(name, Bindable.listOf(String.class)).orElseGet(List::of).stream())
 			.filter((key) -> !key.strip().equals("none"));
-		this.secrets = Stream.concat(named, Stream.concat(ofUsers, listed))
+		this.secrets = Stream.concat(named, Stream.concat(userSecrets, listed))
 			.map(String::strip)
 			.filter((secret) -> !secret.isEmpty())
 			.toList();

@@ -101,13 +101,13 @@ final class ClassCheck {
 	/** Whether a class such as {@code ArrayList} has the elements of a subclass. */
 	private static boolean inheritsElements(Class<?> type) {
 		Class<?> parent = type.getSuperclass();
-		if (parent == null || parent == Object.class || isOfJdk(type)) {
+		if (parent == null || parent == Object.class || isJdkClass(type)) {
 			return false;
 		}
-		return isOfJdk(parent) ? !Modifier.isAbstract(parent.getModifiers()) : inheritsElements(parent);
+		return isJdkClass(parent) ? !Modifier.isAbstract(parent.getModifiers()) : inheritsElements(parent);
 	}
 
-	private static boolean isOfJdk(Class<?> type) {
+	private static boolean isJdkClass(Class<?> type) {
 		return type.getModule().equals(Object.class.getModule());
 	}
 
@@ -167,7 +167,7 @@ final class ClassCheck {
 			}
 			if (inheritsElements(type.getRawClass())) {
 				for (BeanPropertyDefinition property : ClassCheck.this.state.of(type, holder)) {
-					if (property.hasField() && !isOfJdk(property.getField().getDeclaringClass())) {
+					if (property.hasField() && !isJdkClass(property.getField().getDeclaringClass())) {
 						report(property, "is not written, since a collection or a map only has its elements in "
 								+ "JSON. Store a class that has both as fields");
 					}
@@ -243,7 +243,7 @@ final class ClassCheck {
 				this.problems.add("Jackson cannot create a " + name + ". Give it a constructor without parameters, "
 						+ "or annotate one with @JsonCreator. A nested class must be static");
 			}
-			else if (byProperties && isOfJdk(type.getRawClass()) && bean.getPropertyCount() == 0) {
+			else if (byProperties && isJdkClass(type.getRawClass()) && bean.getPropertyCount() == 0) {
 				// Jackson does not describe the fields of such a class.
 				this.problems
 					.add("Jackson reads nothing into a " + name + ". Register a serializer and a deserializer");
@@ -260,7 +260,7 @@ final class ClassCheck {
 			Map<String, JavaType> read = readTypes(reader, written.values());
 			Set<String> typeIds = typeIds(type, written.values());
 			List<BeanPropertyDefinition> missing = new ArrayList<>();
-			// A field may have another name than its accessors, as isLocked and
+			// A field may be named differently from its accessors, as isLocked and
 			// setLocked.
 			List<Class<?>> withoutField = new ArrayList<>();
 			for (PropertyWriter output : written.values()) {

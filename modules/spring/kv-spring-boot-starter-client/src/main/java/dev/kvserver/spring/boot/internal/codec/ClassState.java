@@ -22,7 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Tells which fields of a class have to be stored. Jackson describes the class as if all
  * its fields were public, and so links them to their accessors and their names in JSON.
- * What is transient, or left out by an annotation, is no state. Thread-safe.
+ * What is transient, or left out by an annotation, does not count as state. Thread-safe.
  */
 final class ClassState {
 

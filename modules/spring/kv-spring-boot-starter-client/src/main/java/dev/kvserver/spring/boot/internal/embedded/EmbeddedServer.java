@@ -14,7 +14,6 @@ import dev.kvserver.api.KvStore;
  */
 public interface EmbeddedServer extends DefaultSecret {
 
-	/** Returns the store of the server. */
 	KvStore store();
 
 	/** Completes when the starting application no longer waits for its cluster. */

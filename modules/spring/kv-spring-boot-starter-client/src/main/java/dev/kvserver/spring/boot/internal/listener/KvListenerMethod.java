@@ -53,7 +53,7 @@ final class KvListenerMethod {
 					this.name + " cannot be called: it must not be static, and take one KvEvent, "
 							+ "one List<KvEvent>, or a value, optionally followed by a KvEvent");
 		}
-		if (request.withDeletes() && found.value() instanceof Class<?> type && type.isPrimitive()) {
+		if (request.includesDeletes() && found.value() instanceof Class<?> type && type.isPrimitive()) {
 			throw new IllegalStateException(this.name + " cannot be called for deletions, which have no value: use "
 					+ ClassUtils.resolvePrimitiveIfNecessary(type).getSimpleName() + " instead of " + type
 					+ ", or only the type PUT");
@@ -165,7 +165,7 @@ final class KvListenerMethod {
 		public long onCompacted(long compactRevision) {
 			logger
 				.warn(KvListenerMethod.this.name + " has missed events that the server no longer has, and continues at "
-						+ "revision " + compactRevision + (KvListenerMethod.this.request.withInitialValues()
+						+ "revision " + compactRevision + (KvListenerMethod.this.request.includesInitialValues()
 								? " after the current values were delivered" : ""));
 			return compactRevision;
 		}

@@ -35,8 +35,8 @@ record KvListenerParameters(Form form, @Nullable Type value) {
 		if (count == 1) {
 			return new KvListenerParameters(Form.VALUE, first.getType());
 		}
-		boolean second = ResolvableType.forMethodParameter(method, 1, beanType).resolve() == KvEvent.class;
-		return second ? new KvListenerParameters(Form.VALUE_AND_EVENT, first.getType()) : null;
+		boolean secondIsEvent = ResolvableType.forMethodParameter(method, 1, beanType).resolve() == KvEvent.class;
+		return secondIsEvent ? new KvListenerParameters(Form.VALUE_AND_EVENT, first.getType()) : null;
 	}
 
 	/** Returns the arguments for a call. The value of a delete event is {@code null}. */

@@ -40,9 +40,9 @@ public final class ListenerInterrupter extends PhasedLifecycle {
 
 	@Override
 	public void start() {
-		KvListenerLifecycle ofKeys = this.keys.getObject();
-		QueueListenerLifecycle ofQueues = this.queues.getObject();
-		this.interrupt = () -> CompletableFuture.allOf(ofKeys.interrupt(), ofQueues.interrupt());
+		KvListenerLifecycle keyListeners = this.keys.getObject();
+		QueueListenerLifecycle queueListeners = this.queues.getObject();
+		this.interrupt = () -> CompletableFuture.allOf(keyListeners.interrupt(), queueListeners.interrupt());
 		setRunning(true);
 	}
 

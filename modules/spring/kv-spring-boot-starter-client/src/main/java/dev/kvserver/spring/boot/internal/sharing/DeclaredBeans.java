@@ -64,14 +64,14 @@ public final class DeclaredBeans {
 		Object bean = this.beans.containsSingleton(name) ? this.beans.getSingleton(name) : null;
 		Class<?> type = (bean != null && AopUtils.isAopProxy(bean)) ? AopUtils.getTargetClass(bean)
 				: this.beans.getType(name, false);
-		return (type == null || isOfSpring(type.getName())) ? Stream.empty() : Stream.of(type);
+		return (type == null || isSpringClass(type.getName())) ? Stream.empty() : Stream.of(type);
 	}
 
 	/**
 	 * Spring's own classes are most of the beans, and searching them delays the start.
 	 * Applications such as PetClinic have the same prefix.
 	 */
-	private boolean isOfSpring(String type) {
+	private boolean isSpringClass(String type) {
 		return type.startsWith("org.springframework.") && !(AutoConfigurationPackages.has(this.beans)
 				&& AutoConfigurationPackages.get(this.beans).stream().anyMatch(type::startsWith));
 	}

@@ -19,14 +19,14 @@ import static java.util.Objects.requireNonNull;
 /** Random secrets for applications that have configured none. Thread-safe. */
 public final class GeneratedSecrets {
 
-	private static final String OF_PROCESS = generate();
+	private static final String PROCESS_SECRET = generate();
 
 	private GeneratedSecrets() {
 	}
 
 	/** For data that ends with the process. Restarts by the developer tools keep it. */
 	public static String ofProcess() {
-		return OF_PROCESS;
+		return PROCESS_SECRET;
 	}
 
 	/**

@@ -22,7 +22,6 @@ public enum ServerMode {
 
 	public static final String PROPERTY = "kv.server.mode";
 
-	/** Returns the mode of an environment. */
 	public static ServerMode of(Environment environment) {
 		return of(Binder.get(environment));
 	}

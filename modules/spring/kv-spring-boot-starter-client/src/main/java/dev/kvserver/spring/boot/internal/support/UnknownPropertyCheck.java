@@ -39,9 +39,10 @@ public final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 	private static final Log logger = LogFactory.getLog(UnknownPropertyCheck.class);
 
 	/** Variables that Kubernetes sets for a service named {@code kv-server}. */
-	private static final Pattern OF_KUBERNETES = Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT.*|PORT|PORT_\\d+_.*)");
+	private static final Pattern KUBERNETES_VARIABLE = Pattern
+		.compile(".*_(SERVICE_HOST|SERVICE_PORT.*|PORT|PORT_\\d+_.*)");
 
-	private static final Pattern OF_SERVER = Pattern.compile("(?i)kv[._](server|cluster|backup|console)[._].*");
+	private static final Pattern SERVER_PROPERTY = Pattern.compile("(?i)kv[._](server|cluster|backup|console)[._].*");
 
 	private final Environment environment;
 
@@ -70,12 +71,12 @@ public final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 				+ "or set 'kv.server.mode=external' to ignore all settings of the server.";
 		if (source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource variables) {
 			Stream.of(variables.getPropertyNames())
-				.filter(OF_SERVER.asMatchPredicate().and(OF_KUBERNETES.asMatchPredicate().negate()))
+				.filter(SERVER_PROPERTY.asMatchPredicate().and(KUBERNETES_VARIABLE.asMatchPredicate().negate()))
 				.forEach((name) -> logger.warn(problem.formatted(name) + " " + action));
 		}
 		else if (source instanceof IterableConfigurationPropertySource properties) {
 			for (ConfigurationPropertyName name : properties) {
-				if (OF_SERVER.matcher(name.toString()).matches()) {
+				if (SERVER_PROPERTY.matcher(name.toString()).matches()) {
 					throw new InvalidPropertiesException(problem.formatted(name), action);
 				}
 			}
@@ -138,17 +139,17 @@ public final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 	private static boolean isUnknown(ConfigurationPropertyName name, KnownProperties known) {
 		ConfigurationPropertyName property = (!name.isEmpty() && name.isNumericIndex(name.getNumberOfElements() - 1))
 				? name.getParent() : name;
-		return isOurs(name.toString(), known) && !known.contains(property);
+		return isKvProperty(name.toString(), known) && !known.contains(property);
 	}
 
-	private static boolean isOurs(String name, KnownProperties known) {
+	private static boolean isKvProperty(String name, KnownProperties known) {
 		return known.isInGroup(name) || known.lacksServer(name);
 	}
 
 	private static void warn(SystemEnvironmentPropertySource variables, KnownProperties known,
 			Collection<ConfigurationPropertyName> objects) {
 		for (String name : variables.getPropertyNames()) {
-			if (isOurs(name, known) && !OF_KUBERNETES.matcher(name).matches()
+			if (isKvProperty(name, known) && !KUBERNETES_VARIABLE.matcher(name).matches()
 					&& !known.containsVariable(name.replaceFirst("_\\d+_?$", ""), objects)) {
 				logger.warn("The environment variable " + name
 						+ " does not correspond to a property of the KV server. The nearest is '" + known.nearest(name)

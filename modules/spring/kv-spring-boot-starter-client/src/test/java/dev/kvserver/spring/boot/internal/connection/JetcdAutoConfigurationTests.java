@@ -100,7 +100,7 @@ class JetcdAutoConfigurationTests {
 	}
 
 	@Test
-	void clientOfTheUserIsUsed() {
+	void customClientIsUsed() {
 		this.clientRunner.withBean("own", Client.class, () -> Client.builder().endpoints("http://127.0.0.1:1").build())
 			.run((context) -> assertThat(context).hasSingleBean(Client.class).doesNotHaveBean("jetcdClient"));
 	}

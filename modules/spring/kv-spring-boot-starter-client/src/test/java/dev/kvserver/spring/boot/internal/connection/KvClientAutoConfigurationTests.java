@@ -105,7 +105,7 @@ class KvClientAutoConfigurationTests {
 	}
 
 	@Test
-	void clientOfTheUserIsUsed() {
+	void customClientIsUsed() {
 		this.contextRunner.withUserConfiguration(OwnClient.class)
 			.run((context) -> assertThat(context).hasSingleBean(KvClient.class)
 				.getBean(KvClient.class)

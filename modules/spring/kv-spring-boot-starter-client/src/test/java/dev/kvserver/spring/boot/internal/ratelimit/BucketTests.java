@@ -250,7 +250,7 @@ class BucketTests {
 		assertThat(bucket.getAvailableTokens()).isEqualTo(10);
 	}
 
-	/** A bucket from which one of ten tokens is taken is full after 360 seconds. */
+	/** A bucket from whiche of ten tokens is taken is full after 360 seconds. */
 	@Test
 	void expiryCanBeChosen() {
 		Map<Integer, ExpirationAfterWriteStrategy> lives = Map.of(1,

@@ -42,8 +42,9 @@ public final class DataSourceChoice {
 	 * Creates the bean that it needs, but does not connect.
 	 * @throws InvalidPropertiesException if the database is not known
 	 */
-	public StoreConnections choose(ObjectProvider<DataSource> qualified, ObjectProvider<DataSource> ofApplication) {
-		DataSource source = dataSource(qualified, ofApplication);
+	public StoreConnections choose(ObjectProvider<DataSource> qualified,
+			ObjectProvider<DataSource> applicationSources) {
+		DataSource source = dataSource(qualified, applicationSources);
 		if (source == null) {
 			logger.info("The KV store is in memory, since the database is embedded");
 		}
@@ -51,19 +52,19 @@ public final class DataSourceChoice {
 	}
 
 	private @Nullable DataSource dataSource(ObjectProvider<DataSource> qualified,
-			ObjectProvider<DataSource> ofApplication) {
+			ObjectProvider<DataSource> applicationSources) {
 		DataSource dedicated = qualified.getIfAvailable();
 		if (dedicated != null) {
 			return DataSourceBeans.isEmbedded(dedicated) ? null : dedicated;
 		}
 		if (!StringUtils.hasText(this.properties.getUrl())) {
-			DataSource bean = ofApplication.getIfUnique();
+			DataSource bean = applicationSources.getIfUnique();
 			if (bean != null) {
 				// A router is refused even if its current target is embedded.
 				return DataSourceBeans.isEmbedded(DataSourceBeans.origin(bean)) ? null
 						: new FollowingPool(bean, this.properties);
 			}
-			if (ofApplication.stream().findAny().isPresent()) {
+			if (applicationSources.stream().findAny().isPresent()) {
 				throw DataSourceBeans.cannotFollow("there are several, and none is primary");
 			}
 		}

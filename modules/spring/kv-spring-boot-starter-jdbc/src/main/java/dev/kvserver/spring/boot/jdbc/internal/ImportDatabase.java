@@ -42,9 +42,9 @@ final class ImportDatabase implements BootstrapDatabase {
 	}
 
 	@Override
-	public void requireSameTables(KvDatabase ofContext) {
+	public void requireSameTables(KvDatabase contextDatabase) {
 		String imported = place(this.database);
-		String used = place((JdbcDatabase) ofContext);
+		String used = place((JdbcDatabase) contextDatabase);
 		if (!imported.equals(used)) {
 			throw new InvalidPropertiesException(
 					"The database has changed after the KV server was opened to import configuration, from " + imported

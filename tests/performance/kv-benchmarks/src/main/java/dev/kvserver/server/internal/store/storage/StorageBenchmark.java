@@ -76,9 +76,6 @@ public class StorageBenchmark {
 		made.flush();
 	}
 
-	/**
-	 * Removes it.
-	 */
 	@TearDown
 	public void remove() {
 		requireNonNull(this.opened).close();

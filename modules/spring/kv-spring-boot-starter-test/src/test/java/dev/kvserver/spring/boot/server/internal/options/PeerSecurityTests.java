@@ -48,7 +48,9 @@ import org.springframework.context.ApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Who is accepted at the port for other members, and when an application starts. */
+/**
+ * Tests who is accepted at the port for other members, and when an application starts.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class PeerSecurityTests {
 
@@ -89,7 +91,7 @@ class PeerSecurityTests {
 	}
 
 	@Test
-	void clientOfASharedAuthorityIsNoMember() {
+	void clientOfASharedAuthorityIsNotAcceptedAsAMember() {
 		this.server
 			.withPropertyValues("kv.server.tls.bundle=kv", "kv.cluster.tls.bundle=kv",
 					"kv.cluster.tls.allowed-common-names=member")
