@@ -29,7 +29,6 @@ import tools.jackson.databind.deser.AbstractDeserializer;
 import tools.jackson.databind.deser.SettableBeanProperty;
 import tools.jackson.databind.deser.ValueInstantiator;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
-import tools.jackson.databind.deser.jdk.JDKKeyDeserializer;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedField;
 import tools.jackson.databind.introspect.AnnotatedMember;
@@ -45,7 +44,6 @@ import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.PropertyWriter;
 import tools.jackson.databind.ser.bean.BeanSerializerBase;
 import tools.jackson.databind.ser.impl.UnknownSerializer;
-import tools.jackson.databind.ser.jdk.JDKKeySerializers;
 
 import org.springframework.util.ClassUtils;
 
@@ -61,15 +59,18 @@ final class ClassCheck {
 
 	private final ClassState state;
 
+	private final MapKeyCheck keys;
+
 	/** By name, since a restart by DevTools loads classes again. */
 	private final List<String> unchecked;
 
 	private final Map<JavaType, List<String>> verdicts = new ConcurrentHashMap<>();
 
-	ClassCheck(JsonMapper mapper, List<Class<?>> unchecked) {
+	ClassCheck(JsonMapper mapper, MapKeyCheck keys, List<String> unchecked) {
 		this.mapper = mapper;
 		this.state = new ClassState(mapper);
-		this.unchecked = unchecked.stream().map(Class::getName).toList();
+		this.keys = keys;
+		this.unchecked = unchecked;
 	}
 
 	/** Throws an {@link IllegalArgumentException} with all problems of a type, if any. */
@@ -179,18 +180,12 @@ final class ClassCheck {
 			visit(type.getContentType(), holder);
 		}
 
-		/** Jackson would pass the result of {@code toString()} to a constructor. */
+		/** Refuses a declared map even while it is absent or empty. */
 		private void checkKey(JavaType key, @Nullable AnnotatedMember holder) {
-			String name = key.getRawClass().getName();
 			boolean custom = holder != null && (this.annotations.findKeySerializer(this.config, holder) != null
 					|| this.annotations.findKeyDeserializer(this.config, holder) != null);
-			if (custom || name.matches("javax?\\..*") || ClassCheck.this.unchecked.contains(name)) {
-				return;
-			}
-			if (this.writing.findKeySerializer(key, null) instanceof JDKKeySerializers.Default
-					&& this.reading.findKeyDeserializer(key, null) instanceof JDKKeyDeserializer) {
-				this.problems.add("As the key of a map, a " + name + " is written with toString(). Annotate the "
-						+ "field or the method that has its text with @JsonKey, which may be toString() itself");
+			if (!custom && ClassCheck.this.keys.refuses(key, this.writing.findKeySerializer(key, null))) {
+				this.problems.add(MapKeyCheck.problem(key));
 			}
 		}
 

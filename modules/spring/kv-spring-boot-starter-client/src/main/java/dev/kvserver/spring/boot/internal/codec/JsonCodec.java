@@ -23,7 +23,7 @@ import org.springframework.util.function.SingletonSupplier;
 /**
  * Values as JSON, by Jackson. Reading is lenient, for the sake of other versions of a
  * class. That would hide what Jackson loses, so a type must pass the {@link ClassCheck}
- * before it is written. Thread-safe.
+ * before it is written, and each value the {@link MapKeyCheck}. Thread-safe.
  *
  * @param <T> the type of the values
  */
@@ -43,10 +43,12 @@ public final class JsonCodec<T> implements KvCodec<T> {
 		JavaType resolved = mapper.constructType(type);
 		this.type = resolved;
 		this.reader = mapper.readerFor(resolved);
+		JsonMapper writing = storage.unchecked().contains(resolved.getRawClass().getName()) ? mapper
+				: storage.checkingKeys();
 		// Only the declared type says that elements need the names of their subtypes.
 		// Other values are written by their own class, so that no property is dropped.
-		this.writer = (resolved.isContainerType() || resolved.hasGenericTypes()) ? mapper.writerFor(resolved)
-				: mapper.writer();
+		this.writer = (resolved.isContainerType() || resolved.hasGenericTypes()) ? writing.writerFor(resolved)
+				: writing.writer();
 	}
 
 	/**
@@ -89,13 +91,21 @@ public final class JsonCodec<T> implements KvCodec<T> {
 					DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
 			.enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
 			.build();
-		return new Storage(mapper, new ClassCheck(mapper, unchecked));
+		List<String> names = unchecked.stream().map(Class::getName).toList();
+		MapKeyCheck keys = new MapKeyCheck(mapper, names);
+		return new Storage(mapper, keys.checkingMapper(), new ClassCheck(mapper, keys, names), names);
 	}
 
 	@Override
 	public ByteString encode(T value) {
 		this.check.require(this.type);
-		return ByteString.copyFrom(this.writer.writeValueAsBytes(value));
+		try {
+			return ByteString.copyFrom(this.writer.writeValueAsBytes(value));
+		}
+		catch (MapKeyCheck.RefusedKeyException ex) {
+			throw new IllegalArgumentException(
+					"This " + this.type.toCanonical() + " is not stored as JSON. " + ex.getOriginalMessage(), ex);
+		}
 	}
 
 	@Override
@@ -103,7 +113,7 @@ public final class JsonCodec<T> implements KvCodec<T> {
 		return this.reader.readValue(bytes.toByteArray());
 	}
 
-	private record Storage(JsonMapper mapper, ClassCheck check) {
+	private record Storage(JsonMapper mapper, JsonMapper checkingKeys, ClassCheck check, List<String> unchecked) {
 	}
 
 }
