@@ -53,11 +53,15 @@ public final class CertifiedNames {
 	 * @return {@code null} if the client has no certificate that the client port accepts
 	 */
 	public @Nullable String of(Object connection, SSLSession session) {
-		return this.accepted.asMap().computeIfAbsent(connection, (key) -> verify(session));
+		return this.accepted.asMap().computeIfAbsent(connection, (key) -> verify(ClientCertificates.of(session)));
 	}
 
-	private @Nullable String verify(SSLSession session) {
-		X509Certificate[] chain = ClientCertificates.of(session);
+	/** Whether the client port accepts a chain now. May block to read files. */
+	public boolean accepts(X509Certificate[] chain) {
+		return verify(chain) != null;
+	}
+
+	private @Nullable String verify(X509Certificate[] chain) {
 		if (chain.length == 0) {
 			return null;
 		}

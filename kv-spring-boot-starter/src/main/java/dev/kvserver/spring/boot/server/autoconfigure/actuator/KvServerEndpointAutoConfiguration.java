@@ -12,7 +12,9 @@ import dev.kvserver.spring.boot.server.internal.actuator.KvSnapshotWebEndpoint;
 import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
 import dev.kvserver.spring.boot.server.internal.ports.PortProtection;
 import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
+import dev.kvserver.spring.boot.server.internal.ports.ReactiveEndpointFilter;
 import dev.kvserver.spring.boot.server.internal.ports.ServedAddresses;
+import dev.kvserver.spring.boot.server.internal.ports.ServletRequestCheck;
 import dev.kvserver.spring.boot.server.internal.ports.WebPorts;
 
 import org.springframework.beans.factory.BeanFactory;
@@ -29,6 +31,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the endpoints {@code kv},
@@ -52,15 +55,15 @@ public final class KvServerEndpointAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	@ConditionalOnAvailableEndpoint
-	KvSnapshotWebEndpoint kvSnapshotWebEndpoint(KvServer server) {
-		return new KvSnapshotWebEndpoint(server);
+	KvSnapshotWebEndpoint kvSnapshotWebEndpoint(KvServer server, ObjectProvider<ServletRequestCheck> checks) {
+		return new KvSnapshotWebEndpoint(server, () -> checks.forEach(Runnable::run));
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
 	@ConditionalOnAvailableEndpoint
-	KvAdminWebEndpoint kvAdminWebEndpoint(KvServer server) {
-		return new KvAdminWebEndpoint(server);
+	KvAdminWebEndpoint kvAdminWebEndpoint(KvServer server, ObjectProvider<ServletRequestCheck> checks) {
+		return new KvAdminWebEndpoint(server, () -> checks.forEach(Runnable::run));
 	}
 
 	/** These endpoints offer all data, and the administration, on the web port. */
@@ -78,6 +81,27 @@ public final class KvServerEndpointAutoConfiguration {
 				admin.ifAvailable((endpoint) -> protection.check("the Actuator's endpoint 'kvadmin'", port));
 			}
 		};
+	}
+
+	@Bean
+	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+	@ConditionalOnBean(ProtectionCheck.class)
+	@ConditionalOnMissingBean
+	ServletRequestCheck kvServletRequestCheck(ProtectionCheck protection) {
+		return new ServletRequestCheck(protection.requestCheck());
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+	static class ReactiveRequests {
+
+		@Bean
+		@ConditionalOnBean(ProtectionCheck.class)
+		@ConditionalOnMissingBean
+		ReactiveEndpointFilter kvEndpointFilter(ProtectionCheck protection, ApplicationContext context) {
+			return new ReactiveEndpointFilter(protection.requestCheck(), context);
+		}
+
 	}
 
 }

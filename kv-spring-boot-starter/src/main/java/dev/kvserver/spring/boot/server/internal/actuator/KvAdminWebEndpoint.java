@@ -30,8 +30,12 @@ public final class KvAdminWebEndpoint {
 
 	private final KvServer server;
 
-	public KvAdminWebEndpoint(KvServer server) {
+	/** Throws if the current request is refused. */
+	private final Runnable requestCheck;
+
+	public KvAdminWebEndpoint(KvServer server, Runnable requestCheck) {
 		this.server = server;
+		this.requestCheck = requestCheck;
 	}
 
 	/**
@@ -40,6 +44,7 @@ public final class KvAdminWebEndpoint {
 	 */
 	@ReadOperation
 	public WebEndpointResponse<Map<String, Object>> members() {
+		this.requestCheck.run();
 		return respond(() -> Map.of("members",
 				this.server.admin().members().stream().map(KvAdminWebEndpoint::describe).toList()));
 	}
@@ -55,6 +60,7 @@ public final class KvAdminWebEndpoint {
 	@WriteOperation
 	public WebEndpointResponse<Map<String, Object>> run(@Selector String operation, @Nullable String member,
 			@Nullable Long revision) {
+		this.requestCheck.run();
 		KvAdmin admin = this.server.admin();
 		String named = Objects.requireNonNullElse(member, "");
 		return switch (operation) {

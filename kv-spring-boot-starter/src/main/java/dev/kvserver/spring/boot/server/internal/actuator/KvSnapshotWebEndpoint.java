@@ -26,17 +26,21 @@ public final class KvSnapshotWebEndpoint {
 
 	private final KvServer server;
 
+	/** Throws if the current request is refused. */
+	private final Runnable requestCheck;
+
 	private final Path temporary;
 
 	/** Limits the disk space: a snapshot is as large as the data. */
 	private final ReentrantLock oneAtATime = new ReentrantLock();
 
-	public KvSnapshotWebEndpoint(KvServer server) {
-		this(server, Path.of(System.getProperty("java.io.tmpdir")));
+	public KvSnapshotWebEndpoint(KvServer server, Runnable requestCheck) {
+		this(server, requestCheck, Path.of(System.getProperty("java.io.tmpdir")));
 	}
 
-	KvSnapshotWebEndpoint(KvServer server, Path temporary) {
+	KvSnapshotWebEndpoint(KvServer server, Runnable requestCheck, Path temporary) {
 		this.server = server;
+		this.requestCheck = requestCheck;
 		this.temporary = temporary;
 	}
 
@@ -49,6 +53,7 @@ public final class KvSnapshotWebEndpoint {
 	 */
 	@ReadOperation
 	public WebEndpointResponse<Resource> snapshot() throws IOException {
+		this.requestCheck.run();
 		if (!this.oneAtATime.tryLock()) {
 			return new WebEndpointResponse<>(WebEndpointResponse.STATUS_TOO_MANY_REQUESTS);
 		}

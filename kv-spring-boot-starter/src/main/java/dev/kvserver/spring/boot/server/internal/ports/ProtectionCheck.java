@@ -107,6 +107,16 @@ public final class ProtectionCheck {
 				: List.of(SecurityInterceptors.requireTls(demanded));
 	}
 
+	/**
+	 * Returns what applies the rule to each request of a web server, which can have
+	 * connectors that no property shows.
+	 * @return {@code null} if all connections are allowed
+	 */
+	public @Nullable WebRequestCheck requestCheck() {
+		TlsOptions demanded = demandedTls();
+		return (demanded == null || this.lessProtectedAllowed) ? null : new WebRequestCheck(demanded);
+	}
+
 	/** The settings also count while the client port is closed, and has no address. */
 	private @Nullable TlsOptions demandedTls() {
 		TlsOptions tls = this.clientPort.tls();

@@ -106,7 +106,8 @@ class KvAdminWebEndpointTests {
 	@Test
 	void aBackupIsRefusedWithoutALocation() {
 		try (KvServer server = KvServer.open(KvServerOptions.builder().build())) {
-			WebEndpointResponse<?> response = new KvAdminWebEndpoint(server).run("backup", null, null);
+			WebEndpointResponse<?> response = new KvAdminWebEndpoint(server, () -> {
+			}).run("backup", null, null);
 			assertThat(response.getStatus()).isEqualTo(400);
 			assertThat(String.valueOf(response.getBody())).contains("Set 'kv.backup.location'");
 		}

@@ -173,7 +173,8 @@ class KvServerEndpointAutoConfigurationTests {
 	void snapshotCanBeCreatedAfterAFailure(@TempDir Path directory) {
 		this.contextRunner.run((context) -> {
 			Path temporary = directory.resolve("missing");
-			KvSnapshotWebEndpoint endpoint = new KvSnapshotWebEndpoint(context.getBean(KvServer.class), temporary);
+			KvSnapshotWebEndpoint endpoint = new KvSnapshotWebEndpoint(context.getBean(KvServer.class), () -> {
+			}, temporary);
 			assertThatIOException().isThrownBy(endpoint::snapshot);
 			Files.createDirectory(temporary);
 			WebEndpointResponse<Resource> response = endpoint.snapshot();
