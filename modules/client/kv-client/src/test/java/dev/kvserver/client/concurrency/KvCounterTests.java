@@ -170,7 +170,7 @@ class KvCounterTests {
 		assertThat(this.client.getAll("counters/a")).hasSizeGreaterThan(5);
 	}
 
-	/** These are the commands of the manual. */
+	/** Uses only requests that etcdctl can send. */
 	@Test
 	void counterWithCellsCanBeReset() {
 		List<KvCounter> counters = Stream.generate(() -> counter(new VirtualTimer())).limit(2).toList();
