@@ -56,14 +56,14 @@ public final class KvServerEndpointAutoConfiguration {
 	@ConditionalOnMissingBean
 	@ConditionalOnAvailableEndpoint
 	KvSnapshotWebEndpoint kvSnapshotWebEndpoint(KvServer server, ObjectProvider<ServletRequestCheck> checks) {
-		return new KvSnapshotWebEndpoint(server, () -> checks.forEach(Runnable::run));
+		return new KvSnapshotWebEndpoint(server, () -> checks.forEach(ServletRequestCheck::run));
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
 	@ConditionalOnAvailableEndpoint
 	KvAdminWebEndpoint kvAdminWebEndpoint(KvServer server, ObjectProvider<ServletRequestCheck> checks) {
-		return new KvAdminWebEndpoint(server, () -> checks.forEach(Runnable::run));
+		return new KvAdminWebEndpoint(server, () -> checks.forEach(ServletRequestCheck::run));
 	}
 
 	/** These endpoints offer all data, and the administration, on the web port. */

@@ -12,7 +12,7 @@ import org.springframework.web.context.request.RequestContextHolder;
  * fails if there is none. The endpoints call it themselves, so it holds for every path
  * and server. Thread-safe.
  */
-public final class ServletRequestCheck implements Runnable {
+public final class ServletRequestCheck {
 
 	/** The attribute that a servlet container sets for a connection with TLS. */
 	static final String CIPHER_SUITE = "jakarta.servlet.request.cipher_suite";
@@ -25,7 +25,7 @@ public final class ServletRequestCheck implements Runnable {
 		this.check = check;
 	}
 
-	@Override
+	/** Throws if the request is refused. */
 	public void run() {
 		if (this.check != null) {
 			RequestAttributes request = RequestContextHolder.currentRequestAttributes();
