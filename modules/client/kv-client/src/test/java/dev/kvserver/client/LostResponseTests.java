@@ -430,7 +430,20 @@ class LostResponseTests {
 
 		@Override
 		public CompletableFuture<RangeResponse> range(RangeRequest request) {
-			return super.range(this.receipts ? request : request.toBuilder().clearReceiptOf().build());
+			return this.receipts ? super.range(request).thenApply(LossyStore::fromOlderServer)
+					: super.range(request.toBuilder().clearReceiptOf().build());
+		}
+
+		/**
+		 * The server is only milliseconds old. If its answer takes longer than that, the
+		 * client cannot tell that the receipts reach back to its write.
+		 */
+		private static RangeResponse fromOlderServer(RangeResponse response) {
+			RangeResponse.Builder older = response.toBuilder();
+			if (response.hasReceipt()) {
+				older.getReceiptBuilder().setCoveredNanos(Long.MAX_VALUE);
+			}
+			return older.build();
 		}
 
 		@Override
