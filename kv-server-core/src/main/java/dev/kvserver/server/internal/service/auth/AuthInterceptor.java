@@ -86,7 +86,7 @@ public final class AuthInterceptor implements ServerInterceptor {
 			ServerCallHandler<Q, A> next) {
 		// Auth may be enabled before the request arrives, or while a stream is open.
 		MethodRule rule = MethodRule.of(call.getMethodDescriptor().getFullMethodName());
-		boolean guarded = this.auth.state().enabled() || rule.isOnlyCheck();
+		boolean guarded = this.auth.state().enabled() || rule.isSolePermissionCheck();
 		if (!guarded && call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY) {
 			return next.startCall(call, headers);
 		}

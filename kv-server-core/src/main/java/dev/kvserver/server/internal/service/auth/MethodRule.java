@@ -59,7 +59,7 @@ enum MethodRule {
 	}
 
 	/** Whether nothing else checks the permission. */
-	boolean isOnlyCheck() {
+	boolean isSolePermissionCheck() {
 		return this == USER || this == ADMIN || this == USER_TO_GET;
 	}
 
