@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Waiting;
 
@@ -40,11 +41,30 @@ final class Deployment implements AutoCloseable {
 
 	private final Path directory;
 
+	private String classPath = System.getProperty("java.class.path");
+
 	/** Takes the variables of each pod, and the directory for their logs. */
 	Deployment(Map<String, String> variables, WebService service, Path directory) {
 		this.variables = variables;
 		this.service = service;
 		this.directory = directory;
+	}
+
+	/** Returns the variables of the manifest, for a database and a job's file. */
+	static Map<String, String> variables(String url, Path job) throws IOException {
+		Map<String, String> variables = new Manifest("database").deployment();
+		variables.replace("SPRING_DATASOURCE_URL", url);
+		variables.replace("SPRING_DATASOURCE_USERNAME", DatabaseServer.USER);
+		variables.replace("SPRING_DATASOURCE_PASSWORD", DatabaseServer.PASSWORD);
+		// On a cloud platform, the starter refuses a store that is not shared.
+		variables.put("SPRING_MAIN_CLOUDPLATFORM", "kubernetes");
+		variables.put("JOB_FILE", job.toString());
+		return variables;
+	}
+
+	/** Sets the build of the pods that start from now on. */
+	void setClassPath(String classPath) {
+		this.classPath = classPath;
 	}
 
 	/** Returns the running pods, the oldest first. */
@@ -87,11 +107,11 @@ final class Deployment implements AutoCloseable {
 		ThreadLocalRandom random = ThreadLocalRandom.current();
 		String name = "app-%08x".formatted(random.nextInt());
 		String host = Ports.reserveNetwork() + 1;
-		String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+		String jars = Stream.of(this.classPath.split(File.pathSeparator, -1))
 			.filter(OTHER_LIBRARIES.asPredicate().negate())
 			.collect(Collectors.joining(File.pathSeparator));
 		ProcessBuilder builder = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MetaspaceSize=256m", "-Xmx512m", "-cp", classPath,
+				"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MetaspaceSize=256m", "-Xmx512m", "-cp", jars,
 				DeploymentApplication.class.getName(), "--server.address=" + host, "--kv.server.name=" + name,
 				"--kv.server.listen.addresses=" + host + ":" + CLIENT_PORT)
 			.redirectErrorStream(true)

@@ -7,7 +7,6 @@ import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.Timeout;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.Postgres;
 import dev.kvserver.testing.Waiting;
 
@@ -52,7 +50,9 @@ class DeploymentTests {
 		Node.delete(this.directory);
 		Files.createDirectories(this.directory);
 		try (Postgres postgres = Postgres.create();
-				Deployment deployment = new Deployment(variables(postgres), this.service, this.directory)) {
+				Deployment deployment = new Deployment(
+						Deployment.variables(postgres.url(postgres.createDatabase()), this.job), this.service,
+						this.directory)) {
 			deployment.scale(1);
 			this.visitor.start();
 			verify("The first pod", deployment);
@@ -74,17 +74,6 @@ class DeploymentTests {
 		finally {
 			this.visitor.stop();
 		}
-	}
-
-	private Map<String, String> variables(Postgres postgres) throws IOException {
-		Map<String, String> variables = new Manifest("database").deployment();
-		variables.replace("SPRING_DATASOURCE_URL", postgres.url(postgres.createDatabase()));
-		variables.replace("SPRING_DATASOURCE_USERNAME", DatabaseServer.USER);
-		variables.replace("SPRING_DATASOURCE_PASSWORD", DatabaseServer.PASSWORD);
-		// On a cloud platform, the starter refuses a store that is not shared.
-		variables.put("SPRING_MAIN_CLOUDPLATFORM", "kubernetes");
-		variables.put("JOB_FILE", this.job.toString());
-		return variables;
 	}
 
 	/** Only the balancer may refuse a request, and only until a pod is ready. */

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.testing.Postgres;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,18 +25,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("upgrade")
 class UpgradeTests {
 
-	/** The jars of the previous build, with its versions of all libraries. */
-	private final String jars;
+	private static final Path TARGET = Path.of("target").toAbsolutePath();
+
+	/** Our applications on the previous build, with its versions of all libraries. */
+	private final String classPath;
 
 	private final Build previous;
 
 	UpgradeTests() throws IOException, ReflectiveOperationException {
 		String directory = requireNonNull(System.getProperty("kv.previous"), "Set -Dkv.previous=$(.ci/build-previous)");
-		String all = Files.readString(Path.of(directory, "tests/system/kv-statefulset/target/classpath")).strip();
-		// With that starter, the pods would need a database.
-		this.jars = Stream.of(all.split(File.pathSeparator, -1))
-			.filter((jar) -> !jar.contains("kv-spring-boot-starter-jdbc"))
-			.collect(Collectors.joining(File.pathSeparator));
+		String jars = Files.readString(Path.of(directory, "tests/system/kv-statefulset/target/classpath")).strip();
+		this.classPath = TARGET.resolve("test-classes") + File.pathSeparator + jars;
 		URL api = Path.of(directory, "modules/kv-api/target/classes").toUri().toURL();
 		try (URLClassLoader loader = new URLClassLoader(new URL[] { api }, null)) {
 			Object build = loader.loadClass(Build.class.getName()).getField("CURRENT").get(null);
@@ -59,10 +59,19 @@ class UpgradeTests {
 	@Test
 	void aClusterIsUpgradedAndRolledBackWithoutAFailedRequest() throws IOException {
 		assertThat(this.previous.version()).isNotEqualTo(Build.CURRENT.version());
-		Path target = Path.of("target").toAbsolutePath();
-		String classPath = target.resolve("test-classes") + File.pathSeparator + this.jars;
-		new Simulation(target.resolve("simulation-upgrade")).run("upgrade",
-				List.of("upgrade", this.previous.version(), classPath));
+		// With that starter, the pods would need a database.
+		String withoutJdbc = Stream.of(this.classPath.split(File.pathSeparator, -1))
+			.filter((jar) -> !jar.contains("kv-spring-boot-starter-jdbc"))
+			.collect(Collectors.joining(File.pathSeparator));
+		new Simulation(TARGET.resolve("simulation-upgrade")).run("upgrade",
+				List.of("upgrade", this.previous.version(), withoutJdbc));
+	}
+
+	@Test
+	void instancesOnADatabaseAreUpgradedAndRolledBackWithoutAFailedRequest() throws IOException {
+		try (Postgres postgres = Postgres.create("fsync=off")) {
+			new DatabaseUpgrade(postgres).run(this.classPath, TARGET.resolve("database-upgrade"));
+		}
 	}
 
 }
