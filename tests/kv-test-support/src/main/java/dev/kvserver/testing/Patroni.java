@@ -15,13 +15,13 @@ public final class Patroni extends DatabaseServer {
 
 	/**
 	 * Prepares a node. The first one that starts becomes the primary.
-	 * @param etcdPort the port of the etcd that the nodes share
+	 * @param endpoints the hosts and ports of the etcd that the nodes share
 	 */
-	public Patroni(int etcdPort) {
+	public Patroni(List<String> endpoints) {
 		this.configuration = write("patroni.yml", """
 				scope: shop
 				name: %1$s
-				etcd3: {host: '127.0.0.1:%2$d'}
+				etcd3: {hosts: '%2$s'}
 				restapi: {listen: '127.0.0.1:%3$d', connect_address: '127.0.0.1:%3$d'}
 				bootstrap:
 				  initdb: [data-checksums, no-sync, no-locale, encoding: UTF8]
@@ -38,7 +38,7 @@ public final class Patroni extends DatabaseServer {
 				  authentication:
 				    superuser: {username: %7$s, password: %8$s}
 				    replication: {username: standby, password: %8$s}
-				""".formatted(name(), etcdPort, Ports.reserve(), port(), this.directory,
+				""".formatted(name(), String.join(",", endpoints), Ports.reserve(), port(), this.directory,
 				Path.of(Postgres.program("postgres")).getParent(), USER, PASSWORD));
 	}
 

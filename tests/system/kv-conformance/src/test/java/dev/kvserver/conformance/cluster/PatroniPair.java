@@ -24,9 +24,11 @@ final class PatroniPair implements AutoCloseable {
 
 	private final EtcdProcess etcd = EtcdProcess.startFast(EtcdBinary.reference());
 
+	private final List<String> endpoints = List.of("127.0.0.1:" + this.etcd.port());
+
 	/** The primary, and then the standby. */
 	private final List<Patroni> nodes = new ArrayList<>(
-			List.of(new Patroni(this.etcd.port()), new Patroni(this.etcd.port())));
+			List.of(new Patroni(this.endpoints), new Patroni(this.endpoints)));
 
 	private final String network = Ports.reserveNetwork();
 
