@@ -3,9 +3,14 @@ package dev.kvserver.server.internal.transport.port;
 import java.net.StandardSocketOptions;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
+import com.google.common.util.concurrent.Runnables;
 import com.google.common.util.concurrent.Uninterruptibles;
+import dev.kvserver.server.failure.PortException;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.options.PortTransport;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoopGroup;
@@ -20,10 +25,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
-
-import dev.kvserver.server.failure.PortException;
-import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.options.PortTransport;
+import io.netty.util.concurrent.EventExecutor;
 
 /**
  * The threads of a port: one accepts connections, the others serve them. gRPC's shared
@@ -102,10 +104,24 @@ final class EventLoops {
 	void close() {
 		this.closed = true;
 		this.acceptor.shutdownGracefully(0, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+		this.workers.forEach(EventLoops::awaitQueuedTasks);
 		this.workers.shutdownGracefully(0, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
 		// The termination futures of the groups are not sufficient: they complete on
 		// another thread of Netty, and before the threads have ended.
 		this.threads.forEach(Uninterruptibles::joinUninterruptibly);
+	}
+
+	/**
+	 * A connection that was just accepted may still wait for its registration. An event
+	 * loop that is shutting down would refuse that, and log a warning.
+	 */
+	private static void awaitQueuedTasks(EventExecutor loop) {
+		try {
+			loop.submit(Runnables.doNothing()).awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+		}
+		catch (RejectedExecutionException ex) {
+			// The event loop has already ended.
+		}
 	}
 
 	private static boolean useEpoll(PortTransport transport) {
