@@ -114,6 +114,10 @@ final class ServiceResolver extends HostsResolver<List<KvServiceInstance>> {
 			catch (UnknownHostException ex) {
 				unknown.add(instance.host());
 			}
+			catch (IllegalArgumentException ex) {
+				// Any client can write an address, also one whose port is out of range.
+				unknown.add(instance.address());
+			}
 		}
 		if (found.isEmpty()) {
 			return unavailable(unknown.isEmpty() ? "has no instances" : "is at unknown hosts: " + unknown, null);

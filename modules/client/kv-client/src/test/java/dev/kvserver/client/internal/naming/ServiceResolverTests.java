@@ -143,6 +143,15 @@ class ServiceResolverTests {
 	}
 
 	@Test
+	void invalidAddressIsLeftOut() {
+		this.client.put("orders/typo", "{\"Addr\":\"127.0.0.1:90900\"}");
+		assertThatExceptionOfType(StatusRuntimeException.class).isThrownBy(() -> call(this.channel, false))
+			.withMessageContaining("127.0.0.1:90900");
+		register(this.one);
+		assertThat(call(this.channel, true)).isEqualTo("one");
+	}
+
+	@Test
 	void channelWithoutServicesIsRejected() {
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> ManagedChannelBuilder.forTarget("etcd:///orders").usePlaintext().build())
