@@ -51,8 +51,10 @@ final class KvConfigDataLocationResolver implements ConfigDataLocationResolver<K
 		}
 		register(context.getBootstrapContext(), binder, properties);
 		List<ConfigSource> sources = new ArrayList<>();
-		for (String name : names(location.getNonPrefixedValue(PREFIX), properties, binder)) {
-			sources.add(new ConfigSource(name, null, properties.getFormat()));
+		Set<String> names = names(location.getNonPrefixedValue(PREFIX), properties, binder);
+		names.forEach((name) -> sources.add(new ConfigSource(name, null, properties.getFormat())));
+		// Profiles come last, where Spring Boot moves them if a file has the import.
+		for (String name : names) {
 			for (String profile : profiles.getAccepted()) {
 				sources.add(new ConfigSource(name, profile, properties.getFormat()));
 			}

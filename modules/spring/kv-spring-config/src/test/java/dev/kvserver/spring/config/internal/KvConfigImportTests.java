@@ -72,7 +72,7 @@ class KvConfigImportTests {
 		put("config/orders/both", "orders");
 		put("config/application,dev/dev", "shared dev");
 		put("config/application,dev/both", "shared dev");
-		put("config/application,dev/orders", "shared dev");
+		put("config/orders/dev", "orders");
 		put("config/orders,dev/both", "orders dev");
 		put("config/orders,prod/all", "prod");
 		put("config/ordersandmore/all", "another application");
@@ -85,6 +85,20 @@ class KvConfigImportTests {
 					Stream.of("all", "orders", "dev", "both")
 						.map((name) -> originOf(context.getEnvironment(), name).replaceAll("^kv:| at .*", ""))
 						.toList());
+		}
+	}
+
+	@Test
+	void importInAFileIsOverriddenByKeysAndFilesOfProfiles(@TempDir Path directory) throws IOException {
+		Files.writeString(directory.resolve("application.properties"), "spring.config.import=kv:\na=file");
+		Files.writeString(directory.resolve("application-dev.properties"), "b=dev file\nc=dev file");
+		Stream.of("a", "b", "c").forEach((name) -> put("config/orders/" + name, "orders"));
+		put("config/application,dev/c", "shared dev");
+		try (ConfigurableApplicationContext context = ImportingApplication.run("spring.profiles.active=dev",
+				"spring.config.location=file:" + directory + "/", "kv.server.mode=external",
+				"kv.client.endpoints=" + this.server.endpoint())) {
+			assertThat(context.getEnvironment().resolvePlaceholders("${a}, ${b}, ${c}"))
+				.isEqualTo("orders, dev file, shared dev");
 		}
 	}
 
