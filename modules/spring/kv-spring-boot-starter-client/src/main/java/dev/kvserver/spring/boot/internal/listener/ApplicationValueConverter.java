@@ -8,6 +8,7 @@ import dev.kvserver.spring.boot.listener.KvValueConverter;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.core.ResolvableType;
+import org.springframework.core.convert.ConversionFailedException;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.util.Assert;
@@ -63,9 +64,18 @@ public final class ApplicationValueConverter implements KvValueConverter {
 			Class<?> plain = requireNonNull(ResolvableType.forType(type).resolve());
 			Assert.isTrue(value.size() <= SIMPLE_BYTES_MAX || CharSequence.class.isAssignableFrom(plain),
 					() -> "The value is too long for a " + plain.getName());
-			Object converted = this.conversions.convert(value.toStringUtf8(), plain);
-			Assert.notNull(converted, "The value is empty");
-			return converted;
+			String text = value.toStringUtf8();
+			try {
+				Object converted = this.conversions.convert(text, plain);
+				Assert.notNull(converted, "The value is empty");
+				return converted;
+			}
+			catch (ConversionFailedException ex) {
+				// KvTemplate writes some enums as numbers, such as Month.
+				if (this.json == null || !plain.isEnum() || !text.matches("-?[0-9.]+")) {
+					throw ex;
+				}
+			}
 		}
 		return requireNonNull(this.json).read(value, type);
 	}

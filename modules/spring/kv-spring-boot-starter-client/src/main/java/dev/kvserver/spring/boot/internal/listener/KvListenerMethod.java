@@ -14,6 +14,7 @@ import dev.kvserver.spring.boot.listener.KvValueConverter;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -47,7 +48,7 @@ final class KvListenerMethod {
 		this.request = request;
 		this.encrypted = encrypted;
 		this.name = this.invoker.name();
-		KvListenerParameters found = KvListenerParameters.of(method, bean.getClass());
+		KvListenerParameters found = KvListenerParameters.of(method, AopProxyUtils.ultimateTargetClass(bean));
 		if (found == null) {
 			throw new IllegalStateException(
 					this.name + " cannot be called: it must not be static, and take one KvEvent, "

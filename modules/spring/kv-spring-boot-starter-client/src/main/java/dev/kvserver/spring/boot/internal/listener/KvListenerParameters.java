@@ -8,6 +8,7 @@ import java.util.List;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
 
@@ -32,11 +33,12 @@ record KvListenerParameters(Form form, @Nullable Type value) {
 		if (list || event) {
 			return (count == 1) ? new KvListenerParameters(list ? Form.EVENTS : Form.EVENT, null) : null;
 		}
+		Type value = GenericTypeResolver.resolveType(method.getGenericParameterTypes()[0], beanType);
 		if (count == 1) {
-			return new KvListenerParameters(Form.VALUE, first.getType());
+			return new KvListenerParameters(Form.VALUE, value);
 		}
 		boolean secondIsEvent = ResolvableType.forMethodParameter(method, 1, beanType).resolve() == KvEvent.class;
-		return secondIsEvent ? new KvListenerParameters(Form.VALUE_AND_EVENT, first.getType()) : null;
+		return secondIsEvent ? new KvListenerParameters(Form.VALUE_AND_EVENT, value) : null;
 	}
 
 	/** Returns the arguments for a call. The value of a delete event is {@code null}. */

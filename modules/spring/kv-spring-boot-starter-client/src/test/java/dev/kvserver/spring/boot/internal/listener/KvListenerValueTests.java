@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.internal.listener;
 
 import java.time.Duration;
+import java.time.Month;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -62,6 +63,29 @@ class KvListenerValueTests {
 	}
 
 	@Test
+	void inheritedMethodReceivesTheTypeThatTheSubclassNames() {
+		this.contextRunner.withBean(JsonMapper.class, JsonMapper::shared).withBean(Orders.class).run((context) -> {
+			BlockingQueue<String> received = context.getBean(Orders.class).received;
+			KvClient client = started(context);
+			client.put("one", "{\"customer\":\"a\"}");
+			assertThat(next(received)).isEqualTo("Order[customer=a, items=null]");
+			client.put("many", "[{\"customer\":\"b\"}]");
+			assertThat(next(received)).isEqualTo("many [Order[customer=b, items=null]]");
+		});
+	}
+
+	@Test
+	void enumIsReadFromItsNumberInJsonOrFromItsName() {
+		this.contextRunner.withBean(JsonMapper.class, JsonMapper::shared).withBean(Months.class).run((context) -> {
+			BlockingQueue<String> received = context.getBean(Months.class).received;
+			KvClient client = started(context);
+			List.of("5", "13", "null", "june").forEach((text) -> client.put("one", text));
+			assertThat(next(received)).isEqualTo("MAY");
+			assertThat(next(received)).isEqualTo("JUNE");
+		});
+	}
+
+	@Test
 	void applicationWithoutJsonListenersCanHaveSeveralMappers() {
 		this.contextRunner.withBean("a", JsonMapper.class, JsonMapper::shared)
 			.withBean("b", JsonMapper.class, JsonMapper::shared)
@@ -120,6 +144,30 @@ class KvListenerValueTests {
 		void prices(Map<String, Integer> prices) {
 			this.received.add(prices.toString());
 		}
+
+	}
+
+	abstract static class Receiver<T> {
+
+		final BlockingQueue<String> received = new LinkedBlockingQueue<>();
+
+		@KvListener(key = "one")
+		void one(T value) {
+			this.received.add(String.valueOf(value));
+		}
+
+		@KvListener(key = "many")
+		void many(List<T> values, KvEvent event) {
+			this.received.add(event.keyText() + " " + values);
+		}
+
+	}
+
+	static class Orders extends Receiver<Order> {
+
+	}
+
+	static class Months extends Receiver<Month> {
 
 	}
 
