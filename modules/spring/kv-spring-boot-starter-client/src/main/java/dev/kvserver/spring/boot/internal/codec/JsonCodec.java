@@ -3,18 +3,24 @@ package dev.kvserver.spring.boot.internal.codec;
 import java.lang.reflect.Type;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.value.KvCodec;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.deser.jdk.JDKKeyDeserializer;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
@@ -71,6 +77,8 @@ public final class JsonCodec<T> implements KvCodec<T> {
 	private static Storage forStorage(JsonMapper application, List<Class<?>> unchecked) {
 		JsonMapper.Builder source = application.rebuild();
 		JsonMapper mapper = JsonMapper.builder()
+			// The application's modules come later, and so take precedence.
+			.addModule(new SimpleModule(LocaleKeys.class.getName()).addKeyDeserializer(Locale.class, new LocaleKeys()))
 			.addModules(application.registeredModules())
 			.addModule(
 					new SimpleModule(JsonCodec.class.getName()).addAbstractTypeMapping(Set.class, LinkedHashSet.class))
@@ -100,7 +108,9 @@ public final class JsonCodec<T> implements KvCodec<T> {
 	public ByteString encode(T value) {
 		this.check.require(this.type);
 		try {
-			return ByteString.copyFrom(this.writer.writeValueAsBytes(value));
+			byte[] json = this.writer.writeValueAsBytes(value);
+			requireParsable(json);
+			return ByteString.copyFrom(json);
 		}
 		catch (MapKeyCheck.RefusedKeyException ex) {
 			throw new IllegalArgumentException(
@@ -108,9 +118,44 @@ public final class JsonCodec<T> implements KvCodec<T> {
 		}
 	}
 
+	/** Jackson writes some keys and numbers that its own parser rejects. */
+	private void requireParsable(byte[] json) {
+		try (JsonParser parser = this.reader.createParser(json)) {
+			parser.nextToken();
+			parser.skipChildren();
+		}
+		catch (JacksonException ex) {
+			throw new IllegalArgumentException("This " + this.type.toCanonical()
+					+ " is not stored as JSON, since it could not be read back. " + ex.getOriginalMessage(), ex);
+		}
+	}
+
 	@Override
 	public T decode(ByteString bytes) {
 		return this.reader.readValue(bytes.toByteArray());
+	}
+
+	/**
+	 * Jackson writes keys such as {@code zh_TW_#Hant_u-nu-hanidec}, but would read the
+	 * script and the extensions as a variant.
+	 */
+	private static final class LocaleKeys extends KeyDeserializer {
+
+		@Override
+		public Object deserializeKey(String key, DeserializationContext context) {
+			String[] parts = key.split("_#", 2);
+			Locale locale = (Locale) JDKKeyDeserializer.forType(Locale.class).deserializeKey(parts[0], context);
+			// The variant of ja_JP_JP already implies its extension.
+			if (parts.length == 1 || locale.hasExtensions()) {
+				return locale;
+			}
+			for (String part : parts[1].split("_", 2)) {
+				locale = part.contains("-") ? Locale.forLanguageTag(locale.toLanguageTag() + "-" + part)
+						: new Locale.Builder().setLocale(locale).setScript(part).build();
+			}
+			return locale;
+		}
+
 	}
 
 	private record Storage(JsonMapper mapper, JsonMapper checkingKeys, ClassCheck check, List<String> unchecked) {

@@ -1,6 +1,8 @@
 package dev.kvserver.spring.boot.internal.codec;
 
+import java.math.BigInteger;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 
@@ -10,6 +12,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.KeyDeserializer;
@@ -25,7 +28,7 @@ import dev.kvserver.client.value.KvCodec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** Maps that the declared types of a class do not show. */
+/** Keys of maps whose problems the declared types of a class do not show. */
 class MapKeyCheckTests {
 
 	private static final Map<Sku, Integer> COUNTS = Map.of(new Sku("a"), 1);
@@ -60,6 +63,39 @@ class MapKeyCheckTests {
 		assertThat(copy(PLAIN, new Parsed(COUNTS))).isEqualTo(new Parsed(COUNTS));
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "und", "de", "de-CH", "de-CH-1996", "zh-Hant-TW", "sr-Latn", "de-DE-u-co-phonebk",
+			"zh-Hant-TW-u-nu-hanidec", "ja-JP-u-ca-japanese-x-lvariant-JP" })
+	void localeComesBackAsTheSameKey(String tag) {
+		Titles titles = new Titles(Map.of(Locale.forLanguageTag(tag), "a"));
+		assertThat(copy(PLAIN, titles)).isEqualTo(titles);
+	}
+
+	@Test
+	void applicationCanReadLocalesInItsOwnWay() {
+		KeyDeserializer german = new KeyDeserializer() {
+			@Override
+			public Object deserializeKey(String text, DeserializationContext context) {
+				return Locale.GERMAN;
+			}
+		};
+		JsonMapper mapper = JsonMapper.builder()
+			.addModule(new SimpleModule().addKeyDeserializer(Locale.class, german))
+			.build();
+		assertThat(copy(mapper, new Titles(Map.of(Locale.GERMANY, "a"))))
+			.isEqualTo(new Titles(Map.of(Locale.GERMAN, "a")));
+	}
+
+	@Test
+	void whatTheParserWouldRejectIsRefused() {
+		for (Object content : List.of(Map.of("a\ud83d", 1), Map.of("a".repeat(50_001), 1), BigInteger.TEN.pow(1_000))) {
+			assertThatIllegalArgumentException().isThrownBy(() -> copy(PLAIN, new Untyped(content)))
+				.withMessageContaining("could not be read back");
+		}
+		Untyped largest = new Untyped(Map.of("a".repeat(50_000), BigInteger.TEN.pow(999)));
+		assertThat(copy(PLAIN, largest)).isEqualTo(largest);
+	}
+
 	@SuppressWarnings("unchecked") // the codec is that of the value
 	private static Object copy(JsonMapper mapper, Object value, Class<?>... unchecked) {
 		KvCodec<Object> codec = (KvCodec<Object>) JsonCodec.codecs(() -> mapper, List.of(unchecked))
@@ -72,6 +108,9 @@ class MapKeyCheckTests {
 		public String toString() {
 			return "#" + this.text;
 		}
+	}
+
+	record Titles(Map<Locale, String> texts) {
 	}
 
 	record Named(@JsonKey String text) {
