@@ -1,10 +1,12 @@
 package dev.kvserver.spring.boot.server.autoconfigure.actuator;
 
+import java.time.Duration;
 import java.util.function.Supplier;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientEndpointAutoConfiguration;
 import dev.kvserver.spring.boot.internal.actuator.KvClientEndpoint;
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.internal.actuator.KvAdminWebEndpoint;
 import dev.kvserver.spring.boot.server.internal.actuator.KvServerEndpoint;
@@ -29,9 +31,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the endpoints {@code kv},
@@ -55,15 +59,31 @@ public final class KvServerEndpointAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	@ConditionalOnAvailableEndpoint
-	KvSnapshotWebEndpoint kvSnapshotWebEndpoint(KvServer server, ObjectProvider<ServletRequestCheck> checks) {
+	KvSnapshotWebEndpoint kvSnapshotWebEndpoint(KvServer server, ObjectProvider<ServletRequestCheck> checks,
+			Environment environment) {
+		refuseCache("kvsnapshot", environment);
 		return new KvSnapshotWebEndpoint(server, () -> checks.forEach(ServletRequestCheck::run));
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
 	@ConditionalOnAvailableEndpoint
-	KvAdminWebEndpoint kvAdminWebEndpoint(KvServer server, ObjectProvider<ServletRequestCheck> checks) {
+	KvAdminWebEndpoint kvAdminWebEndpoint(KvServer server, ObjectProvider<ServletRequestCheck> checks,
+			Environment environment) {
+		refuseCache("kvadmin", environment);
 		return new KvAdminWebEndpoint(server, () -> checks.forEach(ServletRequestCheck::run));
+	}
+
+	/**
+	 * The Actuator returns a cached response without calling the endpoint, which then
+	 * cannot check the request. Besides, the file of a snapshot can only be read once.
+	 */
+	private static void refuseCache(String endpoint, Environment environment) {
+		String property = "management.endpoint." + endpoint + ".cache.time-to-live";
+		if (Binder.get(environment).bind(property, Duration.class).orElseGet(() -> Duration.ZERO).toMillis() > 0) {
+			throw new InvalidPropertiesException("The responses of the endpoint '" + endpoint + "' cannot be cached.",
+					"Remove '" + property + "'.");
+		}
 	}
 
 	/** These endpoints offer all data, and the administration, on the web port. */

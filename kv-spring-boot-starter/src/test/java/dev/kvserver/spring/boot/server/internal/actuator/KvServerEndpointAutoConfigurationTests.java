@@ -28,6 +28,8 @@ import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerEndpointAutoConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
 import org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointAutoConfiguration;
@@ -167,6 +169,17 @@ class KvServerEndpointAutoConfigurationTests {
 			.withPropertyValues("management.endpoints.web.exposure.include=*",
 					"management.endpoint.kvsnapshot.access=READ_ONLY")
 			.run((context) -> assertThat(context).hasSingleBean(KvSnapshotWebEndpoint.class));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "kvadmin", "kvsnapshot" })
+	void cacheThatWouldSkipTheCheckOfRequestsFailsTheStart(String endpoint) {
+		String cache = "management.endpoint." + endpoint + ".cache.time-to-live";
+		WebApplicationContextRunner opened = this.contextRunner.withPropertyValues(
+				"management.endpoints.web.exposure.include=*", "management.endpoint." + endpoint + ".access=READ_ONLY");
+		opened.withPropertyValues(cache + "=1m")
+			.run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining("Remove '" + cache));
+		opened.withPropertyValues(cache + "=0ms").run((context) -> assertThat(context).hasNotFailed());
 	}
 
 	@Test
