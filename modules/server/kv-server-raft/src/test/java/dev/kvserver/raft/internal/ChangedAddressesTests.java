@@ -66,6 +66,22 @@ class ChangedAddressesTests {
 		}
 	}
 
+	@Test
+	void aLostMachineIsReplacedAtAnotherAddressWhileTheOthersRun(@TempDir Path directory) {
+		try (ServerCluster cluster = new ServerCluster(directory, 3).customize(this.template.voters(3))) {
+			cluster.startAll();
+			long lost = cluster.awaitVoters(3).members().get(2).id();
+			cluster.put(0, "key");
+			cluster.lose(2);
+			cluster.move((replica) -> (replica == 2) ? 13 : replica + 1);
+			cluster.launch(2);
+			updatePeerUrl(cluster.channel(0), lost, cluster.url(2));
+			assertThat(awaitConfiguredUrls(cluster)).doesNotContain(lost);
+			cluster.stop(0);
+			assertThat(cluster.has(2, "key")).isTrue();
+		}
+	}
+
 	/** Returns the ids of the members. */
 	private static List<Long> awaitConfiguredUrls(ServerCluster cluster) {
 		List<List<String>> urls = IntStream.range(0, 3).mapToObj(cluster::urls).toList();
@@ -110,10 +126,14 @@ class ChangedAddressesTests {
 		long id = cluster.get(member).status().memberId();
 		await("the advice")
 			.until(() -> log.contain("'etcdctl member update %x --peer-urls=%s'".formatted(id, cluster.url(member))));
-		ManagedChannel channel = cluster.channel(member);
+		updatePeerUrl(cluster.channel(member), id, cluster.url(member));
+	}
+
+	/** Closes the channel afterwards. */
+	private static void updatePeerUrl(ManagedChannel channel, long id, String url) {
 		try {
 			assertThat(ClusterGrpc.newBlockingStub(channel)
-				.memberUpdate(MemberUpdateRequest.newBuilder().setID(id).addPeerURLs(cluster.url(member)).build())
+				.memberUpdate(MemberUpdateRequest.newBuilder().setID(id).addPeerURLs(url).build())
 				.getMembersList()).isNotEmpty();
 		}
 		finally {
