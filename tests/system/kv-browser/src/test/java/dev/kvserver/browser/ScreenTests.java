@@ -84,9 +84,9 @@ class ScreenTests {
 	@Test
 	void configurationShowsWhichKeyWins() {
 		this.tab.show("configuration?application=orders&profiles=prod");
-		expect(this.tab.row("wins"))
-			.containsText(new String[] { "config/orders/limits/poolSize", "config/orders,prod/limits/timeout" });
-		expect(this.tab.find("del")).hasText(new String[] { "40", "10", "5s" });
+		expect(this.tab.row("wins")).containsText(
+				new String[] { "config/application,prod/limits/pool-size", "config/orders,prod/limits/timeout" });
+		expect(this.tab.find("del")).hasText(new String[] { "25", "10", "5s" });
 		expect(this.tab.row("database.password")).not().containsText("hunter2");
 	}
 

@@ -36,9 +36,14 @@ const RESERVED = /^(spring|server|management|kv|logging(?!\.level\.)|debug|trace
  */
 export async function readConfiguration({ prefix, application, profiles, format }, signal) {
 	const names = [...new Set(['application', application].filter(Boolean))];
-	const prefixes = names.flatMap((name) => [undefined, ...profiles].map((profile) => (format === 'files'
+	/** @type {(name: string, profile?: string) => string} */
+	const prefixOf = (name, profile) => (format === 'files'
 		? `${prefix}${name}${profile ? `-${profile}` : ''}.`
-		: `${prefix}${name}${profile ? `,${profile}` : ''}/`)));
+		: `${prefix}${name}${profile ? `,${profile}` : ''}/`);
+	const prefixes = [
+		...names.map((name) => prefixOf(name)),
+		...names.flatMap((name) => profiles.map((profile) => prefixOf(name, profile))),
+	];
 	const sources = [];
 	for (const each of prefixes) {
 		sources.push(readSource(each, await readPrefix(each, undefined, signal), format, profiles));
