@@ -101,6 +101,12 @@ describe('with a server', () => {
 			[['import/leased', 'has a lease'], ['import/new', undefined]]);
 	});
 
+	it('imports no part of a v2 directory with a time to live', async () => {
+		const entries = ['', 'a/', 'a/\0.meta', 'a/b/c', 'ab'].map((name) => ({ key: `/v2/${name}`, value: '' }));
+		const plan = await planImport([...entries, { key: '/v2/a/\0.timer', value: '', lease: '1' }]);
+		assert.deepEqual(plan.filter(({ skipped }) => !skipped).map(({ key }) => key), ['/v2/', '/v2/ab']);
+	});
+
 	it('continues a search where it has stopped', async () => {
 		await put('search/', { x1: '', x2: '', x3: '', y: '' });
 		const first = await search({ prefix: 'search/', text: 'x' }, 2);

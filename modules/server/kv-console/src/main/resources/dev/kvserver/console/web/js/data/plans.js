@@ -6,13 +6,16 @@
 import { ApiError, call } from '../core/api.js';
 import { session } from '../core/session.js';
 import { readKeys, requireFit, write } from './keys.js';
-import { mayWrite, ofKey } from './ranges.js';
+import { folders, mayWrite, ofKey } from './ranges.js';
 
 /** What the page needs for a change besides its key and values. */
 const CHANGE_BYTES = 200;
 
 /** How often a transaction is repeated because one of its leases is gone. */
 const ATTEMPTS_MAX = 10;
+
+/** After a directory of the v2 API, the key that has the lease for all of its content. */
+const TIMER = '\0.timer';
 
 /**
  * Plans to undo what has happened to a prefix after the revision "from", up to the revision "to" or until now. With
@@ -59,10 +62,12 @@ export async function planImport(entries, signal) {
 	const allowed = entries.filter(({ key }) => mayWrite(ofKey(key)));
 	const sizes = allowed.map(({ key, value }) => ({ key, value_bytes: value.length }));
 	const current = await readKeys(sizes, undefined, signal);
+	const leased = new Set(entries.filter(({ lease }) => lease).map(({ key }) => key));
 	return entries
 		.map((entry) => {
 			const before = current.get(entry.key);
-			return plan(entry.key, before, entry, before?.lease || entry.lease ? 'has a lease' : undefined);
+			const expires = entry.lease || folders(entry.key, '/').some((folder) => leased.has(folder + TIMER));
+			return plan(entry.key, before, entry, before?.lease || expires ? 'has a lease' : undefined);
 		})
 		.filter(({ before, after }) => before?.value !== after);
 }
