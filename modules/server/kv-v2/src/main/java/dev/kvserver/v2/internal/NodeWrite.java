@@ -265,6 +265,19 @@ final class NodeWrite {
 	}
 
 	private TxnResponse commit(TxnRequest.Builder required, String path, NodeMetadata meta) {
+		try {
+			return commitWithParents(required.clone(), path, meta);
+		}
+		catch (StatusRuntimeException ex) {
+			if (!this.action.deletes() || this.above.isEmpty() || !UserCalls.is(ex, EtcdError.NO_SPACE)) {
+				throw ex;
+			}
+			// A full store has no room for the metadata of the deletion.
+			return this.caller.txn(required.addSuccess(this.layout.delete(path + '\0', path + '\1')).build());
+		}
+	}
+
+	private TxnResponse commitWithParents(TxnRequest.Builder required, String path, NodeMetadata meta) {
 		for (int count = this.above.size(); count > 0; count--) {
 			try {
 				return this.caller.txn(required.clone().addAllSuccess(this.above.subList(0, count)).build());

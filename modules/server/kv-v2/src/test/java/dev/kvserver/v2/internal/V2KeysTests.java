@@ -91,6 +91,27 @@ class V2KeysTests {
 	}
 
 	@Test
+	@Tag("integration")
+	void fullStoreAcceptsTheDeletionOfAFileWithMetadata() {
+		try (V2Server full = new V2Server(KvServerOptions.builder().memoryBytes(64 << 20))) {
+			full.run("PUT /item?value=1&prevExist=false");
+			Iterator<String> changes = full.watch("/item?recursive=false");
+			for (int bytes = 1 << 20; bytes > 0; bytes /= 4) {
+				HttpResponse<String> response;
+				do {
+					response = full.sendTo("PUT /v2/keys/filler?noValueOnSuccess=true", "value=" + "x".repeat(bytes));
+				}
+				while (response.statusCode() < 300);
+				assertThat(response.body()).contains("database space exceeded");
+			}
+			assertThat(full.send("DELETE /item?prevValue=2").statusCode()).isEqualTo(412);
+			full.run("DELETE /item?prevValue=1");
+			assertThat(changes.next()).isEqualTo("delete /item");
+			assertThat(full.server.status().keys()).as("only the filler").isOne();
+		}
+	}
+
+	@Test
 	void eachEventIsAChunk() throws IOException {
 		this.v2.run("PUT /a", "PUT /b", "PUT /c");
 		try (Socket client = get("/?wait=true&recursive=true&stream=true&waitIndex=1")) {
