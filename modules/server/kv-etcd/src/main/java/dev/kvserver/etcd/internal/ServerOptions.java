@@ -104,6 +104,7 @@ final class ServerOptions {
 		// The v2 API needs lease checkpoints, or each restart would reset its TTLs.
 		boolean v2 = this.values.bool(EtcdFlag.ENABLE_V2);
 		try {
+			CompactionPolicy compaction = compactionPolicy();
 			KvServerOptions options = KvServerOptions.builder()
 				.name(this.values.text(EtcdFlag.NAME))
 				.version(ETCD_VERSION)
@@ -119,7 +120,9 @@ final class ServerOptions {
 				.maxTxnOps(number(EtcdFlag.MAX_TXN_OPS))
 				.maxFormatLevel(number(EtcdFlag.MAX_FORMAT_LEVEL))
 				.watchProgressNotifyInterval(progress())
-				.compactionPolicy(compactionPolicy())
+				.compactionPolicy(compaction)
+				// In etcd, earlier values of v2 keys never fill the quota.
+				.earlyCompaction(v2 && !(compaction instanceof CompactionPolicy.None))
 				.compactionBatchLimit(batchLimit())
 				.compactionPause(compactionPause())
 				.sync(this.values.bool(EtcdFlag.UNSAFE_NO_FSYNC) ? SyncPolicy.NEVER : SyncPolicy.ALWAYS)

@@ -57,6 +57,18 @@ class ServerOptionsTests {
 	}
 
 	@Test
+	void v2ApiCompactsEarlyUnlessAllHistoryIsKept() throws FlagException {
+		this.values.set(EtcdFlag.ENABLE_V2, "true");
+		assertThat(options().earlyCompaction()).isTrue();
+		this.values.set(EtcdFlag.AUTO_COMPACTION_RETENTION, "0");
+		assertThat(options().earlyCompaction()).isFalse();
+		this.values.set(EtcdFlag.AUTO_COMPACTION_RETENTION, "2h");
+		assertThat(options().earlyCompaction()).isTrue();
+		this.values.set(EtcdFlag.ENABLE_V2, "false");
+		assertThat(options().earlyCompaction()).isFalse();
+	}
+
+	@Test
 	void memoryIsMostOfTheHeapAndHasToFit() throws FlagException {
 		assertThat(options().memoryBytes()).isGreaterThan(MemoryPlan.heapBytes() / 4 * 3);
 		this.values.set(EtcdFlag.MEMORY_BYTES, "100000000");
