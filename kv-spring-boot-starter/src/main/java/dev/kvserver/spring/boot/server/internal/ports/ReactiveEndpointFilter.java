@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.server.internal.ports;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 import jakarta.servlet.ServletRequest;
@@ -67,8 +68,10 @@ public final class ReactiveEndpointFilter implements WebFilter {
 		}
 		SslInfo ssl = exchange.getRequest().getSslInfo();
 		boolean tls = ssl != null || (SERVLETS && hasServletTls(exchange.getRequest()));
-		return Mono.fromRunnable(() -> check.check(tls, (ssl != null) ? ssl.getPeerCertificates() : null))
-			.subscribeOn(Schedulers.boundedElastic())
+		Runnable task = () -> check.check(tls, (ssl != null) ? ssl.getPeerCertificates() : null);
+		// With subscribeOn, a cancellation can interrupt the thread that writes the
+		// refusal, and Tomcat then closes the connection without a response.
+		return Mono.fromFuture(() -> CompletableFuture.runAsync(task, Schedulers.boundedElastic()::schedule))
 			.then(Mono.defer(() -> chain.filter(exchange)));
 	}
 

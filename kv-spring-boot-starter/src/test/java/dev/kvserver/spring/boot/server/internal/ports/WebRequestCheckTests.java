@@ -1,13 +1,13 @@
 package dev.kvserver.spring.boot.server.internal.ports;
 
-import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Map;
 
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
@@ -58,7 +58,7 @@ class WebRequestCheckTests {
 			assertThat(statuses(this.lenient, null)).containsOnly(403);
 			assertThat(statuses(this.lenient, OTHERS.issue("CN=a"))).containsOnly(403);
 			assertThat(statuses(this.lenient, OURS.issue("CN=a"))).containsOnly(200);
-			assertThat(status(open(this.plain, null, "kv"))).isEqualTo(200);
+			assertThat(status(client(null), request(this.plain, "kv"))).isEqualTo(200);
 		}
 	}
 
@@ -115,36 +115,28 @@ class WebRequestCheckTests {
 
 	/** Calls each operation, and one with another spelling of its path. */
 	private static List<Integer> statuses(Connector connector, @Nullable X509Bundle own) throws Exception {
-		HttpURLConnection write = open(connector, own, "kvadmin/disarm");
-		write.setRequestProperty("Content-Type", "application/json");
-		write.setDoOutput(true);
-		write.getOutputStream().write("{}".getBytes(StandardCharsets.UTF_8));
-		return List.of(status(write), status(open(connector, own, "kvadmin")),
-				status(open(connector, own, "%6bvadmin;a=b")), status(open(connector, own, "copy")));
+		HttpClient client = client(own);
+		HttpRequest.Builder write = request(connector, "kvadmin/disarm").header("Content-Type", "application/json")
+			.POST(BodyPublishers.ofString("{}"));
+		return List.of(status(client, write), status(client, request(connector, "kvadmin")),
+				status(client, request(connector, "%6bvadmin;a=b")), status(client, request(connector, "copy")));
 	}
 
-	private static int status(HttpURLConnection connection) throws IOException {
-		int status = connection.getResponseCode();
-		if (status == 200) {
-			connection.getInputStream().readAllBytes();
-		}
-		connection.disconnect();
-		return status;
+	private static int status(HttpClient client, HttpRequest.Builder request) throws Exception {
+		return client.send(request.build(), BodyHandlers.discarding()).statusCode();
 	}
 
 	/** Each request claims that a proxy has received it with TLS. */
-	private static HttpURLConnection open(Connector connector, @Nullable X509Bundle own, String path) throws Exception {
+	private static HttpRequest.Builder request(Connector connector, String path) {
 		URI uri = URI.create(connector.getScheme() + "://127.0.0.1:" + connector.getLocalPort() + "/actuator/" + path);
-		HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
-		connection.setRequestProperty("X-Forwarded-Proto", "https");
-		connection.setRequestProperty("Accept", "*/*");
-		if (connection instanceof HttpsURLConnection https) {
-			SSLContext tls = SSLContext.getInstance("TLS");
-			tls.init((own != null) ? own.toKeyManagerFactory().getKeyManagers() : null,
-					new TrustManager[] { OURS.trust() }, null);
-			https.setSSLSocketFactory(tls.getSocketFactory());
-		}
-		return connection;
+		return HttpRequest.newBuilder(uri).header("X-Forwarded-Proto", "https");
+	}
+
+	private static HttpClient client(@Nullable X509Bundle own) throws Exception {
+		SSLContext tls = SSLContext.getInstance("TLS");
+		tls.init((own != null) ? own.toKeyManagerFactory().getKeyManagers() : null, new TrustManager[] { OURS.trust() },
+				null);
+		return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls).build();
 	}
 
 	@EnableAutoConfiguration
