@@ -1,6 +1,9 @@
 package dev.kvserver.spring.boot.internal.codec;
 
 import java.lang.reflect.Type;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.IllformedLocaleException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -11,17 +14,23 @@ import java.util.function.Supplier;
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.value.KvCodec;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JacksonSerializable;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.deser.jdk.JDKKeyDeserializer;
+import tools.jackson.databind.ext.javatime.ser.ZonedDateTimeSerializer;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.module.SimpleModule;
 
 import org.springframework.util.function.SingletonSupplier;
@@ -51,10 +60,7 @@ public final class JsonCodec<T> implements KvCodec<T> {
 		this.reader = mapper.readerFor(resolved);
 		JsonMapper writing = storage.unchecked().contains(resolved.getRawClass().getName()) ? mapper
 				: storage.checkingKeys();
-		// Only the declared type says that elements need the names of their subtypes.
-		// Other values are written by their own class, so that no property is dropped.
-		this.writer = (resolved.isContainerType() || resolved.hasGenericTypes()) ? writing.writerFor(resolved)
-				: writing.writer();
+		this.writer = writing.writer();
 	}
 
 	/**
@@ -78,7 +84,7 @@ public final class JsonCodec<T> implements KvCodec<T> {
 		JsonMapper.Builder source = application.rebuild();
 		JsonMapper mapper = JsonMapper.builder()
 			// The application's modules come later, and so take precedence.
-			.addModule(new SimpleModule(LocaleKeys.class.getName()).addKeyDeserializer(Locale.class, new LocaleKeys()))
+			.addModule(jdkTypes())
 			.addModules(application.registeredModules())
 			.addModule(
 					new SimpleModule(JsonCodec.class.getName()).addAbstractTypeMapping(Set.class, LinkedHashSet.class))
@@ -97,18 +103,29 @@ public final class JsonCodec<T> implements KvCodec<T> {
 			.enable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
 			.disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE,
 					DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
-			.enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
 			.build();
 		List<String> names = unchecked.stream().map(Class::getName).toList();
 		MapKeyCheck keys = new MapKeyCheck(mapper, names);
 		return new Storage(mapper, keys.checkingMapper(), new ClassCheck(mapper, keys, names), names);
 	}
 
+	/**
+	 * Keeps zones without {@code WRITE_DATES_WITH_ZONE_ID}, with which Jackson ignores a
+	 * custom pattern when it writes, but still expects that pattern when it reads.
+	 */
+	private static SimpleModule jdkTypes() {
+		return new SimpleModule(JsonCodec.class.getName() + ".jdkTypes")
+			.addSerializer(ZonedDateTime.class, new ZonedDateTimeSerializer(DateTimeFormatter.ISO_ZONED_DATE_TIME))
+			.addKeySerializer(ZonedDateTime.class, new ZonedKeys())
+			.addKeyDeserializer(Locale.class, new LocaleKeys());
+	}
+
 	@Override
 	public ByteString encode(T value) {
 		this.check.require(this.type);
 		try {
-			byte[] json = this.writer.writeValueAsBytes(value);
+			boolean generic = this.type.isContainerType() || this.type.hasGenericTypes();
+			byte[] json = this.writer.writeValueAsBytes(generic ? new GenericValue(this.type, value) : value);
 			requireParsable(json);
 			return ByteString.copyFrom(json);
 		}
@@ -136,6 +153,43 @@ public final class JsonCodec<T> implements KvCodec<T> {
 	}
 
 	/**
+	 * Writes a value as Jackson writes a property. Only the declared type says that
+	 * elements need the names of their subtypes, but {@code writerFor} with that type
+	 * would drop the properties that an implementation adds.
+	 */
+	private record GenericValue(JavaType declared, Object value) implements JacksonSerializable {
+
+		@Override
+		public void serialize(JsonGenerator generator, SerializationContext context) {
+			JavaType actual = this.declared.isContainerType() ? this.declared
+					: context.constructSpecializedType(this.declared, this.value.getClass());
+			ValueSerializer<Object> serializer = context.findRootValueSerializer(actual);
+			TypeSerializer ids = context.findTypeSerializer(this.declared);
+			if (ids != null) {
+				serializer.serializeWithType(this.value, generator, context, ids);
+			}
+			else {
+				serializer.serialize(this.value, generator, context);
+			}
+		}
+
+		@Override
+		public void serializeWithType(JsonGenerator generator, SerializationContext context, TypeSerializer ids) {
+			serialize(generator, context);
+		}
+
+	}
+
+	private static final class ZonedKeys extends ValueSerializer<ZonedDateTime> {
+
+		@Override
+		public void serialize(ZonedDateTime key, JsonGenerator generator, SerializationContext context) {
+			generator.writeName(DateTimeFormatter.ISO_ZONED_DATE_TIME.format(key));
+		}
+
+	}
+
+	/**
 	 * Jackson writes keys such as {@code zh_TW_#Hant_u-nu-hanidec}, but would read the
 	 * script and the extensions as a variant.
 	 */
@@ -149,11 +203,17 @@ public final class JsonCodec<T> implements KvCodec<T> {
 			if (parts.length == 1 || locale.hasExtensions()) {
 				return locale;
 			}
-			for (String part : parts[1].split("_", 2)) {
-				locale = part.contains("-") ? Locale.forLanguageTag(locale.toLanguageTag() + "-" + part)
-						: new Locale.Builder().setLocale(locale).setScript(part).build();
+			try {
+				for (String part : parts[1].split("_", 2)) {
+					locale = part.contains("-") ? Locale.forLanguageTag(locale.toLanguageTag() + "-" + part)
+							: new Locale.Builder().setLocale(locale).setScript(part).build();
+				}
+				return locale;
 			}
-			return locale;
+			catch (IllformedLocaleException ex) {
+				// A visitor can send such a locale, and the map must stay readable.
+				return JDKKeyDeserializer.forType(Locale.class).deserializeKey(key, context);
+			}
 		}
 
 	}

@@ -152,6 +152,34 @@ class JsonCodecTests {
 	}
 
 	@Test
+	void zonedTimeKeepsItsZoneOrFollowsItsPattern() {
+		ZonedDateTime time = ZonedDateTime.parse("2030-07-01T23:00+02:00[Europe/Berlin]");
+		assertThat(assertStored(Times.class, new Times(time, Map.of(time, time))))
+			.isEqualTo(new Times(time.withFixedOffsetZone(), Map.of(time, time)));
+	}
+
+	@Test
+	void genericValueKeepsThePropertiesOfItsImplementation() {
+		Type label = type(Label.class, String.class);
+		Label<String> value = new ColoredLabel<>("a", "red");
+		assertThat(assertStored(label, value)).isEqualTo(value);
+		assertThat(assertStored(type(List.class, Label.class), List.of(value))).isEqualTo(List.of(value));
+		assertThat(assertStored(type(Optional.class, Label.class), Optional.of(value))).isEqualTo(Optional.of(value));
+		Map<String, Label<String>> map = Map.of("a", value);
+		assertThat(assertStored(type(Map.class, String.class, Label.class), map)).isEqualTo(map);
+		Result<Shape> result = new Success<>(new Circle(1));
+		assertThat(assertStored(type(Result.class, Shape.class), result)).isEqualTo(result);
+	}
+
+	@Test
+	void illFormedLocaleLeavesItsMapReadable() {
+		Map<Locale, Integer> visits = Map.of(Locale.forLanguageTag("en-Latn-x-lvariant-a"), 1, Locale.UK, 2);
+		Map<?, ?> read = (Map<?, ?>) assertStored(type(Map.class, Locale.class, Integer.class), visits);
+		assertThat(read).hasSize(2);
+		assertThat(read.get(Locale.UK)).isEqualTo(2);
+	}
+
+	@Test
 	void refusedClassCanBeRead() {
 		this.context.getBean(KvTemplate.class).client().put("foreign", "{}");
 		assertThat(values(Hidden.class).get("foreign")).isNotNull();
@@ -248,6 +276,30 @@ class JsonCodecTests {
 	}
 
 	record Details(Map<String, Object> values) {
+	}
+
+	record Times(@JsonFormat(pattern = "yyyy-MM-dd HH:mmXXX") ZonedDateTime formatted,
+			Map<ZonedDateTime, ZonedDateTime> plain) {
+	}
+
+	@JsonDeserialize(as = ColoredLabel.class)
+	interface Label<T> {
+
+		T content();
+
+	}
+
+	record ColoredLabel<T>(T content, String color) implements Label<T> {
+	}
+
+	@JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+	sealed interface Result<T> {
+
+		T value();
+
+	}
+
+	record Success<T>(T value) implements Result<T> {
 	}
 
 	record Day(@JsonFormat(pattern = "yy-MM-dd") LocalDate date) {
