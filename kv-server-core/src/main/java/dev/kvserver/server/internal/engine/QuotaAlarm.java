@@ -8,6 +8,7 @@ import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import org.slf4j.Logger;
 
@@ -19,6 +20,8 @@ import org.slf4j.Logger;
 final class QuotaAlarm implements Runnable {
 
 	private static final Logger logger = LimitedLogger.getLogger(QuotaAlarm.class);
+
+	private static final String LIMITS = HeapQuota.Source.QUOTA.setting() + ", the heap or the disk";
 
 	private final AlarmStore alarms;
 
@@ -51,8 +54,7 @@ final class QuotaAlarm implements Runnable {
 	public void run() {
 		if (!this.alarms.isStored(AlarmType.NOSPACE) && this.changing.compareAndSet(false, true)) {
 			logger.warn("There is no space left. A NOSPACE alarm is raised, and writes are rejected until {}",
-					this.selfEnding ? "keys are deleted, or 'kv.server.store.quota', the heap or the disk is larger"
-							: "it is disarmed");
+					this.selfEnding ? "keys are deleted, or " + LIMITS + " is larger" : "it is disarmed");
 			this.own = true;
 			propose(AlarmRequest.AlarmAction.ACTIVATE);
 		}
@@ -65,8 +67,7 @@ final class QuotaAlarm implements Runnable {
 		}
 		if (this.alarms.isStored(AlarmType.NOSPACE)) {
 			logger.warn("The alarm NOSPACE is active. It ends when there is space again. "
-					+ "If it stays, delete keys or increase 'kv.server.store.quota', the heap or the disk, "
-					+ "and run 'etcdctl alarm disarm'");
+					+ "If it stays, delete keys or increase {}, and run 'etcdctl alarm disarm'", LIMITS);
 		}
 	}
 

@@ -175,12 +175,13 @@ public final class EarlyCompactor implements Agent {
 		logger.warn(
 				"History is compacted before its retention has passed, since it needs {} KB of the {} KB that {}. "
 						+ "Watchers that are far behind have to read their keys again. To keep more history, "
-						+ "increase {}. If less is enough, lower 'kv.server.compaction.retention'",
+						+ "increase {}. If less is enough, lower 'kv.server.compaction.retention' "
+						+ "(the command: --auto-compaction-retention)",
 				(heap ? now.obsoleteHeapBytes(limit.holdsValues()) : now.obsoleteBytes()) >> 10,
 				(heap ? limit.bytesMax() : this.limits.quotaBytes()) >> 10,
 				(heap && limit.source() == HeapQuota.Source.HEAP) ? "the store can use on the heap"
 						: "the quota allows",
-				heap ? limit.source().setting() : "'kv.server.store.quota'");
+				(heap ? limit.source() : HeapQuota.Source.QUOTA).setting());
 	}
 
 	private void compact(long at) {

@@ -12,6 +12,7 @@ import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.store.mvcc.index.HistorySize;
 import dev.kvserver.server.internal.support.loop.ManualClock;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
+import dev.kvserver.server.tls.CapturedLog;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -107,6 +108,15 @@ class EarlyCompactorTests implements Proposer {
 		this.clock.advance(Duration.ofSeconds(1));
 		write(compactor, 0);
 		assertThat(this.proposed).containsExactly(1_000L, 1_000L);
+	}
+
+	@Test
+	void warningNamesThePropertiesAndTheFlags() {
+		try (CapturedLog log = CapturedLog.of(EarlyCompactor.class)) {
+			write(compactor(LIMIT, Long.MAX_VALUE), 1_600);
+			assertThat(log.messages()).anySatisfy((message) -> assertThat(message).contains("kv.server.store.quota",
+					"--quota-backend-bytes", "kv.server.compaction.retention", "--auto-compaction-retention"));
+		}
 	}
 
 	private EarlyCompactor compactor(long quota, long heap) {
