@@ -106,7 +106,16 @@ final class HttpServices {
 			this.watcher.watch(KvWatchRequest.prefix(this.prefix), UnusedValues.ALL, new NameListener());
 		}
 		return PagedRead.all(this.reader, Requests.prefix(Keys.of(this.prefix)).setKeysOnly(true).build())
-			.thenApply((entries) -> entries.stream().map((entry) -> name(entry.keyText())).distinct().toList());
+			.thenApply((entries) -> entries.stream()
+				.map((entry) -> name(entry.keyText()))
+				.filter(HttpServices::isValid)
+				.distinct()
+				.toList());
+	}
+
+	/** Any client can write a key below the prefix, also one that names no service. */
+	private static boolean isValid(String name) {
+		return !name.isEmpty() && !name.endsWith("/");
 	}
 
 	private String name(String key) {

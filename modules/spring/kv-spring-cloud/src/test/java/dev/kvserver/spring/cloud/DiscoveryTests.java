@@ -125,6 +125,22 @@ class DiscoveryTests {
 			.containsExactly("1", "2");
 	}
 
+	/** Spring Cloud Gateway has no routes if the lookup of one listed service fails. */
+	@Test
+	void eachListedServiceCanBeLookedUp() {
+		KvClient store = context.getBean(KvClient.class);
+		List<String> keys = List.of("http/", "http/timeout", "http//a", "http/billing/http://10.0.0.5:80");
+		keys.forEach((key) -> store.put(key, "5"));
+		try {
+			assertThat(this.client.getServices()).flatMap(this.client::getInstances)
+				.extracting(ServiceInstance::getUri)
+				.contains(self());
+		}
+		finally {
+			keys.forEach(store::delete);
+		}
+	}
+
 	@Test
 	void unknownServiceHasNoInstances() {
 		assertThat(this.client.getInstances("unknown")).isEqualTo(List.of());
