@@ -13,6 +13,7 @@ import org.springframework.boot.actuate.autoconfigure.web.server.ManagementPortT
 import org.springframework.boot.actuate.endpoint.EndpointId;
 import org.springframework.boot.actuate.endpoint.web.PathMappedEndpoints;
 import org.springframework.context.ApplicationContext;
+import org.springframework.http.server.PathContainer;
 import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.http.server.reactive.ServerHttpRequestDecorator;
 import org.springframework.http.server.reactive.SslInfo;
@@ -33,6 +34,10 @@ public final class ReactiveEndpointFilter implements WebFilter {
 
 	private static final boolean SERVLETS = ClassUtils.isPresent("jakarta.servlet.ServletRequest",
 			ReactiveEndpointFilter.class.getClassLoader());
+
+	/** On Cloud Foundry, the main server also has each endpoint at a fixed path. */
+	private static final PathPattern CLOUD_FOUNDRY = PathPatternParser.defaultInstance
+		.parse("/cloudfoundryapplication/{id:kvadmin|kvsnapshot}/**");
 
 	private final @Nullable WebRequestCheck check;
 
@@ -76,8 +81,10 @@ public final class ReactiveEndpointFilter implements WebFilter {
 	}
 
 	private boolean isForEndpoint(ServerWebExchange exchange) {
-		return (this.onMainServer || !this.main.equals(exchange.getApplicationContext())) && this.paths.stream()
-			.anyMatch((path) -> path.matches(exchange.getRequest().getPath().pathWithinApplication()));
+		PathContainer path = exchange.getRequest().getPath().pathWithinApplication();
+		boolean hasActuator = this.onMainServer || !this.main.equals(exchange.getApplicationContext());
+		return CLOUD_FOUNDRY.matches(path)
+				|| (hasActuator && this.paths.stream().anyMatch((each) -> each.matches(path)));
 	}
 
 	/** In a servlet container, only a client with a certificate has an SslInfo. */

@@ -16,6 +16,7 @@ import org.apache.catalina.connector.Connector;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -70,6 +71,19 @@ class WebRequestCheckTests {
 		try (ConfigurableApplicationContext context = start(type, setting)) {
 			assertThat(statuses(this.plain, null)).containsOnly(withoutTls);
 			assertThat(statuses(this.lenient, null)).containsOnly(200);
+		}
+	}
+
+	/** Without Cloud Foundry, a request that passes the check finds no endpoint. */
+	@Test
+	void pathsOfCloudFoundryAreCheckedWithWebFlux() throws Exception {
+		try (ConfigurableApplicationContext context = start(WebApplicationType.REACTIVE, "server.port=0")) {
+			URI base = URI.create("http://127.0.0.1:" + this.plain.getLocalPort() + "/cloudfoundryapplication/");
+			HttpClient client = client(null);
+			for (String path : List.of("kvsnapshot", "kvadmin/disarm", "%6bvadmin;a=b")) {
+				assertThat(status(client, HttpRequest.newBuilder(base.resolve(path)))).as(path).isEqualTo(403);
+			}
+			assertThat(status(client, HttpRequest.newBuilder(base.resolve("kv")))).isEqualTo(404);
 		}
 	}
 
