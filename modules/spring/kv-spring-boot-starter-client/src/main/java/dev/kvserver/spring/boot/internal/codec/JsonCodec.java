@@ -161,7 +161,7 @@ public final class JsonCodec<T> implements KvCodec<T> {
 
 		@Override
 		public void serialize(JsonGenerator generator, SerializationContext context) {
-			JavaType actual = this.declared.isContainerType() ? this.declared
+			JavaType actual = isContainer(this.declared) ? withStaticContainers(this.declared)
 					: context.constructSpecializedType(this.declared, this.value.getClass());
 			ValueSerializer<Object> serializer = context.findRootValueSerializer(actual);
 			TypeSerializer ids = context.findTypeSerializer(this.declared);
@@ -176,6 +176,16 @@ public final class JsonCodec<T> implements KvCodec<T> {
 		@Override
 		public void serializeWithType(JsonGenerator generator, SerializationContext context, TypeSerializer ids) {
 			serialize(generator, context);
+		}
+
+		private static boolean isContainer(JavaType type) {
+			return type.isContainerType() || type.hasRawClass(Iterable.class);
+		}
+
+		/** The class of a view such as {@code Map.values()} has no element type. */
+		private static JavaType withStaticContainers(JavaType type) {
+			return (type.isContainerType() && isContainer(type.getContentType()))
+					? type.withStaticTyping().withContentType(withStaticContainers(type.getContentType())) : type;
 		}
 
 	}

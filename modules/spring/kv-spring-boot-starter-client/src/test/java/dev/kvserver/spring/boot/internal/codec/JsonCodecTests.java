@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.Currency;
 import java.util.Date;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -169,6 +170,20 @@ class JsonCodecTests {
 		assertThat(assertStored(type(Map.class, String.class, Label.class), map)).isEqualTo(map);
 		Result<Shape> result = new Success<>(new Circle(1));
 		assertThat(assertStored(type(Result.class, Shape.class), result)).isEqualTo(result);
+	}
+
+	@Test
+	void containerIsWrittenAsDeclared() {
+		Shape shape = new Circle(1);
+		Iterable<Shape> view = new HashMap<>(Map.of(shape, 1)).keySet();
+		assertThat(assertStored(type(Iterable.class, Shape.class), view)).isEqualTo(List.of(shape));
+		Type shapes = new ParameterizedTypeReference<Map<String, Set<Shape>>>() {
+		}.getType();
+		assertThat(assertStored(shapes, Map.of("a", view))).isEqualTo(Map.of("a", Set.of(shape)));
+		Type labels = new ParameterizedTypeReference<List<List<Label<String>>>>() {
+		}.getType();
+		List<List<Label<String>>> nested = List.of(List.of(new ColoredLabel<>("a", "red")));
+		assertThat(assertStored(labels, nested)).isEqualTo(nested);
 	}
 
 	@Test
