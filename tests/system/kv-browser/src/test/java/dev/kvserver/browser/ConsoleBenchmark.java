@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
 
 import dev.kvserver.testing.Waiting;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -91,7 +92,7 @@ class ConsoleBenchmark {
 						return (System.nanoTime() - begin) / 1_000;
 					});
 					logger.info("100 children with {} keys: the call takes {} µs, the page {} ms", keys, micros,
-							median(11, () -> (Integer) tab.page.evaluate(OPEN, folder)));
+							median(11, () -> (Integer) requireNonNull(tab.page.evaluate(OPEN, folder))));
 				});
 			}
 		}
