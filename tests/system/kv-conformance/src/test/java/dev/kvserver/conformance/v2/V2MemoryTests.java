@@ -55,7 +55,6 @@ class V2MemoryTests {
 	@Test
 	void largeValuesNeverFillTheHeap() throws IOException {
 		put(0, 8);
-		long sockets = this.server.openSockets();
 		for (String line : List.of("GET /d", "GET /d/0", "HEAD /d", "PUT /d/0?prevValue=x",
 				"PUT /d/0?refresh=true&ttl=999", WATCH, "PUT /d/1")) {
 			flood(line, () -> send(line, line.equals("PUT /d/1") ? VALUE : ""));
@@ -65,8 +64,6 @@ class V2MemoryTests {
 		}
 		// What a refresh does, without a response that would have to wait for memory.
 		flood("ignore_value", () -> send("POST /v3/kv/put", "{\"key\":\"b2xkL2QvMg==\",\"ignore_value\":true}"));
-		// Bodies that have waited too long are read at once, which can evict a new one.
-		Waiting.await("the end of the floods").until(this.server::openSockets, (open) -> open <= sockets);
 		// This takes the whole budget, so nothing has leaked.
 		put(8, 15);
 		try (InputStream body = open("/d")) {
@@ -148,6 +145,7 @@ class V2MemoryTests {
 	}
 
 	private void flood(String line, Client client) throws IOException {
+		long sockets = this.server.openSockets();
 		List<Socket> clients = new ArrayList<>();
 		for (int i = 0; i < 200; i++) {
 			clients.add(client.connect());
@@ -157,6 +155,8 @@ class V2MemoryTests {
 		for (Socket each : clients) {
 			each.close();
 		}
+		// The server still answers them, since they may only have closed their output.
+		Waiting.await("the end of " + line).until(this.server::openSockets, (open) -> open <= sockets);
 		assertThat(status("GET /d", "")).as(line).isEqualTo("200");
 	}
 
