@@ -68,6 +68,7 @@ with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as home, ExitStack(
     shutil.chown(home, USER or os.getuid())
     nodes.callback((first := Node(Path(home), 'first')).kill)
     first.await_rows("select 1; create table notes as select 'before' as note")
+    sys.stdout.write('\nthe primary runs\n')
     nodes.callback((second := Node(Path(home), 'second')).kill)
     second.await_rows('select note from notes where pg_is_in_recovery()')
     first.kill()

@@ -46,6 +46,7 @@ class V2ClientsTests {
 	void patroniFailsOver() {
 		try (CommandLine.Running script = CommandLine.start(python("patroni_failover.py", List.of(startCluster())))) {
 			try {
+				script.readUntil("the primary runs");
 				script.readUntil("the primary was killed");
 				this.cluster.kill(0);
 				script.readUntil("the replica was promoted");
