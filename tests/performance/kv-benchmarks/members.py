@@ -36,9 +36,9 @@ class Member:
             '--initial-cluster=' + ','.join(f'{m.name}=http://{m.peer}' for m in self.cluster.members)]
         with open(f'{self.data}.log', 'ab') as log:
             self.process = subprocess.Popen(
-                [self.cluster.program, f'--name={self.name}', *store,
+                [self.cluster.program, f'--name={self.name}', '--quota-backend-bytes=8589934592', *store,
                  *(f'--{use}-client-urls={self.scheme}://{self.address}' for use in ('listen', 'advertise')),
-                 '--quota-backend-bytes=8589934592', '--log-level=warn', *self.cluster.flags],
+                 '--log-level=warn', *self.cluster.flags],
                 stdout=log, stderr=log, preexec_fn=prepare)
 
     def stop(self, with_signal=signal.SIGTERM):
