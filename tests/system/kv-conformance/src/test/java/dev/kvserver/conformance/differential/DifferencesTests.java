@@ -132,8 +132,6 @@ class DifferencesTests {
 		LeaseTimeToLiveResponse expired = left.toBuilder().setTTL(-1).build();
 		assertThat(Differences.between(List.of(left), List.of(right))).isEmpty();
 		assertThat(Differences.between(List.of(left), List.of(expired))).isNotEmpty();
-		assertThat(Differences.between(List.of(left), List.of(left.toBuilder().setTTL(5007).build()))).isEmpty();
-		assertThat(Differences.between(List.of(left), List.of(left.toBuilder().setTTL(5100).build()))).isNotEmpty();
 	}
 
 	@Test

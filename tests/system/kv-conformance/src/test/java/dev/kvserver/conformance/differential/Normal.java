@@ -17,13 +17,6 @@ final class Normal {
 	/** Longer than any run. */
 	private static final long RUN_SECONDS_MAX = 900;
 
-	/**
-	 * After an outage, a lease has its full time and some more, in which its holder can
-	 * reconnect. etcd adds the election timeout, and a store in a database the time until
-	 * all instances have tried again.
-	 */
-	private static final long EXTENSION_SECONDS_MAX = 20;
-
 	private Normal() {
 	}
 
@@ -98,8 +91,7 @@ final class Normal {
 
 	private static long remaining(LeaseTimeToLiveResponse lease) {
 		long elapsed = lease.getGrantedTTL() - lease.getTTL();
-		boolean plausible = elapsed >= -EXTENSION_SECONDS_MAX && elapsed <= RUN_SECONDS_MAX;
-		return plausible ? lease.getGrantedTTL() : lease.getTTL();
+		return (elapsed >= 0 && elapsed <= RUN_SECONDS_MAX) ? lease.getGrantedTTL() : lease.getTTL();
 	}
 
 }
