@@ -52,8 +52,13 @@ final class LeaseQuestions {
 		this.unsent = true;
 	}
 
-	private LeaseTimeToLiveResponse answer(long lease) {
-		return LeaseTimes.timeToLive(lease, this.lessor.find(lease), this.clock.nanoTime()).build();
+	/**
+	 * After an outage, the time of a lease only starts once its holder can have returned.
+	 * Until then, the lease reports its granted time.
+	 */
+	private LeaseTimeToLiveResponse answer(long id) {
+		LeaseTimeToLiveResponse.Builder answer = LeaseTimes.timeToLive(id, this.lessor.find(id), this.clock.nanoTime());
+		return answer.setTTL(Math.min(answer.getTTL(), answer.getGrantedTTL())).build();
 	}
 
 	/** Whether there is a question or an answer that should not wait for a heartbeat. */

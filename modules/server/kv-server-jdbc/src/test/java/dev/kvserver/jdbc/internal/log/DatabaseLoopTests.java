@@ -83,14 +83,19 @@ class DatabaseLoopTests {
 
 	@Test
 	void followerLearnsTheTimeToLiveFromTheLeader() {
-		LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(this.run.grant(10).id()).build();
+		Holder holder = this.run.grant(10);
 		this.run.pass(2_000);
-		CompletableFuture<Message> answer = new CompletableFuture<>();
-		this.follower.call((engine) -> engine.consensus()
-			.callLeader(LeaderCall.TIME_TO_LIVE, request,
-					Completion.of(answer::complete, answer::completeExceptionally)));
-		this.run.expect("the answer", 300, answer::isDone);
-		assertThat(((LeaseTimeToLiveResponse) answer.join()).getTTL()).isEqualTo(7);
+		assertThat(reportedSeconds(this.follower, holder)).isEqualTo(7);
+	}
+
+	@Test
+	void leaseThatAnOutageHasProlongedReportsItsGrantedTime() {
+		Holder holder = this.run.grant(10);
+		timeLost(holder, Condition.DOWN, 30_000);
+		write(this.follower);
+		assertThat(reportedSeconds(this.leader, holder)).isEqualTo(10);
+		assertThat(reportedSeconds(this.follower, holder)).isEqualTo(10);
+		assertThat(holder.remainingMillis(engineOf(this.leader))).isGreaterThan(11_000);
 	}
 
 	@Test
@@ -203,6 +208,16 @@ class DatabaseLoopTests {
 		this.database.set(Condition.HEALTHY);
 		write(this.leader);
 		return before - holder.remainingMillis(engineOf(this.leader));
+	}
+
+	private long reportedSeconds(SimulatedInstance instance, Holder holder) {
+		LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(holder.id()).build();
+		CompletableFuture<Message> answer = new CompletableFuture<>();
+		instance.call((engine) -> engine.consensus()
+			.callLeader(LeaderCall.TIME_TO_LIVE, request,
+					Completion.of(answer::complete, answer::completeExceptionally)));
+		this.run.expect("the answer", 300, answer::isDone);
+		return ((LeaseTimeToLiveResponse) answer.join()).getTTL();
 	}
 
 	private void writePages(int pages) {
