@@ -54,7 +54,7 @@ public final class KvAdminWebEndpoint {
 	 * @param operation {@code remove}, {@code promote}, {@code move-leader},
 	 * {@code compact}, {@code defragment}, {@code disarm} or {@code backup}
 	 * @param member the name or id of a member, for operations that need one
-	 * @param revision the revision of a compaction, {@code null} for the current one
+	 * @param revision the oldest revision to keep, which {@code compact} needs
 	 * @return the result; status 404 for another operation
 	 */
 	@WriteOperation
@@ -67,7 +67,7 @@ public final class KvAdminWebEndpoint {
 			case "remove" -> respond(() -> removed(admin.remove(named)));
 			case "promote" -> respond(() -> Map.of("promoted", Long.toHexString(admin.promote(named))));
 			case "move-leader" -> respond(() -> Map.of("leader", Long.toHexString(admin.moveLeader(named))));
-			case "compact" -> respond(() -> Map.of("compacted", compact(admin, revision)));
+			case "compact" -> compact(admin, revision);
 			case "defragment" -> respond(() -> Map.of("defragmented", Long.toHexString(admin.defragment(named))));
 			case "disarm" ->
 				respond(() -> Map.of("disarmed", admin.disarm().stream().map(KvAdminWebEndpoint::describe).toList()));
@@ -86,12 +86,15 @@ public final class KvAdminWebEndpoint {
 		return result;
 	}
 
-	private static long compact(KvAdmin admin, @Nullable Long revision) {
+	/** The revision has no default, since the Actuator ignores a misspelled field. */
+	private static WebEndpointResponse<Map<String, Object>> compact(KvAdmin admin, @Nullable Long revision) {
 		if (revision == null) {
-			return admin.compact();
+			return error(WebEndpointResponse.STATUS_BAD_REQUEST, "Set 'revision' to the oldest revision to keep");
 		}
-		admin.compact(revision);
-		return revision;
+		return respond(() -> {
+			admin.compact(revision);
+			return Map.of("compacted", revision);
+		});
 	}
 
 	private static Map<String, Object> describe(KvMember member) {

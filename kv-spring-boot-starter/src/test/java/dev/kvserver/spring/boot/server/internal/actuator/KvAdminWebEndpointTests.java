@@ -87,8 +87,9 @@ class KvAdminWebEndpointTests {
 			server.store().put("a", ByteString.EMPTY, Duration.ofMinutes(1));
 			assertThat(send(HttpRequest.newBuilder(URI.create(this.url))))
 				.startsWith("200 {\"members\":[{\"id\":\"" + ID + "\",\"name\":\"one\",\"leader\":true");
+			assertCompactionNeedsARevision();
 			assertThat(post("compact", "{\"revision\":2}")).isEqualTo("200 {\"compacted\":2}");
-			assertThat(post("compact", "")).isEqualTo("200 {\"compacted\":3}");
+			assertThat(post("compact", "{\"revision\":3}")).isEqualTo("200 {\"compacted\":3}");
 			assertThat(post("defragment", "{\"member\":\"one\"}")).isEqualTo("200 {\"defragmented\":\"" + ID + "\"}");
 			assertThat(post("move-leader", "{\"member\":\"" + ID + "\"}")).isEqualTo("200 {\"leader\":\"" + ID + "\"}");
 			assertThat(post("disarm", "")).isEqualTo("200 {\"disarmed\":[]}");
@@ -110,6 +111,13 @@ class KvAdminWebEndpointTests {
 			}).run("backup", null, null);
 			assertThat(response.getStatus()).isEqualTo(400);
 			assertThat(String.valueOf(response.getBody())).contains("Set 'kv.backup.location'");
+		}
+	}
+
+	private void assertCompactionNeedsARevision() throws Exception {
+		for (String body : new String[] { "", "{}", "{\"rev\":2}", "{\"revision\":\"\"}", "{\"revision\":null}" }) {
+			assertThat(post("compact", body)).as(body)
+				.isEqualTo("400 {\"error\":\"Set 'revision' to the oldest revision to keep\"}");
 		}
 	}
 
