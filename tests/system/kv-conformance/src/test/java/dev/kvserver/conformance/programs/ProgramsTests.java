@@ -2,6 +2,8 @@ package dev.kvserver.conformance.programs;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import org.junit.jupiter.api.Tag;
@@ -11,9 +13,12 @@ import org.slf4j.LoggerFactory;
 
 import dev.kvserver.conformance.cluster.ProcessCluster;
 import dev.kvserver.conformance.cluster.ProxiedPostgres;
+import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.CommandProcess;
 import dev.kvserver.testing.Postgres;
 import dev.kvserver.testing.Waiting;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Patroni, Vault and CoreDNS share two instances of the command on one PostgreSQL. */
 @Tag("programs")
@@ -23,6 +28,12 @@ class ProgramsTests {
 
 	/** A lease that is no longer renewed after a fault ends within this time. */
 	private static final Duration LONGER_THAN_LEASES = Duration.ofSeconds(25);
+
+	/** A process that connects to all instances, in the output of {@code ss}. */
+	private static final Pattern GRPC_CLIENT = Pattern.compile("\"(vault|coredns|etcdctl)\",pid=\\d+");
+
+	/** Two nodes of Vault, CoreDNS, and the etcdctl that renews the lease of a record. */
+	private static final int GRPC_CLIENT_COUNT = 4;
 
 	@Test
 	void programsWorkThroughFailuresOfTheInstancesAndOfTheDatabase() {
@@ -50,7 +61,7 @@ class ProgramsTests {
 	private static void start(ProcessCluster<?> instances, List<Program> programs) {
 		instances.start(List.of(0));
 		programs.forEach(Program::start);
-		instances.start(List.of(1));
+		startAndAwaitClients(instances, 1);
 		verifyService("The start", programs);
 	}
 
@@ -59,8 +70,25 @@ class ProgramsTests {
 		for (int instance : instances.all()) {
 			instances.kill(instance);
 			verifyUndisturbed("The kill of instance " + instance, programs);
-			instances.start(List.of(instance));
+			startAndAwaitClients(instances, instance);
 		}
+	}
+
+	/**
+	 * A gRPC client waits longer after each refused connection. Until it tries again, it
+	 * cannot fail over to the instance that has started.
+	 */
+	private static void startAndAwaitClients(ProcessCluster<?> instances, int instance) {
+		instances.start(List.of(instance));
+		String endpoint = instances.endpoints().get(instance);
+		Waiting.await("the clients of " + endpoint)
+			.pollInterval(Duration.ofMillis(500))
+			.untilAsserted(() -> assertThat(grpcClientsOf(endpoint)).hasSize(GRPC_CLIENT_COUNT));
+	}
+
+	private static List<String> grpcClientsOf(String endpoint) {
+		String sockets = CommandLine.run(List.of("ss", "-tnp", "state", "established", "dst", endpoint), "").output();
+		return GRPC_CLIENT.matcher(sockets).results().map(MatchResult::group).distinct().toList();
 	}
 
 	private static void restartDatabase(Postgres postgres, List<Program> programs) {
