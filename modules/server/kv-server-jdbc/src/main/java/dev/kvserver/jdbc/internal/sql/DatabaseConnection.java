@@ -131,8 +131,7 @@ public final class DatabaseConnection {
 			this.running = statement;
 			requireNotAborted();
 			this.statements.increment();
-			statement.execute();
-			dialect().requireConfirmed(statement);
+			executeConfirmed(statement);
 			for (int skipped = CharMatcher.is(';').countIn(before); skipped > 0; skipped--) {
 				statement.getMoreResults();
 			}
@@ -142,6 +141,24 @@ public final class DatabaseConnection {
 			this.running = null;
 			done.complete(true);
 		}
+	}
+
+	/**
+	 * PostgreSQL signals a cancellation twice, to the process and to its group. If the
+	 * first signal ends the wait for a standby, the second can fail the rest of the
+	 * statement. The standby is then still the cause to report.
+	 */
+	private void executeConfirmed(PreparedStatement statement) throws SQLException {
+		try {
+			statement.execute();
+		}
+		catch (SQLException ex) {
+			if (Dialect.isCancelled(ex)) {
+				dialect().requireConfirmed(statement);
+			}
+			throw ex;
+		}
+		dialect().requireConfirmed(statement);
 	}
 
 	/** The timeout of MariaDB's driver does not end the wait for a replica. */
@@ -200,7 +217,7 @@ public final class DatabaseConnection {
 	/**
 	 * After a failure, a connection may be within a transaction, lead to a former
 	 * primary, or belong to a user who was revoked. It is only kept after a missing table
-	 * or a cancelled wait, since a new login may not be possible.
+	 * or a cancelled wait for a lock, since a new login may not be possible.
 	 */
 	private <T> T borrow(boolean autoCommit, Work<T> work) throws SQLException {
 		if (this.borrowed != null) {

@@ -121,6 +121,22 @@ class DatabaseConnectionTests {
 		}
 	}
 
+	/** The block sends the second signal itself, since PostgreSQL's is rarely late. */
+	@Test
+	void cancellationThatAlsoEndsTheStatementStillNamesTheStandby() {
+		try (Postgres alone = Postgres.create("fsync=off", "synchronous_standby_names=gone")) {
+			DatabaseConnection connection = connect(alone.url("postgres"), 60);
+			String block = "DO 'BEGIN CREATE TABLE t (); COMMIT; PERFORM pg_cancel_backend(pg_backend_pid()); END'; ";
+			String cancel = "SELECT COUNT(pg_cancel_backend(pid)) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+			CompletableFuture<Void> cancelled = CompletableFuture
+				.runAsync(() -> await().until(() -> alone.number("postgres", cancel) == 1));
+			assertThatExceptionOfType(SQLException.class)
+				.isThrownBy(() -> connection.queryAfter(block, "SELECT 1", (row) -> row.getInt(1)))
+				.withMessageContaining("standby has not confirmed");
+			cancelled.join();
+		}
+	}
+
 	@Test
 	void appendOnMySqlReadsOnlyTheEndOfTheLog() throws SQLException {
 		DatabaseConnection connection = connect(mariaDb.url(mariaDb.createDatabase()), 60);
