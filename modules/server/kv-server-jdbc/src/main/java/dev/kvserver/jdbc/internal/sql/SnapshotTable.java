@@ -77,13 +77,25 @@ public final class SnapshotTable {
 			requireParts(id, parts);
 		}
 		catch (SQLException | StorageException ex) {
-			// Otherwise repeated attempts could fill the database.
-			for (int part = 1; part <= parts; part++) {
-				this.connection.execute(DELETE_PART, id, part);
-			}
+			discard(id, parts, ex);
 			throw ex;
 		}
 		insert(id, 0, position, header.toBuilder().setParts(parts).build());
+	}
+
+	/**
+	 * Deletes the parts of a failed attempt, since repeated attempts could fill the
+	 * database. If that fails too, {@link #deleteBefore} deletes them later.
+	 */
+	private void discard(long id, int parts, Exception failure) {
+		try {
+			for (int part = 1; part <= parts; part++) {
+				this.connection.execute(DELETE_PART, id, part);
+			}
+		}
+		catch (SQLException ex) {
+			failure.addSuppressed(ex);
+		}
 	}
 
 	private static SnapshotPart part(Bucket bucket, Storage.Scan scan) {

@@ -6,9 +6,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import com.zaxxer.hikari.HikariDataSource;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,8 +19,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.proto.databasepb.Batch;
+import dev.kvserver.proto.databasepb.SnapshotHeader;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.store.storage.Bucket;
+import dev.kvserver.server.internal.store.storage.MemoryStorage;
+import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.internal.support.metrics.Counter;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
@@ -134,6 +141,31 @@ class DatabaseConnectionTests {
 				.isThrownBy(() -> connection.queryAfter(block, "SELECT 1", (row) -> row.getInt(1)))
 				.withMessageContaining("standby has not confirmed");
 			cancelled.join();
+		}
+	}
+
+	@Test
+	void failedSnapshotLeavesNoPartsAndReportsItsFirstError() throws SQLException {
+		String database = postgres.createDatabase();
+		DatabaseConnection connection = connect(postgres.url(database), 60);
+		LogPosition first = createStore(connection, new LogTable(connection));
+		postgres.execute(database, "ALTER TABLE kv_snapshot ADD CONSTRAINT one_part CHECK (part < 2)");
+		try (Storage storage = new MemoryStorage(); WriteBatch batch = storage.newBatch()) {
+			// Each bucket gets a part of its own.
+			Stream.of(Bucket.values()).forEach((bucket) -> batch.put(bucket, new byte[17], new byte[1]));
+			storage.write(batch);
+			try (Storage.Pinned content = storage.pin()) {
+				ThrowingCallable write = () -> new SnapshotTable(connection).write(content, first,
+						SnapshotHeader.getDefaultInstance());
+				assertThatExceptionOfType(SQLException.class).isThrownBy(write).withMessageContaining("one_part");
+				assertThat(connection.number("SELECT COUNT(*) FROM kv_snapshot")).isZero();
+
+				postgres.execute(database, """
+						CREATE FUNCTION refuse() RETURNS TRIGGER LANGUAGE plpgsql
+						AS 'BEGIN RAISE EXCEPTION ''no deletion''; END';
+						CREATE TRIGGER refuse BEFORE DELETE ON kv_snapshot EXECUTE FUNCTION refuse()""");
+				assertThatExceptionOfType(SQLException.class).isThrownBy(write).withMessageContaining("one_part");
+			}
 		}
 	}
 
