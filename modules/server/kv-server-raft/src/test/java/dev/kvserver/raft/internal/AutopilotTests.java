@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
+import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.internal.access.ServerInternals;
@@ -22,6 +24,8 @@ import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
 import dev.kvserver.server.report.KvClusterStatus.Role;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -100,6 +104,34 @@ class AutopilotTests {
 			assertThat(cluster.directory(1).resolve("set-aside")).isDirectoryRecursivelyContaining("glob:**/meta");
 			cluster.stop(0);
 			assertThat(cluster.has(1, "key")).isTrue();
+		}
+	}
+
+	@Test
+	void aDeadMemberThatKeepsAnotherOneFromJoiningIsNamed() {
+		try (ServerCluster cluster = new ServerCluster(this.directory, 4).customize(this.template.voters(3))) {
+			cluster.startAll();
+			long dead = ids(cluster.awaitVoters(3)).get(2);
+			cluster.lose(2);
+			this.template.voters(4);
+			cluster.stop(3, 1, 0);
+			cluster.launch(0, 1, 3);
+
+			cluster.awaitWarning(3, "app-3 (waits to be added)");
+			cluster.awaitWarning(3, "Start app-2, or run 'etcdctl member remove %x'".formatted(dead));
+
+			ManagedChannel channel = cluster.channel(0);
+			try {
+				// As in etcd, the others must have been connected for five seconds.
+				await("the removal").ignoreException(StatusRuntimeException.class)
+					.until(() -> ClusterGrpc.newBlockingStub(channel)
+						.memberRemove(MemberRemoveRequest.newBuilder().setID(dead).build())
+						.hasHeader());
+			}
+			finally {
+				channel.shutdownNow();
+			}
+			await("the new member").until(() -> cluster.view(3).role() == Role.VOTER);
 		}
 	}
 

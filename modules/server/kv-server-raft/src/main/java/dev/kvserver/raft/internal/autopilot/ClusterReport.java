@@ -147,9 +147,7 @@ final class ClusterReport {
 						(tolerated == 0) ? "no further failure"
 								: tolerated + " more failure" + ((tolerated > 1) ? "s" : ""),
 						Stream
-							.concat(absent.stream().map(this::describe),
-									unfilled.stream()
-										.map((place) -> describe(place.getName(), place.getPeerUrlsList())))
+							.concat(absent.stream().map(this::describe), unfilled.stream().map(this::describeUnfilled))
 							.collect(Collectors.joining(", "))));
 	}
 
@@ -205,6 +203,7 @@ final class ClusterReport {
 			warnings.add("A voting member has no address any more. If instances were removed, restore their number, "
 					+ "lower 'kv.cluster.size' (etcd: --cluster-size), and remove them when that is rolled out");
 		}
+		warnings.add(blockedAddition());
 		if (differ()) {
 			warnings.add("The instances have different sizes of the cluster. It changes when all of them agree");
 		}
@@ -222,6 +221,27 @@ final class ClusterReport {
 		return warnings;
 	}
 
+	/** Names the members that keep the leader from adding another one, if any do. */
+	private String blockedAddition() {
+		List<Member> silent = this.members.stream().filter((member) -> !responds(member.getPeerURLsList())).toList();
+		if (MembershipPlanner.hasRoom(this.members.size(), this.members.size() - silent.size())
+				|| this.view.unfilled().stream().noneMatch((place) -> responds(place.getPeerUrlsList()))) {
+			return "";
+		}
+		return "No member can be added until more members respond. " + silent.stream()
+			.map((member) -> "Start %s, or run 'etcdctl member remove %x' if it is gone for good"
+				.formatted(name(member), member.getID()))
+			.collect(Collectors.joining(". "));
+	}
+
+	private boolean responds(List<String> urls) {
+		return this.view.pollFailure(urls) == null;
+	}
+
+	private String describeUnfilled(Place place) {
+		return describe(place.getName(), place.getPeerUrlsList(), "waits to be added");
+	}
+
 	private String describe(Member member) {
 		ReplicaState replica = this.view.running(member);
 		return (member.getIsLearner() && replica != null)
@@ -230,11 +250,16 @@ final class ClusterReport {
 	}
 
 	private String describe(String name, List<String> urls) {
+		return describe(name, urls, "catching up");
+	}
+
+	/** The given progress applies to a replica that responds, and holds no data back. */
+	private String describe(String name, List<String> urls, String progress) {
 		PollFailure pollFailure = this.view.pollFailure(urls);
 		boolean kept = this.view.holders()
 			.anyMatch((each) -> each.getPlace().getName().equals(name) && !each.getRunning() && !each.getReleased());
-		String progress = kept ? "has not opened its data" : "catching up";
-		return "%s (%s)".formatted(name, (pollFailure != null) ? pollFailure.reason() : progress);
+		String state = kept ? "has not opened its data" : progress;
+		return "%s (%s)".formatted(name, (pollFailure != null) ? pollFailure.reason() : state);
 	}
 
 	private boolean isGone(List<String> urls, Duration atLeast) {

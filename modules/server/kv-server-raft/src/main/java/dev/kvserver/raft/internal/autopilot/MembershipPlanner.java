@@ -134,10 +134,13 @@ final class MembershipPlanner {
 								: "as it is configured, from " + member.getPeerURLsList()));
 	}
 
-	/** As in etcd, a majority must be left if the new member never runs. */
 	private boolean hasRoom() {
-		return this.members.size() == 1
-				|| this.members.stream().filter(this::answers).count() > (this.members.size() + 1) / 2;
+		return hasRoom(this.members.size(), this.members.stream().filter(this::answers).count());
+	}
+
+	/** As in etcd, a majority must be left if the new member never runs. */
+	static boolean hasRoom(int members, long responding) {
+		return members == 1 || responding > (members + 1) / 2;
 	}
 
 	private Optional<Step> add() {
