@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param stored its key; that of a directory which is only implied is empty
  * @param meta describes its last change, {@code null} for a plain set
  * @param lease the lease of the file, or of the timer of the directory; 0 for none
+ * @param expiration the end of its time to live, {@code null} for none
  */
-record Node(String path, boolean dir, KeyValue stored, @Nullable NodeMetadata meta, long lease) {
+record Node(String path, boolean dir, KeyValue stored, @Nullable NodeMetadata meta, long lease,
+		@Nullable Instant expiration) {
 
 	String key() {
 		return this.dir ? this.path + '/' : this.path;
@@ -28,10 +30,6 @@ record Node(String path, boolean dir, KeyValue stored, @Nullable NodeMetadata me
 	/** As in etcd, an update of a directory only shows in its event. */
 	long modifiedIndex() {
 		return this.dir ? createdIndex() : this.stored.getModRevision();
-	}
-
-	@Nullable Instant expiration() {
-		return (this.meta != null) ? this.meta.expiration() : null;
 	}
 
 }

@@ -8,9 +8,10 @@ import dev.kvserver.proto.mvccpb.KeyValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the v3 store does not know about a change. It is stored as JSON, and only counts
- * for the revision that has written it. It states no format level, since only servers
- * read it, and those refuse an active level that they do not support.
+ * What the v3 store does not know about a change. It is stored as JSON, and only
+ * describes the revision that has written it. Its expiration holds while the key keeps
+ * its lease. It states no format level, since only servers read it, and those refuse an
+ * active level that they do not support.
  *
  * @param action the action
  * @param time when it was requested

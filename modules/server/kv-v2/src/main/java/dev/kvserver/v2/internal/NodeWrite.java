@@ -305,8 +305,8 @@ final class NodeWrite {
 		ByteString value = this.request.refresh ? requireNonNull(previous).stored().getValue()
 				: KeyLayout.bytes(this.request.value);
 		KeyValue stored = KeyValue.newBuilder().setValue(value).setModRevision(index).build();
-		return new NodeChange(this.action, index, new Node(path, dir, stored, meta, this.lease.getID()), previous,
-				this.time);
+		Node written = new Node(path, dir, stored, meta, this.lease.getID(), meta.expiration());
+		return new NodeChange(this.action, index, written, previous, this.time);
 	}
 
 	/** Leases are not shared, since a watcher gets only one event of each index. */

@@ -1,5 +1,6 @@
 package dev.kvserver.v2.internal;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -38,15 +39,27 @@ final class Tree {
 			return null;
 		}
 		KeyValue leased = dir ? get(path + KeyLayout.TIMER) : stored;
-		return new Node(path, dir, stored, NodeMetadata.read(get(key + KeyLayout.META), stored.getModRevision()),
-				(leased != null) ? leased.getLease() : 0);
+		KeyValue description = get(key + KeyLayout.META);
+		NodeMetadata meta = NodeMetadata.read(description, stored.getModRevision());
+		return new Node(path, dir, stored, meta, (leased != null) ? leased.getLease() : 0,
+				(meta != null) ? meta.expiration() : keptExpiration(stored, description));
+	}
+
+	/** A v3 client that changes a value and keeps its lease also keeps its expiration. */
+	private static @Nullable Instant keptExpiration(KeyValue stored, @Nullable KeyValue description) {
+		if (description == null || description.getModRevision() < stored.getCreateRevision()
+				|| description.getLease() != stored.getLease()) {
+			return null;
+		}
+		NodeMetadata earlier = NodeMetadata.read(description, description.getModRevision());
+		return (earlier != null) ? earlier.expiration() : null;
 	}
 
 	/** The node at this path, even if it is only implied by keys below it. */
 	@Nullable Node node(String path) {
 		Node node = stored(path);
 		boolean implied = node == null && (path.isEmpty() || !below(path, "/").isEmpty());
-		return implied ? new Node(path, true, KeyValue.getDefaultInstance(), null, 0) : node;
+		return implied ? new Node(path, true, KeyValue.getDefaultInstance(), null, 0, null) : node;
 	}
 
 	/** Hidden children count, but the metadata of a deleted file does not. */

@@ -25,6 +25,7 @@ import com.google.gson.JsonParser;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.report.KvServerStatus;
@@ -258,6 +259,29 @@ class V2KeysTests {
 		assertThat(this.v2.children("/?recursive=true")).containsExactly("/a", "/c");
 		this.v2.run("DELETE /c?recursive=true", "PUT /%2E%2E/%2E%2E/up");
 		assertThat(this.v2.children("/")).containsExactly("/a", "/up");
+	}
+
+	/** The console edits a value in this way. */
+	@Test
+	void nodeKeepsItsTimeToLiveIfV3KeepsItsLease() {
+		this.v2.run("PUT /a?value=1&ttl=10", "PUT /d?dir=true&ttl=20", "PUT /d/b");
+		PutRequest.Builder edit = PutRequest.newBuilder().setValue(Keys.of("2"));
+		this.v2.server.store().put(edit.setKey(Keys.of("old/d/")).build()).join();
+		this.v2.server.store().put(edit.setKey(Keys.of("old/a")).setIgnoreLease(true).build()).join();
+		assertThat(this.v2.node("GET /a").toString()).contains("\"value\":\"2\"", "\"ttl\":10");
+		Iterator<String> changes = this.v2.watch("/?recursive=true&stream=true");
+		this.v2.advance(11);
+		assertThat(changes.next()).isEqualTo("expire /a");
+		this.v2.advance(10);
+		assertThat(changes.next()).isEqualTo("expire /d");
+	}
+
+	@Test
+	void directoryThatV3CreatesAgainHasNoTimeToLive() {
+		this.v2.run("PUT /d?dir=true&ttl=20");
+		this.v2.server.store().delete("old/d/", V2Server.TIMEOUT);
+		this.v2.put("old/d/", "");
+		assertThat(this.v2.node("GET /d").toString()).doesNotContain("ttl");
 	}
 
 	@Test
