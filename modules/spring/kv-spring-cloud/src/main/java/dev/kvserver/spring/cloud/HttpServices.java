@@ -1,5 +1,7 @@
 package dev.kvserver.spring.cloud;
 
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -8,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
+import com.google.common.net.HostAndPort;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
@@ -77,7 +80,22 @@ final class HttpServices {
 		}
 		known.usedNanos = System.nanoTime();
 		return this.services.instancesAsync(this.prefix + service)
-			.thenApply((found) -> found.stream().<ServiceInstance>map((instance) -> of(service, instance)).toList());
+			.thenApply((found) -> found.stream()
+				// As in names(), the key http/orders/v2/a belongs to orders/v2.
+				.filter((instance) -> !instance.id().contains("/") && hasValidAddress(instance))
+				.<ServiceInstance>map((instance) -> of(service, instance))
+				.toList());
+	}
+
+	/** Any client can write an address, and each call to a malformed one would fail. */
+	private static boolean hasValidAddress(KvServiceInstance instance) {
+		try {
+			String authority = HostAndPort.fromString(instance.address()).toString();
+			return !instance.host().isEmpty() && authority.equals(new URI("http://" + authority).getRawAuthority());
+		}
+		catch (URISyntaxException | IllegalArgumentException ex) {
+			return false;
+		}
 	}
 
 	/** There can be any number of names over time. */

@@ -2,9 +2,12 @@ package dev.kvserver.spring.cloud;
 
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Flow;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.naming.KvRegistration;
@@ -138,6 +141,27 @@ class DiscoveryTests {
 		}
 		finally {
 			keys.forEach(store::delete);
+		}
+	}
+
+	@Test
+	void malformedAddressesAndOtherServicesAreLeftOut() {
+		KvClient store = context.getBean(KvClient.class);
+		List<String> valid = List.of("10.0.0.5:80", "[::1]:80", "shop_web_1:80", "shop.example.org");
+		List<String> malformed = List.of("10.0.0.5:90900", "10.0.0.5:-1", "10.0.0.5:http", "http://10.0.0.5:80",
+				"10.0.0.5/shop", "my shop:80", ":80", "[::1:80");
+		Map<String, String> addresses = new HashMap<>(Map.of("http/shop/v2/a", "10.0.0.6:80"));
+		Stream.concat(valid.stream(), malformed.stream())
+			.forEach((address) -> addresses.put("http/shop/" + address.replace('/', '_'), address));
+		addresses.forEach((key, address) -> store.put(key, "{\"Addr\":\"" + address + "\"}"));
+		try {
+			assertThat(this.client.getInstances("shop")).extracting(ServiceInstance::getInstanceId)
+				.containsExactlyInAnyOrderElementsOf(valid);
+			assertThat(this.client.getInstances("shop/v2")).extracting(ServiceInstance::getHost)
+				.containsExactly("10.0.0.6");
+		}
+		finally {
+			addresses.keySet().forEach(store::delete);
 		}
 	}
 
