@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 
 import dev.kvserver.server.KvServer;
@@ -12,8 +14,8 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.core.io.ByteArrayResource;
+import org.springframework.core.io.InputStreamResource;
 import org.springframework.core.io.Resource;
-import org.springframework.util.FileSystemUtils;
 import org.springframework.util.MimeTypeUtils;
 
 /**
@@ -46,9 +48,8 @@ public final class KvSnapshotWebEndpoint {
 
 	/**
 	 * Creates a snapshot. Blocks until it is complete and verified.
-	 * @return the file, which is deleted after it was read; status 429 while another
-	 * snapshot is being created, and 503 with the reason if this replica has no current
-	 * data
+	 * @return the content, which can be read once; status 429 while another snapshot is
+	 * being created, and 503 with the reason if this replica has no current data
 	 * @throws IOException if the snapshot cannot be written
 	 */
 	@ReadOperation
@@ -58,7 +59,7 @@ public final class KvSnapshotWebEndpoint {
 			return new WebEndpointResponse<>(WebEndpointResponse.STATUS_TOO_MANY_REQUESTS);
 		}
 		try {
-			return new WebEndpointResponse<>(save(Files.createTempDirectory(this.temporary, "kv-snapshot")));
+			return new WebEndpointResponse<>(save());
 		}
 		catch (IllegalStateException ex) {
 			String reason = ex.getMessage() + ". Request the snapshot from a healthy member of the cluster.\n";
@@ -70,19 +71,15 @@ public final class KvSnapshotWebEndpoint {
 		}
 	}
 
-	private Resource save(Path directory) throws IOException {
-		boolean saved = false;
-		try {
-			Path file = directory.resolve("snapshot.db");
-			this.server.saveSnapshot(file);
-			saved = true;
-			return new TemporaryFileResource(file);
-		}
-		finally {
-			if (!saved) {
-				FileSystemUtils.deleteRecursively(directory);
-			}
-		}
+	/**
+	 * Returns a stream, since Spring would serve ranges of a file, and a resumed download
+	 * would join parts of different snapshots. The file is also deleted if the response
+	 * is never written.
+	 */
+	private Resource save() throws IOException {
+		Path file = this.temporary.resolve("kv-snapshot-" + UUID.randomUUID() + ".db");
+		this.server.saveSnapshot(file);
+		return new InputStreamResource(Files.newInputStream(file, StandardOpenOption.DELETE_ON_CLOSE));
 	}
 
 }
