@@ -8,7 +8,6 @@ import java.util.List;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
 
@@ -33,7 +32,7 @@ record KvListenerParameters(Form form, @Nullable Type value) {
 		if (list || event) {
 			return (count == 1) ? new KvListenerParameters(list ? Form.EVENTS : Form.EVENT, null) : null;
 		}
-		Type value = GenericTypeResolver.resolveType(method.getGenericParameterTypes()[0], beanType);
+		Type value = ListenerSignature.valueType(method, beanType);
 		if (count == 1) {
 			return new KvListenerParameters(Form.VALUE, value);
 		}

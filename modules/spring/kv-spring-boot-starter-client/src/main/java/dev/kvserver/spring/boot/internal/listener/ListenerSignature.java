@@ -1,9 +1,11 @@
 package dev.kvserver.spring.boot.internal.listener;
 
 import java.lang.reflect.Method;
+import java.lang.reflect.Type;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
+import com.google.common.reflect.TypeToken;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.PointcutAdvisor;
@@ -15,16 +17,15 @@ import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 
-/**
- * Finds the methods of which nobody could tell when their work ends, or that it fails.
- */
+/** Examines the declarations of the methods that listen to keys or queues. */
 final class ListenerSignature {
 
 	private ListenerSignature() {
 	}
 
 	/**
-	 * Returns the rest of a sentence about the method, {@code null} if it can be used.
+	 * Finds a method of which nobody could tell when its work ends, or that it fails.
+	 * @return the rest of a sentence about the method, {@code null} if it can be used
 	 */
 	static @Nullable String problem(Object bean, Method method) {
 		Class<?> target = AopProxyUtils.ultimateTargetClass(bean);
@@ -38,6 +39,14 @@ final class ListenerSignature {
 			.anyMatch((part) -> ListenerResult.canFollow(part) || ListenerResult.cannotFollow(part));
 		return (nested || ListenerResult.cannotFollow(result.toClass())) ? ListenerResult.refusal(result.toString())
 				: null;
+	}
+
+	/**
+	 * Returns the type of the first parameter, with the type arguments that the class of
+	 * the bean gives. Spring's resolver leaves those in arrays and wildcards unresolved.
+	 */
+	static Type valueType(Method method, Class<?> beanType) {
+		return TypeToken.of(beanType).resolveType(method.getGenericParameterTypes()[0]).getType();
 	}
 
 	/** A proxy may have another annotation, and a woven class has no proxy. */

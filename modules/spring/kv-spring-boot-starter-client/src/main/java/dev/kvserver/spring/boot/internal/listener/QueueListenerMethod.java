@@ -26,7 +26,6 @@ import dev.kvserver.spring.boot.listener.KvQueueListener;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.convert.DurationStyle;
-import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.annotation.MergedAnnotations;
@@ -76,8 +75,7 @@ final class QueueListenerMethod {
 						+ ClassUtils.getShortName(skipping) + ": the items of skipped calls would be lost");
 			}
 		}
-		this.type = GenericTypeResolver.resolveType(method.getGenericParameterTypes()[0],
-				AopProxyUtils.ultimateTargetClass(bean));
+		this.type = ListenerSignature.valueType(method, AopProxyUtils.ultimateTargetClass(bean));
 		try {
 			this.queue = KeyNames.checkName(resolver.apply(annotation.value()));
 			this.concurrency = concurrency(resolver.apply(annotation.concurrency()));

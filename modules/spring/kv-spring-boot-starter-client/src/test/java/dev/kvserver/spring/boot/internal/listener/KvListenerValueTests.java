@@ -71,6 +71,10 @@ class KvListenerValueTests {
 			assertThat(next(received)).isEqualTo("Order[customer=a, items=null]");
 			client.put("many", "[{\"customer\":\"b\"}]");
 			assertThat(next(received)).isEqualTo("many [Order[customer=b, items=null]]");
+			client.put("array", "[{\"customer\":\"c\"}]");
+			assertThat(next(received)).isEqualTo("[Order[customer=c, items=null]]");
+			client.put("nested", "{\"x\":[{\"customer\":\"d\"}]}");
+			assertThat(next(received)).isEqualTo("{x=[Order[customer=d, items=null]]}");
 		});
 	}
 
@@ -159,6 +163,16 @@ class KvListenerValueTests {
 		@KvListener(key = "many")
 		void many(List<T> values, KvEvent event) {
 			this.received.add(event.keyText() + " " + values);
+		}
+
+		@KvListener(key = "array")
+		void array(T[] values) {
+			this.received.add(List.of(values).toString());
+		}
+
+		@KvListener(key = "nested")
+		void nested(Map<String, ? extends List<? extends T>> values) {
+			this.received.add(values.toString());
 		}
 
 	}
