@@ -171,7 +171,8 @@ final class Contender {
 
 	/** Leaves the queue, but keeps an ownership. */
 	void cancel() {
-		this.outcome.completeExceptionally(new CancellationException("All locks were released"));
+		this.outcome
+			.completeExceptionally(new CancellationException("The wait for '" + this.spec.name() + "' was cancelled"));
 	}
 
 	/**

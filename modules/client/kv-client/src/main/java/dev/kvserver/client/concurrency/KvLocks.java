@@ -333,6 +333,16 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	/**
+	 * Cancels the requests that are waiting for a lock, so that their threads can end
+	 * when an application shuts down. They fail with a
+	 * {@link java.util.concurrent.CancellationException}. Holders keep their locks, and
+	 * later requests are not affected. Does not block.
+	 */
+	public void cancelWaiters() {
+		contenders().forEach(Contender::cancel);
+	}
+
+	/**
 	 * Releases all locks. Locks can be acquired again afterwards.
 	 * <p>
 	 * Each holder is told that its lock is lost. This method waits for the
@@ -358,7 +368,7 @@ public final class KvLocks implements AutoCloseable {
 
 	private CompletableFuture<?> stop() {
 		// Cancel waiters first, or one could acquire a lock that is revoked below.
-		contenders().forEach(Contender::cancel);
+		cancelWaiters();
 		return this.sessions.endIdleAfter(contenders().stream().map(Contender::stop));
 	}
 

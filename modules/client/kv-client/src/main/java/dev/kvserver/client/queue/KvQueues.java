@@ -198,6 +198,16 @@ public final class KvQueues implements AutoCloseable {
 	}
 
 	/**
+	 * Cancels the workers that are waiting for an item, so that their threads can end
+	 * when an application shuts down. They fail with a
+	 * {@link java.util.concurrent.CancellationException}. Other workers keep their
+	 * claims, and later calls are not affected. Does not block.
+	 */
+	public void cancelWaiters() {
+		this.consumers.forEach(QueueConsumer::cancel);
+	}
+
+	/**
 	 * Returns all claimed items to their queues, without counting their attempts. Items
 	 * can be taken again afterwards.
 	 * <p>

@@ -123,7 +123,7 @@ final class QueueConsumer {
 	void check() {
 		RuntimeException cause = this.failure;
 		if (this.stopped) {
-			throw new CancellationException("All claims were released");
+			throw new CancellationException("The wait for an item was cancelled");
 		}
 		if (this.scheduler.isClosed()) {
 			throw new IllegalStateException("The client is closed");
@@ -171,10 +171,15 @@ final class QueueConsumer {
 		return (claim != null) ? claim.revoke() : CompletableFuture.completedFuture(null);
 	}
 
-	/** Ends the wait or the claim. Completes when the actions of the worker have run. */
-	CompletableFuture<?> stop() {
+	/** Ends the wait, but keeps a claim. */
+	void cancel() {
 		this.stopped = true;
 		wake();
+	}
+
+	/** Ends the wait or the claim. Completes when the actions of the worker have run. */
+	CompletableFuture<?> stop() {
+		cancel();
 		OwnedKey claim = this.ownership;
 		if (claim == null) {
 			return CompletableFuture.completedFuture(null);

@@ -9,6 +9,7 @@ import dev.kvserver.client.concurrency.KvLockListener;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.runtime.ProcessIdentity;
 import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.spring.boot.internal.coordination.ExecutorsFirst;
 import dev.kvserver.spring.boot.internal.coordination.LockLifecycle;
 import dev.kvserver.spring.boot.internal.leader.KvLeaderOnlyBeanPostProcessor;
 import dev.kvserver.spring.boot.internal.leader.LeadershipLifecycle;
@@ -19,6 +20,7 @@ import dev.kvserver.spring.boot.properties.KvLockProperties;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -29,6 +31,7 @@ import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
@@ -62,8 +65,15 @@ public final class KvCoordinationAutoConfiguration {
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 	@ConditionalOnMissingBean(name = "kvLockLifecycle")
 	@ConditionalOnSingleCandidate(KvLocks.class)
-	LockLifecycle kvLockLifecycle(KvLocks locks) {
-		return new LockLifecycle(locks::releaseAll);
+	LockLifecycle kvLockLifecycle(KvLocks locks, ConfigurableApplicationContext context) {
+		return new LockLifecycle(context, locks::cancelWaiters, locks::releaseAll);
+	}
+
+	@Bean
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	@ConditionalOnMissingBean(name = "kvLockShutdownOrder", search = SearchStrategy.CURRENT)
+	ExecutorsFirst kvLockShutdownOrder(ConfigurableListableBeanFactory beans) {
+		return new ExecutorsFirst(beans, KvLocks.class, KvQueues.class);
 	}
 
 	@Bean
@@ -86,8 +96,8 @@ public final class KvCoordinationAutoConfiguration {
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 	@ConditionalOnMissingBean(name = "kvQueueLifecycle")
 	@ConditionalOnSingleCandidate(KvQueues.class)
-	LockLifecycle kvQueueLifecycle(KvQueues queues) {
-		return new LockLifecycle(queues::releaseAll);
+	LockLifecycle kvQueueLifecycle(KvQueues queues, ConfigurableApplicationContext context) {
+		return new LockLifecycle(context, queues::cancelWaiters, queues::releaseAll);
 	}
 
 	@Bean

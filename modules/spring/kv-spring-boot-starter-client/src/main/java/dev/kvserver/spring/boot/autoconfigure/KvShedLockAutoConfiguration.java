@@ -1,11 +1,9 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
-import java.util.concurrent.Executor;
-import java.util.stream.Stream;
-
 import net.javacrumbs.shedlock.core.LockProvider;
 
 import dev.kvserver.client.KvClient;
+import dev.kvserver.spring.boot.internal.coordination.ExecutorsFirst;
 import dev.kvserver.spring.boot.internal.sharing.ConditionalOnMissingOrWrappingBean;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import dev.kvserver.spring.boot.lock.KvLockProvider;
@@ -21,7 +19,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Fallback;
-import org.springframework.scheduling.TaskScheduler;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the locks of ShedLock.
@@ -40,20 +37,13 @@ public final class KvShedLockAutoConfiguration {
 	}
 
 	/**
-	 * Executors interrupt their jobs when they are destroyed. That has to happen before
-	 * the provider is closed, which waits for these jobs to release their locks. A
-	 * provider of the application may wrap one that is closed with the client.
+	 * When the provider is closed, it waits for the interrupted jobs to release their
+	 * locks. A provider of the application may wrap one that is closed with the client.
 	 */
 	@Bean
 	@ConditionalOnMissingBean(name = "kvShedLockShutdownOrder")
 	SmartInitializingSingleton kvShedLockShutdownOrder(ConfigurableListableBeanFactory beans) {
-		return () -> {
-			for (String provider : beans.getBeanNamesForType(LockProvider.class, false, false)) {
-				Stream.of(Executor.class, TaskScheduler.class)
-					.flatMap((type) -> Stream.of(beans.getBeanNamesForType(type, false, false)))
-					.forEach((executor) -> beans.registerDependentBean(provider, executor));
-			}
-		};
+		return new ExecutorsFirst(beans, LockProvider.class);
 	}
 
 	@Bean
