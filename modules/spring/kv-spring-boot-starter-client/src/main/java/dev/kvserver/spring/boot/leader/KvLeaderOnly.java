@@ -23,9 +23,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  * kv.leader.hand-over-timeout} to finish before another instance becomes the leader.
  * After that time, the method is interrupted.
  * <p>
- * If the method returns a publisher, the leadership is checked at each subscription.
- * Where a method would be interrupted, the subscription is cancelled instead, and fails
- * with a {@code CancellationException}.
+ * If the method returns a publisher, the leadership is checked at each subscription, and
+ * the method only runs then, on the subscribing thread. Where a method would be
+ * interrupted, the subscription is cancelled instead, and fails with a
+ * {@code CancellationException}.
  * <p>
  * An interruption can end the method with an exception. For a {@code @Scheduled} method,
  * and for an {@code @Async} method without a result, only one line is then logged, at the

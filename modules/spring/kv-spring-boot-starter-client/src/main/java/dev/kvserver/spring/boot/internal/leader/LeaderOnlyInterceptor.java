@@ -17,6 +17,7 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -46,7 +47,9 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 		LeaderRole role = this.roles.apply(method);
 		Class<?> type = method.getReturnType();
 		if (REACTIVE && LeaderPublisher.isSupported(type)) {
-			return LeaderPublisher.wrap(role, type, invocation.proceed());
+			// The method may begin its work before it returns the publisher.
+			ProxyMethodInvocation call = (ProxyMethodInvocation) invocation;
+			return LeaderPublisher.defer(role, type, () -> call.invocableClone().proceed());
 		}
 		@Nullable Object[] result = new Object[1];
 		// A nested call propagates an interruption, so that the outer call also ends.
@@ -55,7 +58,8 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 		Object value = result[0];
 		if (REACTIVE && value != null && KotlinDetector.isSuspendingFunction(method)) {
 			// Spring has turned the function into a publisher, which has not started yet.
-			return LeaderPublisher.wrap(role, value.getClass(), value);
+			return LeaderPublisher.isSupported(value.getClass())
+					? LeaderPublisher.defer(role, value.getClass(), () -> value) : value;
 		}
 		return done ? value : emptyResult(type);
 	}

@@ -9,22 +9,26 @@ import org.reactivestreams.Subscription;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * A publisher that is empty if this instance is not the leader at the time of the
  * subscription, and fails when the leadership ends. Spring calls a scheduled method that
- * returns a publisher only once, and subscribes to it repeatedly.
- *
- * @param <T> what is published
+ * returns a publisher only once, and subscribes to it repeatedly. So the method itself is
+ * called for each subscription of the leader.
  */
-final class LeaderPublisher<T> implements Publisher<T> {
+final class LeaderPublisher implements Publisher<Object> {
 
 	private final LeaderRole role;
 
-	private final Publisher<T> publisher;
+	private final ReactiveAdapter adapter;
 
-	private LeaderPublisher(LeaderRole role, Publisher<T> publisher) {
+	private final Source source;
+
+	private LeaderPublisher(LeaderRole role, ReactiveAdapter adapter, Source source) {
 		this.role = role;
-		this.publisher = publisher;
+		this.adapter = adapter;
+		this.source = source;
 	}
 
 	static boolean isSupported(Class<?> type) {
@@ -32,23 +36,38 @@ final class LeaderPublisher<T> implements Publisher<T> {
 		return adapter != null && adapter.getDescriptor().isDeferred();
 	}
 
-	/** Wraps the result of a method, and converts it back to its type. */
-	static @Nullable Object wrap(LeaderRole role, Class<?> type, @Nullable Object result) {
-		ReactiveAdapter adapter = ReactiveAdapterRegistry.getSharedInstance().getAdapter(type);
-		return (adapter == null || result == null) ? result
-				: adapter.fromPublisher(new LeaderPublisher<>(role, adapter.toPublisher(result)));
+	/** Returns an instance of a {@link #isSupported supported} type for a source. */
+	static Object defer(LeaderRole role, Class<?> type, Source source) {
+		ReactiveAdapter adapter = requireNonNull(ReactiveAdapterRegistry.getSharedInstance().getAdapter(type));
+		return adapter.fromPublisher(new LeaderPublisher(role, adapter, source));
 	}
 
 	@Override
-	public void subscribe(Subscriber<? super T> subscriber) {
-		Guard<T> guard = new Guard<>(this.role, subscriber);
-		if (this.role.work().add(this.role::leadership, guard)) {
-			this.publisher.subscribe(guard);
-		}
-		else {
+	public void subscribe(Subscriber<? super Object> subscriber) {
+		Guard<Object> guard = new Guard<>(this.role, subscriber);
+		if (!this.role.work().add(this.role::leadership, guard)) {
 			subscriber.onSubscribe(guard);
 			subscriber.onComplete();
+			return;
 		}
+		Publisher<Object> publisher;
+		try {
+			publisher = this.adapter.toPublisher(this.source.get());
+		}
+		catch (Throwable ex) {
+			subscriber.onSubscribe(guard);
+			guard.onError(ex);
+			return;
+		}
+		publisher.subscribe(guard);
+	}
+
+	/** Calls the method that returns the leader's publisher. */
+	@FunctionalInterface
+	interface Source {
+
+		@Nullable Object get() throws Throwable;
+
 	}
 
 	/**

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
@@ -43,6 +44,7 @@ import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -108,6 +110,22 @@ class KvLeaderOnlyTests {
 				assertThat(many.collectList().block()).containsExactly("done");
 			});
 			leading(blue);
+		});
+	}
+
+	@Test
+	void methodThatReturnsAPublisherRunsForEachSubscriptionOfTheLeader() {
+		instance("blue").run((blue) -> {
+			Jobs leader = leading(blue);
+			AtomicInteger calls = new AtomicInteger();
+			instance("green").run((green) -> green.getBean(Jobs.class).eager(calls::incrementAndGet).block());
+			assertThat(calls).hasValue(0);
+			Mono<Integer> work = leader.eager(calls::incrementAndGet);
+			assertThat(work.repeat(1).collectList().block()).containsExactly(1, 2);
+			Mono<Integer> failing = leader.eager(() -> Integer.valueOf("none"));
+			assertThat(failing.toFuture()).failsWithin(Duration.ofSeconds(30))
+				.withThrowableThat()
+				.withCauseInstanceOf(NumberFormatException.class);
 		});
 	}
 
@@ -346,6 +364,11 @@ class KvLeaderOnlyTests {
 		@KvLeaderOnly
 		Flux<String> many() {
 			return Flux.just("done");
+		}
+
+		@KvLeaderOnly
+		Mono<Integer> eager(Supplier<Integer> work) {
+			return Mono.just(work.get());
 		}
 
 		@KvLeaderOnly
