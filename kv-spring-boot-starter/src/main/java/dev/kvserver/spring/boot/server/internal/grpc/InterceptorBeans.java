@@ -9,6 +9,7 @@ import io.grpc.ServerInterceptor;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.ApplicationContext;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.grpc.server.exception.GrpcExceptionHandlerInterceptor;
@@ -16,10 +17,7 @@ import org.springframework.util.ClassUtils;
 
 import static java.util.Objects.requireNonNull;
 
-/**
- * Finds the application's interceptors, also in parent contexts, without creating those
- * that are not used.
- */
+/** Finds the application's interceptors, also in parent contexts. */
 final class InterceptorBeans {
 
 	private static final String SPRINGS_OBSERVATION = "io.micrometer.core.instrument.binder.grpc."
@@ -73,10 +71,29 @@ final class InterceptorBeans {
 		return owner(name).containsLocalBean(target) ? target : name;
 	}
 
-	/** Whether a bean is part of the chain without being named. */
+	/**
+	 * Whether a bean is part of the chain without being named. Until a bean exists,
+	 * Spring only knows its declared type, so this may have to create it.
+	 */
 	boolean isIncluded(String name) {
+		if (mayHaveAnotherClass(name)) {
+			this.context.getBean(name);
+		}
 		return isAnnotated(name) || this.context.isTypeMatch(name, KvServerInterceptor.class)
 				|| name.equals(InterceptorChain.JWT_BEAN) || name.equals(InterceptorChain.OPAQUE_TOKEN_BEAN);
+	}
+
+	/** A constructor tells the class of a bean, but a method can return any subtype. */
+	private boolean mayHaveAnotherClass(String name) {
+		DefaultListableBeanFactory beans = factory(name);
+		return beans.containsBeanDefinition(name)
+				&& beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
+				&& definition.isSingleton() && (definition.getFactoryMethodName() != null
+						|| definition.getInstanceSupplier() != null || beans.isFactoryBean(name));
+	}
+
+	private DefaultListableBeanFactory factory(String name) {
+		return (DefaultListableBeanFactory) owner(name).getAutowireCapableBeanFactory();
 	}
 
 	/** Whether Spring gRPC observes the calls of the services that it configures. */
@@ -96,8 +113,7 @@ final class InterceptorBeans {
 
 	/** Creates a bean, and returns its {@code @Order}. */
 	int order(String name) {
-		return ((DefaultListableBeanFactory) owner(name).getAutowireCapableBeanFactory()).getOrder(definition(name),
-				get(name));
+		return factory(name).getOrder(definition(name), get(name));
 	}
 
 }

@@ -69,8 +69,8 @@ public final class InterceptorChain {
 		List<Link> all = new ArrayList<>(builtIn(BuiltInInterceptors.FIRST, properties, context));
 		beans.names()
 			.stream()
-			.filter((name) -> beans.isIncluded(name) || properties.getOrder().contains(name))
 			.filter((name) -> !properties.getExclude().contains(name))
+			.filter((name) -> beans.isIncluded(name) || properties.getOrder().contains(name))
 			.sorted(Comparator.comparingInt(beans::order))
 			.forEach(
 					(name) -> all.add(new Link(name, beans.get(name), beans.isGlobal(name) ? Kind.GLOBAL : Kind.BEAN)));

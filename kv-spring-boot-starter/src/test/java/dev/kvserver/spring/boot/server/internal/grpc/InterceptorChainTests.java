@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerObservationAutoConfiguration;
@@ -31,6 +32,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.core.annotation.Order;
@@ -93,6 +95,25 @@ class InterceptorChainTests {
 				// Spring gRPC does not look for them there.
 				assertThat(chain.withoutGlobalOnes()).contains(parent.getBean("first", ServerInterceptor.class));
 			}));
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void classOfABeanCountsWhateverTypeIsDeclared(boolean lazy) {
+		this.contextRunner.withUserConfiguration(DeclaredAsInterfaces.class)
+			.withBean("supplied", ServerInterceptor.class, Failing::new, (definition) -> definition.setLazyInit(lazy))
+			.run((context) -> {
+				assertThat(context.getBean(InterceptorChain.class).names()).containsExactlyInAnyOrder("own", "global",
+						"supplied");
+				assertPutFails(context.getBean(KvServer.class), "UNKNOWN: unexpected error, see the log of the server");
+			});
+	}
+
+	@Test
+	void otherBeansMayDependOnTheChainIfTheyAreComponentsOrExcluded() {
+		this.contextRunner.withUserConfiguration(DependsOnTheChain.class)
+			.withPropertyValues(PREFIX + "exclude=excluded")
+			.run((context) -> assertThat(context.getBean(InterceptorChain.class).names()).isEmpty());
 	}
 
 	@Test
@@ -206,6 +227,53 @@ class InterceptorChainTests {
 		@Bean
 		ServerInterceptor plain() {
 			return new Named("plain", this.called)::interceptCall;
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class DeclaredAsInterfaces {
+
+		@Bean
+		ServerInterceptor own() {
+			return new Named("own", new CopyOnWriteArrayList<>());
+		}
+
+		@Bean
+		Passing global() {
+			return new Global();
+		}
+
+		@Bean
+		ServerInterceptor plain() {
+			return new Passing();
+		}
+
+	}
+
+	static class Passing implements ServerInterceptor {
+
+		@Override
+		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+				ServerCallHandler<Q, A> next) {
+			return next.startCall(call, headers);
+		}
+
+	}
+
+	@GlobalServerInterceptor
+	static class Global extends Passing {
+
+	}
+
+	/** Stands for interceptors that use the jetcd bean. */
+	@Configuration(proxyBeanMethods = false)
+	@DependsOn("kvInterceptorChain")
+	static class DependsOnTheChain extends Passing {
+
+		@Bean
+		ServerInterceptor excluded() {
+			return new Passing();
 		}
 
 	}
