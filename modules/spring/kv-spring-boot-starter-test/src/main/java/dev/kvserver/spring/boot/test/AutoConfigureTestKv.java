@@ -41,7 +41,9 @@ public @interface AutoConfigureTestKv {
 	Transport transport() default Transport.IN_PROCESS;
 
 	/**
-	 * When the server is reset.
+	 * When the server is reset. A store that the application keeps in a directory, a
+	 * database or a cluster is never erased automatically: such a test fails, unless this
+	 * is {@link Reset#NEVER NEVER}.
 	 * @return the time of the reset
 	 */
 	Reset reset() default Reset.BEFORE_EACH;

@@ -12,7 +12,6 @@ import dev.kvserver.spring.boot.properties.KvClientProperties;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
 import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
-import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -46,8 +45,7 @@ public final class TestKvAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	TestKv testKv(KvServer server, Clock clock, Environment environment, BeanFactory beans) {
-		Namespace namespace = environment.getProperty("kv.test.namespace", Namespace.class, Namespace.SHARED);
-		return new TestKv(server, clock, namespace, TestApplication.of(beans));
+		return new TestKv(server, clock, TestKvProperties.namespace(environment), TestApplication.of(beans));
 	}
 
 	@Bean(destroyMethod = "")

@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.test;
 
 import dev.kvserver.spring.boot.internal.config.ConfigImport;
 import dev.kvserver.spring.boot.internal.listener.KvListenerLifecycle;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Replace;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Reset;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ final class TestKvListener extends AbstractTestExecutionListener {
 	@Override
 	public void beforeTestClass(TestContext context) {
 		if (reset(context) == Reset.BEFORE_CLASS) {
+			kv(context).ifAvailable(TestKv::requireStoreInMemory);
 			cluster(context).ifAvailable(KvTestCluster::clear);
 			kv(context).ifAvailable(TestKv::clear);
 			awaitReady(context);
@@ -41,6 +43,9 @@ final class TestKvListener extends AbstractTestExecutionListener {
 		Reset reset = reset(context);
 		if (reset == null) {
 			return;
+		}
+		if (reset == Reset.BEFORE_EACH && !hasNamespaces(context)) {
+			kv(context).ifAvailable(TestKv::requireStoreInMemory);
 		}
 		awaitListeners(context.getApplicationContext());
 		kv(context)
@@ -62,6 +67,10 @@ final class TestKvListener extends AbstractTestExecutionListener {
 	@Override
 	public void afterTestClass(TestContext context) {
 		resumeMembers(context);
+	}
+
+	private static boolean hasNamespaces(TestContext context) {
+		return TestKvProperties.namespace(context.getApplicationContext().getEnvironment()) == Namespace.PER_TEST;
 	}
 
 	private static void resumeMembers(TestContext context) {

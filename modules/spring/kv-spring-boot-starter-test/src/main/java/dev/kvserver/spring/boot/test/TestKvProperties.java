@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 
 import dev.kvserver.spring.boot.internal.support.ServerMode;
 import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Replace;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -18,6 +19,7 @@ import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 
@@ -37,6 +39,10 @@ final class TestKvProperties implements ApplicationContextInitializer<Configurab
 	private static final String RETENTION = "kv.server.compaction.retention";
 
 	private static final String NAME = "kvTest";
+
+	static Namespace namespace(Environment environment) {
+		return environment.getProperty("kv.test.namespace", Namespace.class, Namespace.SHARED);
+	}
 
 	@Override
 	public void initialize(ConfigurableApplicationContext context) {
