@@ -187,6 +187,14 @@ class JsonCodecTests {
 	}
 
 	@Test
+	void copyOfAViewKeepsTheSubtypesOfItsElements() {
+		Set<Shape> view = new HashMap<Shape, Integer>(Map.of(new Circle(1), 1)).keySet();
+		Type shapes = new ParameterizedTypeReference<Optional<Set<Shape>>>() {
+		}.getType();
+		assertThat(assertStored(shapes, Optional.of(Set.copyOf(view)))).isEqualTo(Optional.of(view));
+	}
+
+	@Test
 	void illFormedLocaleLeavesItsMapReadable() {
 		Map<Locale, Integer> visits = Map.of(Locale.forLanguageTag("en-Latn-x-lvariant-a"), 1, Locale.UK, 2);
 		Map<?, ?> read = (Map<?, ?>) assertStored(type(Map.class, Locale.class, Integer.class), visits);
