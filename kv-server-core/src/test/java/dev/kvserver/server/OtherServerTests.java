@@ -17,6 +17,7 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
+import dev.kvserver.server.internal.access.SecurityInterceptors;
 import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
@@ -169,6 +170,30 @@ class OtherServerTests {
 		}
 		Status.Code anonymous = EtcdError.USER_EMPTY.status().getCode();
 		assertThat(codes).containsExactly(Status.Code.OK, Status.Code.PERMISSION_DENIED, anonymous, anonymous);
+	}
+
+	@Test
+	void certificateCanBeRequiredWithoutNamingAUser() throws Exception {
+		X509Bundle ca = authority();
+		TlsMaterial material = TlsMaterial.of(certificate("localhost", ca).toKeyManagerFactory(),
+				ca.toTrustManagerFactory());
+		TlsOptions tls = TlsOptions.builder(() -> material)
+			.clientAuth(ClientAuthentication.REQUIRE)
+			.commonNameAsUser(false)
+			.build();
+		this.interceptors.add(SecurityInterceptors.requireTls(tls));
+		AuthOptions auth = AuthOptions.builder().bcryptCost(4).declaration(AuthDeclaration.ENABLED).build();
+		int port = serve(KvServerOptions.builder().port(PortOptions.builder().tls(tls).build()).auth(auth),
+				TlsServerCredentials.newBuilder()
+					.keyManager(material.keys().getKeyManagers())
+					.trustManager(ca.toTrustManager())
+					.clientAuth(TlsServerCredentials.ClientAuth.REQUIRE)
+					.build());
+		ChannelCredentials root = TlsChannelCredentials.newBuilder()
+			.keyManager(certificate("root", ca).toKeyManagerFactory().getKeyManagers())
+			.trustManager(ca.toTrustManager())
+			.build();
+		assertThat(range(connect(port, root), RANGE).getDescription()).isEqualTo("etcdserver: user name is empty");
 	}
 
 	private static X509Bundle authority() throws Exception {

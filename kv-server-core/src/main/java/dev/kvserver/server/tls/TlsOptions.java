@@ -66,6 +66,16 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 		return this.values.clientAuth;
 	}
 
+	/**
+	 * Whether the common name of a client's certificate is its user (etcd:
+	 * {@code --client-cert-auth}). If not, a certificate only admits the connection, and
+	 * the client logs in with a password, also at the JSON gateway. Has no effect unless
+	 * {@link #clientAuth()} requests certificates. Default is {@code true}.
+	 */
+	public boolean commonNameAsUser() {
+		return this.values.commonNameAsUser;
+	}
+
 	/** The allowed common names of client certificates; empty for all. */
 	public List<String> allowedCommonNames() {
 		return this.values.allowedCommonNames;
@@ -173,11 +183,11 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 
 	@Override
 	protected List<?> namesAndValues() {
-		return Arrays.asList("source", source(), "provider", provider(), "clientAuth", clientAuth(),
-				"allowedCommonNames", allowedCommonNames(), "allowedHostnames", allowedHostnames(), "revocationList",
-				revocationList(), "allowPlaintext", allowPlaintext(), "minVersion", minVersion(), "maxVersion",
-				maxVersion(), "ciphers", ciphers(), "verifyClientAddress", verifyClientAddress(), "tlsForAllUrls",
-				tlsForAllUrls());
+		return Arrays.asList("source", source(), "provider", provider(), "clientAuth", clientAuth(), "commonNameAsUser",
+				commonNameAsUser(), "allowedCommonNames", allowedCommonNames(), "allowedHostnames", allowedHostnames(),
+				"revocationList", revocationList(), "allowPlaintext", allowPlaintext(), "minVersion", minVersion(),
+				"maxVersion", maxVersion(), "ciphers", ciphers(), "verifyClientAddress", verifyClientAddress(),
+				"tlsForAllUrls", tlsForAllUrls());
 	}
 
 	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
@@ -188,6 +198,8 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 		private TlsProvider provider = TlsProvider.JDK;
 
 		private ClientAuthentication clientAuth = ClientAuthentication.NONE;
+
+		private boolean commonNameAsUser = true;
 
 		private List<String> allowedCommonNames = List.of();
 
@@ -220,6 +232,12 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 		/** Sets {@link TlsOptions#clientAuth()}. */
 		public Builder clientAuth(ClientAuthentication value) {
 			this.clientAuth = value;
+			return this;
+		}
+
+		/** Sets {@link TlsOptions#commonNameAsUser()}. */
+		public Builder commonNameAsUser(boolean value) {
+			this.commonNameAsUser = value;
 			return this;
 		}
 

@@ -46,6 +46,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class OtherServerInterceptor implements ServerInterceptor {
 
+	/** Set if the client has a certificate that the client port would accept. */
+	static final Attributes.Key<Boolean> CERTIFIED = Attributes.Key.create("certified");
+
 	/** What a stream may buffer without being counted. */
 	private static final int READY_BYTES_MAX = 128 << 10;
 
@@ -61,12 +64,15 @@ final class OtherServerInterceptor implements ServerInterceptor {
 	/** None unless the client port asks for certificates. */
 	private final @Nullable CertifiedNames names;
 
+	private final boolean commonNameAsUser;
+
 	private OtherServerInterceptor(KvServerOptions options) {
 		this.messageBytesMax = options.port().maxMessageBytes();
 		this.unread = new MemoryBudget(MemoryPlan.of(options).bytes(MemoryShare.RESPONSES));
 		this.watches = new WatchThrottle(Math.max(1, this.unread.bytesMax() / 2));
 		TlsOptions tls = options.port().tls();
 		this.names = (tls != null && tls.clientAuth() != ClientAuthentication.NONE) ? new CertifiedNames(tls) : null;
+		this.commonNameAsUser = tls != null && tls.commonNameAsUser();
 	}
 
 	/** Returns what prepares each service for one gRPC server of the application. */
@@ -90,7 +96,11 @@ final class OtherServerInterceptor implements ServerInterceptor {
 	private Attributes withCommonName(Attributes attributes) {
 		SSLSession session = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
 		String name = (session != null && this.names != null) ? this.names.of(attributes, session) : null;
-		return (name != null) ? attributes.toBuilder().set(KvPort.COMMON_NAME, name).build() : attributes;
+		if (name == null) {
+			return attributes;
+		}
+		Attributes.Builder certified = attributes.toBuilder().set(CERTIFIED, true);
+		return (this.commonNameAsUser ? certified.set(KvPort.COMMON_NAME, name) : certified).build();
 	}
 
 	private static int size(Object message) {

@@ -4,7 +4,6 @@ import javax.net.ssl.SSLSession;
 
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
-import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsVersion;
@@ -60,8 +59,7 @@ public final class TlsRequirement implements KvServerInterceptor, KvBuiltInInter
 				&& !session.getProtocol().equals(TlsVersion.TLS1_3.protocol())) {
 			return "TLS 1.3";
 		}
-		// OtherServerInterceptor only provides the name of an accepted certificate.
-		boolean certified = connection.get(KvPort.COMMON_NAME) != null;
+		boolean certified = connection.get(OtherServerInterceptor.CERTIFIED) != null;
 		return (certified || this.demanded.clientAuth() != ClientAuthentication.REQUIRE) ? null
 				: "an accepted client certificate";
 	}

@@ -26,6 +26,7 @@ import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsProvider;
 import dev.kvserver.server.tls.TlsVersion;
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
@@ -36,6 +37,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.netty.util.AttributeKey;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,17 +48,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TlsContext {
 
+	private static final AttributeKey<String> USER = AttributeKey.valueOf(TlsContext.class, "user");
+
 	private final Map<Protocols, SslContext> contexts;
 
 	private final @Nullable ClientCertificates clients;
 
 	private final boolean verifyClientAddress;
 
-	private TlsContext(Map<Protocols, SslContext> contexts, @Nullable ClientCertificates clients,
-			boolean verifyClientAddress) {
+	private final boolean commonNameAsUser;
+
+	private TlsContext(Map<Protocols, SslContext> contexts, @Nullable ClientCertificates clients, TlsOptions options) {
 		this.contexts = contexts;
 		this.clients = clients;
-		this.verifyClientAddress = verifyClientAddress;
+		this.verifyClientAddress = options.verifyClientAddress();
+		this.commonNameAsUser = options.commonNameAsUser();
 	}
 
 	/**
@@ -77,7 +83,7 @@ public final class TlsContext {
 		for (Protocols protocols : Protocols.values()) {
 			contexts.put(protocols, open(options, material, clients, protocols));
 		}
-		return new TlsContext(contexts, clients, options.verifyClientAddress());
+		return new TlsContext(contexts, clients, options);
 	}
 
 	private static SslContext open(TlsOptions options, TlsMaterial material, @Nullable ClientCertificates clients,
@@ -187,14 +193,26 @@ public final class TlsContext {
 	}
 
 	/**
-	 * The common name of a client's certificate.
-	 * @param session the session after the handshake
-	 * @return the name, empty if the certificate has none; {@code null} if there is no
-	 * certificate
+	 * Notes the user of an accepted connection for {@link #user}, if certificates name
+	 * users.
+	 * @param channel the connection
+	 * @param session its session after the handshake
 	 */
-	public static @Nullable String commonName(SSLSession session) {
+	public void identify(Channel channel, SSLSession session) {
 		X509Certificate[] chain = ClientCertificates.of(session);
-		return (chain.length > 0) ? CertificateNames.commonName(chain[0]) : null;
+		if (this.commonNameAsUser && chain.length > 0) {
+			channel.attr(USER).set(CertificateNames.commonName(chain[0]));
+		}
+	}
+
+	/**
+	 * The user that the certificate of a client names.
+	 * @param channel the connection, after its handshake if it has one
+	 * @return the common name, empty if the certificate has none; {@code null} if there
+	 * is no certificate, or if it only admits the connection
+	 */
+	public static @Nullable String user(Channel channel) {
+		return channel.hasAttr(USER) ? channel.attr(USER).get() : null;
 	}
 
 	/** The protocols that a listener offers. */

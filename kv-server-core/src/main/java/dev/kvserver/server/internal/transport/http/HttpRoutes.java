@@ -176,8 +176,8 @@ public final class HttpRoutes {
 	/**
 	 * Checks a client that has presented a certificate.
 	 * @param target the target of its request
-	 * @param commonName the common name of the certificate, {@code null} without a
-	 * certificate
+	 * @param commonName the common name of the certificate, {@code null} unless it names
+	 * a user
 	 * @return the response if the client is refused, {@code null} otherwise
 	 */
 	@Nullable KvHttpResponse refusal(RequestTarget target, @Nullable String commonName) {

@@ -27,7 +27,7 @@ public final class RequestFilter {
 	private final boolean loopback;
 
 	/**
-	 * The common name of the client's certificate, {@code null} without a certificate.
+	 * The common name of the client's certificate, {@code null} unless it names a user.
 	 */
 	private final @Nullable String commonName;
 
@@ -38,14 +38,13 @@ public final class RequestFilter {
 	 * @param access the hosts and origins that are allowed
 	 */
 	public RequestFilter(Channel channel, HttpRoutes routes, HttpAccess access) {
-		SslHandler handler = channel.pipeline().get(SslHandler.class);
 		this.routes = routes;
 		this.access = new AccessCheck(access, false);
 		this.pageAccess = new AccessCheck(access, true);
-		this.secure = handler != null;
+		this.secure = channel.pipeline().get(SslHandler.class) != null;
 		this.loopback = channel.localAddress() instanceof InetSocketAddress local
 				&& local.getAddress().isLoopbackAddress();
-		this.commonName = (handler != null) ? TlsContext.commonName(handler.engine().getSession()) : null;
+		this.commonName = TlsContext.user(channel);
 	}
 
 	/** The route of a request that is accepted. */

@@ -65,7 +65,7 @@ final class GrpcConnection implements Http2Requests {
 			.set(ResponseParts.TAKEN, true);
 		if (session != null) {
 			attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, session);
-			String commonName = TlsContext.commonName(session);
+			String commonName = TlsContext.user(channel);
 			if (commonName != null) {
 				attributes.set(KvPort.COMMON_NAME, commonName);
 			}

@@ -150,6 +150,7 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
 
 	private void accept(ChannelHandlerContext context, SSLSession session) {
 		this.ended = true;
+		this.tls.identify(context.channel(), session);
 		this.next.secured(context, session, ApplicationProtocolNames.HTTP_2.equals(this.handler.applicationProtocol()));
 	}
 

@@ -186,7 +186,8 @@ final class TlsFlags {
 	}
 
 	/**
-	 * As in etcd, client certificates are also required if only the authorities are set.
+	 * As in etcd, client certificates are also required if only the authorities are set,
+	 * but then they do not name a user.
 	 */
 	private TlsOptions options(TlsSource source, boolean authorities) throws FlagException {
 		boolean required = authorities || this.values.bool(this.side.clientAuth);
@@ -200,6 +201,7 @@ final class TlsFlags {
 		}
 		TlsOptions.Builder tls = TlsOptions.builder(source)
 			.clientAuth(required ? ClientAuthentication.REQUIRE : ClientAuthentication.NONE)
+			.commonNameAsUser(this.values.bool(this.side.clientAuth))
 			.minVersion(version(this.values.text(EtcdFlag.TLS_MIN_VERSION)))
 			.maxVersion(max.isEmpty() ? null : version(max))
 			.ciphers(this.ciphers);

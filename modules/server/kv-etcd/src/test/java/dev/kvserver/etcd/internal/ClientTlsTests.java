@@ -1,0 +1,126 @@
+package dev.kvserver.etcd.internal;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+
+import dev.kvserver.etcd.internal.flags.EtcdFlag;
+import dev.kvserver.etcd.internal.flags.FlagValues;
+import dev.kvserver.etcd.internal.log.LogOutputs;
+import dev.kvserver.proto.etcdserverpb.AuthGrpc;
+import dev.kvserver.proto.etcdserverpb.AuthUserListRequest;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.testing.Certificates;
+import io.grpc.ChannelCredentials;
+import io.grpc.Grpc;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
+import io.netty.pkitesting.X509Bundle;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** The flags for TLS of clients. The client has a certificate with the name root. */
+@Tag("integration")
+class ClientTlsTests {
+
+	private static final String ROOT = "{\"name\":\"root\",\"password\":\"secret\"}";
+
+	private final Certificates certificates = new Certificates();
+
+	private final X509Bundle client = this.certificates.issue("CN=root");
+
+	private final FlagValues flags = new FlagValues();
+
+	@TempDir
+	private Path directory;
+
+	@BeforeEach
+	void setFlags() throws Exception {
+		X509Bundle server = this.certificates.issue("CN=server");
+		this.flags.set(EtcdFlag.DATA_DIR, this.directory.resolve("data").toString());
+		this.flags.set(EtcdFlag.LISTEN_CLIENT_URLS, "https://127.0.0.1:0");
+		this.flags.set(EtcdFlag.LISTEN_PEER_URLS, "http://127.0.0.1:0");
+		this.flags.set(EtcdFlag.CERT_FILE, write("cert.pem", server.getCertificatePEM()));
+		this.flags.set(EtcdFlag.KEY_FILE, write("key.pem", server.getPrivateKeyPEM()));
+		this.flags.set(EtcdFlag.TRUSTED_CA_FILE, write("ca.pem", this.certificates.authority()));
+		this.flags.set(EtcdFlag.BCRYPT_COST, "4");
+		this.flags.set(EtcdFlag.LOG_OUTPUTS, this.directory.resolve("log").toString());
+		LogOutputs.configure(this.flags);
+	}
+
+	private String write(String name, String text) throws Exception {
+		return Files.writeString(this.directory.resolve(name), text).toString();
+	}
+
+	@Test
+	void certificateOnlyAdmitsTheConnectionWithoutClientCertAuth() throws Exception {
+		try (KvServer server = new ServerProcess(this.flags, Map.of()).start()) {
+			enableAuth(server);
+			assertThatExceptionOfType(StatusRuntimeException.class).isThrownBy(() -> countUsers(server))
+				.withMessageContaining("user name is empty");
+			for (HttpClient.Version version : HttpClient.Version.values()) {
+				assertThat(post(server, version, "user/list", "{}")).contains("user name is empty");
+				assertThat(post(server, version, "authenticate", ROOT)).contains("\"token\"");
+			}
+		}
+	}
+
+	@Test
+	void certificateNamesTheUserWithClientCertAuth() throws Exception {
+		this.flags.set(EtcdFlag.CLIENT_CERT_AUTH, "true");
+		try (KvServer server = new ServerProcess(this.flags, Map.of()).start()) {
+			enableAuth(server);
+			assertThat(countUsers(server)).isOne();
+			for (HttpClient.Version version : HttpClient.Version.values()) {
+				assertThat(post(server, version, "authenticate", ROOT)).startsWith("CommonName of client");
+			}
+		}
+	}
+
+	private void enableAuth(KvServer server) throws Exception {
+		HttpClient.Version version = HttpClient.Version.HTTP_1_1;
+		post(server, version, "user/add", ROOT);
+		post(server, version, "role/add", "{\"name\":\"root\"}");
+		post(server, version, "user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+		assertThat(post(server, version, "enable", "{}")).contains("\"header\"");
+	}
+
+	private String post(KvServer server, HttpClient.Version version, String method, String json) throws Exception {
+		SSLContext tls = SSLContext.getInstance("TLS");
+		tls.init(this.client.toKeyManagerFactory().getKeyManagers(), new TrustManager[] { this.certificates.trust() },
+				null);
+		URI uri = URI.create("https://localhost:" + server.port() + "/v3/auth/" + method);
+		HttpRequest request = HttpRequest.newBuilder(uri).POST(BodyPublishers.ofString(json)).build();
+		HttpClient http = HttpClient.newBuilder().version(version).sslContext(tls).build();
+		return http.send(request, BodyHandlers.ofString()).body();
+	}
+
+	private int countUsers(KvServer server) throws Exception {
+		ChannelCredentials tls = TlsChannelCredentials.newBuilder()
+			.keyManager(this.client.toKeyManagerFactory().getKeyManagers())
+			.trustManager(this.certificates.trust())
+			.build();
+		ManagedChannel channel = Grpc.newChannelBuilderForAddress("localhost", server.port(), tls).build();
+		try {
+			return AuthGrpc.newBlockingStub(channel).userList(AuthUserListRequest.getDefaultInstance()).getUsersCount();
+		}
+		finally {
+			channel.shutdownNow();
+		}
+	}
+
+}
