@@ -7,6 +7,7 @@ import java.util.List;
 
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 import dev.kvserver.api.KvOptions;
@@ -15,6 +16,7 @@ import dev.kvserver.api.internal.tls.ServerTrustManager;
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import dev.kvserver.server.internal.support.crypto.CipherSuites;
+import dev.kvserver.server.internal.support.crypto.MemberTrustManager;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -173,7 +175,8 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 		}
 		try {
 			SSLContext context = SSLContext.getInstance("TLS");
-			context.init(keys, ServerTrustManager.of((trust != null) ? trust.getTrustManagers() : null), null);
+			TrustManager[] servers = ServerTrustManager.of((trust != null) ? trust.getTrustManagers() : null);
+			context.init(keys, MemberTrustManager.of(servers), null);
 			return context;
 		}
 		catch (GeneralSecurityException ex) {

@@ -41,9 +41,10 @@ public final class CertifiedNames {
 
 	/** Takes the options of a client port that asks for certificates. */
 	public CertifiedNames(TlsOptions options) {
-		this.trust = Suppliers
-			.memoizeWithExpiration(() -> new CheckingTrustManager(TlsContext.issuers(options.source().load().trust()),
-					new ClientCertificates(options)), KEPT);
+		this.trust = Suppliers.memoizeWithExpiration(() -> {
+			X509TrustManager issuers = TlsContext.issuers(options.source().load().trust());
+			return new CheckingTrustManager(issuers, new ClientCertificates(options, issuers));
+		}, KEPT);
 	}
 
 	/**

@@ -8,11 +8,13 @@ import java.util.List;
 
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import javax.net.ssl.X509TrustManager;
 
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.support.crypto.CertificateNames;
+import dev.kvserver.server.internal.support.crypto.IssuerRestrictions;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsOptions;
 
@@ -30,7 +32,11 @@ public final class ClientCertificates {
 
 	private final @Nullable RevocationList revoked;
 
-	ClientCertificates(TlsOptions options) {
+	/** Has the trusted authorities; {@code null} if the issuers are already checked. */
+	private final @Nullable X509TrustManager trust;
+
+	ClientCertificates(TlsOptions options, @Nullable X509TrustManager trust) {
+		this.trust = trust;
 		this.commonNames = options.allowedCommonNames();
 		this.hostnames = options.allowedHostnames();
 		this.revoked = (options.revocationList() != null) ? RevocationList.open(options.revocationList()) : null;
@@ -47,7 +53,7 @@ public final class ClientCertificates {
 	 */
 	public static void checkMember(TlsOptions options, SSLSession session) throws CertificateException {
 		if (options.clientAuth() != ClientAuthentication.NONE) {
-			new ClientCertificates(options).check(of(session));
+			new ClientCertificates(options, null).check(of(session));
 		}
 	}
 
@@ -59,6 +65,9 @@ public final class ClientCertificates {
 	void check(X509Certificate[] chain) throws CertificateException {
 		X509Certificate own = chain[0];
 		own.checkValidity();
+		if (this.trust != null) {
+			IssuerRestrictions.CLIENT.check(chain, this.trust.getAcceptedIssuers());
+		}
 		if (!this.commonNames.isEmpty() && !this.commonNames.contains(CertificateNames.commonName(own))) {
 			throw new CertificateException("client certificate authentication failed: its common name is not allowed");
 		}

@@ -75,7 +75,7 @@ public final class TlsContext {
 		TlsMaterial material = options.source().load();
 		KeyChecks.requireKey(material.keys().getKeyManagers());
 		ClientCertificates clients = (options.clientAuth() != ClientAuthentication.NONE)
-				? new ClientCertificates(options) : null;
+				? new ClientCertificates(options, issuers(material.trust())) : null;
 		if (clients != null && options.provider() == TlsProvider.OPENSSL) {
 			KeyChecks.requireSigningUsage(material.clientKeys().getKeyManagers());
 		}
