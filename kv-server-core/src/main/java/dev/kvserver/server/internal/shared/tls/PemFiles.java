@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.shared.tls;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -8,11 +9,8 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
-import java.security.spec.AlgorithmParameterSpec;
 import java.util.List;
 
-import javax.crypto.spec.IvParameterSpec;
-import javax.crypto.spec.PBEParameterSpec;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -80,24 +78,22 @@ public record PemFiles(Path certificate, Path key, @Nullable Path authorities) i
 	}
 
 	/**
-	 * The factory requires a key store, which encrypts the key. It is never written to a
-	 * file, so the password is empty, and one iteration is enough. The default number
-	 * would take most of the time of a start with TLS.
+	 * The factory requires a key store. It is never written to a file, so the password is
+	 * empty. As in etcd, the certificates are sent as they are listed: PKCS12 would
+	 * refuse all but a strict chain, and take long to encrypt the key.
 	 */
 	static KeyManagerFactory keys(String alias, PrivateKey key, List<X509Certificate> chain)
 			throws IOException, GeneralSecurityException {
 		char[] password = new char[0];
-		AlgorithmParameterSpec once = new PBEParameterSpec(new byte[16], 1, new IvParameterSpec(new byte[16]));
 		KeyStore store = emptyStore();
-		store.setEntry(alias, new KeyStore.PrivateKeyEntry(key, chain.toArray(new Certificate[0])),
-				new KeyStore.PasswordProtection(password, "PBEWithHmacSHA256AndAES_256", once));
+		store.setKeyEntry(alias, key, password, chain.toArray(new Certificate[0]));
 		KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
 		factory.init(store, password);
 		return factory;
 	}
 
 	private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-		KeyStore store = KeyStore.getInstance("PKCS12");
+		KeyStore store = KeyStore.getInstance("JKS");
 		store.load(null, null);
 		return store;
 	}
@@ -115,7 +111,7 @@ public record PemFiles(Path certificate, Path key, @Nullable Path authorities) i
 
 	/** Reads at least one certificate. */
 	static List<X509Certificate> certificates(Path file) throws IOException, GeneralSecurityException {
-		List<X509Certificate> certificates = PemKeys.certificates(Files.readString(file));
+		List<X509Certificate> certificates = PemKeys.certificates(text(file));
 		if (certificates.isEmpty()) {
 			throw new IllegalArgumentException("There is no certificate in " + file);
 		}
@@ -123,11 +119,16 @@ public record PemFiles(Path certificate, Path key, @Nullable Path authorities) i
 	}
 
 	static PrivateKey key(Path file, X509Certificate owner) throws IOException, GeneralSecurityException {
-		PrivateKey found = PemKeys.privateKey(Files.readString(file), owner.getPublicKey().getAlgorithm());
+		PrivateKey found = PemKeys.privateKey(text(file), owner.getPublicKey().getAlgorithm());
 		if (found == null) {
 			throw new IllegalArgumentException("There is no private key in " + file);
 		}
 		return found;
+	}
+
+	/** The text around the blocks can have any encoding. */
+	private static String text(Path file) throws IOException {
+		return Files.readString(file, StandardCharsets.ISO_8859_1);
 	}
 
 }

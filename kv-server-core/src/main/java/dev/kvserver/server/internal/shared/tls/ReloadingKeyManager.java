@@ -36,8 +36,11 @@ final class ReloadingKeyManager extends X509ExtendedKeyManager {
 	/** For handshakes that began before the last change. */
 	private volatile X509ExtendedKeyManager previous;
 
-	/** The files that were read last; empty if that failed. Guarded by this. */
+	/** The files that were read last; empty if one is missing. Guarded by this. */
 	private List<FileVersion> versions;
+
+	/** Whether those files could not be used. Guarded by this. */
+	private boolean failed;
 
 	/** The number of the last pair. Guarded by this. */
 	private int count = 1;
@@ -57,18 +60,17 @@ final class ReloadingKeyManager extends X509ExtendedKeyManager {
 		List<FileVersion> found = List.of();
 		try {
 			found = versions(this.files);
-			if (!found.equals(this.versions)) {
+			if (this.failed || !found.equals(this.versions)) {
 				X509ExtendedKeyManager keys = this.files.keys("server-" + ++this.count);
 				this.previous = this.current;
 				this.current = keys;
+				this.failed = false;
 				logger.info("Loaded the changed certificate {}", this.files.certificate());
 			}
 		}
 		catch (IOException | GeneralSecurityException | IllegalArgumentException | TlsException ex) {
-			if (ex instanceof IOException) {
-				// The same files may be readable at the next handshake.
-				found = List.of();
-			}
+			// The same files may be readable at the next handshake.
+			this.failed = true;
 			if (!found.equals(this.versions)) {
 				logger.warn("The changed certificate {} and its key {} cannot be used, the previous ones are kept: {}",
 						this.files.certificate(), this.files.key(), ex.toString());

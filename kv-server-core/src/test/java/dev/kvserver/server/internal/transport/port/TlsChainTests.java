@@ -143,6 +143,20 @@ class TlsChainTests {
 		}
 	}
 
+	@ParameterizedTest
+	@EnumSource
+	void fileOfACertificateNeedNotBeAStrictChain(Checked side) throws Exception {
+		X509Bundle root = authority("root").buildSelfSigned();
+		X509Bundle issuer = authority("issuer").buildIssuedBy(root);
+		X509Bundle leaf = leaf().buildIssuedBy(issuer);
+		X509Bundle surplus = forOneDay(authority("surplus"), -3).buildSelfSigned();
+		assertThat(isAccepted(side, List.of(leaf, issuer, root, surplus), root)).isTrue();
+		assertThat(isAccepted(side, List.of(leaf, root, issuer), root)).isTrue();
+		assertThat(isAccepted(side, List.of(leaf, leaf, issuer), root)).isTrue();
+		X509Bundle limited = authority("limited").addExtendedKeyUsage(side.otherUsage).buildIssuedBy(root);
+		assertThat(isAccepted(side, List.of(leaf().buildIssuedBy(limited), issuer, limited), root)).isFalse();
+	}
+
 	private static GeneralSubtree[] hosts(String... names) {
 		return Stream.of(names)
 			.map((name) -> new GeneralSubtree(new GeneralName(GeneralName.dNSName, name)))
@@ -208,8 +222,10 @@ class TlsChainTests {
 		return certificates.stream().map(X509Bundle::getCertificatePEM).collect(Collectors.joining("\n"));
 	}
 
+	/** Adds a comment that is not valid UTF-8. */
 	private Path write(String text) throws IOException {
-		return Files.writeString(Files.createTempFile(this.directory, "", ".pem"), text, StandardCharsets.ISO_8859_1);
+		return Files.writeString(Files.createTempFile(this.directory, "", ".pem"), "# Z\u00fcrich\n" + text,
+				StandardCharsets.ISO_8859_1);
 	}
 
 	/** Whose chain is checked. */
