@@ -167,7 +167,9 @@ public final class SegmentLog implements Log {
 		}
 		RecoveredLog recovered = new LogRecovery(disk, directory).recover();
 		if (recovered == null && !fresh) {
-			throw CorruptionErrors.ofServer("%s is damaged: the log has no segment".formatted(directory));
+			throw CorruptionErrors.ofServer("there is no segment of the log in " + directory
+					+ ". If the log has a directory of its own, set 'kv.server.store.wal-dir' (etcd: --wal-dir) to it, "
+					+ "and check that its volume is mounted. Only if the log is lost, the data is damaged");
 		}
 		if (recovered != null && fresh && recovered.lastIndex() >= FIRST_INDEX) {
 			throw CorruptionErrors

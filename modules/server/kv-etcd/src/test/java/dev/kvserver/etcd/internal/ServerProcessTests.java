@@ -135,6 +135,19 @@ class ServerProcessTests {
 	}
 
 	@Test
+	void startWithoutTheDirectoryOfTheLogNamesItsFlag() throws Exception {
+		FlagValues flags = flags();
+		flags.set(EtcdFlag.WAL_DIR, this.directory.resolve("wal").toString());
+		databaseWithAKey(flags);
+		FlagValues without = flags();
+		assertThatExceptionOfType(FatalException.class).isThrownBy(() -> new ServerProcess(without, Map.of()).start())
+			.satisfies((ex) -> assertThat(ex.value()).containsSubsequence("--wal-dir", "mounted", "damaged"));
+		try (KvServer server = new ServerProcess(flags, Map.of()).start()) {
+			assertThat(post(server, "kv/range", "{\"key\":\"YQ==\"}")).contains("\"value\":\"Yg==\"");
+		}
+	}
+
+	@Test
 	void failedRestoreIsReportedAsARestoreFailure() throws FlagException, IOException {
 		FlagValues flags = flags();
 		Path database = Files.createDirectories(this.directory.resolve("data/member/snap")).resolve("db");
