@@ -71,7 +71,7 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 			if (name.equals(MEMBER) || name.equals(REPLACED)) {
 				initialized |= name.equals(MEMBER) || !isImported();
 			}
-			else {
+			else if (!name.startsWith(REPLACED + ".")) {
 				logger.atWarn()
 					.addKeyValue("filename", name)
 					.addKeyValue(FIELD, this.directory)
@@ -101,6 +101,7 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 				requireStopped();
 				// Remove a stale marker: etcd may have run again since an import.
 				Files.deleteIfExists(member().resolve(IMPORTED));
+				keepEarlierFiles();
 				Files.move(member(), replaced);
 				logger.atInfo()
 					.addKeyValue(FIELD, this.directory)
@@ -127,6 +128,24 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 		catch (IOException ex) {
 			throw new FatalException("failed to keep the files of etcd", "error", ex.toString());
 		}
+	}
+
+	/** Makes room for the files of an etcd: those of an earlier import get a number. */
+	private void keepEarlierFiles() throws IOException, FatalException {
+		if (!Files.exists(replaced())) {
+			return;
+		}
+		if (!isImported()) {
+			// The newer files may be those of an etcd that has started without data.
+			throw new FatalException("the directory has the data of two etcds", "error",
+					"the import of " + replaced() + " was not completed. Move either it or " + member()
+							+ " to another directory; the other one is then imported");
+		}
+		int number = 1;
+		while (Files.exists(this.directory.resolve(REPLACED + "." + number))) {
+			number++;
+		}
+		Files.move(replaced(), this.directory.resolve(REPLACED + "." + number));
 	}
 
 	/**

@@ -250,6 +250,35 @@ class ServerProcessTests {
 	}
 
 	@Test
+	void filesOfEarlierImportsAreKept() throws Exception {
+		FlagValues flags = flags();
+		byte[] database = databaseWithAKey(flags);
+		Path data = this.directory.resolve("data");
+		for (int i = 0; i < 3; i++) {
+			MoreFiles.deleteRecursively(data.resolve("member"), RecursiveDeleteOption.ALLOW_INSECURE);
+			Files.write(Files.createDirectories(data.resolve("member").resolve("snap")).resolve("db"), database);
+			try (KvServer server = new ServerProcess(flags, Map.of()).start()) {
+				assertThat(post(server, "kv/range", "{\"key\":\"YQ==\"}")).contains("\"value\":\"Yg==\"");
+			}
+		}
+		for (String kept : new String[] { "member-of-etcd", "member-of-etcd.1", "member-of-etcd.2" }) {
+			assertThat(data.resolve(kept).resolve("snap").resolve("db")).hasBinaryContent(database);
+		}
+	}
+
+	@Test
+	void interruptedImportIsNotReplacedByOtherData() throws Exception {
+		FlagValues flags = flags();
+		byte[] database = databaseWithAKey(flags);
+		Path other = this.directory.resolve("other");
+		flags.set(EtcdFlag.DATA_DIR, other.toString());
+		Files.write(Files.createDirectories(other.resolve("member-of-etcd").resolve("snap")).resolve("db"), database);
+		Files.write(Files.createDirectories(other.resolve("member").resolve("snap")).resolve("db"), database);
+		assertThatExceptionOfType(FatalException.class).isThrownBy(() -> new ServerProcess(flags, Map.of()).start())
+			.satisfies((ex) -> assertThat(ex.value()).contains("Move either it or"));
+	}
+
+	@Test
 	void failedImportLeavesTheDataToEtcd() throws FlagException, FatalException, IOException, InterruptedException {
 		FlagValues flags = flags();
 		byte[] database = databaseWithAKey(flags);
