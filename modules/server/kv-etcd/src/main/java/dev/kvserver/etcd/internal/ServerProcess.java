@@ -223,6 +223,10 @@ final class ServerProcess {
 		}
 		boolean invalidTokenOption = reason instanceof InvalidOptionException invalid
 				&& Set.of("auth.token", "auth.tokenTimeToLive").contains(invalid.option());
+		if (invalidTokenOption) {
+			// As in etcd, the reason comes before the last line.
+			logger.atWarn().addKeyValue("error", reason.getMessage()).log("problem loading the options for tokens");
+		}
 		return new FatalException(otherwise, "error",
 				invalidTokenOption ? "auth: invalid auth options" : String.valueOf(reason.getMessage()));
 	}

@@ -30,6 +30,12 @@ final class TlsFlags {
 
 	private static final Logger logger = LoggerFactory.getLogger(TlsFlags.class);
 
+	/** The cipher suites that etcd accepts, and that some or all JDKs disable. */
+	private static final Set<String> WEAK_CIPHERS = Set.of("TLS_RSA_WITH_RC4_128_SHA", "TLS_RSA_WITH_3DES_EDE_CBC_SHA",
+			"TLS_RSA_WITH_AES_128_CBC_SHA", "TLS_RSA_WITH_AES_256_CBC_SHA", "TLS_RSA_WITH_AES_128_CBC_SHA256",
+			"TLS_RSA_WITH_AES_128_GCM_SHA256", "TLS_RSA_WITH_AES_256_GCM_SHA384", "TLS_ECDHE_ECDSA_WITH_RC4_128_SHA",
+			"TLS_ECDHE_RSA_WITH_RC4_128_SHA", "TLS_ECDHE_RSA_WITH_3DES_EDE_CBC_SHA");
+
 	/** The flags, checked. */
 	private final FlagValues values;
 
@@ -54,19 +60,34 @@ final class TlsFlags {
 
 	private static TlsFlags of(FlagValues values, Side side, @Nullable Path directory) throws FlagException {
 		List<String> ciphers = values.isSet(EtcdFlag.CIPHER_SUITES) ? values.texts(EtcdFlag.CIPHER_SUITES) : List.of();
-		for (String cipher : ciphers) {
-			requireCipher(cipher);
-		}
-		return new TlsFlags(values, side, directory, ciphers);
+		return new TlsFlags(values, side, directory, supported(ciphers));
 	}
 
-	/** As in etcd, unknown cipher suites are rejected even if TLS is not used. */
-	private static void requireCipher(String name) throws FlagException {
+	/**
+	 * Leaves out weak cipher suites that Java has disabled, unless none would remain. As
+	 * in etcd, unknown ones are rejected even if TLS is not used.
+	 */
+	private static List<String> supported(List<String> ciphers) throws FlagException {
+		List<String> supported = ciphers.stream().filter(TlsFlags::isSupported).toList();
+		for (String name : ciphers) {
+			if (supported.contains(name)) {
+				continue;
+			}
+			if (supported.isEmpty() || !WEAK_CIPHERS.contains(name)) {
+				throw new FlagException("unexpected TLS cipher suite " + GoText.quote(name));
+			}
+			logger.atWarn().addKeyValue("cipher-suite", name).log("ignoring a cipher suite that Java has disabled");
+		}
+		return supported;
+	}
+
+	private static boolean isSupported(String name) {
 		try {
 			TlsOptions.builder(new SelfSigned(null, Set.of())).ciphers(List.of(name)).build();
+			return true;
 		}
 		catch (IllegalArgumentException ex) {
-			throw new FlagException("unexpected TLS cipher suite " + GoText.quote(name));
+			return false;
 		}
 	}
 
@@ -190,7 +211,8 @@ final class TlsFlags {
 	 * but then they do not name a user.
 	 */
 	private TlsOptions options(TlsSource source, boolean authorities) throws FlagException {
-		boolean required = authorities || this.values.bool(this.side.clientAuth);
+		boolean demanded = this.values.bool(this.side.clientAuth);
+		boolean required = authorities || demanded;
 		String max = this.values.text(EtcdFlag.TLS_MAX_VERSION);
 		String revoked = this.values.text(this.side.revoked);
 		List<String> names = this.values.texts(this.side.names);
@@ -201,7 +223,7 @@ final class TlsFlags {
 		}
 		TlsOptions.Builder tls = TlsOptions.builder(source)
 			.clientAuth(required ? ClientAuthentication.REQUIRE : ClientAuthentication.NONE)
-			.commonNameAsUser(this.values.bool(this.side.clientAuth))
+			.commonNameAsUser(demanded)
 			.minVersion(version(this.values.text(EtcdFlag.TLS_MIN_VERSION)))
 			.maxVersion(max.isEmpty() ? null : version(max))
 			.ciphers(this.ciphers);

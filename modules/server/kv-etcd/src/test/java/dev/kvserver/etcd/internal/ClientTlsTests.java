@@ -91,6 +91,18 @@ class ClientTlsTests {
 		}
 	}
 
+	@Test
+	void disabledCipherSuitesAreLeftOutUnlessNoneRemains() throws Exception {
+		this.flags.set(EtcdFlag.TLS_MAX_VERSION, "TLS1.2");
+		this.flags.set(EtcdFlag.CIPHER_SUITES, "TLS_RSA_WITH_3DES_EDE_CBC_SHA");
+		assertThatExceptionOfType(FatalException.class)
+			.isThrownBy(() -> new ServerProcess(this.flags, Map.of()).start());
+		this.flags.set(EtcdFlag.CIPHER_SUITES, "TLS_RSA_WITH_3DES_EDE_CBC_SHA,TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256");
+		try (KvServer server = new ServerProcess(this.flags, Map.of()).start()) {
+			assertThat(countUsers(server)).isZero();
+		}
+	}
+
 	private void enableAuth(KvServer server) throws Exception {
 		HttpClient.Version version = HttpClient.Version.HTTP_1_1;
 		post(server, version, "user/add", ROOT);

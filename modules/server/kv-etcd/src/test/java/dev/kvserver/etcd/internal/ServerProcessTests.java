@@ -211,6 +211,23 @@ class ServerProcessTests {
 	}
 
 	@Test
+	void autoTlsDoesNotIgnoreClientCertAuth() throws Exception {
+		FlagValues flags = flags();
+		flags.set(EtcdFlag.LISTEN_PEER_URLS, "https://127.0.0.1:0");
+		flags.set(EtcdFlag.PEER_AUTO_TLS, "true");
+		flags.set(EtcdFlag.PEER_CLIENT_CERT_AUTH, "true");
+		assertThatExceptionOfType(FatalException.class).isThrownBy(() -> new ServerProcess(flags, Map.of()).start());
+	}
+
+	@Test
+	void reasonForInvalidTokenOptionsIsLogged() throws Exception {
+		FlagValues flags = flags();
+		flags.set(EtcdFlag.AUTH_TOKEN, "jwt,sign-method=ES256");
+		assertThatExceptionOfType(FatalException.class).isThrownBy(() -> new ServerProcess(flags, Map.of()).start());
+		assertThat(this.directory.resolve("log")).content().contains("auth.token pub-key");
+	}
+
+	@Test
 	void dataOfEtcdIsImported() throws FlagException, FatalException, IOException, InterruptedException {
 		FlagValues flags = flags();
 		byte[] database = databaseWithAKey(flags);
