@@ -1,15 +1,17 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
+import dev.kvserver.server.extension.KvAuthenticator;
+import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import io.grpc.ServerInterceptor;
 
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
-import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.ApplicationContext;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.grpc.server.exception.GrpcExceptionHandlerInterceptor;
@@ -17,7 +19,10 @@ import org.springframework.util.ClassUtils;
 
 import static java.util.Objects.requireNonNull;
 
-/** Finds the application's interceptors, also in parent contexts. */
+/**
+ * Finds the application's interceptors, also in parent contexts, without creating those
+ * that are not used before the client port is open.
+ */
 final class InterceptorBeans {
 
 	private static final String SPRINGS_OBSERVATION = "io.micrometer.core.instrument.binder.grpc."
@@ -27,10 +32,16 @@ final class InterceptorBeans {
 
 	private final List<String> all;
 
+	/** The guards and authenticators that Spring knew as such at the beginning. */
+	private final List<String> protections;
+
 	InterceptorBeans(ApplicationContext context) {
 		this.context = context;
 		this.all = Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(context, ServerInterceptor.class))
 			.filter((name) -> !ScopedProxyUtils.isScopedTarget(name))
+			.toList();
+		this.protections = Stream.of(KvGuard.class, KvAuthenticator.class)
+			.flatMap((type) -> Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(context, type)))
 			.toList();
 	}
 
@@ -71,29 +82,46 @@ final class InterceptorBeans {
 		return owner(name).containsLocalBean(target) ? target : name;
 	}
 
-	/**
-	 * Whether a bean is part of the chain without being named. Until a bean exists,
-	 * Spring only knows its declared type, so this may have to create it.
-	 */
+	/** Whether a bean is part of the chain without being named. */
 	boolean isIncluded(String name) {
-		if (mayHaveAnotherClass(name)) {
-			this.context.getBean(name);
-		}
 		return isAnnotated(name) || this.context.isTypeMatch(name, KvServerInterceptor.class)
 				|| name.equals(InterceptorChain.JWT_BEAN) || name.equals(InterceptorChain.OPAQUE_TOKEN_BEAN);
 	}
 
-	/** A constructor tells the class of a bean, but a method can return any subtype. */
-	private boolean mayHaveAnotherClass(String name) {
-		DefaultListableBeanFactory beans = factory(name);
-		return beans.containsBeanDefinition(name)
-				&& beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
-				&& definition.isSingleton() && (definition.getFactoryMethodName() != null
-						|| definition.getInstanceSupplier() != null || beans.isFactoryBean(name));
+	/**
+	 * Fails if a bean should protect the server, but its declaration has hidden that.
+	 * Until a bean exists, Spring only knows its declared type. Creating all candidates
+	 * before the chain would fail for those that need the client port.
+	 * @param handled the names of the interceptors that are in the chain or excluded
+	 */
+	void requireNoneHidden(Collection<String> handled) {
+		for (String name : names()) {
+			if (!handled.contains(name) && this.context.isSingleton(name)) {
+				// A lazy bean would keep hiding its class.
+				this.context.getBean(name);
+				if (isIncluded(name)) {
+					throw hidden(name);
+				}
+			}
+		}
+		for (Class<?> type : List.of(KvServerInterceptor.class, KvGuard.class, KvAuthenticator.class)) {
+			// Without eager initialization, Spring does not answer from its cache.
+			for (String name : this.context.getBeanNamesForType(type, false, false)) {
+				if (!this.all.contains(name) && !this.protections.contains(name)
+						&& !ScopedProxyUtils.isScopedTarget(name)) {
+					throw hidden(name);
+				}
+			}
+		}
 	}
 
-	private DefaultListableBeanFactory factory(String name) {
-		return (DefaultListableBeanFactory) owner(name).getAutowireCapableBeanFactory();
+	private IllegalStateException hidden(String name) {
+		String type = this.context.getBean(name).getClass().getName();
+		String exclusion = names().contains(name)
+				? ". If it is not meant for the server, add it to 'kv.server.interceptors.exclude'" : "";
+		return new IllegalStateException("The bean '" + name + "' would not protect the KV server, since its "
+				+ "declared type hides what it is. Declare its class, " + type
+				+ ", or its interface of KV Server as the return type of its bean method" + exclusion);
 	}
 
 	/** Whether Spring gRPC observes the calls of the services that it configures. */
@@ -113,7 +141,8 @@ final class InterceptorBeans {
 
 	/** Creates a bean, and returns its {@code @Order}. */
 	int order(String name) {
-		return factory(name).getOrder(definition(name), get(name));
+		return ((DefaultListableBeanFactory) owner(name).getAutowireCapableBeanFactory()).getOrder(definition(name),
+				get(name));
 	}
 
 }

@@ -18,6 +18,7 @@ import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import dev.kvserver.spring.boot.server.properties.PrincipalMapping;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.ApplicationContext;
 import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
@@ -28,7 +29,7 @@ import org.springframework.util.function.SingletonSupplier;
  * application's {@code @GlobalServerInterceptor} and {@link KvServerInterceptor} beans,
  * and further beans that {@code kv.server.interceptors.order} names. Immutable.
  */
-public final class InterceptorChain {
+public final class InterceptorChain implements SmartInitializingSingleton {
 
 	/** The name of the bean that is the built-in interceptor {@code observation}. */
 	public static final String OBSERVATION_BEAN = "kvObservationInterceptor";
@@ -44,6 +45,8 @@ public final class InterceptorChain {
 		.toList();
 
 	private final List<Link> links;
+
+	private final Runnable declarationCheck;
 
 	/** Apply Spring Security's rules for the KV service to other APIs for keys. */
 	private final List<ServerInterceptor> methodRules;
@@ -69,14 +72,16 @@ public final class InterceptorChain {
 		List<Link> all = new ArrayList<>(builtIn(BuiltInInterceptors.FIRST, properties, context));
 		beans.names()
 			.stream()
-			.filter((name) -> !properties.getExclude().contains(name))
 			.filter((name) -> beans.isIncluded(name) || properties.getOrder().contains(name))
+			.filter((name) -> !properties.getExclude().contains(name))
 			.sorted(Comparator.comparingInt(beans::order))
 			.forEach(
 					(name) -> all.add(new Link(name, beans.get(name), beans.isGlobal(name) ? Kind.GLOBAL : Kind.BEAN)));
 		all.addAll(builtIn(BuiltInInterceptors.LAST, properties, context));
 		all.sort(Comparator.comparingInt((link) -> position(link, properties.getOrder())));
 		this.links = List.copyOf(all);
+		List<String> handled = Stream.concat(all.stream().map(Link::name), properties.getExclude().stream()).toList();
+		this.declarationCheck = () -> beans.requireNoneHidden(handled);
 		this.methodRules = methodRules(all.stream().map(Link::interceptor), context);
 		// The application's server also applies the global ones that are excluded here.
 		this.excludedRules = SingletonSupplier.of(() -> methodRules(beans.names()
@@ -109,6 +114,12 @@ public final class InterceptorChain {
 				properties.getAuth().getPrincipals(), context);
 		chain.restrictions().forEach((restriction) -> PeerSecurity.requireProtection(options, restriction));
 		return chain;
+	}
+
+	/** Fails the start if a bean has turned out to be missing in the chain. */
+	@Override
+	public void afterSingletonsInstantiated() {
+		this.declarationCheck.run();
 	}
 
 	private static List<ServerInterceptor> methodRules(Stream<ServerInterceptor> interceptors,

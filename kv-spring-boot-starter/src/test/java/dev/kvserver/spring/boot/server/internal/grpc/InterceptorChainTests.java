@@ -5,6 +5,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvAuthenticator;
+import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
 import dev.kvserver.spring.boot.server.autoconfigure.KvApplicationGrpcServerAutoConfiguration;
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.beans.factory.config.BeanDefinitionCustomizer;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerObservationAutoConfiguration;
 import org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration;
@@ -32,7 +35,6 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.core.annotation.Order;
@@ -47,6 +49,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 class InterceptorChainTests {
 
 	private static final String PREFIX = "kv.server.interceptors.";
+
+	/** In an application, the chain exists before the beans that it does not use. */
+	private static final BeanDefinitionCustomizer AFTER_THE_CHAIN = (bean) -> bean.setDependsOn("kvInterceptorChain");
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientPortAutoConfiguration.class,
@@ -99,20 +104,35 @@ class InterceptorChainTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void classOfABeanCountsWhateverTypeIsDeclared(boolean lazy) {
-		this.contextRunner.withUserConfiguration(DeclaredAsInterfaces.class)
-			.withBean("supplied", ServerInterceptor.class, Failing::new, (definition) -> definition.setLazyInit(lazy))
-			.run((context) -> {
-				assertThat(context.getBean(InterceptorChain.class).names()).containsExactlyInAnyOrder("own", "global",
-						"supplied");
-				assertPutFails(context.getBean(KvServer.class), "UNKNOWN: unexpected error, see the log of the server");
-			});
+	void interceptorWhoseDeclarationHidesItFailsTheStart(boolean lazy) {
+		for (ServerInterceptor bean : List.of(new Failing(), new Global())) {
+			ApplicationContextRunner hiding = this.contextRunner.withBean("check", ServerInterceptor.class, () -> bean,
+					(definition) -> definition.setLazyInit(lazy), AFTER_THE_CHAIN);
+			hiding.run((context) -> assertThat(context).getFailure()
+				.hasMessageContainingAll("'check' would not protect", bean.getClass().getName(), PREFIX + "exclude"));
+			hiding.withPropertyValues(PREFIX + "exclude=check").run((context) -> assertThat(context).hasNotFailed());
+		}
 	}
 
 	@Test
-	void otherBeansMayDependOnTheChainIfTheyAreComponentsOrExcluded() {
-		this.contextRunner.withUserConfiguration(DependsOnTheChain.class)
-			.withPropertyValues(PREFIX + "exclude=excluded")
+	void globalInterceptorIsIncludedIfItsClassIsDeclared() {
+		this.contextRunner.withBean("check", Global.class, Global::new)
+			.run((context) -> assertThat(context.getBean(InterceptorChain.class).names()).containsExactly("check"));
+	}
+
+	@Test
+	void protectionThatIsDeclaredAsAnUnrelatedTypeFailsTheStart() {
+		KvGuard guard = (effect) -> false;
+		KvAuthenticator authenticator = (call, headers) -> null;
+		for (Object bean : List.of(guard, authenticator, new Failing())) {
+			this.contextRunner.withBean("policy", Object.class, () -> bean, AFTER_THE_CHAIN)
+				.run((context) -> assertThat(context).getFailure().hasMessageContaining("'policy' would not protect"));
+		}
+	}
+
+	@Test
+	void otherInterceptorMayNeedTheClientPort() {
+		this.contextRunner.withBean("other", ServerInterceptor.class, Passing::new, AFTER_THE_CHAIN)
 			.run((context) -> assertThat(context.getBean(InterceptorChain.class).names()).isEmpty());
 	}
 
@@ -231,26 +251,6 @@ class InterceptorChainTests {
 
 	}
 
-	@Configuration(proxyBeanMethods = false)
-	static class DeclaredAsInterfaces {
-
-		@Bean
-		ServerInterceptor own() {
-			return new Named("own", new CopyOnWriteArrayList<>());
-		}
-
-		@Bean
-		Passing global() {
-			return new Global();
-		}
-
-		@Bean
-		ServerInterceptor plain() {
-			return new Passing();
-		}
-
-	}
-
 	static class Passing implements ServerInterceptor {
 
 		@Override
@@ -263,18 +263,6 @@ class InterceptorChainTests {
 
 	@GlobalServerInterceptor
 	static class Global extends Passing {
-
-	}
-
-	/** Stands for interceptors that use the jetcd bean. */
-	@Configuration(proxyBeanMethods = false)
-	@DependsOn("kvInterceptorChain")
-	static class DependsOnTheChain extends Passing {
-
-		@Bean
-		ServerInterceptor excluded() {
-			return new Passing();
-		}
 
 	}
 
