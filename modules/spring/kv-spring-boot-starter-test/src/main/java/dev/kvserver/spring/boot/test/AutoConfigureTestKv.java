@@ -42,8 +42,8 @@ public @interface AutoConfigureTestKv {
 
 	/**
 	 * When the server is reset. A store that the application keeps in a directory, a
-	 * database or a cluster is never erased automatically: such a test fails, unless this
-	 * is {@link Reset#NEVER NEVER}.
+	 * database, a cluster or backups is never erased automatically: such a test fails,
+	 * unless this is {@link Reset#NEVER NEVER}.
 	 * @return the time of the reset
 	 */
 	Reset reset() default Reset.BEFORE_EACH;

@@ -31,8 +31,8 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.access.ServerInternals;
-import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.internal.access.StoreReset;
+import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
 import io.grpc.Status;
 import org.assertj.core.api.AssertProvider;
@@ -145,12 +145,12 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	/** Keeps the automatic reset from erasing data that outlasts the test. */
 	void requireStoreInMemory() {
 		StoreOptions store = this.server.options().store();
-		if (store.dataDirectory() != null || store.database() != null
+		if (store.dataDirectory() != null || store.database() != null || store.backup() != null
 				|| this.server.options().cluster().peers() != null) {
 			throw new IllegalStateException("@AutoConfigureTestKv does not erase this store, since the application "
-					+ "keeps it in a directory, a database or a cluster. Either leave out 'replace = NONE' and the "
-					+ "beans that locate the store, or set 'reset = NEVER'. A test can then erase the store with "
-					+ "TestKv.reset()");
+					+ "keeps it in a directory, a database, a cluster or backups. Either leave out 'replace = NONE' "
+					+ "and the beans that locate the store, or set 'reset = NEVER'. A test can then erase the store "
+					+ "with TestKv.reset()");
 		}
 	}
 

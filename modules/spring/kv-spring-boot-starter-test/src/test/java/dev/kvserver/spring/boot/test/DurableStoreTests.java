@@ -24,13 +24,16 @@ import org.springframework.test.context.TestContextManager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** Tests of an application that keeps its store in a directory. */
+/** Tests of an application whose data outlasts it. */
 class DurableStoreTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
 	@TempDir
 	static Path directory;
+
+	@TempDir
+	static Path backups;
 
 	@BeforeEach
 	void writeAnOrder() {
@@ -44,6 +47,12 @@ class DurableStoreTests {
 	void automaticResetIsRefused(Class<?> test) {
 		assertThatIllegalStateException().isThrownBy(() -> run(test)).withMessageContaining("'reset = NEVER'");
 		assertThat(hasTheOrder()).isTrue();
+	}
+
+	@Test
+	void storeInMemoryIsNotErasedIfItHasBackups() {
+		assertThatIllegalStateException().isThrownBy(() -> run(WithBackups.class))
+			.withMessageContaining("'reset = NEVER'");
 	}
 
 	@Test
@@ -106,6 +115,17 @@ class DurableStoreTests {
 
 	@AutoConfigureTestKv(replace = Replace.NONE, namespace = Namespace.PER_TEST)
 	static class WithNamespaces extends NotReplaced {
+
+	}
+
+	@SpringBootTest(classes = IsolationDefaultsTests.Application.class, properties = "kv.server.listen.enabled=false")
+	@AutoConfigureTestKv(replace = Replace.NONE)
+	static class WithBackups {
+
+		@DynamicPropertySource
+		static void store(DynamicPropertyRegistry properties) {
+			properties.add("kv.backup.location", () -> backups.toUri().toString());
+		}
 
 	}
 
