@@ -53,6 +53,10 @@ final class LeaderPublisher implements Publisher<Object> {
 		Publisher<Object> publisher;
 		try {
 			publisher = this.adapter.toPublisher(this.source.get());
+			// The leadership may have ended while the method ran.
+			if (guard.revoked) {
+				throw guard.revocation();
+			}
 		}
 		catch (Throwable ex) {
 			subscriber.onSubscribe(guard);
@@ -97,8 +101,12 @@ final class LeaderPublisher implements Publisher<Object> {
 			this.revoked = true;
 			if (this.upstream != null) {
 				cancel();
-				onError(new CancellationException("The leadership of '" + this.role.name() + "' has ended"));
+				onError(revocation());
 			}
+		}
+
+		CancellationException revocation() {
+			return new CancellationException("The leadership of '" + this.role.name() + "' has ended");
 		}
 
 		@Override

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -49,6 +50,7 @@ import reactor.core.publisher.Mono;
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
  * Several instances of an application with the same server.
@@ -118,14 +120,30 @@ class KvLeaderOnlyTests {
 		instance("blue").run((blue) -> {
 			Jobs leader = leading(blue);
 			AtomicInteger calls = new AtomicInteger();
-			instance("green").run((green) -> green.getBean(Jobs.class).eager(calls::incrementAndGet).block());
+			Supplier<Mono<Integer>> counted = () -> Mono.just(calls.incrementAndGet());
+			instance("green").run((green) -> green.getBean(Jobs.class).eager(counted).block());
 			assertThat(calls).hasValue(0);
-			Mono<Integer> work = leader.eager(calls::incrementAndGet);
+			Mono<Integer> work = leader.eager(counted);
 			assertThat(work.repeat(1).collectList().block()).containsExactly(1, 2);
-			Mono<Integer> failing = leader.eager(() -> Integer.valueOf("none"));
+			Mono<Integer> failing = leader.eager(() -> Mono.just(Integer.valueOf("none")));
 			assertThat(failing.toFuture()).failsWithin(Duration.ofSeconds(30))
 				.withThrowableThat()
 				.withCauseInstanceOf(NumberFormatException.class);
+		});
+	}
+
+	@Test
+	void publisherIsNotSubscribedIfTheLeadershipHasEndedDuringItsMethod() {
+		instance("blue").withPropertyValues("kv.leader.hand-over-timeout=1ms").run((blue) -> {
+			AtomicInteger subscriptions = new AtomicInteger();
+			Jobs leader = leading(blue);
+			Mono<Integer> work = leader.eager(() -> {
+				blue.getBean(KvLeadership.class).stepDown("shop").join();
+				await("the end of the leadership").until(() -> !leader.events().revoked().isEmpty());
+				return Mono.defer(() -> Mono.just(subscriptions.incrementAndGet()));
+			});
+			assertThatExceptionOfType(CancellationException.class).isThrownBy(work::block);
+			assertThat(subscriptions).hasValue(0);
 		});
 	}
 
@@ -367,8 +385,8 @@ class KvLeaderOnlyTests {
 		}
 
 		@KvLeaderOnly
-		Mono<Integer> eager(Supplier<Integer> work) {
-			return Mono.just(work.get());
+		Mono<Integer> eager(Supplier<Mono<Integer>> work) {
+			return work.get();
 		}
 
 		@KvLeaderOnly
