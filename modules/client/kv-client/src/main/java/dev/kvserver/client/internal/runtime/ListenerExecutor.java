@@ -3,6 +3,7 @@ package dev.kvserver.client.internal.runtime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -51,6 +52,19 @@ public final class ListenerExecutor implements Executor, AutoCloseable {
 	public void execute(Runnable task) {
 		if (!submit(task)) {
 			submitLater(task, new Backoff(this.initialBackoff, this.maxBackoff, this.timer.nanoTime()));
+		}
+	}
+
+	/**
+	 * Runs a task on the calling thread if the executor rejects it. That suits a caller
+	 * that waits for the task at a shutdown, when the executor may have ended for good.
+	 */
+	public void executeOrRun(Runnable task) {
+		try {
+			this.executor.execute(task);
+		}
+		catch (RejectedExecutionException ex) {
+			task.run();
 		}
 	}
 

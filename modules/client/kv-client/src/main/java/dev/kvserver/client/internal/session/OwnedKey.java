@@ -156,7 +156,7 @@ public final class OwnedKey implements KvOwnership {
 
 	/** Takes the ownership away. Completes when the actions of the holder have run. */
 	public CompletableFuture<?> revoke() {
-		return CompletableFuture.runAsync(this::lose, this.scheduler.listeners());
+		return CompletableFuture.runAsync(this::lose, this.scheduler.listeners()::executeOrRun);
 	}
 
 	/** Called when the lease or the key is lost, or the ownership is revoked. */

@@ -21,6 +21,7 @@ import dev.kvserver.client.queue.KvClaim;
 import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.spring.boot.connection.KvClientCustomizer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;
@@ -95,6 +96,17 @@ class ShutdownTests {
 				.withCauseInstanceOf(CancellationException.class));
 		});
 		assertThat(taken.isHeld()).isTrue();
+	}
+
+	@Test
+	void holderIsNotifiedAlthoughTheExecutorOfTheClientHasEnded() {
+		ExecutorService pool = Executors.newCachedThreadPool();
+		AtomicBoolean notified = new AtomicBoolean();
+		this.runner.withBean("pool", ExecutorService.class, () -> pool, (bean) -> bean.setDestroyMethodName("shutdown"))
+			.withBean(KvClientCustomizer.class, () -> (client) -> client.executor(pool))
+			.run((context) -> context.getBean(KvLocks.class).acquire("import").onLost(() -> notified.set(true)));
+		assertThat(notified).isTrue();
+		assertThat(this.other.getAll("locks/")).isEmpty();
 	}
 
 	/** Waits for its jobs when it is destroyed, as with {@code await-termination}. */
