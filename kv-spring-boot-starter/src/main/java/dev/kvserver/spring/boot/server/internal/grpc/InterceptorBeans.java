@@ -1,7 +1,9 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
+import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 import dev.kvserver.server.extension.KvAuthenticator;
@@ -32,17 +34,17 @@ final class InterceptorBeans {
 
 	private final List<String> all;
 
-	/** The guards and authenticators that Spring knew as such at the beginning. */
-	private final List<String> protections;
+	/** By each type that protects the server, the beans that could be found as such. */
+	private final Map<Class<?>, List<String>> declared;
 
 	InterceptorBeans(ApplicationContext context) {
 		this.context = context;
 		this.all = Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(context, ServerInterceptor.class))
 			.filter((name) -> !ScopedProxyUtils.isScopedTarget(name))
 			.toList();
-		this.protections = Stream.of(KvGuard.class, KvAuthenticator.class)
-			.flatMap((type) -> Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(context, type)))
-			.toList();
+		this.declared = Map.of(KvServerInterceptor.class, this.all, KvGuard.class,
+				List.of(context.getBeanNamesForType(KvGuard.class)), KvAuthenticator.class,
+				List.of(context.getBeanNamesForType(KvAuthenticator.class)));
 	}
 
 	/** The names of the beans that can be part of the chain. */
@@ -97,22 +99,24 @@ final class InterceptorBeans {
 	void requireNoneHidden(Collection<String> handled) {
 		for (String name : names()) {
 			if (!handled.contains(name) && this.context.isSingleton(name)) {
-				// A lazy bean would keep hiding its class.
-				this.context.getBean(name);
+				Class<?> type = this.context.getType(name);
+				if (type != null && Modifier.isAbstract(type.getModifiers())) {
+					// A lazy bean would keep hiding its class.
+					this.context.getBean(name);
+				}
 				if (isIncluded(name)) {
 					throw hidden(name);
 				}
 			}
 		}
-		for (Class<?> type : List.of(KvServerInterceptor.class, KvGuard.class, KvAuthenticator.class)) {
+		this.declared.forEach((type, known) -> {
 			// Without eager initialization, Spring does not answer from its cache.
 			for (String name : this.context.getBeanNamesForType(type, false, false)) {
-				if (!this.all.contains(name) && !this.protections.contains(name)
-						&& !ScopedProxyUtils.isScopedTarget(name)) {
+				if (!known.contains(name) && !ScopedProxyUtils.isScopedTarget(name)) {
 					throw hidden(name);
 				}
 			}
-		}
+		});
 	}
 
 	private IllegalStateException hidden(String name) {

@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvAuthenticator;
+import dev.kvserver.server.extension.KvEffect;
 import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
@@ -18,6 +19,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -52,6 +54,8 @@ class InterceptorChainTests {
 
 	/** In an application, the chain exists before the beans that it does not use. */
 	private static final BeanDefinitionCustomizer AFTER_THE_CHAIN = (bean) -> bean.setDependsOn("kvInterceptorChain");
+
+	private static final BeanDefinitionCustomizer LAZY = (bean) -> bean.setLazyInit(true);
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientPortAutoConfiguration.class,
@@ -128,6 +132,26 @@ class InterceptorChainTests {
 			this.contextRunner.withBean("policy", Object.class, () -> bean, AFTER_THE_CHAIN)
 				.run((context) -> assertThat(context).getFailure().hasMessageContaining("'policy' would not protect"));
 		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { KvAuthenticator.class, ServerInterceptor.class })
+	<T> void guardThatIsOnlyDeclaredInItsOtherRoleFailsTheStart(Class<T> role) {
+		this.contextRunner.withBean("policy", role, () -> role.cast(new ThreeRoles()), LAZY)
+			.run((context) -> assertThat(context).getFailure().hasMessageContaining("'policy' would not protect"));
+	}
+
+	@Test
+	void beanHasAllItsRolesIfItsClassIsDeclared() {
+		this.contextRunner.withBean("policy", ThreeRoles.class, ThreeRoles::new)
+			.run((context) -> assertPutFails(context.getBean(KvServer.class),
+					"PERMISSION_DENIED: etcdserver: permission denied"));
+	}
+
+	@Test
+	void lazyInterceptorWithAConcreteTypeIsNotCreated() {
+		this.contextRunner.withBean("other", Passing.class, Passing::new, LAZY)
+			.run((context) -> assertThat(context.getBeanFactory().containsSingleton("other")).isFalse());
 	}
 
 	@Test
@@ -257,6 +281,20 @@ class InterceptorChainTests {
 		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 				ServerCallHandler<Q, A> next) {
 			return next.startCall(call, headers);
+		}
+
+	}
+
+	static class ThreeRoles extends Passing implements KvAuthenticator, KvGuard {
+
+		@Override
+		public @Nullable String user(ServerCall<?, ?> call, Metadata headers) {
+			return null;
+		}
+
+		@Override
+		public boolean allows(KvEffect effect) {
+			return false;
 		}
 
 	}
