@@ -1,6 +1,5 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
-import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +12,7 @@ import io.grpc.ServerInterceptor;
 
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.grpc.server.GlobalServerInterceptor;
@@ -23,7 +23,7 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * Finds the application's interceptors, also in parent contexts, without creating those
- * that are not used before the client port is open.
+ * that are not used.
  */
 final class InterceptorBeans {
 
@@ -34,7 +34,7 @@ final class InterceptorBeans {
 
 	private final List<String> all;
 
-	/** By each type that protects the server, the beans that could be found as such. */
+	/** The guards and the authenticators that could be found as such, by that type. */
 	private final Map<Class<?>, List<String>> declared;
 
 	InterceptorBeans(ApplicationContext context) {
@@ -42,18 +42,18 @@ final class InterceptorBeans {
 		this.all = Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(context, ServerInterceptor.class))
 			.filter((name) -> !ScopedProxyUtils.isScopedTarget(name))
 			.toList();
-		this.declared = Map.of(KvServerInterceptor.class, this.all, KvGuard.class,
-				List.of(context.getBeanNamesForType(KvGuard.class)), KvAuthenticator.class,
-				List.of(context.getBeanNamesForType(KvAuthenticator.class)));
+		this.declared = Map.of(KvGuard.class, List.of(context.getBeanNamesForType(KvGuard.class)),
+				KvAuthenticator.class, List.of(context.getBeanNamesForType(KvAuthenticator.class)));
 	}
 
 	/** The names of the beans that can be part of the chain. */
 	List<String> names() {
-		return this.all.stream()
-			.filter((name) -> !BuiltInInterceptors.BEANS.containsValue(name) && !isSpringsObservation(name)
-					&& !this.context.isTypeMatch(name, GlobalInterceptorsMarker.class)
-					&& !isSpringsExceptionHandling(name))
-			.toList();
+		return this.all.stream().filter(this::canBeInChain).toList();
+	}
+
+	private boolean canBeInChain(String name) {
+		return !BuiltInInterceptors.BEANS.containsValue(name) && !isSpringsObservation(name)
+				&& !this.context.isTypeMatch(name, GlobalInterceptorsMarker.class) && !isSpringsExceptionHandling(name);
 	}
 
 	private boolean isSpringsExceptionHandling(String name) {
@@ -91,41 +91,47 @@ final class InterceptorBeans {
 	}
 
 	/**
-	 * Fails if a bean should protect the server, but its declaration has hidden that.
-	 * Until a bean exists, Spring only knows its declared type. Creating all candidates
-	 * before the chain would fail for those that need the client port.
+	 * Fails if a singleton should protect the server, but its declaration has hidden
+	 * that. Until a bean exists, Spring only knows its declared type. Creating the
+	 * candidates to learn more would fail for those that need a port.
 	 * @param handled the names of the interceptors that are in the chain or excluded
 	 */
 	void requireNoneHidden(Collection<String> handled) {
-		for (String name : names()) {
-			if (!handled.contains(name) && this.context.isSingleton(name)) {
-				Class<?> type = this.context.getType(name);
-				if (type != null && Modifier.isAbstract(type.getModifiers())) {
-					// A lazy bean would keep hiding its class.
-					this.context.getBean(name);
-				}
-				if (isIncluded(name)) {
-					throw hidden(name);
-				}
+		for (String name : singletons(ServerInterceptor.class)) {
+			if (canBeInChain(name) && isIncluded(name) && !isAmong(name, handled)) {
+				throw hidden(name, !this.all.contains(name) ? ""
+						: ". If it is not meant for the server, add it to 'kv.server.interceptors.exclude'");
 			}
 		}
 		this.declared.forEach((type, known) -> {
-			// Without eager initialization, Spring does not answer from its cache.
-			for (String name : this.context.getBeanNamesForType(type, false, false)) {
-				if (!known.contains(name) && !ScopedProxyUtils.isScopedTarget(name)) {
-					throw hidden(name);
+			for (String name : singletons(type)) {
+				if (!isAmong(name, known)) {
+					throw hidden(name, "");
 				}
 			}
 		});
 	}
 
-	private IllegalStateException hidden(String name) {
-		String type = this.context.getBean(name).getClass().getName();
-		String exclusion = names().contains(name)
-				? ". If it is not meant for the server, add it to 'kv.server.interceptors.exclude'" : "";
+	/** Without eager initialization, Spring does not answer from its cache. */
+	private List<String> singletons(Class<?> type) {
+		return Stream.of(this.context.getBeanNamesForType(type, false, false))
+			.filter((name) -> !ScopedProxyUtils.isScopedTarget(name))
+			.toList();
+	}
+
+	/** A method can expose the object of another bean under a further name. */
+	private boolean isAmong(String name, Collection<String> others) {
+		SingletonBeanRegistry objects = (SingletonBeanRegistry) this.context.getAutowireCapableBeanFactory();
+		Object bean = objects.getSingleton(name);
+		return others.stream()
+			.anyMatch((other) -> other.equals(name) || (bean != null && objects.getSingleton(other) == bean));
+	}
+
+	private IllegalStateException hidden(String name, String alternative) {
 		return new IllegalStateException("The bean '" + name + "' would not protect the KV server, since its "
-				+ "declared type hides what it is. Declare its class, " + type
-				+ ", or its interface of KV Server as the return type of its bean method" + exclusion);
+				+ "declared type hides what it is. Declare its class, "
+				+ this.context.getBean(name).getClass().getName() + ", as the return type of its bean method"
+				+ alternative);
 	}
 
 	/** Whether Spring gRPC observes the calls of the services that it configures. */

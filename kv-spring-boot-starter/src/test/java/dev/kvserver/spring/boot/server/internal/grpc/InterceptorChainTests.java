@@ -106,12 +106,11 @@ class InterceptorChainTests {
 			}));
 	}
 
-	@ParameterizedTest
-	@ValueSource(booleans = { false, true })
-	void interceptorWhoseDeclarationHidesItFailsTheStart(boolean lazy) {
+	@Test
+	void interceptorWhoseDeclarationHidesItFailsTheStart() {
 		for (ServerInterceptor bean : List.of(new Failing(), new Global())) {
 			ApplicationContextRunner hiding = this.contextRunner.withBean("check", ServerInterceptor.class, () -> bean,
-					(definition) -> definition.setLazyInit(lazy), AFTER_THE_CHAIN);
+					AFTER_THE_CHAIN);
 			hiding.run((context) -> assertThat(context).getFailure()
 				.hasMessageContainingAll("'check' would not protect", bean.getClass().getName(), PREFIX + "exclude"));
 			hiding.withPropertyValues(PREFIX + "exclude=check").run((context) -> assertThat(context).hasNotFailed());
@@ -128,7 +127,7 @@ class InterceptorChainTests {
 	void protectionThatIsDeclaredAsAnUnrelatedTypeFailsTheStart() {
 		KvGuard guard = (effect) -> false;
 		KvAuthenticator authenticator = (call, headers) -> null;
-		for (Object bean : List.of(guard, authenticator, new Failing())) {
+		for (Object bean : List.of(guard, authenticator, new Failing(), new Global())) {
 			this.contextRunner.withBean("policy", Object.class, () -> bean, AFTER_THE_CHAIN)
 				.run((context) -> assertThat(context).getFailure().hasMessageContaining("'policy' would not protect"));
 		}
@@ -137,7 +136,9 @@ class InterceptorChainTests {
 	@ParameterizedTest
 	@ValueSource(classes = { KvAuthenticator.class, ServerInterceptor.class })
 	<T> void guardThatIsOnlyDeclaredInItsOtherRoleFailsTheStart(Class<T> role) {
-		this.contextRunner.withBean("policy", role, () -> role.cast(new ThreeRoles()), LAZY)
+		// The chain itself creates the authenticator.
+		BeanDefinitionCustomizer late = (role == KvAuthenticator.class) ? LAZY : AFTER_THE_CHAIN;
+		this.contextRunner.withBean("policy", role, () -> role.cast(new ThreeRoles()), late)
 			.run((context) -> assertThat(context).getFailure().hasMessageContaining("'policy' would not protect"));
 	}
 
@@ -149,8 +150,16 @@ class InterceptorChainTests {
 	}
 
 	@Test
-	void lazyInterceptorWithAConcreteTypeIsNotCreated() {
-		this.contextRunner.withBean("other", Passing.class, Passing::new, LAZY)
+	void guardMayBeExposedAgainAsAnotherType() {
+		KvGuard guard = (effect) -> false;
+		this.contextRunner.withBean("guard", KvGuard.class, () -> guard)
+			.withBean("policy", Object.class, () -> guard, AFTER_THE_CHAIN)
+			.run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	@Test
+	void lazyInterceptorIsNotCreated() {
+		this.contextRunner.withBean("other", ServerInterceptor.class, Passing::new, LAZY)
 			.run((context) -> assertThat(context.getBeanFactory().containsSingleton("other")).isFalse());
 	}
 
