@@ -51,6 +51,8 @@ class DiscoveryTests {
 	@BeforeAll
 	static void start() {
 		context = CloudApplication.run();
+		ApplicationInstance self = context.getBean(ApplicationInstance.class);
+		requireNonNull(context.getBean(Registrations.class).current(self)).registered().join();
 	}
 
 	@AfterAll
