@@ -11,18 +11,30 @@ import java.util.List;
 import java.util.Map;
 
 import com.google.protobuf.ByteString;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.aop.Advisor;
+import org.springframework.aop.config.AopConfigUtils;
+import org.springframework.aop.framework.autoproxy.InfrastructureAdvisorAutoProxyCreator;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Role;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
 import org.springframework.grpc.server.security.GrpcSecurity;
@@ -33,6 +45,7 @@ import org.springframework.security.core.context.SecurityContextHolder;
 
 import dev.kvserver.proto.etcdserverpb.AuthEnableRequest;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
@@ -91,6 +104,28 @@ class GuardTests {
 				assertThat(attempts(context, way, "bob", "other")).containsOnly("OK");
 				assertThat(way.call(context, LockGrpc.getUnlockMethod(), UnlockRequest.getDefaultInstance(), Map.of()))
 					.startsWith("UNAUTHENTICATED");
+			}
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	@Tag("integration")
+	void thatRuleHoldsIfAnAspectAdvisesAllInterceptors(boolean classProxies) {
+		try (ConfigurableApplicationContext context = Applications.start(Advised.class, Applications.EXPOSE,
+				"spring.aop.proxy-target-class=" + classProxies, "kv.server.interceptors.audit=true",
+				"kv.server.interceptors.observation=true",
+				"kv.server.interceptors.deny.methods=etcdserverpb.KV/Compact",
+				"kv.server.interceptors.rate-limit.calls-per-second=10000")) {
+			assertThat(context.getBean("security"))
+				.matches(classProxies ? AopUtils::isCglibProxy : AopUtils::isJdkDynamicProxy);
+			for (WayIn way : WayIn.values()) {
+				assertThat(attempts(context, way, "alice", "other"))
+					.allMatch((outcome) -> outcome.startsWith("PERMISSION_DENIED"));
+				assertThat(attempts(context, way, "bob", "other")).containsOnly("OK");
+				assertThat(
+						way.call(context, KVGrpc.getCompactMethod(), CompactionRequest.getDefaultInstance(), as("bob")))
+					.isEqualTo(DENIED);
 			}
 		}
 	}
@@ -166,6 +201,28 @@ class GuardTests {
 				return AuthorityUtils.authorityListToSet(user.getAuthorities()).contains("ROLE_OPERATOR")
 						|| effect.isWithin("teams/" + user.getName() + "/");
 			};
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@Import(Reserved.class)
+	static class Advised {
+
+		/** Spring Boot only defines one for proxies of interfaces if it finds AspectJ. */
+		@Bean(AopConfigUtils.AUTO_PROXY_CREATOR_BEAN_NAME)
+		@ConditionalOnBooleanProperty(name = "spring.aop.proxy-target-class", havingValue = false)
+		static InfrastructureAdvisorAutoProxyCreator proxyCreator() {
+			return new InfrastructureAdvisorAutoProxyCreator();
+		}
+
+		@Bean
+		@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+		static Advisor everyInterceptor() {
+			NameMatchMethodPointcutAdvisor advisor = new NameMatchMethodPointcutAdvisor(
+					(MethodInterceptor) MethodInvocation::proceed);
+			advisor.setMappedName("interceptCall");
+			return advisor;
 		}
 
 	}

@@ -16,6 +16,8 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.ProxyType;
+import org.springframework.context.annotation.Proxyable;
 
 /**
  * The interceptors, from {@code kv.server.interceptors.*}, and the chain that orders them
@@ -23,19 +25,22 @@ import org.springframework.context.annotation.Lazy;
  * <p>
  * A built-in interceptor is {@code null} unless the properties enable it: a condition
  * would be decided when the application is compiled ahead of time. The beans are lazy,
- * since they are only needed if a port serves etcd.
+ * since they are only needed if a port serves etcd. Their classes are final, so an aspect
+ * of the application can only proxy their interfaces.
  */
 @Configuration(proxyBeanMethods = false)
 @Lazy
 class KvInterceptorsConfiguration {
 
 	@Bean(defaultCandidate = false)
+	@Proxyable(ProxyType.INTERFACES)
 	@ConditionalOnMissingBean(name = "kvAuditInterceptor", search = SearchStrategy.CURRENT)
 	@Nullable ServerInterceptor kvAuditInterceptor(KvServerProperties properties) {
 		return properties.getInterceptors().isAudit() ? KvInterceptors.audit() : null;
 	}
 
 	@Bean(defaultCandidate = false)
+	@Proxyable(ProxyType.INTERFACES)
 	@ConditionalOnMissingBean(name = "kvDenyInterceptor", search = SearchStrategy.CURRENT)
 	@Nullable ServerInterceptor kvDenyInterceptor(KvServerProperties properties) {
 		List<String> denied = properties.getInterceptors().getDeny().getMethods();
@@ -43,12 +48,14 @@ class KvInterceptorsConfiguration {
 	}
 
 	@Bean(defaultCandidate = false)
+	@Proxyable(ProxyType.INTERFACES)
 	@ConditionalOnMissingBean(name = "kvReadOnlyInterceptor", search = SearchStrategy.CURRENT)
 	@Nullable ServerInterceptor kvReadOnlyInterceptor(KvServerProperties properties) {
 		return properties.getInterceptors().isReadOnly() ? KvInterceptors.readOnly() : null;
 	}
 
 	@Bean(defaultCandidate = false)
+	@Proxyable(ProxyType.INTERFACES)
 	@ConditionalOnMissingBean(name = "kvRateLimitInterceptor", search = SearchStrategy.CURRENT)
 	@Nullable ServerInterceptor kvRateLimitInterceptor(KvServerProperties properties) {
 		return BuiltInInterceptors.rateLimit(properties.getInterceptors().getRateLimit());

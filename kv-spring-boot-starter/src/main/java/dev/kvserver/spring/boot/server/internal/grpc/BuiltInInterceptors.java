@@ -53,7 +53,7 @@ public final class BuiltInInterceptors {
 	}
 
 	private static @Nullable ServerInterceptor guard(ApplicationContext context) {
-		List<KvGuard> guards = context.getBeanProvider(KvGuard.class).orderedStream().toList();
+		List<KvGuard> guards = new InterceptorBeans(context).createAll(KvGuard.class);
 		if (guards.isEmpty()) {
 			return null;
 		}

@@ -46,13 +46,14 @@ final class ExceptionHandling implements KvBuiltInInterceptor {
 
 	/** Spring Boot only defines its interceptor if the application has a gRPC server. */
 	ExceptionHandling(ApplicationContext context) {
-		this.handlers = context.getBeanProvider(GrpcExceptionHandlerInterceptor.class)
-			.getIfUnique(() -> create(context));
+		List<ServerInterceptor> defined = new InterceptorBeans(context)
+			.createWithClass(GrpcExceptionHandlerInterceptor.class);
+		this.handlers = (defined.size() == 1) ? defined.get(0) : create(context);
 	}
 
 	private static GrpcExceptionHandlerInterceptor create(ApplicationContext context) {
 		List<GrpcExceptionHandler> handlers = new ArrayList<>(
-				context.getBeanProvider(GrpcExceptionHandler.class).orderedStream().toList());
+				new InterceptorBeans(context).createAll(GrpcExceptionHandler.class));
 		if (context.getBeanNamesForAnnotation(GrpcAdvice.class).length > 0) {
 			GrpcAdviceDiscoverer advice = new GrpcAdviceDiscoverer(context);
 			advice.afterPropertiesSet();

@@ -12,6 +12,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 
+import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.core.Ordered;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -23,7 +24,7 @@ import org.springframework.util.function.SingletonSupplier;
  * <p>
  * The global interceptors may check passwords, so the limit for guesses begins here, too.
  */
-public final class GlobalInterceptorsMarker implements ServerInterceptor, Ordered {
+public final class GlobalInterceptorsMarker implements ServerInterceptor, Ordered, AopInfrastructureBean {
 
 	/** Has the chain as its value, since another context has other interceptors. */
 	private static final Attributes.Key<InterceptorChain> MARK = Attributes.Key.create("kv-global-interceptors");

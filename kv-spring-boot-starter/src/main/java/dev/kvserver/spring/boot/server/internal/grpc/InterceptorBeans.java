@@ -1,8 +1,11 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import dev.kvserver.server.extension.KvAuthenticator;
@@ -10,6 +13,8 @@ import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import io.grpc.ServerInterceptor;
 
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.SingletonBeanRegistry;
@@ -17,6 +22,7 @@ import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.grpc.server.exception.GrpcExceptionHandlerInterceptor;
+import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
 import org.springframework.util.ClassUtils;
 
 import static java.util.Objects.requireNonNull;
@@ -39,11 +45,18 @@ final class InterceptorBeans {
 
 	InterceptorBeans(ApplicationContext context) {
 		this.context = context;
-		this.all = Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(context, ServerInterceptor.class))
-			.filter((name) -> !ScopedProxyUtils.isScopedTarget(name))
-			.toList();
+		this.all = namesOf(ServerInterceptor.class);
 		this.declared = Map.of(KvGuard.class, List.of(context.getBeanNamesForType(KvGuard.class)),
 				KvAuthenticator.class, List.of(context.getBeanNamesForType(KvAuthenticator.class)));
+	}
+
+	/**
+	 * A scoped bean, such as one in the refresh scope, is only used through its proxy.
+	 */
+	private List<String> namesOf(Class<?> type) {
+		return Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.context, type))
+			.filter((name) -> !ScopedProxyUtils.isScopedTarget(name))
+			.toList();
 	}
 
 	/** The names of the beans that can be part of the chain. */
@@ -57,7 +70,19 @@ final class InterceptorBeans {
 	}
 
 	private boolean isSpringsExceptionHandling(String name) {
-		return GrpcLibraries.SPRING_GRPC && this.context.isTypeMatch(name, GrpcExceptionHandlerInterceptor.class);
+		return GrpcLibraries.SPRING_GRPC && hasClass(name, GrpcExceptionHandlerInterceptor.class);
+	}
+
+	/** Whether a bean has a class, also behind a proxy that only shows interfaces. */
+	boolean hasClass(String name, Class<?> type) {
+		Class<?> target = AutoProxyUtils.determineTargetClass(factory(name), name);
+		return target != null && type.isAssignableFrom(target);
+	}
+
+	/** Whether an interceptor is that of Spring Security, or a proxy of it. */
+	static boolean isSpringSecurity(ServerInterceptor interceptor) {
+		return GrpcLibraries.SPRING_GRPC && AuthenticationProcessInterceptor.class
+			.isAssignableFrom(AopProxyUtils.ultimateTargetClass(interceptor));
 	}
 
 	/** Whether Spring gRPC applies a bean to all services. It ignores parent contexts. */
@@ -76,6 +101,10 @@ final class InterceptorBeans {
 			owner = requireNonNull(owner.getParent());
 		}
 		return owner;
+	}
+
+	private DefaultListableBeanFactory factory(String name) {
+		return (DefaultListableBeanFactory) owner(name).getAutowireCapableBeanFactory();
 	}
 
 	/** The annotations of a scoped proxy are those of its target. */
@@ -99,14 +128,16 @@ final class InterceptorBeans {
 	void requireNoneHidden(Collection<String> handled) {
 		for (String name : singletons(ServerInterceptor.class)) {
 			if (canBeInChain(name) && isIncluded(name) && !isAmong(name, handled)) {
-				throw hidden(name, !this.all.contains(name) ? ""
+				Class<?> role = this.context.isTypeMatch(name, KvServerInterceptor.class) ? KvServerInterceptor.class
+						: AopProxyUtils.ultimateTargetClass(this.context.getBean(name));
+				throw hidden(name, role, !this.all.contains(name) ? ""
 						: ". If it is not meant for the server, add it to 'kv.server.interceptors.exclude'");
 			}
 		}
 		this.declared.forEach((type, known) -> {
 			for (String name : singletons(type)) {
 				if (!isAmong(name, known)) {
-					throw hidden(name, "");
+					throw hidden(name, type, "");
 				}
 			}
 		});
@@ -127,11 +158,10 @@ final class InterceptorBeans {
 			.anyMatch((other) -> other.equals(name) || (bean != null && objects.getSingleton(other) == bean));
 	}
 
-	private IllegalStateException hidden(String name, String alternative) {
+	private static IllegalStateException hidden(String name, Class<?> role, String alternative) {
 		return new IllegalStateException("The bean '" + name + "' would not protect the KV server, since its "
-				+ "declared type hides what it is. Declare its class, "
-				+ this.context.getBean(name).getClass().getName() + ", as the return type of its bean method"
-				+ alternative);
+				+ "declared type hides what it is. Declare " + role.getName()
+				+ ", or a subtype of it, as the return type of its bean method" + alternative);
 	}
 
 	/** Whether Spring gRPC observes the calls of the services that it configures. */
@@ -142,17 +172,47 @@ final class InterceptorBeans {
 	private boolean isSpringsObservation(String name) {
 		ClassLoader loader = this.context.getClassLoader();
 		return ClassUtils.isPresent(SPRINGS_OBSERVATION, loader)
-				&& this.context.isTypeMatch(name, ClassUtils.resolveClassName(SPRINGS_OBSERVATION, loader));
+				&& hasClass(name, ClassUtils.resolveClassName(SPRINGS_OBSERVATION, loader));
 	}
 
-	ServerInterceptor get(String name) {
-		return this.context.getBean(name, ServerInterceptor.class);
+	/** Creates the global interceptors whose names pass a filter. */
+	Stream<ServerInterceptor> createGlobalOnes(Predicate<String> filter) {
+		return create(names().stream().filter(this::isGlobal).filter(filter).toList(), ServerInterceptor.class).values()
+			.stream();
 	}
 
-	/** Creates a bean, and returns its {@code @Order}. */
-	int order(String name) {
-		return ((DefaultListableBeanFactory) owner(name).getAutowireCapableBeanFactory()).getOrder(definition(name),
-				get(name));
+	/** Creates the interceptors that have a class, also behind a proxy. */
+	List<ServerInterceptor> createWithClass(Class<?> type) {
+		List<String> names = this.all.stream().filter((name) -> hasClass(name, type)).toList();
+		return List.copyOf(create(names, ServerInterceptor.class).values());
+	}
+
+	/** Creates all beans of a type, and returns them in their {@code @Order}. */
+	<T> List<T> createAll(Class<T> type) {
+		return List.copyOf(create(namesOf(type), type).values());
+	}
+
+	/**
+	 * Creates beans, and returns them by their names and in their {@code @Order}. A bean
+	 * whose method returns {@code null} is left out.
+	 */
+	<T> Map<String, T> create(List<String> names, Class<T> type) {
+		Map<String, T> beans = new LinkedHashMap<>();
+		names.stream()
+			.map((name) -> Map.entry(name, this.context.getBean(name)))
+			.filter((bean) -> !isNull(bean.getValue()))
+			.sorted(Comparator.comparingInt((bean) -> order(bean.getKey(), bean.getValue())))
+			.forEach((bean) -> beans.put(bean.getKey(), type.cast(bean.getValue())));
+		return beans;
+	}
+
+	@SuppressWarnings("EqualsNull") // which identifies Spring's placeholder for null
+	private static boolean isNull(Object bean) {
+		return bean.equals(null);
+	}
+
+	private int order(String name, Object bean) {
+		return factory(name).getOrder(definition(name), bean);
 	}
 
 }

@@ -18,6 +18,7 @@ import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import dev.kvserver.spring.boot.server.properties.PrincipalMapping;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.ApplicationContext;
@@ -70,24 +71,22 @@ public final class InterceptorChain implements SmartInitializingSingleton {
 		InterceptorBeans beans = new InterceptorBeans(context);
 		checkNames(properties, beans, context);
 		List<Link> all = new ArrayList<>(builtIn(BuiltInInterceptors.FIRST, properties, context));
-		beans.names()
+		List<String> chosen = beans.names()
 			.stream()
 			.filter((name) -> beans.isIncluded(name) || properties.getOrder().contains(name))
 			.filter((name) -> !properties.getExclude().contains(name))
-			.sorted(Comparator.comparingInt(beans::order))
-			.forEach(
-					(name) -> all.add(new Link(name, beans.get(name), beans.isGlobal(name) ? Kind.GLOBAL : Kind.BEAN)));
+			.toList();
+		beans.create(chosen, ServerInterceptor.class)
+			.forEach((name, bean) -> all.add(new Link(name, bean, beans.isGlobal(name) ? Kind.GLOBAL : Kind.BEAN)));
 		all.addAll(builtIn(BuiltInInterceptors.LAST, properties, context));
 		all.sort(Comparator.comparingInt((link) -> position(link, properties.getOrder())));
 		this.links = List.copyOf(all);
-		List<String> handled = Stream.concat(all.stream().map(Link::name), properties.getExclude().stream()).toList();
+		List<String> handled = Stream.concat(chosen.stream(), properties.getExclude().stream()).toList();
 		this.declarationCheck = () -> beans.requireNoneHidden(handled);
 		this.methodRules = methodRules(all.stream().map(Link::interceptor), context);
 		// The application's server also applies the global ones that are excluded here.
-		this.excludedRules = SingletonSupplier.of(() -> methodRules(beans.names()
-			.stream()
-			.filter((name) -> beans.isGlobal(name) && properties.getExclude().contains(name))
-			.map(beans::get), context));
+		this.excludedRules = SingletonSupplier
+			.of(() -> methodRules(beans.createGlobalOnes(properties.getExclude()::contains), context));
 		this.springObserves = beans.springObserves();
 		this.exceptions = SingletonSupplier.of(() -> new ExceptionHandling(context));
 		this.authenticator = authenticator(principals, context);
@@ -135,7 +134,6 @@ public final class InterceptorChain implements SmartInitializingSingleton {
 				"interceptor", known);
 		NameListValidator.checkBeans(context, InterceptorProperties.PREFIX + "exclude", properties.getExclude(),
 				"interceptor", known);
-
 	}
 
 	private static List<Link> builtIn(List<String> names, InterceptorProperties properties,
@@ -334,7 +332,7 @@ public final class InterceptorChain implements SmartInitializingSingleton {
 
 		boolean restricts() {
 			return (this.kind == Kind.BUILT_IN) ? !BuiltInInterceptors.FIRST.contains(this.name) && !isRateLimit()
-					: GrpcLibraries.SPRING_GRPC && this.interceptor instanceof AuthenticationProcessInterceptor;
+					: InterceptorBeans.isSpringSecurity(this.interceptor);
 		}
 
 	}

@@ -19,7 +19,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 
-import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
 import org.springframework.grpc.server.security.GrpcSecurity;
 import org.springframework.security.access.AccessDeniedException;
 import org.springframework.security.core.Authentication;
@@ -59,7 +58,7 @@ final class SecurityGuards {
 	 * pass the principal to the audit log. Returns an empty list for other interceptors.
 	 */
 	static List<ServerInterceptor> methodRules(ServerInterceptor interceptor) {
-		return (interceptor instanceof AuthenticationProcessInterceptor)
+		return InterceptorBeans.isSpringSecurity(interceptor)
 				? List.of((KvBuiltInInterceptor) SecurityGuards::notePrincipal, new KvMethodRules(interceptor))
 				: List.of();
 	}
@@ -70,7 +69,7 @@ final class SecurityGuards {
 	 * there. The rules cannot be read, so this asks the interceptor.
 	 */
 	static boolean refusesAnonymousWrites(ServerInterceptor interceptor) {
-		if (!(interceptor instanceof AuthenticationProcessInterceptor)) {
+		if (!InterceptorBeans.isSpringSecurity(interceptor)) {
 			return false;
 		}
 		SecurityContext before = SecurityContextHolder.getContext();

@@ -2,7 +2,6 @@ package dev.kvserver.spring.boot.server.internal.grpc;
 
 import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.stream.Stream;
 
 import io.grpc.TlsServerCredentials.ClientAuth;
 import io.grpc.inprocess.InProcessServerBuilder;
@@ -108,9 +107,7 @@ public final class SpringGrpcServer implements ApplicationServer {
 	@Override
 	public boolean isGuardedBySpringSecurity() {
 		InterceptorBeans beans = new InterceptorBeans(this.context);
-		return Stream.of(this.context.getBeanNamesForType(AuthenticationProcessInterceptor.class))
-			.filter(beans::isGlobal)
-			.map(beans::get)
+		return beans.createGlobalOnes((name) -> beans.hasClass(name, AuthenticationProcessInterceptor.class))
 			.anyMatch(SecurityGuards::refusesAnonymousWrites);
 	}
 

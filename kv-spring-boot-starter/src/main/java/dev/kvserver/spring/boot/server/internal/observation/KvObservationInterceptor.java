@@ -18,6 +18,7 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
@@ -26,7 +27,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
  * it waits for the log. Does nothing if there is no observation handler.
  */
 public final class KvObservationInterceptor
-		implements KvServerInterceptor, KvBuiltInInterceptor, SmartInitializingSingleton {
+		implements KvServerInterceptor, KvBuiltInInterceptor, SmartInitializingSingleton, AopInfrastructureBean {
 
 	private static final KvServerObservationConvention DEFAULT = new DefaultKvServerObservationConvention();
 

@@ -109,12 +109,20 @@ class InterceptorChainTests {
 	@Test
 	void interceptorWhoseDeclarationHidesItFailsTheStart() {
 		for (ServerInterceptor bean : List.of(new Failing(), new Global())) {
+			Class<?> role = (bean instanceof Global) ? Global.class : KvServerInterceptor.class;
 			ApplicationContextRunner hiding = this.contextRunner.withBean("check", ServerInterceptor.class, () -> bean,
 					AFTER_THE_CHAIN);
 			hiding.run((context) -> assertThat(context).getFailure()
-				.hasMessageContainingAll("'check' would not protect", bean.getClass().getName(), PREFIX + "exclude"));
+				.hasMessageContainingAll("'check' would not protect", "Declare " + role.getName(), PREFIX + "exclude"));
 			hiding.withPropertyValues(PREFIX + "exclude=check").run((context) -> assertThat(context).hasNotFailed());
 		}
+	}
+
+	@Test
+	void hiddenInterceptorIsNotTakenForTheBuiltInOneWithItsName() {
+		this.contextRunner.withPropertyValues(PREFIX + "audit=true")
+			.withBean("audit", ServerInterceptor.class, Failing::new, AFTER_THE_CHAIN)
+			.run((context) -> assertThat(context).getFailure().hasMessageContaining("'audit' would not protect"));
 	}
 
 	@Test
@@ -173,6 +181,30 @@ class InterceptorChainTests {
 	void scopedBeanIsIncludedOnceAndThroughItsProxy() {
 		this.contextRunner.withUserConfiguration(ScopedBean.class)
 			.run((context) -> assertThat(context.getBean(InterceptorChain.class).names()).containsExactly("scoped"));
+	}
+
+	@Test
+	void scopedGuardIsReplacedWithItsScope() {
+		this.contextRunner.withUserConfiguration(ScopedGuard.class).run((context) -> {
+			assertPutFails(context.getBean(KvServer.class), "PERMISSION_DENIED: etcdserver: permission denied");
+			context.getBean(ScopedGuard.class).open = true;
+			try (GrpcClient client = new GrpcClient(context.getBean(KvServer.class).port())) {
+				client.put("a", "1");
+			}
+		});
+	}
+
+	@Test
+	void beansWhoseMethodsReturnNullAreLeftOut() {
+		ApplicationContextRunner runner = this.contextRunner.withUserConfiguration(NullBeans.class);
+		for (String excluded : List.of("", "global")) {
+			runner.withPropertyValues(PREFIX + "order=named", PREFIX + "exclude=" + excluded).run((context) -> {
+				assertThat(context.getBean(InterceptorChain.class).names()).isEmpty();
+				try (GrpcClient client = new GrpcClient(context.getBean(KvServer.class).port())) {
+					client.put("a", "1");
+				}
+			});
+		}
 	}
 
 	@Test
@@ -321,6 +353,46 @@ class InterceptorChainTests {
 		@GlobalServerInterceptor
 		ServerInterceptor scoped() {
 			return new Named("scoped", new CopyOnWriteArrayList<>());
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class ScopedGuard {
+
+		private volatile boolean open;
+
+		@Bean
+		@Scope(scopeName = "prototype", proxyMode = ScopedProxyMode.TARGET_CLASS)
+		KvGuard policy() {
+			boolean allowed = this.open;
+			return (effect) -> allowed;
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class NullBeans {
+
+		@Bean
+		@GlobalServerInterceptor
+		@Nullable ServerInterceptor global() {
+			return null;
+		}
+
+		@Bean
+		@Nullable KvServerInterceptor own() {
+			return null;
+		}
+
+		@Bean
+		@Nullable ServerInterceptor named() {
+			return null;
+		}
+
+		@Bean
+		@Nullable KvGuard policy() {
+			return null;
 		}
 
 	}
