@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Determines the user of a call, for applications with their own tokens or certificates.
- * Users, roles and permissions are still those of the server. Permissions are only
- * checked when auth is enabled.
+ * Users, roles and permissions are still those of the server. While authentication is
+ * disabled, every caller can use all keys, whatever the authenticator returns or throws.
  * <p>
  * Do not trust metadata in which a proxy passes the name of the user. The JSON gateway
  * passes the header {@code Grpc-Metadata-X-User} as {@code x-user}, as in etcd. If a

@@ -17,6 +17,8 @@ import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import dev.kvserver.spring.boot.server.properties.PrincipalMapping;
 import io.grpc.ServerInterceptor;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -40,6 +42,8 @@ public final class InterceptorChain implements SmartInitializingSingleton {
 
 	/** The name of the interceptor of a resource server with opaque tokens. */
 	public static final String OPAQUE_TOKEN_BEAN = "opaqueTokenAuthenticationProcessInterceptor";
+
+	private static final Log logger = LogFactory.getLog(InterceptorChain.class);
 
 	private static final List<String> BUILT_IN_NAMES = Stream.of(BuiltInInterceptors.FIRST, BuiltInInterceptors.LAST)
 		.flatMap(List::stream)
@@ -112,6 +116,10 @@ public final class InterceptorChain implements SmartInitializingSingleton {
 		InterceptorChain chain = new InterceptorChain(properties.getInterceptors(),
 				properties.getAuth().getPrincipals(), context);
 		chain.restrictions().forEach((restriction) -> PeerSecurity.requireProtection(options, restriction));
+		if (chain.ownAuthenticator && !Boolean.TRUE.equals(properties.getAuth().getEnabled())) {
+			logger.warn("The KvAuthenticator does not protect the KV server while authentication is disabled: every "
+					+ "caller can then use all keys. Set 'kv.server.auth.enabled=true'");
+		}
 		return chain;
 	}
 

@@ -208,6 +208,25 @@ class InterceptorChainTests {
 	}
 
 	@Test
+	void authenticatorWithoutAuthenticationIsWarnedOf(CapturedOutput output) {
+		ApplicationContextRunner runner = this.contextRunner.withBean(KvAuthenticator.class, () -> (call, headers) -> {
+			throw new IllegalArgumentException("wrong key");
+		});
+		runner
+			.withPropertyValues("kv.server.auth.enabled=true", "kv.server.auth.users.root.password=p",
+					"kv.server.auth.bcrypt-cost=4")
+			.run((context) -> assertPutFails(context.getBean(KvServer.class),
+					"UNAUTHENTICATED: etcdserver: invalid auth token"));
+		assertThat(output).doesNotContain("does not protect");
+		runner.run((context) -> {
+			try (GrpcClient client = new GrpcClient(context.getBean(KvServer.class).port())) {
+				client.put("a", "1");
+			}
+		});
+		assertThat(output).contains("The KvAuthenticator does not protect", "kv.server.auth.enabled=true");
+	}
+
+	@Test
 	void deniedMethodsAreCheckedWithoutAClientPort() {
 		this.contextRunner.withConfiguration(AutoConfigurations.of(KvApplicationGrpcServerAutoConfiguration.class))
 			.withPropertyValues("kv.server.listen.enabled=false", "kv.server.grpc.expose-on-application-server=true",
