@@ -48,7 +48,8 @@ final class ExceptionHandling implements KvBuiltInInterceptor {
 	ExceptionHandling(ApplicationContext context) {
 		List<ServerInterceptor> defined = new InterceptorBeans(context)
 			.createWithClass(GrpcExceptionHandlerInterceptor.class);
-		this.handlers = (defined.size() == 1) ? defined.get(0) : create(context);
+		this.handlers = (defined.size() == 1) ? defined.get(0)
+				: context.getBeanProvider(GrpcExceptionHandlerInterceptor.class).getIfUnique(() -> create(context));
 	}
 
 	private static GrpcExceptionHandlerInterceptor create(ApplicationContext context) {

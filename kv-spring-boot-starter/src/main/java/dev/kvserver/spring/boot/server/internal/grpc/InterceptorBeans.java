@@ -20,6 +20,7 @@ import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.grpc.server.exception.GrpcExceptionHandlerInterceptor;
 import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
@@ -200,8 +201,8 @@ final class InterceptorBeans {
 		Map<String, T> beans = new LinkedHashMap<>();
 		names.stream()
 			.map((name) -> Map.entry(name, this.context.getBean(name)))
-			.filter((bean) -> !isNull(bean.getValue()))
-			.sorted(Comparator.comparingInt((bean) -> order(bean.getKey(), bean.getValue())))
+			.filter((bean) -> type.isInstance(bean.getValue()) || !isNull(bean.getValue()))
+			.sorted(order())
 			.forEach((bean) -> beans.put(bean.getKey(), type.cast(bean.getValue())));
 		return beans;
 	}
@@ -211,8 +212,10 @@ final class InterceptorBeans {
 		return bean.equals(null);
 	}
 
-	private int order(String name, Object bean) {
-		return factory(name).getOrder(definition(name), bean);
+	/** The order of Spring, which also reads the annotations of the bean methods. */
+	private Comparator<Map.Entry<String, Object>> order() {
+		return Comparator.comparing((Map.Entry<String, Object> bean) -> !(bean.getValue() instanceof PriorityOrdered))
+			.thenComparingInt((bean) -> factory(bean.getKey()).getOrder(definition(bean.getKey()), bean.getValue()));
 	}
 
 }

@@ -18,6 +18,8 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -28,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.config.BeanDefinitionCustomizer;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerObservationAutoConfiguration;
 import org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration;
@@ -39,8 +42,11 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.core.annotation.Order;
 import org.springframework.grpc.server.GlobalServerInterceptor;
+import org.springframework.grpc.server.exception.GrpcExceptionHandler;
+import org.springframework.grpc.server.exception.GrpcExceptionHandlerInterceptor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -259,6 +265,28 @@ class InterceptorChainTests {
 	}
 
 	@Test
+	void handlerWithPriorityComesFirst() {
+		this.contextRunner.withBean(Failing.class)
+			.withBean("ordered", GrpcExceptionHandler.class, () -> (failure) -> Status.INTERNAL.asException(),
+					(bean) -> bean.setAttribute(AbstractBeanDefinition.ORDER_ATTRIBUTE, 1))
+			.withBean(PriorityHandler.class)
+			.run((context) -> assertPutFails(context.getBean(KvServer.class), "ABORTED"));
+	}
+
+	@Test
+	void primaryInterceptorForExceptionsIsUsed() {
+		this.contextRunner.withBean(Failing.class)
+			.withBean("other", GrpcExceptionHandlerInterceptor.class, () -> answering(Status.INTERNAL))
+			.withBean("primary", GrpcExceptionHandlerInterceptor.class, () -> answering(Status.ABORTED),
+					(bean) -> bean.setPrimary(true))
+			.run((context) -> assertPutFails(context.getBean(KvServer.class), "ABORTED"));
+	}
+
+	private static GrpcExceptionHandlerInterceptor answering(Status status) {
+		return new GrpcExceptionHandlerInterceptor((failure) -> status.asException());
+	}
+
+	@Test
 	void exceptionWithoutAHandlerIsLogged(CapturedOutput output) {
 		this.contextRunner.withBean(Failing.class).run((context) -> {
 			assertPutFails(context.getBean(KvServer.class), "UNKNOWN: unexpected error, see the log of the server");
@@ -412,6 +440,20 @@ class InterceptorChainTests {
 		@Bean
 		@Nullable KvGuard policy() {
 			return null;
+		}
+
+	}
+
+	static class PriorityHandler implements GrpcExceptionHandler, PriorityOrdered {
+
+		@Override
+		public StatusException handleException(Throwable failure) {
+			return Status.ABORTED.asException();
+		}
+
+		@Override
+		public int getOrder() {
+			return 2;
 		}
 
 	}
