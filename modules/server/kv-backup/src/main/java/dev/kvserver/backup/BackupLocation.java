@@ -12,7 +12,8 @@ public interface BackupLocation {
 
 	/**
 	 * Parses a location. Does not block.
-	 * @param text {@code file:} and a path, or {@code s3://bucket/prefix}
+	 * @param text {@code file:} and a path, in which escapes such as {@code %20} are
+	 * decoded, or {@code s3://bucket/prefix}
 	 * @return the location
 	 * @throws IllegalArgumentException if it is invalid, or if its module is missing; the
 	 * message says what is expected

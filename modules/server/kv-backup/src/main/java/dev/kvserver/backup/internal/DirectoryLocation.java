@@ -1,6 +1,8 @@
 package dev.kvserver.backup.internal;
 
 import java.io.File;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 import dev.kvserver.backup.BackupLocation;
@@ -18,7 +20,18 @@ public record DirectoryLocation(Path directory) implements BackupLocation {
 			throw new IllegalArgumentException("expected a path after 'file:', such as file:/backups");
 		}
 		// Unlike Path, File accepts the slash before the drive in file:///C:/backups.
-		return new DirectoryLocation(new File(path.replaceFirst("^///", "/")).toPath().toAbsolutePath().normalize());
+		return new DirectoryLocation(
+				new File(decode(path.replaceFirst("^///", "/"))).toPath().toAbsolutePath().normalize());
+	}
+
+	/** Decodes the path of a URL. As in Spring, one with invalid escapes is unchanged. */
+	private static String decode(String path) {
+		try {
+			return URLDecoder.decode(path.replace("+", "%2B"), StandardCharsets.UTF_8);
+		}
+		catch (IllegalArgumentException ex) {
+			return path;
+		}
 	}
 
 	@Override
@@ -28,7 +41,7 @@ public record DirectoryLocation(Path directory) implements BackupLocation {
 
 	@Override
 	public String toString() {
-		return "file:" + this.directory;
+		return "file:" + this.directory.toString().replace("%", "%25");
 	}
 
 }
