@@ -37,7 +37,8 @@ jobs:
           name: reports-${{ matrix.os }}
           path: '**/target/*-reports'
 
-  # A change gets the stages of ".ci/run", and the night those of ".ci/run --all".
+  # A change gets the stages of ".ci/run", and three that only fit because jobs run in parallel. The night gets those of
+  # ".ci/run --all".
   select:
     runs-on: ubuntu-24.04
     outputs:
@@ -47,7 +48,8 @@ jobs:
       - id: select
         run: |
           case $GITHUB_EVENT_NAME in
-            push | pull_request) stages=$(.ci/run --list | sed -n 's/^For each change: //p') ;;
+            push | pull_request)
+              stages="$(.ci/run --list | sed -n 's/^For each change: //p') database one-fault upgrade" ;;
             *) stages=$(cd .ci/stages && echo *) ;;
           esac
           stages=$(jq -cR 'split(" ") - ["verify", "build", "tools", "more-tools"]' <<<"$stages")
