@@ -2,7 +2,6 @@
 kv:
   server:
     interceptors:
-      order: [audit, rate-limit]      # the others follow
       deny:
         methods: [etcdserverpb.KV/Compact]
       rate-limit:

@@ -75,7 +75,7 @@ class InterceptedMessagesTests {
 		List<ServerInterceptor> replacing = List.of(new Replacing(false));
 		try (KvServer server = open();
 				ServiceDefinitions services = ServerInternals.of(server)
-					.grpcServices(ofThatServer ? List.of() : replacing, null)) {
+					.grpcServices(ofThatServer ? List.of() : replacing, null, false)) {
 			Server other = InProcessServerBuilder.forName(NAME + ".other")
 				.addServices(KvPort.intercept(services.definitions(), ofThatServer ? replacing : List.of()))
 				.build()

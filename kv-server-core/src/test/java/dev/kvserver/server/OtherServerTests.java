@@ -240,7 +240,7 @@ class OtherServerTests {
 		Server other = NettyServerBuilder
 			.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), credentials)
 			.directExecutor()
-			.addServices(ServerInternals.of(server).grpcServices(this.interceptors, null).definitions())
+			.addServices(ServerInternals.of(server).grpcServices(this.interceptors, null, false).definitions())
 			.build()
 			.start();
 		this.closers.push(other::shutdownNow);

@@ -125,11 +125,15 @@ public final class ServerInternals {
 	 * @param interceptors called in this order, after those of the other server
 	 * @param authenticator determines the users of calls, {@code null} to use only tokens
 	 * and certificates as in etcd
+	 * @param onCallerThread whether the interceptors may block the thread on which the
+	 * other server delivers a unary call, which saves a change of threads. They never get
+	 * a response on a thread of this server that must not block
 	 * @return the services, which can be used until they or the server are closed
 	 */
 	public ServiceDefinitions grpcServices(List<? extends ServerInterceptor> interceptors,
-			@Nullable KvAuthenticator authenticator) {
-		AttachedServices services = this.runtime.ports().addServices(List.copyOf(interceptors), authenticator);
+			@Nullable KvAuthenticator authenticator, boolean onCallerThread) {
+		AttachedServices services = this.runtime.ports()
+			.addServices(List.copyOf(interceptors), authenticator, onCallerThread);
 		return new ServiceDefinitions(services, () -> this.runtime.ports().removeServices(services));
 	}
 

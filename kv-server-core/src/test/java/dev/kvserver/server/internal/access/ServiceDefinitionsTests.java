@@ -45,7 +45,7 @@ class ServiceDefinitionsTests {
 	private final KvServer server = KvServer
 		.open(KvServerOptions.builder().advertisedUrls(List.of("http://example.org:2379")).build());
 
-	private final ServiceDefinitions services = ServerInternals.of(this.server).grpcServices(List.of(), null);
+	private final ServiceDefinitions services = ServerInternals.of(this.server).grpcServices(List.of(), null, false);
 
 	@SuppressWarnings("NullAway.Init")
 	private Server other;

@@ -11,9 +11,10 @@ import io.grpc.BindableService;
  * <p>
  * Each service brings the logins, the guards and all interceptors of the client port, and
  * refuses a call that lacks the TLS that {@code kv.server.tls} demands, unless
- * {@code kv.server.allow-less-protected-ports} is set. On a server of Spring gRPC, the
- * global interceptors still run only once. Watches and other streams end when the
- * application context stops.
+ * {@code kv.server.allow-less-protected-ports} is set. The interceptors include the
+ * global ones, so a server of Spring gRPC runs those twice unless
+ * {@code kv.server.grpc.expose-on-application-server} is set. Watches and other streams
+ * end when the application context stops.
  * <p>
  * The methods are thread-safe, do not block, and never return {@code null}. A service may
  * be added to several servers. Applications do not implement this interface.

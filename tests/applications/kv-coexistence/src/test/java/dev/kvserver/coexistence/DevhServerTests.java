@@ -61,7 +61,8 @@ class DevhServerTests {
 	void etcdctlPutsWatchesLocksAndElects(CapturedOutput output) throws Exception {
 		// If the open streams delayed the stop, the test would run into its timeout.
 		try (ConfigurableApplicationContext context = start("grpc.server.shutdown-grace-period=30m",
-				"kv.server.interceptors.order=named", "kv.server.interceptors.deny.methods=etcdserverpb.KV/Compact")) {
+				"kv.server.interceptors.include=named",
+				"kv.server.interceptors.deny.methods=etcdserverpb.KV/Compact")) {
 			assertThat(etcdctl("put", "a", "1")).containsExactly("OK");
 			assertThat(context.getBean(Application.class).puts).containsExactlyInAnyOrder("devh", "named", "spring");
 			assertThat(etcdctl("watch", "a", "--rev=1").limit(3)).containsExactly("PUT", "a", "1");

@@ -58,8 +58,8 @@ class BypassTests {
 	}
 
 	@Test
-	void guessesWithHealthChecksAreLimitedInAnotherOrder() {
-		try (ConfigurableApplicationContext context = start(Secured.class, "kv.server.interceptors.order=rate-limit")) {
+	void guessesWithHealthChecksAreLimited() {
+		try (ConfigurableApplicationContext context = start(Secured.class)) {
 			assertThat(Stream.generate(() -> health(context, "alice")).limit(4)).containsOnly("OK");
 			assertThat(Stream.generate(() -> health(context, "guess")).limit(4)).containsOnlyOnce(LIMITED);
 		}

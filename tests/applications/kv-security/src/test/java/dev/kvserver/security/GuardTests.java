@@ -1,5 +1,6 @@
 package dev.kvserver.security;
 
+import io.grpc.ServerInterceptor;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -72,8 +73,7 @@ class GuardTests {
 	@Tag("integration")
 	void aGuardAndTheAuditLogSeeTheUserOfSpringSecurity(CapturedOutput output) {
 		try (ConfigurableApplicationContext context = Applications.start(Guarded.class, Applications.EXPOSE,
-				"kv.server.interceptors.order=guard", "kv.server.interceptors.audit=true",
-				"logging.level.dev.kvserver.audit=info")) {
+				"kv.server.interceptors.audit=true", "logging.level.dev.kvserver.audit=info")) {
 			for (WayIn way : WayIn.values()) {
 				assertThat(attempts(context, way, "alice", "teams/bob/x")).containsOnly(DENIED);
 				assertThat(attempts(context, way, "alice", "teams/alice/x")).containsOnly("OK");
@@ -152,6 +152,22 @@ class GuardTests {
 		}
 	}
 
+	/** The manual names this limit, and recommends a rule for all requests. */
+	@Test
+	@Tag("integration")
+	void thatRuleLeavesLocksAndElectionsOpenIfTheInterceptorIsWrapped() {
+		try (ConfigurableApplicationContext context = Applications.start(Wrapped.class)) {
+			WayIn way = WayIn.CLIENT_PORT;
+			PutRequest put = put("name/key");
+			assertThat(way.call(context, KVGrpc.getPutMethod(), put, Map.of())).startsWith("UNAUTHENTICATED");
+			assertThat(way.call(context, KVGrpc.getPutMethod(), put, as("bob"))).isEqualTo("OK");
+			LeaderRequest read = LeaderRequest.newBuilder().setName(ByteString.copyFromUtf8("name")).build();
+			assertThat(way.call(context, ElectionGrpc.getLeaderMethod(), read, Map.of())).isEqualTo("OK");
+			UnlockRequest delete = UnlockRequest.newBuilder().setKey(put.getKey()).build();
+			assertThat(way.call(context, LockGrpc.getUnlockMethod(), delete, Map.of())).isEqualTo("OK");
+		}
+	}
+
 	private static HttpResponse<String> inspect(ConfigurableApplicationContext context, String method)
 			throws IOException, InterruptedException {
 		int port = context.getBean(KvServer.class).port();
@@ -201,6 +217,20 @@ class GuardTests {
 				return AuthorityUtils.authorityListToSet(user.getAuthorities()).contains("ROLE_OPERATOR")
 						|| effect.isWithin("teams/" + user.getName() + "/");
 			};
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@EnableAutoConfiguration
+	@Import(Applications.Users.class)
+	static class Wrapped {
+
+		@Bean
+		@GlobalServerInterceptor
+		@SuppressWarnings("UnnecessaryMethodReference") // is the wrapper
+		ServerInterceptor security(GrpcSecurity grpc) throws Exception {
+			return new Reserved().security(grpc)::interceptCall;
 		}
 
 	}

@@ -128,14 +128,6 @@ class WithoutOwnServerTests {
 			.isEqualTo(application == Unguarded.class);
 	}
 
-	@Test
-	void interceptorThatOnlyAuthenticatesCausesBothWarnings(CapturedOutput output) {
-		try (ConfigurableApplicationContext context = Applications.start(PermitAll.class, Applications.EXPOSE)) {
-			assertThat(call(context, Map.of())).isEqualTo("OK");
-			assertThat(output).contains(WARNING, "does not guard etcd's services on Spring Boot's gRPC server");
-		}
-	}
-
 	private static String call(ConfigurableApplicationContext context, Map<String, String> headers) {
 		return WayIn.CLIENT_PORT.call(context, KVGrpc.getPutMethod(), put("a"), headers);
 	}
@@ -184,22 +176,6 @@ class WithoutOwnServerTests {
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
 	static class Unguarded {
-
-	}
-
-	/** Leaves the decision to method security. */
-	@Configuration(proxyBeanMethods = false)
-	@EnableAutoConfiguration
-	@Import(Applications.Users.class)
-	static class PermitAll {
-
-		@Bean
-		@GlobalServerInterceptor
-		AuthenticationProcessInterceptor security(GrpcSecurity grpc) throws Exception {
-			return grpc.authorizeRequests((requests) -> requests.allRequests().permitAll())
-				.httpBasic(Customizer.withDefaults())
-				.build();
-		}
 
 	}
 

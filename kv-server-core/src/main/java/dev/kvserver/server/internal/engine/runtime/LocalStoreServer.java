@@ -46,10 +46,10 @@ final class LocalStoreServer implements StoreServer {
 
 	@Override
 	public AttachedServices services(List<ServerInterceptor> added, @Nullable KvAuthenticator authenticator,
-			Supplier<List<String>> clientUrls) {
+			boolean onCallerThread, Supplier<List<String>> clientUrls) {
 		KvServerOptions options = this.current.options();
 		return new AttachedServices(options, (engine) -> Services.forClients(options, engine, clientUrls),
-				(engine) -> Services.interceptors(options, engine, added, authenticator));
+				(engine) -> Services.interceptors(options, engine, added, authenticator, onCallerThread));
 	}
 
 	@Override

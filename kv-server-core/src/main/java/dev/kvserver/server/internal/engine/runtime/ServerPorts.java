@@ -122,9 +122,11 @@ public final class ServerPorts implements EngineListener {
 	/**
 	 * Creates services for a gRPC server of the application, which follow the engines.
 	 */
-	public AttachedServices addServices(List<ServerInterceptor> added, @Nullable KvAuthenticator authenticator) {
+	public AttachedServices addServices(List<ServerInterceptor> added, @Nullable KvAuthenticator authenticator,
+			boolean onCallerThread) {
 		synchronized (this.lock) {
-			AttachedServices services = this.server.get().services(added, authenticator, this::clientUrls);
+			AttachedServices services = this.server.get()
+				.services(added, authenticator, onCallerThread, this::clientUrls);
 			Engine current = awaitEngine();
 			if (current != null) {
 				services.attach(current);

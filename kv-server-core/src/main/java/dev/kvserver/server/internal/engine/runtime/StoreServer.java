@@ -35,7 +35,7 @@ public interface StoreServer extends AutoCloseable {
 
 	/** Returns the services for a gRPC server of the application, not yet attached. */
 	AttachedServices services(List<ServerInterceptor> added, @Nullable KvAuthenticator authenticator,
-			Supplier<List<String>> clientUrls);
+			boolean onCallerThread, Supplier<List<String>> clientUrls);
 
 	/** Returns how the calls of an operator reach a member. */
 	AdminCalls admin(Supplier<List<String>> clientUrls);

@@ -32,7 +32,6 @@ import dev.kvserver.server.internal.service.rpc.OpenCalls;
 import dev.kvserver.server.internal.service.watch.grpc.CallWatchAuthorizer;
 import dev.kvserver.server.internal.service.watch.grpc.WatchMessages;
 import dev.kvserver.server.internal.service.watch.grpc.WatchService;
-import dev.kvserver.server.internal.shared.extension.CallerThreadMarker;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.KvServerOptions;
@@ -152,15 +151,19 @@ public final class Services {
 		return InspectProvider.find().create(this.options, this.engine, this.clientUrls, cluster).bindService();
 	}
 
-	/** Returns the interceptors in the order in which a call passes them. */
+	/**
+	 * Returns the interceptors in the order in which a call passes them.
+	 * @param onCallerThread whether the added interceptors may block the thread that
+	 * delivers a unary call
+	 */
 	public static List<ServerInterceptor> interceptors(KvServerOptions options, Engine engine,
-			List<ServerInterceptor> added, @Nullable KvAuthenticator authenticator) {
+			List<ServerInterceptor> added, @Nullable KvAuthenticator authenticator, boolean onCallerThread) {
 		AuthInterceptor auth = engine.auth().interceptor(authenticator);
 		List<ServerInterceptor> interceptors = new ArrayList<>();
 		if (!added.isEmpty() || authenticator != null) {
 			interceptors.add(auth.first());
 			interceptors.add(LeaseLookup.of(engine.lessor(), engine.barrier()));
-			interceptors.add(onThreads(added, authenticator != null, engine.workers().extensions()));
+			interceptors.add(onThreads(added, authenticator != null, onCallerThread, engine.workers().extensions()));
 			interceptors.add(new ClosedCallInterceptor());
 		}
 		interceptors.add(engine.metrics().slowCalls());
@@ -177,13 +180,13 @@ public final class Services {
 
 	/** Returns the added interceptors as one, which chooses the threads for each call. */
 	private static ServerInterceptor onThreads(List<ServerInterceptor> added, boolean hasAuthenticator,
-			ExtensionThreads threads) {
+			boolean onCallerThread, ExtensionThreads threads) {
 		List<ServerInterceptor> chain = WatchMessages.around(added);
 		CompositeInterceptor pooled = new CompositeInterceptor(threads.around(chain));
 		if (hasAuthenticator) {
 			return pooled;
 		}
-		if (added.contains(CallerThreadMarker.INSTANCE)) {
+		if (onCallerThread) {
 			// The responses of a stream could occupy the caller's thread without end.
 			return new Choice(
 					(call, headers) -> LeaseLookup.isNeededBy(call)

@@ -42,6 +42,9 @@ public final class FailedLogins implements KvLoginLimit {
 	}
 
 	private <Q, A> ServerCall.Listener<Q> count(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+		if (this.counted.get() != null) {
+			return next.startCall(call, headers);
+		}
 		Object address = RateLimit.address(call);
 		return this.attempts.admit(address)
 				? Contexts.interceptCall(Context.current().withValue(this.counted, address), call, headers, next)

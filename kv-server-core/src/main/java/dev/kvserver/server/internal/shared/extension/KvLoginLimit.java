@@ -14,7 +14,8 @@ public interface KvLoginLimit {
 
 	/**
 	 * Returns the interceptor that precedes those that check credentials.
-	 * @return an interceptor that counts a call, or refuses it
+	 * @return an interceptor that counts a call, or refuses it. A call that passes
+	 * several of them is counted once
 	 */
 	KvServerInterceptor before();
 

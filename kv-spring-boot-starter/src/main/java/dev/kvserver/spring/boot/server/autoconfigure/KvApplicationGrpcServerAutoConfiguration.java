@@ -1,23 +1,38 @@
 package dev.kvserver.spring.boot.server.autoconfigure;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
 import dev.kvserver.spring.boot.server.internal.grpc.ApplicationServer;
+import dev.kvserver.spring.boot.server.internal.grpc.BuiltInInterceptors;
 import dev.kvserver.spring.boot.server.internal.grpc.DevhGrpcServer;
+import dev.kvserver.spring.boot.server.internal.grpc.EtcdServiceConfigurer;
 import dev.kvserver.spring.boot.server.internal.grpc.EtcdServices;
 import dev.kvserver.spring.boot.server.internal.grpc.ExposedServices;
 import dev.kvserver.spring.boot.server.internal.grpc.ServletGrpcServer;
 import dev.kvserver.spring.boot.server.internal.grpc.SpringGrpcServer;
 import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
 import dev.kvserver.spring.boot.server.internal.ports.ServedAddresses;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.ProxyType;
+import org.springframework.context.annotation.Proxyable;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.grpc.server.GlobalServerInterceptor;
+import org.springframework.grpc.server.service.DefaultGrpcServiceConfigurer;
+import org.springframework.grpc.server.service.GrpcServiceConfigurer;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} that serves etcd's services on the
@@ -42,6 +57,31 @@ public final class KvApplicationGrpcServerAutoConfiguration {
 	ExposedServices kvExposedServices(KvServer server, EtcdServices services, ServedAddresses addresses,
 			ProtectionCheck protection, ObjectProvider<ApplicationServer> servers) {
 		return new ExposedServices(server, services, addresses, protection, servers);
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(GlobalServerInterceptor.class)
+	static class SpringGrpcConfiguration {
+
+		@Bean
+		@ConditionalOnMissingBean(GrpcServiceConfigurer.class)
+		DefaultGrpcServiceConfigurer kvGrpcServiceConfigurer(ApplicationContext context) {
+			return new EtcdServiceConfigurer(context);
+		}
+
+		/**
+		 * The global interceptors may check credentials, and run before the chain on
+		 * Spring's server. So the login limit has to begin before them.
+		 */
+		@Bean(name = BuiltInInterceptors.LOGIN_LIMIT_BEAN, defaultCandidate = false)
+		@GlobalServerInterceptor
+		@Order(Ordered.HIGHEST_PRECEDENCE)
+		@Proxyable(ProxyType.INTERFACES)
+		@ConditionalOnMissingBean(name = BuiltInInterceptors.LOGIN_LIMIT_BEAN)
+		@Nullable ServerInterceptor kvLoginLimitInterceptor(@Nullable KvLoginLimit logins) {
+			return (logins != null) ? BuiltInInterceptors.beginningOf(logins) : null;
+		}
+
 	}
 
 }

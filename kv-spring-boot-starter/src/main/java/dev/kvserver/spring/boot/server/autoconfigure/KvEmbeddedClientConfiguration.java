@@ -30,7 +30,7 @@ class KvEmbeddedClientConfiguration {
 	@ConditionalOnMissingBean
 	InProcessRedirect kvInProcessRedirect(KvServer server, InterceptorChain chain) {
 		return new InProcessRedirect(
-				ServerInternals.of(server).grpcServices(chain.interceptors(), chain.authenticator()));
+				ServerInternals.of(server).grpcServices(chain.interceptors(), chain.authenticator(), false));
 	}
 
 }

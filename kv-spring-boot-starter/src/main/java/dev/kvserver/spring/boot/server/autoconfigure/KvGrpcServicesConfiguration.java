@@ -3,19 +3,16 @@ package dev.kvserver.spring.boot.server.autoconfigure;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.server.KvGrpcServices;
 import dev.kvserver.spring.boot.server.internal.grpc.EtcdServices;
-import dev.kvserver.spring.boot.server.internal.grpc.GlobalInterceptorsMarker;
 import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
 import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
 import io.grpc.BindableService;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.grpc.server.GlobalServerInterceptor;
 
 /**
  * etcd's gRPC services. The client port serves them, and the bean {@link KvGrpcServices}
@@ -71,19 +68,6 @@ class KvGrpcServicesConfiguration {
 		@ConditionalOnMissingBean(name = "kvMaintenanceService")
 		BindableService kvMaintenanceService(KvGrpcServices services) {
 			return services.maintenance();
-		}
-
-	}
-
-	@Configuration(proxyBeanMethods = false)
-	@ConditionalOnClass(GlobalServerInterceptor.class)
-	static class SpringGrpcConfiguration {
-
-		@Bean(defaultCandidate = false)
-		@GlobalServerInterceptor
-		@ConditionalOnMissingBean(name = "kvGlobalInterceptorsMarker")
-		GlobalInterceptorsMarker kvGlobalInterceptorsMarker(ObjectProvider<InterceptorChain> chain) {
-			return new GlobalInterceptorsMarker(chain::getObject);
 		}
 
 	}

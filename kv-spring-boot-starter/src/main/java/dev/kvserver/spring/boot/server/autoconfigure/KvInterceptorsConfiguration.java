@@ -3,13 +3,19 @@ package dev.kvserver.spring.boot.server.autoconfigure;
 import java.util.List;
 
 import dev.kvserver.server.KvInterceptors;
+import dev.kvserver.server.extension.KvGuard;
+import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.spring.boot.server.internal.grpc.ApplicationServices;
 import dev.kvserver.spring.boot.server.internal.grpc.BuiltInInterceptors;
+import dev.kvserver.spring.boot.server.internal.grpc.InterceptorBeans;
 import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
+import dev.kvserver.spring.boot.server.internal.options.PeerSecurity;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.context.ApplicationContext;
@@ -58,14 +64,36 @@ class KvInterceptorsConfiguration {
 	@Proxyable(ProxyType.INTERFACES)
 	@ConditionalOnMissingBean(name = "kvRateLimitInterceptor", search = SearchStrategy.CURRENT)
 	@Nullable ServerInterceptor kvRateLimitInterceptor(KvServerProperties properties) {
-		return BuiltInInterceptors.rateLimit(properties.getInterceptors().getRateLimit());
+		return BuiltInInterceptors.rateLimit(properties.getInterceptors());
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	InterceptorChain kvInterceptorChain(KvServerProperties properties, KvServerOptions options,
+	@Nullable KvLoginLimit kvLoginLimit(KvServerProperties properties) {
+		return BuiltInInterceptors.loginLimit(properties.getInterceptors());
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	InterceptorBeans kvInterceptorBeans(KvServerProperties properties, ObjectProvider<KvGuard> guards,
 			ApplicationContext context) {
-		return InterceptorChain.of(properties, options, context);
+		return new InterceptorBeans(context, properties, guards.orderedStream().toList());
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	InterceptorChain kvInterceptorChain(InterceptorBeans beans, @Nullable KvLoginLimit logins,
+			KvServerProperties properties, KvServerOptions options, ApplicationContext context) {
+		if (properties.getGrpc().getServices().isEmpty()) {
+			ApplicationServices.checkDenied(context, properties.getInterceptors(), List.of());
+		}
+		InterceptorChain chain = new InterceptorChain(beans, logins);
+		chain.restrictions()
+			.forEach((name) -> PeerSecurity.requireProtection(options, "the interceptor '" + name + "'"));
+		if (chain.authenticator() != null) {
+			PeerSecurity.requireProtection(options, "the authenticator");
+		}
+		return chain;
 	}
 
 }

@@ -13,12 +13,11 @@ public class InterceptorProperties {
 	public static final String PREFIX = "kv.server.interceptors.";
 
 	/**
-	 * Interceptors that a call passes first, in this order: names of built-in ones, and
-	 * of ServerInterceptor beans. The others follow in the default order: observation,
-	 * audit, the GlobalServerInterceptor beans by their own order, deny, read-only,
-	 * rate-limit, guard.
+	 * Names of further ServerInterceptor beans that apply to the server. Beans that
+	 * implement KvServerInterceptor or have the annotation GlobalServerInterceptor apply
+	 * without being named. All beans run in the order of their Order annotations.
 	 */
-	private List<String> order = new ArrayList<>();
+	private List<String> include = new ArrayList<>();
 
 	/**
 	 * Names of built-in interceptors and of beans that are left out.
@@ -47,12 +46,12 @@ public class InterceptorProperties {
 
 	private final RateLimit rateLimit = new RateLimit();
 
-	public List<String> getOrder() {
-		return this.order;
+	public List<String> getInclude() {
+		return this.include;
 	}
 
-	public void setOrder(List<String> order) {
-		this.order = order;
+	public void setInclude(List<String> include) {
+		this.include = include;
 	}
 
 	public List<String> getExclude() {

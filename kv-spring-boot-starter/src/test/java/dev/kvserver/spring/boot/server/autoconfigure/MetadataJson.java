@@ -36,6 +36,16 @@ public final class MetadataJson {
 			.orElseThrow();
 	}
 
+	/** Returns the values that an IDE suggests for a property of the server. */
+	public static List<String> hintedValues(String property) {
+		try (InputStream stream = ofStarterWith(KvServerProperties.class).openStream()) {
+			return JsonPath.parse(stream).read("$.hints[?(@.name == '" + property + "')].values[*].value");
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
 	/** Returns the metadata of all properties by name. */
 	public static SortedMap<String, Map<String, @Nullable Object>> properties() {
 		SortedMap<String, Map<String, @Nullable Object>> properties = new TreeMap<>();

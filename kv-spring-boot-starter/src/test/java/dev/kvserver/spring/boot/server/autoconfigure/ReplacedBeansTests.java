@@ -202,8 +202,7 @@ class ReplacedBeansTests {
 			"kvReadOnlyInterceptor, read-only=true", "kvRateLimitInterceptor, rate-limit.calls-per-second=100" })
 	void builtInInterceptorIsABeanThatCanBeReplaced(String name, String property) {
 		ApplicationContextRunner enabled = this.runner.withPropertyValues("kv.server.interceptors." + property);
-		enabled.run((context) -> assertThat(context.getBeansOfType(ServerInterceptor.class)).containsOnlyKeys(name,
-				"kvGlobalInterceptorsMarker"));
+		enabled.run((context) -> assertThat(context.getBeansOfType(ServerInterceptor.class)).containsOnlyKeys(name));
 		for (ApplicationContextRunner each : List.of(enabled, this.runner)) {
 			Recorder recorder = new Recorder();
 			each.withBean(name, Recorder.class, () -> recorder).run((context) -> put(context, "key"));

@@ -111,7 +111,7 @@ class MemberInspectionTests {
 		List<ServerServiceDefinition> services = new ArrayList<>(etcd.bind());
 		services.add(etcd.inspect(() -> null));
 		List<ServerInterceptor> interceptors = Services.interceptors(options, this.engine, List.of(),
-				(call, headers) -> headers.get(USER));
+				(call, headers) -> headers.get(USER), false);
 		this.port = new KvPort(Loopback.PORT, new HttpRoutes(List.of(), List.of(), () -> false, null),
 				KvPort.intercept(services, interceptors), new CallMetrics(false),
 				Http2Memory.ofClients(MemoryPlan.of(options), this.engine.memory()),

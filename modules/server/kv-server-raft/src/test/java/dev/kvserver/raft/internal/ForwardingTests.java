@@ -495,7 +495,7 @@ class ForwardingTests {
 	@Test
 	void servicesOfAnotherServerAreForwardedUntilTheyAreClosed() throws Exception {
 		ServiceDefinitions services = ServerInternals.of(this.cluster.get(CLIENT))
-			.grpcServices(List.of(), (call, headers) -> "alice");
+			.grpcServices(List.of(), (call, headers) -> "alice", false);
 		Channel channel = inProcess(services);
 		ManualWatch watch = new ManualWatch(channel, "a/watched");
 		assertThat(outcome(() -> put(channel, "b"))).isEqualTo(EtcdError.PERMISSION_DENIED.text());
@@ -549,7 +549,7 @@ class ForwardingTests {
 	@Order(LAST + 1)
 	void aRemovedMemberReplacesItselfAndServesMeanwhile() throws IOException {
 		Channel channel = inProcess(
-				ServerInternals.of(this.cluster.get(0)).grpcServices(List.of(), (call, headers) -> "alice"));
+				ServerInternals.of(this.cluster.get(0)).grpcServices(List.of(), (call, headers) -> "alice", false));
 		long removed = this.cluster.awaitVoters(3).members().get(0).id();
 		assertThat(outcome(() -> this.cluster.get(CLIENT).admin().remove(Long.toHexString(removed)))).isIn("OK",
 				EtcdError.MEMBER_NOT_FOUND.text());

@@ -2,7 +2,7 @@ package dev.kvserver.spring.boot.server.autoconfigure.actuator;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
+import dev.kvserver.spring.boot.server.internal.grpc.BuiltInInterceptors;
 import dev.kvserver.spring.boot.server.internal.observation.KvObservationInterceptor;
 import dev.kvserver.spring.boot.server.observation.KvServerObservationConvention;
 import io.micrometer.observation.ObservationRegistry;
@@ -27,9 +27,9 @@ import org.springframework.context.annotation.Conditional;
 @ConditionalOnBean({ KvServer.class, ObservationRegistry.class })
 public final class KvServerObservationAutoConfiguration {
 
-	@Bean(name = InterceptorChain.OBSERVATION_BEAN, defaultCandidate = false)
+	@Bean(name = BuiltInInterceptors.OBSERVATION_BEAN, defaultCandidate = false)
 	@Conditional(ObservedCallsCondition.class)
-	@ConditionalOnMissingBean(name = InterceptorChain.OBSERVATION_BEAN)
+	@ConditionalOnMissingBean(name = BuiltInInterceptors.OBSERVATION_BEAN)
 	KvObservationInterceptor kvObservationInterceptor(ObjectProvider<ObservationRegistry> registry,
 			ObjectProvider<KvServerObservationConvention> convention) {
 		return new KvObservationInterceptor(registry, convention);

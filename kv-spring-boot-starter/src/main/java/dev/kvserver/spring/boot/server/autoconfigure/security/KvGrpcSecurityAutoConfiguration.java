@@ -2,7 +2,7 @@ package dev.kvserver.spring.boot.server.autoconfigure.security;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
+import dev.kvserver.spring.boot.server.internal.grpc.InterceptorBeans;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
@@ -73,7 +73,7 @@ public final class KvGrpcSecurityAutoConfiguration {
 	@Lazy
 	static class ResourceServerConfiguration {
 
-		@Bean(name = InterceptorChain.JWT_BEAN, defaultCandidate = false)
+		@Bean(name = InterceptorBeans.JWT, defaultCandidate = false)
 		@ConditionalOnSingleCandidate(type = DECODER)
 		@ConditionalOnMissingBean(type = INTROSPECTOR)
 		@Conditional(TokenConverterCondition.Jwt.class)
@@ -84,7 +84,7 @@ public final class KvGrpcSecurityAutoConfiguration {
 				.build();
 		}
 
-		@Bean(name = InterceptorChain.OPAQUE_TOKEN_BEAN, defaultCandidate = false)
+		@Bean(name = InterceptorBeans.OPAQUE_TOKEN, defaultCandidate = false)
 		@ConditionalOnSingleCandidate(type = INTROSPECTOR)
 		@ConditionalOnMissingBean(type = DECODER)
 		@Conditional(TokenConverterCondition.Opaque.class)

@@ -5,6 +5,7 @@ import java.util.List;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.internal.grpc.ApplicationServer;
+import dev.kvserver.spring.boot.server.internal.grpc.DevhGrpcServer;
 import dev.kvserver.spring.boot.server.internal.grpc.EtcdServices;
 import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
 import dev.kvserver.spring.boot.server.internal.grpc.ServletGrpcServer;
@@ -26,7 +27,7 @@ import org.springframework.security.config.ObjectPostProcessor;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} that warns if an application has
- * Spring Security, but callers reach the store without its permission.
+ * Spring Security, but the store has neither users nor an interceptor of Spring Security.
  */
 @AutoConfiguration(after = KvServerAutoConfiguration.class)
 @ConditionalOnClass(ObjectPostProcessor.class)
@@ -44,7 +45,7 @@ public final class KvSecurityWarningsAutoConfiguration {
 	@ConditionalOnMissingBean(name = "kvUnguardedPortWarning")
 	SmartInitializingSingleton kvUnguardedPortWarning(InterceptorChain chain) {
 		return () -> {
-			if (!chain.isGuardedBySpringSecurity()) {
+			if (!chain.hasSpringSecurity(false)) {
 				logger.warn(unguarded("the client port of the KV server") + ". If only this "
 						+ "application uses the store, close the port with 'kv.server.listen.enabled=false'");
 			}
@@ -59,7 +60,7 @@ public final class KvSecurityWarningsAutoConfiguration {
 			ObjectProvider<ApplicationServer> servers) {
 		return () -> servers.stream()
 			.filter(ApplicationServer::listens)
-			.filter((server) -> !server.isGuardedBySpringSecurity() && !chain.isGuardedBySpringSecurity())
+			.filter((server) -> !chain.hasSpringSecurity(!(server instanceof DevhGrpcServer)))
 			.forEach((server) -> logger.warn(unguarded(server)));
 	}
 

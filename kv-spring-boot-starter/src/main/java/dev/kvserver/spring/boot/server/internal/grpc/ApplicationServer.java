@@ -37,7 +37,4 @@ public interface ApplicationServer {
 	/** Returns the size of the largest message that its properties accept. */
 	DataSize maxMessageSize();
 
-	/** Whether Spring Security is known to authorize its calls before the chain. */
-	boolean isGuardedBySpringSecurity();
-
 }

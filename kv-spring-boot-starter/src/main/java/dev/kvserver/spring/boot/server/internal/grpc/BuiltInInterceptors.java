@@ -5,55 +5,50 @@ import java.util.Map;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.server.KvInterceptors;
+import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.internal.access.SecurityInterceptors;
 import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
+import dev.kvserver.spring.boot.server.properties.AuthProperties;
 import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
+import dev.kvserver.spring.boot.server.properties.PrincipalMapping;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.ApplicationContext;
 
-import static java.util.Objects.requireNonNull;
-
-/**
- * The names and the order of the built-in interceptors, and the setup of some of them.
- */
+/** The names of the built-in interceptors, and the setup of those that need one. */
 public final class BuiltInInterceptors {
 
-	static final String OBSERVATION = "observation";
+	/** The name of the bean that is the built-in interceptor {@code observation}. */
+	public static final String OBSERVATION_BEAN = "kvObservationInterceptor";
 
-	static final String GUARD = "guard";
+	/** The name of the bean that begins the login limit on Spring's gRPC server. */
+	public static final String LOGIN_LIMIT_BEAN = "kvLoginLimitInterceptor";
 
-	/** Interceptors that run before the beans, to see calls that the beans reject. */
-	static final List<String> FIRST = List.of(OBSERVATION, "audit");
+	/** The names that {@code kv.server.interceptors.exclude} accepts. */
+	static final List<String> NAMES = List.of("observation", "audit", "deny", "read-only", "rate-limit", "guard");
 
-	/** Interceptors that run after the beans, which may authenticate the caller. */
-	static final List<String> LAST = List.of("deny", "read-only", "rate-limit", GUARD);
+	/** The names of the beans. The guard consists of all {@link KvGuard} beans. */
+	static final Map<String, String> BEANS = Map.of("observation", OBSERVATION_BEAN, "audit", "kvAuditInterceptor",
+			"deny", "kvDenyInterceptor", "read-only", "kvReadOnlyInterceptor", "rate-limit", "kvRateLimitInterceptor",
+			"login-limit", LOGIN_LIMIT_BEAN);
 
-	/** The names of their beans. The guard consists of all {@link KvGuard} beans. */
-	static final Map<String, String> BEANS = Map.of(OBSERVATION, InterceptorChain.OBSERVATION_BEAN, "audit",
-			"kvAuditInterceptor", "deny", "kvDenyInterceptor", "read-only", "kvReadOnlyInterceptor", "rate-limit",
-			"kvRateLimitInterceptor");
+	private static final Log logger = LogFactory.getLog(BuiltInInterceptors.class);
 
 	private static final String RATE_LIMIT = InterceptorProperties.PREFIX + "rate-limit.";
 
 	private BuiltInInterceptors() {
 	}
 
-	/** Returns the interceptor with a name, or {@code null} if it is not enabled. */
-	static @Nullable ServerInterceptor find(String name, ApplicationContext context) {
-		String bean = BEANS.get(name);
-		if (bean == null) {
-			return guard(context);
-		}
-		return (context.containsLocalBean(bean) && context.getBean(bean) instanceof ServerInterceptor found) ? found
-				: null;
-	}
-
-	private static @Nullable ServerInterceptor guard(ApplicationContext context) {
-		List<KvGuard> guards = new InterceptorBeans(context).createAll(KvGuard.class);
+	/** Combines the guards into one interceptor, or returns {@code null} for none. */
+	static @Nullable ServerInterceptor guard(List<KvGuard> guards, ApplicationContext context) {
 		if (guards.isEmpty()) {
 			return null;
 		}
@@ -61,37 +56,82 @@ public final class BuiltInInterceptors {
 		return KvInterceptors.guard(GrpcLibraries.hasGrpcSecurity(context) ? SecurityGuards.withCaller(all) : all);
 	}
 
+	/** Puts the mapping of principals, if any, before the application's authenticator. */
+	static @Nullable KvAuthenticator authenticator(AuthProperties properties, @Nullable KvAuthenticator own,
+			ApplicationContext context) {
+		if (own != null && !Boolean.TRUE.equals(properties.getEnabled())) {
+			logger.warn("The KvAuthenticator does not protect the KV server while authentication is disabled: every "
+					+ "caller can then use all keys. Set 'kv.server.auth.enabled=true'");
+		}
+		List<PrincipalMapping> principals = properties.getPrincipals();
+		if (principals.isEmpty()) {
+			return own;
+		}
+		if (!GrpcLibraries.hasGrpcSecurity(context)) {
+			throw new InvalidConfigurationPropertyValueException(PrincipalAuthenticator.PROPERTY + "[0].user",
+					principals.get(0).getUser(),
+					"Principals come from Spring Security. Add the dependency 'spring-boot-starter-security', "
+							+ "and do not exclude 'spring-boot-starter-grpc-server'.");
+		}
+		return new PrincipalAuthenticator(principals, own);
+	}
+
 	/**
 	 * Creates the rate limit, or returns {@code null} if the properties set none. It uses
 	 * the system clock, since the server's clock can be one that does not advance itself.
 	 */
-	public static @Nullable ServerInterceptor rateLimit(InterceptorProperties.RateLimit properties) {
+	public static @Nullable ServerInterceptor rateLimit(InterceptorProperties properties) {
+		InterceptorProperties.RateLimit limit = properties.getRateLimit();
+		return isLimited(properties) ? KvInterceptors.rateLimit(rate(limit), burst(limit),
+				limit.getPer() == InterceptorProperties.Per.USER, Clock.system()) : null;
+	}
+
+	/** Creates the limit for wrong credentials, or returns {@code null} for none. */
+	public static @Nullable KvLoginLimit loginLimit(InterceptorProperties properties) {
+		InterceptorProperties.RateLimit limit = properties.getRateLimit();
+		return isLimited(properties) ? SecurityInterceptors.loginLimit(rate(limit), burst(limit), Clock.system())
+				: null;
+	}
+
+	/**
+	 * Returns an interceptor that begins the login limit for the calls of etcd's
+	 * services, and ignores other calls.
+	 */
+	public static ServerInterceptor beginningOf(KvLoginLimit logins) {
+		return new ServerInterceptor() {
+
+			@Override
+			public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+					ServerCallHandler<Q, A> next) {
+				return EtcdServices.NAMES.contains(call.getMethodDescriptor().getServiceName())
+						? logins.before().interceptCall(call, headers, next) : next.startCall(call, headers);
+			}
+
+		};
+	}
+
+	private static boolean isLimited(InterceptorProperties properties) {
+		InterceptorProperties.RateLimit limit = properties.getRateLimit();
+		return (limit.getCallsPerSecond() != null || limit.getBurst() != null)
+				&& !properties.getExclude().contains("rate-limit");
+	}
+
+	private static double rate(InterceptorProperties.RateLimit properties) {
 		Double rate = properties.getCallsPerSecond();
-		Integer burst = properties.getBurst();
-		if (rate == null && burst == null) {
-			return null;
-		}
 		if (rate == null || !(rate >= 1e-6)) {
 			throw new InvalidConfigurationPropertyValueException(RATE_LIMIT + "calls-per-second", rate,
 					"A rate limit needs a number above 0. For no limit, remove its properties, or add 'rate-limit' to '"
 							+ InterceptorProperties.PREFIX + "exclude'.");
 		}
-		if (burst != null && burst < 1) {
-			throw new InvalidConfigurationPropertyValueException(RATE_LIMIT + "burst", burst, "It must be at least 1.");
-		}
-		return KvInterceptors.rateLimit(rate, burst(properties), properties.getPer() == InterceptorProperties.Per.USER,
-				Clock.system());
-	}
-
-	/** Creates the limit of guesses that belongs to a valid rate limit. */
-	static KvLoginLimit loginLimit(InterceptorProperties.RateLimit properties) {
-		return SecurityInterceptors.loginLimit(requireNonNull(properties.getCallsPerSecond()), burst(properties),
-				Clock.system());
+		return rate;
 	}
 
 	private static int burst(InterceptorProperties.RateLimit properties) {
 		Integer burst = properties.getBurst();
-		return (burst != null) ? burst : (int) Math.ceil(requireNonNull(properties.getCallsPerSecond()));
+		if (burst != null && burst < 1) {
+			throw new InvalidConfigurationPropertyValueException(RATE_LIMIT + "burst", burst, "It must be at least 1.");
+		}
+		return (burst != null) ? burst : (int) Math.ceil(rate(properties));
 	}
 
 }

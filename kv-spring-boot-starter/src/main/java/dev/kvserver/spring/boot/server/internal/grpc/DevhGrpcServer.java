@@ -59,7 +59,7 @@ public final class DevhGrpcServer implements ApplicationServer {
 	@Bean
 	GrpcServerConfigurer kvServicesConfigurer(EtcdServices services) {
 		Supplier<List<ServerServiceDefinition>> intercepted = SingletonSupplier
-			.of(() -> services.precededBy(globalInterceptors()));
+			.of(() -> services.withFurther(globalInterceptors()));
 		return (builder) -> builder.addServices(intercepted.get());
 	}
 
@@ -126,15 +126,6 @@ public final class DevhGrpcServer implements ApplicationServer {
 		if (!environment.containsProperty("grpc.server.permit-keep-alive-without-calls")) {
 			properties.setPermitKeepAliveWithoutCalls(policy.permitWithoutCalls());
 		}
-	}
-
-	/**
-	 * A {@code GrpcAuthenticationReader} lets anonymous callers pass, and leaves the
-	 * decision to method security, which does not apply to etcd's services.
-	 */
-	@Override
-	public boolean isGuardedBySpringSecurity() {
-		return false;
 	}
 
 	@EventListener

@@ -21,12 +21,7 @@ import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
 import dev.kvserver.spring.boot.server.KvGrpcServices;
 import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
 import io.grpc.BindableService;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 
 import org.springframework.context.ApplicationContext;
@@ -64,7 +59,7 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 
 	private final Supplier<ServiceDefinitions> withWholeChain;
 
-	private final Supplier<ServiceDefinitions> afterGlobalInterceptors;
+	private final Supplier<ServiceDefinitions> withoutGlobalOnes;
 
 	/** Creates the services, which only use the chain once a server binds them. */
 	public EtcdServices(KvServer server, Supplier<InterceptorChain> chain, ProtectionCheck protection,
@@ -73,52 +68,53 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 		this.server = server;
 		this.chain = chain;
 		this.connectionChecks = protection.connectionChecks();
-		this.withWholeChain = SingletonSupplier.of(() -> create(chain.get().interceptors()));
-		this.afterGlobalInterceptors = SingletonSupplier.of(() -> create(chain.get().afterGlobalOnes()));
+		this.withWholeChain = SingletonSupplier.of(() -> create(chain.get().interceptors(), false));
+		this.withoutGlobalOnes = SingletonSupplier
+			.of(() -> create(chain.get().withoutGlobalOnes(), chain.get().suitsThreadsOfSpring()));
 		this.context = context;
 	}
 
 	@Override
 	public BindableService kv() {
-		return () -> bind(KVGrpc.SERVICE_NAME);
+		return new Service(KVGrpc.SERVICE_NAME);
 	}
 
 	@Override
 	public BindableService watch() {
-		return () -> bind(WatchGrpc.SERVICE_NAME);
+		return new Service(WatchGrpc.SERVICE_NAME);
 	}
 
 	@Override
 	public BindableService lease() {
-		return () -> bind(LeaseGrpc.SERVICE_NAME);
+		return new Service(LeaseGrpc.SERVICE_NAME);
 	}
 
 	@Override
 	public BindableService auth() {
-		return () -> bind(AuthGrpc.SERVICE_NAME);
+		return new Service(AuthGrpc.SERVICE_NAME);
 	}
 
 	@Override
 	public BindableService cluster() {
-		return () -> bind(ClusterGrpc.SERVICE_NAME);
+		return new Service(ClusterGrpc.SERVICE_NAME);
 	}
 
 	@Override
 	public BindableService maintenance() {
-		return () -> bind(MaintenanceGrpc.SERVICE_NAME);
+		return new Service(MaintenanceGrpc.SERVICE_NAME);
 	}
 
 	@Override
 	public BindableService election() {
 		Assert.state(this.server.options().electionService(),
 				"The service Election is disabled. See 'kv.server.election.enabled'");
-		return () -> bind(ElectionGrpc.SERVICE_NAME);
+		return new Service(ElectionGrpc.SERVICE_NAME);
 	}
 
 	@Override
 	public BindableService lock() {
 		Assert.state(this.server.options().lockService(), "The service Lock is disabled. See 'kv.server.lock.enabled'");
-		return () -> bind(LockGrpc.SERVICE_NAME);
+		return new Service(LockGrpc.SERVICE_NAME);
 	}
 
 	@Override
@@ -133,29 +129,9 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 		return List.copyOf(all);
 	}
 
-	/** Returns all services behind the global interceptors of another gRPC starter. */
-	List<ServerServiceDefinition> precededBy(List<ServerInterceptor> global) {
-		return create(this.chain.get().precededBy(global)).definitions();
-	}
-
-	/** Lets the {@link GlobalInterceptorsMarker} choose the interceptors of each call. */
-	private ServerServiceDefinition bind(String name) {
-		ServerServiceDefinition whole = find(name, this.withWholeChain.get());
-		if (!GrpcLibraries.SPRING_GRPC) {
-			return whole;
-		}
-		ServerServiceDefinition rest = find(name, this.afterGlobalInterceptors.get());
-		InterceptorChain current = this.chain.get();
-		return ServerInterceptors.intercept(whole, new ServerInterceptor() {
-
-			@Override
-			public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
-					ServerCallHandler<Q, A> next) {
-				boolean marked = GlobalInterceptorsMarker.isMarked(call, current);
-				return (marked ? handler(rest, call.getMethodDescriptor()) : next).startCall(call, headers);
-			}
-
-		});
+	/** Returns all services, with the global interceptors of another gRPC starter. */
+	List<ServerServiceDefinition> withFurther(List<ServerInterceptor> global) {
+		return create(this.chain.get().interceptors(global), false).definitions();
 	}
 
 	private static ServerServiceDefinition find(String name, ServiceDefinitions services) {
@@ -166,13 +142,7 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 			.orElseThrow();
 	}
 
-	@SuppressWarnings("unchecked")
-	private static <Q, A> ServerCallHandler<Q, A> handler(ServerServiceDefinition service,
-			MethodDescriptor<Q, A> method) {
-		return (ServerCallHandler<Q, A>) service.getMethod(method.getFullMethodName()).getServerCallHandler();
-	}
-
-	private ServiceDefinitions create(List<ServerInterceptor> interceptors) {
+	private ServiceDefinitions create(List<ServerInterceptor> interceptors, boolean onCallerThread) {
 		List<ServerInterceptor> all = new ArrayList<>();
 		if (ServletGrpcServer.existsIn(this.context)) {
 			all.add(new HeadersBeforeStatus());
@@ -180,7 +150,7 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 		all.addAll(this.connectionChecks);
 		all.addAll(interceptors);
 		ServiceDefinitions services = ServerInternals.of(this.server)
-			.grpcServices(all, this.chain.get().authenticator());
+			.grpcServices(all, this.chain.get().authenticator(), onCallerThread);
 		this.created.add(services);
 		services.resume();
 		return services;
@@ -209,6 +179,26 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 	@Override
 	public void close() {
 		this.created.forEach(ServiceDefinitions::close);
+	}
+
+	/** One of the services. It is only created when a server binds it. */
+	final class Service implements BindableService {
+
+		private final String name;
+
+		private Service(String name) {
+			this.name = name;
+		}
+
+		@Override
+		public ServerServiceDefinition bindService() {
+			return find(this.name, EtcdServices.this.withWholeChain.get());
+		}
+
+		ServerServiceDefinition bindWithoutGlobalOnes() {
+			return find(this.name, EtcdServices.this.withoutGlobalOnes.get());
+		}
+
 	}
 
 }

@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,16 +46,15 @@ final class ExceptionHandling implements KvBuiltInInterceptor {
 	private final ServerInterceptor handlers;
 
 	/** Spring Boot only defines its interceptor if the application has a gRPC server. */
-	ExceptionHandling(ApplicationContext context) {
-		List<ServerInterceptor> defined = new InterceptorBeans(context)
-			.createWithClass(GrpcExceptionHandlerInterceptor.class);
+	ExceptionHandling(ApplicationContext context, Collection<ServerInterceptor> beans) {
+		List<ServerInterceptor> defined = beans.stream().filter(GrpcLibraries::isSpringsExceptionHandling).toList();
 		this.handlers = (defined.size() == 1) ? defined.get(0)
 				: context.getBeanProvider(GrpcExceptionHandlerInterceptor.class).getIfUnique(() -> create(context));
 	}
 
 	private static GrpcExceptionHandlerInterceptor create(ApplicationContext context) {
 		List<GrpcExceptionHandler> handlers = new ArrayList<>(
-				new InterceptorBeans(context).createAll(GrpcExceptionHandler.class));
+				context.getBeanProvider(GrpcExceptionHandler.class).orderedStream().toList());
 		if (context.getBeanNamesForAnnotation(GrpcAdvice.class).length > 0) {
 			GrpcAdviceDiscoverer advice = new GrpcAdviceDiscoverer(context);
 			advice.afterPropertiesSet();

@@ -1,221 +1,140 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
+import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
 
-import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
-import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
-import org.springframework.beans.factory.config.SingletonBeanRegistry;
-import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationContext;
-import org.springframework.core.PriorityOrdered;
 import org.springframework.grpc.server.GlobalServerInterceptor;
-import org.springframework.grpc.server.exception.GrpcExceptionHandlerInterceptor;
-import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
-import org.springframework.util.ClassUtils;
-
-import static java.util.Objects.requireNonNull;
+import org.springframework.util.Assert;
 
 /**
- * Finds the application's interceptors, also in parent contexts, without creating those
- * that are not used.
+ * The beans of which the {@link InterceptorChain} consists. It finds them as Spring gRPC
+ * does, which creates every {@link ServerInterceptor} bean.
  */
-final class InterceptorBeans {
+public final class InterceptorBeans implements SmartInitializingSingleton {
 
-	private static final String SPRINGS_OBSERVATION = "io.micrometer.core.instrument.binder.grpc."
-			+ "ObservationGrpcServerInterceptor";
+	/** The name of the interceptor of a resource server with JSON Web Tokens. */
+	public static final String JWT = "jwtAuthenticationProcessInterceptor";
+
+	/** The name of the interceptor of a resource server with opaque tokens. */
+	public static final String OPAQUE_TOKEN = "opaqueTokenAuthenticationProcessInterceptor";
 
 	private final ApplicationContext context;
 
-	private final List<String> all;
+	private final InterceptorProperties properties;
 
-	/** The guards and the authenticators that could be found as such, by that type. */
-	private final Map<Class<?>, List<String>> declared;
+	private final List<KvGuard> guards;
 
-	InterceptorBeans(ApplicationContext context) {
+	/** All interceptor beans by their names, in their {@code @Order}. */
+	private final Map<String, ServerInterceptor> all = new LinkedHashMap<>();
+
+	private final List<ServerInterceptor> global;
+
+	private final @Nullable KvAuthenticator ownAuthenticator;
+
+	private final @Nullable KvAuthenticator authenticator;
+
+	public InterceptorBeans(ApplicationContext context, KvServerProperties properties, List<KvGuard> guards) {
 		this.context = context;
-		this.all = namesOf(ServerInterceptor.class);
-		this.declared = Map.of(KvGuard.class, List.of(context.getBeanNamesForType(KvGuard.class)),
-				KvAuthenticator.class, List.of(context.getBeanNamesForType(KvAuthenticator.class)));
+		this.properties = properties.getInterceptors();
+		this.guards = guards;
+		List<ServerInterceptor> ordered = context.getBeanProvider(ServerInterceptor.class).orderedStream().toList();
+		BeanFactoryUtils.beansOfTypeIncludingAncestors(context, ServerInterceptor.class)
+			.entrySet()
+			.stream()
+			.sorted(Map.Entry.comparingByValue(Comparator.comparingInt(ordered::indexOf)))
+			.forEach((bean) -> this.all.put(bean.getKey(), bean.getValue()));
+		List<String> annotated = GrpcLibraries.SPRING_GRPC
+				? List.of(context.getBeanNamesForAnnotation(GlobalServerInterceptor.class)) : List.of();
+		this.global = this.all.keySet().stream().filter(annotated::contains).map(this.all::get).toList();
+		this.ownAuthenticator = context.getBeanProvider(KvAuthenticator.class).getIfAvailable();
+		this.authenticator = BuiltInInterceptors.authenticator(properties.getAuth(), this.ownAuthenticator, context);
+		NameListValidator.checkBeans(context, InterceptorProperties.PREFIX + "include", this.properties.getInclude(),
+				"interceptor bean", selectable().toList());
+		NameListValidator.checkBeans(context, InterceptorProperties.PREFIX + "exclude", this.properties.getExclude(),
+				"interceptor", Stream.concat(BuiltInInterceptors.NAMES.stream(), selectable()).toList());
 	}
 
-	/**
-	 * A scoped bean, such as one in the refresh scope, is only used through its proxy.
-	 */
-	private List<String> namesOf(Class<?> type) {
-		return Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.context, type))
-			.filter((name) -> !ScopedProxyUtils.isScopedTarget(name))
-			.toList();
-	}
-
-	/** The names of the beans that can be part of the chain. */
-	List<String> names() {
-		return this.all.stream().filter(this::canBeInChain).toList();
-	}
-
-	private boolean canBeInChain(String name) {
-		return !BuiltInInterceptors.BEANS.containsValue(name) && !isSpringsObservation(name)
-				&& !this.context.isTypeMatch(name, GlobalInterceptorsMarker.class) && !isSpringsExceptionHandling(name);
-	}
-
-	private boolean isSpringsExceptionHandling(String name) {
-		return GrpcLibraries.SPRING_GRPC && hasClass(name, GrpcExceptionHandlerInterceptor.class);
-	}
-
-	/** Whether a bean has a class, also behind a proxy that only shows interfaces. */
-	boolean hasClass(String name, Class<?> type) {
-		Class<?> target = AutoProxyUtils.determineTargetClass(factory(name), name);
-		return target != null && type.isAssignableFrom(target);
-	}
-
-	/** Whether an interceptor is that of Spring Security, or a proxy of it. */
-	static boolean isSpringSecurity(ServerInterceptor interceptor) {
-		return GrpcLibraries.SPRING_GRPC && AuthenticationProcessInterceptor.class
-			.isAssignableFrom(AopProxyUtils.ultimateTargetClass(interceptor));
-	}
-
-	/** Whether Spring gRPC applies a bean to all services. It ignores parent contexts. */
-	boolean isGlobal(String name) {
-		return this.context.containsLocalBean(name) && isAnnotated(name);
-	}
-
-	private boolean isAnnotated(String name) {
-		return GrpcLibraries.SPRING_GRPC
-				&& owner(name).findAnnotationOnBean(definition(name), GlobalServerInterceptor.class) != null;
-	}
-
-	private ApplicationContext owner(String name) {
-		ApplicationContext owner = this.context;
-		while (!owner.containsLocalBean(name)) {
-			owner = requireNonNull(owner.getParent());
-		}
-		return owner;
-	}
-
-	private DefaultListableBeanFactory factory(String name) {
-		return (DefaultListableBeanFactory) owner(name).getAutowireCapableBeanFactory();
-	}
-
-	/** The annotations of a scoped proxy are those of its target. */
-	private String definition(String name) {
-		String target = ScopedProxyUtils.getTargetBeanName(name);
-		return owner(name).containsLocalBean(target) ? target : name;
-	}
-
-	/** Whether a bean is part of the chain without being named. */
-	boolean isIncluded(String name) {
-		return isAnnotated(name) || this.context.isTypeMatch(name, KvServerInterceptor.class)
-				|| name.equals(InterceptorChain.JWT_BEAN) || name.equals(InterceptorChain.OPAQUE_TOKEN_BEAN);
-	}
-
-	/**
-	 * Fails if a singleton should protect the server, but its declaration has hidden
-	 * that. Until a bean exists, Spring only knows its declared type. Creating the
-	 * candidates to learn more would fail for those that need a port.
-	 * @param handled the names of the interceptors that are in the chain or excluded
-	 */
-	void requireNoneHidden(Collection<String> handled) {
-		for (String name : singletons(ServerInterceptor.class)) {
-			if (canBeInChain(name) && isIncluded(name) && !isAmong(name, handled)) {
-				Class<?> role = this.context.isTypeMatch(name, KvServerInterceptor.class) ? KvServerInterceptor.class
-						: AopProxyUtils.ultimateTargetClass(this.context.getBean(name));
-				throw hidden(name, role, !this.all.contains(name) ? ""
-						: ". If it is not meant for the server, add it to 'kv.server.interceptors.exclude'");
+	/** Returns those of the named built-in interceptors that are enabled. */
+	Map<String, ServerInterceptor> builtIn(String... names) {
+		Map<String, ServerInterceptor> enabled = new LinkedHashMap<>();
+		for (String name : names) {
+			ServerInterceptor interceptor = name.equals("guard") ? BuiltInInterceptors.guard(this.guards, this.context)
+					: this.all.get(BuiltInInterceptors.BEANS.get(name));
+			if (interceptor != null && !this.properties.getExclude().contains(name)) {
+				enabled.put(name, interceptor);
 			}
 		}
-		this.declared.forEach((type, known) -> {
-			for (String name : singletons(type)) {
-				if (!isAmong(name, known)) {
-					throw hidden(name, type, "");
-				}
-			}
-		});
+		return enabled;
 	}
 
-	/** Without eager initialization, Spring does not answer from its cache. */
-	private List<String> singletons(Class<?> type) {
-		return Stream.of(this.context.getBeanNamesForType(type, false, false))
-			.filter((name) -> !ScopedProxyUtils.isScopedTarget(name))
-			.toList();
+	/** Returns the application's interceptors that apply to etcd's services. */
+	Map<String, ServerInterceptor> ofApplication() {
+		Map<String, ServerInterceptor> chosen = new LinkedHashMap<>(this.all);
+		chosen.keySet().retainAll(selectable().filter(this::isIncluded).toList());
+		this.properties.getExclude().forEach(chosen::remove);
+		return chosen;
 	}
 
-	/** A method can expose the object of another bean under a further name. */
-	private boolean isAmong(String name, Collection<String> others) {
-		SingletonBeanRegistry objects = (SingletonBeanRegistry) this.context.getAutowireCapableBeanFactory();
-		Object bean = objects.getSingleton(name);
-		return others.stream()
-			.anyMatch((other) -> other.equals(name) || (bean != null && objects.getSingleton(other) == bean));
+	private boolean isIncluded(String name) {
+		ServerInterceptor bean = this.all.get(name);
+		return bean instanceof KvServerInterceptor || this.global.contains(bean)
+				|| this.properties.getInclude().contains(name) || name.equals(JWT) || name.equals(OPAQUE_TOKEN);
 	}
 
-	private static IllegalStateException hidden(String name, Class<?> role, String alternative) {
-		return new IllegalStateException("The bean '" + name + "' would not protect the KV server, since its "
-				+ "declared type hides what it is. Declare " + role.getName()
-				+ ", or a subtype of it, as the return type of its bean method" + alternative);
+	/** Leaves out the beans whose task has a fixed place in the chain. */
+	private Stream<String> selectable() {
+		return this.all.entrySet()
+			.stream()
+			.filter((bean) -> !BuiltInInterceptors.BEANS.containsValue(bean.getKey())
+					&& !GrpcLibraries.isSpringsObservation(bean.getValue())
+					&& !GrpcLibraries.isSpringsExceptionHandling(bean.getValue()))
+			.map(Map.Entry::getKey);
 	}
 
-	/** Whether Spring gRPC observes the calls of the services that it configures. */
+	/** Returns the interceptors that Spring gRPC applies, even if they are excluded. */
+	List<ServerInterceptor> global() {
+		return this.global;
+	}
+
 	boolean springObserves() {
-		return this.all.stream().anyMatch((name) -> isSpringsObservation(name) && isGlobal(name));
+		return this.global.stream().anyMatch(GrpcLibraries::isSpringsObservation);
 	}
 
-	private boolean isSpringsObservation(String name) {
-		ClassLoader loader = this.context.getClassLoader();
-		return ClassUtils.isPresent(SPRINGS_OBSERVATION, loader)
-				&& hasClass(name, ClassUtils.resolveClassName(SPRINGS_OBSERVATION, loader));
+	ServerInterceptor exceptionHandling() {
+		return new ExceptionHandling(this.context, this.all.values());
 	}
 
-	/** Creates the global interceptors whose names pass a filter. */
-	Stream<ServerInterceptor> createGlobalOnes(Predicate<String> filter) {
-		return create(names().stream().filter(this::isGlobal).filter(filter).toList(), ServerInterceptor.class).values()
-			.stream();
+	@Nullable KvAuthenticator authenticator() {
+		return this.authenticator;
 	}
 
-	/** Creates the interceptors that have a class, also behind a proxy. */
-	List<ServerInterceptor> createWithClass(Class<?> type) {
-		List<String> names = this.all.stream().filter((name) -> hasClass(name, type)).toList();
-		return List.copyOf(create(names, ServerInterceptor.class).values());
+	/** Whether the application has an authenticator, which may check credentials. */
+	boolean hasOwnAuthenticator() {
+		return this.ownAuthenticator != null;
 	}
 
-	/** Creates all beans of a type, and returns them in their {@code @Order}. */
-	<T> List<T> createAll(Class<T> type) {
-		return List.copyOf(create(namesOf(type), type).values());
-	}
-
-	/**
-	 * Creates beans, and returns them by their names and in their {@code @Order}. A bean
-	 * whose method returns {@code null} is left out.
-	 */
-	<T> Map<String, T> create(List<String> names, Class<T> type) {
-		Map<String, T> beans = new LinkedHashMap<>();
-		names.stream()
-			.map((name) -> Map.entry(name, this.context.getBean(name)))
-			.filter((bean) -> type.isInstance(bean.getValue()) || !isNull(bean.getValue()))
-			.sorted(order())
-			.forEach((bean) -> beans.put(bean.getKey(), type.cast(bean.getValue())));
-		return beans;
-	}
-
-	@SuppressWarnings("EqualsNull") // which identifies Spring's placeholder for null
-	private static boolean isNull(Object bean) {
-		return bean.equals(null);
-	}
-
-	/** The order of Spring, which also reads the annotations of the bean methods. */
-	private Comparator<Map.Entry<String, Object>> order() {
-		return Comparator.comparing((Map.Entry<String, Object> bean) -> !(bean.getValue() instanceof PriorityOrdered))
-			.thenComparingInt((bean) -> factory(bean.getKey()).getOrder(definition(bean.getKey()), bean.getValue()));
+	/** Until a bean exists, Spring only knows its declared type. */
+	@Override
+	public void afterSingletonsInstantiated() {
+		this.context.getBeansOfType(KvGuard.class, false, false)
+			.forEach((name, guard) -> Assert.state(this.guards.contains(guard),
+					() -> "The bean '" + name
+							+ "' would not protect the KV server, since Spring does not inject it as a guard. Declare "
+							+ KvGuard.class.getName() + ", or a subtype of it, as the return type of its bean method"));
 	}
 
 }

@@ -1,14 +1,10 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
-import java.util.List;
-import java.util.stream.Stream;
-
 import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 
 /**
@@ -18,15 +14,6 @@ import io.grpc.Status;
  * with the exception as the cause, which the handlers then see.
  */
 final class ResponseFailures implements KvBuiltInInterceptor {
-
-	private ResponseFailures() {
-	}
-
-	/** Returns a chain with this interceptor at its end, if it handles exceptions. */
-	static List<ServerInterceptor> after(List<ServerInterceptor> chain) {
-		return chain.stream().anyMatch(ExceptionHandling.class::isInstance)
-				? Stream.concat(chain.stream(), Stream.of(new ResponseFailures())).toList() : chain;
-	}
 
 	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,

@@ -2,11 +2,8 @@ package dev.kvserver.spring.boot.server.internal.grpc;
 
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
-import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.extension.KvGuard;
@@ -17,7 +14,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.Status;
 
 import org.springframework.grpc.server.security.GrpcSecurity;
 import org.springframework.security.access.AccessDeniedException;
@@ -54,40 +50,11 @@ final class SecurityGuards {
 	}
 
 	/**
-	 * For Spring Security's interceptor, returns interceptors that extend its rules and
-	 * pass the principal to the audit log. Returns an empty list for other interceptors.
+	 * Returns interceptors that extend the rules of Spring Security's interceptor to all
+	 * services for keys, and pass the principal to the audit log.
 	 */
-	static List<ServerInterceptor> methodRules(ServerInterceptor interceptor) {
-		return InterceptorBeans.isSpringSecurity(interceptor)
-				? List.of((KvBuiltInInterceptor) SecurityGuards::notePrincipal, new KvMethodRules(interceptor))
-				: List.of();
-	}
-
-	/**
-	 * Whether an interceptor is Spring Security's, and refuses a transaction without
-	 * credentials. An application that relies on method security often permits all calls
-	 * there. The rules cannot be read, so this asks the interceptor.
-	 */
-	static boolean refusesAnonymousWrites(ServerInterceptor interceptor) {
-		if (!InterceptorBeans.isSpringSecurity(interceptor)) {
-			return false;
-		}
-		SecurityContext before = SecurityContextHolder.getContext();
-		AtomicBoolean passed = new AtomicBoolean();
-		try {
-			interceptor.interceptCall(new UnsentTransaction(), new Metadata(), (call, headers) -> {
-				passed.set(true);
-				return new ServerCall.Listener<>() {
-				};
-			});
-			return !passed.get();
-		}
-		catch (RuntimeException refusal) {
-			return true;
-		}
-		finally {
-			SecurityContextHolder.setContext(before);
-		}
+	static List<ServerInterceptor> methodRules(ServerInterceptor security) {
+		return List.of((KvBuiltInInterceptor) SecurityGuards::notePrincipal, new KvMethodRules(security));
 	}
 
 	private static <Q, A> ServerCall.Listener<Q> notePrincipal(ServerCall<Q, A> call, Metadata headers,
@@ -150,37 +117,6 @@ final class SecurityGuards {
 			};
 			this.security.interceptCall(renamed, headers, (allowed, same) -> new ServerCall.Listener<>() {
 			});
-		}
-
-	}
-
-	/** A call without a connection, which never reaches a service. */
-	private static final class UnsentTransaction extends ServerCall<TxnRequest, TxnResponse> {
-
-		@Override
-		public MethodDescriptor<TxnRequest, TxnResponse> getMethodDescriptor() {
-			return KVGrpc.getTxnMethod();
-		}
-
-		@Override
-		public boolean isCancelled() {
-			return false;
-		}
-
-		@Override
-		public void request(int count) {
-		}
-
-		@Override
-		public void sendHeaders(Metadata headers) {
-		}
-
-		@Override
-		public void sendMessage(TxnResponse message) {
-		}
-
-		@Override
-		public void close(Status status, Metadata trailers) {
 		}
 
 	}

@@ -71,12 +71,6 @@ public final class ServletGrpcServer implements ApplicationServer {
 		// The container answers pings, and gRPC's policy does not apply to it.
 	}
 
-	/** A {@code SecurityFilterChain} need not cover the paths of etcd's services. */
-	@Override
-	public boolean isGuardedBySpringSecurity() {
-		return false;
-	}
-
 	@EventListener
 	void started(WebServerInitializedEvent event) {
 		int port = event.getWebServer().getPort();

@@ -21,7 +21,6 @@ import org.springframework.grpc.server.DefaultGrpcServerFactory;
 import org.springframework.grpc.server.GrpcServerFactory;
 import org.springframework.grpc.server.lifecycle.GrpcServerShutdownEvent;
 import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
-import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
 import org.springframework.util.unit.DataSize;
 
 /** The server of Spring Boot's gRPC starter, unless it runs in a servlet container. */
@@ -102,13 +101,6 @@ public final class SpringGrpcServer implements ApplicationServer {
 
 	private GrpcServerProperties properties() {
 		return this.context.getBeanProvider(GrpcServerProperties.class).getIfAvailable(GrpcServerProperties::new);
-	}
-
-	@Override
-	public boolean isGuardedBySpringSecurity() {
-		InterceptorBeans beans = new InterceptorBeans(this.context);
-		return beans.createGlobalOnes((name) -> beans.hasClass(name, AuthenticationProcessInterceptor.class))
-			.anyMatch(SecurityGuards::refusesAnonymousWrites);
 	}
 
 	@EventListener

@@ -67,9 +67,9 @@ class KvServerEndpointAutoConfigurationTests {
 	void reportHasTheChainOfInterceptors() {
 		this.contextRunner
 			.withPropertyValues("management.endpoints.web.exposure.include=kv", "kv.server.interceptors.audit=true",
-					"kv.server.interceptors.read-only=true", "kv.server.interceptors.order=read-only")
+					"kv.server.interceptors.read-only=true")
 			.run((context) -> assertThat(context.getBean(KvServerEndpoint.class).kv().interceptors())
-				.containsExactly("read-only", "audit"));
+				.containsExactly("audit", "read-only"));
 	}
 
 	@Test

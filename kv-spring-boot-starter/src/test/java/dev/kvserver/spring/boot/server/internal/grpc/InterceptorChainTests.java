@@ -1,5 +1,6 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -9,15 +10,19 @@ import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvEffect;
 import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.spring.boot.server.KvGrpcServices;
 import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
 import dev.kvserver.spring.boot.server.autoconfigure.KvApplicationGrpcServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.MetadataJson;
 import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerObservationAutoConfiguration;
+import io.grpc.BindableService;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
@@ -89,46 +94,32 @@ class InterceptorChainTests {
 	}
 
 	@Test
-	void namedOnesComeFirstAndExcludedOnesAreLeftOut() {
+	void includedBeansRunInTheirOrderAndExcludedOnesAreLeftOut() {
 		this.contextRunner.withUserConfiguration(Beans.class)
-			.withPropertyValues(PREFIX + "order=last,read-only,plain", PREFIX + "exclude=own,read-only",
+			.withPropertyValues(PREFIX + "include=plain,last", PREFIX + "exclude=own,read-only",
 					PREFIX + "read-only=true")
 			.run((context) -> {
 				try (GrpcClient client = new GrpcClient(context.getBean(KvServer.class).port())) {
 					client.put("a", "1");
 				}
-				assertThat(context.getBean(Beans.class).called).containsExactly("last", "plain", "first");
+				assertThat(context.getBean(Beans.class).called).containsExactly("first", "last", "plain");
 			});
 	}
 
 	@Test
-	void beansOfAParentContextAreIncluded() {
-		new ApplicationContextRunner().withUserConfiguration(Beans.class)
-			.run((parent) -> this.contextRunner.withParent(parent).run((context) -> {
-				InterceptorChain chain = context.getBean(InterceptorChain.class);
-				assertThat(chain.names()).containsExactly("first", "own", "last");
-				// Spring gRPC does not look for them there.
-				assertThat(chain.withoutGlobalOnes()).contains(parent.getBean("first", ServerInterceptor.class));
-			}));
-	}
-
-	@Test
-	void interceptorWhoseDeclarationHidesItFailsTheStart() {
+	void interceptorIsIncludedIfItIsDeclaredAsAnyInterceptor() {
 		for (ServerInterceptor bean : List.of(new Failing(), new Global())) {
-			Class<?> role = (bean instanceof Global) ? Global.class : KvServerInterceptor.class;
-			ApplicationContextRunner hiding = this.contextRunner.withBean("check", ServerInterceptor.class, () -> bean,
-					AFTER_THE_CHAIN);
-			hiding.run((context) -> assertThat(context).getFailure()
-				.hasMessageContainingAll("'check' would not protect", "Declare " + role.getName(), PREFIX + "exclude"));
-			hiding.withPropertyValues(PREFIX + "exclude=check").run((context) -> assertThat(context).hasNotFailed());
+			this.contextRunner.withBean("check", ServerInterceptor.class, () -> bean)
+				.run((context) -> assertThat(context.getBean(InterceptorChain.class).names()).containsExactly("check"));
 		}
 	}
 
 	@Test
-	void hiddenInterceptorIsNotTakenForTheBuiltInOneWithItsName() {
+	void beanIsNotTakenForTheBuiltInInterceptorWithItsName() {
 		this.contextRunner.withPropertyValues(PREFIX + "audit=true")
-			.withBean("audit", ServerInterceptor.class, Failing::new, AFTER_THE_CHAIN)
-			.run((context) -> assertThat(context).getFailure().hasMessageContaining("'audit' would not protect"));
+			.withBean("audit", ServerInterceptor.class, Failing::new)
+			.run((context) -> assertPutFails(context.getBean(KvServer.class),
+					"UNKNOWN: unexpected error, see the log of the server"));
 	}
 
 	@Test
@@ -138,21 +129,18 @@ class InterceptorChainTests {
 	}
 
 	@Test
-	void protectionThatIsDeclaredAsAnUnrelatedTypeFailsTheStart() {
+	void guardThatIsDeclaredAsAnUnrelatedTypeFailsTheStart() {
 		KvGuard guard = (effect) -> false;
-		KvAuthenticator authenticator = (call, headers) -> null;
-		for (Object bean : List.of(guard, authenticator, new Failing(), new Global())) {
-			this.contextRunner.withBean("policy", Object.class, () -> bean, AFTER_THE_CHAIN)
-				.run((context) -> assertThat(context).getFailure().hasMessageContaining("'policy' would not protect"));
-		}
+		this.contextRunner.withBean("policy", Object.class, () -> guard, AFTER_THE_CHAIN)
+			.run((context) -> assertThat(context).getFailure()
+				.hasMessageContainingAll("'policy' would not protect", "Declare " + KvGuard.class.getName()));
 	}
 
 	@ParameterizedTest
 	@ValueSource(classes = { KvAuthenticator.class, ServerInterceptor.class })
 	<T> void guardThatIsOnlyDeclaredInItsOtherRoleFailsTheStart(Class<T> role) {
-		// The chain itself creates the authenticator.
-		BeanDefinitionCustomizer late = (role == KvAuthenticator.class) ? LAZY : AFTER_THE_CHAIN;
-		this.contextRunner.withBean("policy", role, () -> role.cast(new ThreeRoles()), late)
+		// The chain itself creates the bean, after it has looked for guards.
+		this.contextRunner.withBean("policy", role, () -> role.cast(new ThreeRoles()), LAZY)
 			.run((context) -> assertThat(context).getFailure().hasMessageContaining("'policy' would not protect"));
 	}
 
@@ -172,24 +160,6 @@ class InterceptorChainTests {
 	}
 
 	@Test
-	void lazyInterceptorIsNotCreated() {
-		this.contextRunner.withBean("other", ServerInterceptor.class, Passing::new, LAZY)
-			.run((context) -> assertThat(context.getBeanFactory().containsSingleton("other")).isFalse());
-	}
-
-	@Test
-	void otherInterceptorMayNeedTheClientPort() {
-		this.contextRunner.withBean("other", ServerInterceptor.class, Passing::new, AFTER_THE_CHAIN)
-			.run((context) -> assertThat(context.getBean(InterceptorChain.class).names()).isEmpty());
-	}
-
-	@Test
-	void scopedBeanIsIncludedOnceAndThroughItsProxy() {
-		this.contextRunner.withUserConfiguration(ScopedBean.class)
-			.run((context) -> assertThat(context.getBean(InterceptorChain.class).names()).containsExactly("scoped"));
-	}
-
-	@Test
 	void scopedGuardIsReplacedWithItsScope() {
 		this.contextRunner.withUserConfiguration(ScopedGuard.class).run((context) -> {
 			assertPutFails(context.getBean(KvServer.class), "PERMISSION_DENIED: etcdserver: permission denied");
@@ -202,15 +172,12 @@ class InterceptorChainTests {
 
 	@Test
 	void beansWhoseMethodsReturnNullAreLeftOut() {
-		ApplicationContextRunner runner = this.contextRunner.withUserConfiguration(NullBeans.class);
-		for (String excluded : List.of("", "global")) {
-			runner.withPropertyValues(PREFIX + "order=named", PREFIX + "exclude=" + excluded).run((context) -> {
-				assertThat(context.getBean(InterceptorChain.class).names()).isEmpty();
-				try (GrpcClient client = new GrpcClient(context.getBean(KvServer.class).port())) {
-					client.put("a", "1");
-				}
-			});
-		}
+		this.contextRunner.withUserConfiguration(NullBeans.class).run((context) -> {
+			assertThat(context.getBean(InterceptorChain.class).names()).isEmpty();
+			try (GrpcClient client = new GrpcClient(context.getBean(KvServer.class).port())) {
+				client.put("a", "1");
+			}
+		});
 	}
 
 	@Test
@@ -298,7 +265,8 @@ class InterceptorChainTests {
 
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-			order=audti | Known are: observation, audit, deny, read-only, rate-limit, guard, last, own, first, plain.
+			include=audit | There is no interceptor bean 'audit'. Known are: first, own, last, plain.
+			exclude=audti | Known are: observation, audit, deny, read-only, rate-limit, guard, first, own, last, plain.
 			exclude=Last | There is no interceptor 'Last'
 			deny.methods=etcdserverpb.KV/compact | etcdserverpb.KV/*, etcdserverpb.KV/Compact,
 			deny.methods=Compact | There is no method 'Compact'
@@ -312,6 +280,26 @@ class InterceptorChainTests {
 				.rootCause()
 				.hasMessageContaining(PREFIX)
 				.hasMessageContaining(message));
+	}
+
+	@Test
+	void invalidRateLimitMayBeExcludedAsItsMessageAdvises() {
+		this.contextRunner.withPropertyValues(PREFIX + "rate-limit.calls-per-second=0", PREFIX + "exclude=rate-limit")
+			.run((context) -> assertThat(context.getBean(InterceptorChain.class).interceptors()).isEmpty());
+	}
+
+	@Test
+	void hintsForAnIdeHaveTheBuiltInNamesAndAllMethods() {
+		assertThat(MetadataJson.hintedValues(PREFIX + "exclude")).isEqualTo(BuiltInInterceptors.NAMES);
+		this.contextRunner.run((context) -> {
+			List<String> methods = new ArrayList<>();
+			for (BindableService each : context.getBean(KvGrpcServices.class).all()) {
+				ServiceDescriptor service = each.bindService().getServiceDescriptor();
+				methods.add(service.getName() + "/*");
+				service.getMethods().forEach((method) -> methods.add(method.getFullMethodName()));
+			}
+			assertThat(MetadataJson.hintedValues(PREFIX + "deny.methods")).containsExactlyInAnyOrderElementsOf(methods);
+		});
 	}
 
 	@Test
@@ -393,18 +381,6 @@ class InterceptorChainTests {
 	}
 
 	@Configuration(proxyBeanMethods = false)
-	static class ScopedBean {
-
-		@Bean
-		@Scope(scopeName = "prototype", proxyMode = ScopedProxyMode.INTERFACES)
-		@GlobalServerInterceptor
-		ServerInterceptor scoped() {
-			return new Named("scoped", new CopyOnWriteArrayList<>());
-		}
-
-	}
-
-	@Configuration(proxyBeanMethods = false)
 	static class ScopedGuard {
 
 		private volatile boolean open;
@@ -429,11 +405,6 @@ class InterceptorChainTests {
 
 		@Bean
 		@Nullable KvServerInterceptor own() {
-			return null;
-		}
-
-		@Bean
-		@Nullable ServerInterceptor named() {
 			return null;
 		}
 

@@ -57,6 +57,7 @@ import org.springframework.grpc.server.GrpcServerFactory;
 import org.springframework.grpc.server.ServerBuilderCustomizer;
 import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
 import org.springframework.grpc.server.service.GrpcService;
+import org.springframework.grpc.server.service.GrpcServiceConfigurer;
 import org.springframework.grpc.server.service.GrpcServiceDiscoverer;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -131,8 +132,17 @@ class KvApplicationGrpcServerAutoConfigurationTests {
 	}
 
 	@Test
-	void offeredServiceAsABeanPassesTheGlobalInterceptorsOnce() {
-		this.contextRunner.withUserConfiguration(OnlyKeys.class, CountedCalls.class)
+	void offeredServiceAsAnExposedBeanPassesTheGlobalInterceptorsOnce() {
+		this.contextRunner.withPropertyValues(EXPOSE)
+			.withUserConfiguration(OnlyKeys.class, CountedCalls.class)
+			.run((context) -> assertInterceptedOnce(context, port(context)));
+	}
+
+	@Test
+	void exposedBeansKeepTheGlobalInterceptorsWithAConfigurerThatAppliesNone() {
+		this.contextRunner.withPropertyValues(EXPOSE)
+			.withBean(GrpcServiceConfigurer.class, () -> (spec, factory) -> spec.service().bindService())
+			.withUserConfiguration(CountedCalls.class)
 			.run((context) -> assertInterceptedOnce(context, port(context)));
 	}
 
@@ -432,7 +442,7 @@ class KvApplicationGrpcServerAutoConfigurationTests {
 	static class OnlyKeys {
 
 		@GrpcService
-		BindableService keys(KvGrpcServices services) {
+		BindableService kvKvService(KvGrpcServices services) {
 			return services.kv();
 		}
 

@@ -22,9 +22,9 @@ public final class ForwardingServices extends AttachedServices {
 	private final Forwarder forwarder;
 
 	public ForwardingServices(KvServerOptions options, Forwarder forwarder, List<ServerInterceptor> added,
-			@Nullable KvAuthenticator authenticator, Supplier<List<String>> clientUrls) {
-		super(options, (engine) -> Services.forClients(options, engine, clientUrls),
-				(engine) -> forwarder.before(added, Services.interceptors(options, engine, added, authenticator)));
+			@Nullable KvAuthenticator authenticator, boolean onCallerThread, Supplier<List<String>> clientUrls) {
+		super(options, (engine) -> Services.forClients(options, engine, clientUrls), (engine) -> forwarder.before(added,
+				Services.interceptors(options, engine, added, authenticator, onCallerThread)));
 		this.forwarder = forwarder;
 	}
 

@@ -56,10 +56,10 @@ public final class ForwardingStoreServer implements StoreServer {
 
 	@Override
 	public AttachedServices services(List<ServerInterceptor> added, @Nullable KvAuthenticator authenticator,
-			Supplier<List<String>> clientUrls) {
+			boolean onCallerThread, Supplier<List<String>> clientUrls) {
 		KvServerOptions options = this.current.options();
 		Forwarder forwarder = new Forwarder(options, this.autopilot, this.autopilot::responses, added, authenticator);
-		return new ForwardingServices(options, forwarder, added, authenticator, clientUrls);
+		return new ForwardingServices(options, forwarder, added, authenticator, onCallerThread, clientUrls);
 	}
 
 	@Override

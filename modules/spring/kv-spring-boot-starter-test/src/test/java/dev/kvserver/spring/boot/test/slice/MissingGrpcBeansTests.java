@@ -9,7 +9,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The properties of an application name beans that are not part of the test slice. */
-@KvTest(properties = { "kv.server.interceptors.order=security,deny", "kv.server.interceptors.exclude=tenants",
+@KvTest(properties = { "kv.server.interceptors.include=security", "kv.server.interceptors.exclude=tenants",
 		"kv.server.interceptors.deny.methods=app.Orders/Cancel,etcdserverpb.KV/Compact",
 		"kv.server.grpc.services=orders" })
 @AutoConfigureTestKv(transport = AutoConfigureTestKv.Transport.RANDOM_PORT)
@@ -17,7 +17,7 @@ class MissingGrpcBeansTests {
 
 	@Test
 	void sliceStartsWithTheRestOfTheChain(@Autowired InterceptorChain chain) {
-		assertThat(chain.names()).containsExactly("deny", "testKvFaults");
+		assertThat(chain.names()).containsExactly("testKvFaults", "deny");
 	}
 
 }

@@ -1,0 +1,28 @@
+package dev.kvserver.spring.boot.server.internal.grpc;
+
+import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.context.ApplicationContext;
+import org.springframework.grpc.server.GrpcServerFactory;
+import org.springframework.grpc.server.service.DefaultGrpcServiceConfigurer;
+import org.springframework.grpc.server.service.GrpcServiceSpec;
+
+/**
+ * Applies the global interceptors for the servers of Spring gRPC, as the default
+ * configurer does, and therefore takes etcd's services without them. Any other server
+ * that collects the same beans gets the whole chain.
+ */
+public final class EtcdServiceConfigurer extends DefaultGrpcServiceConfigurer {
+
+	public EtcdServiceConfigurer(ApplicationContext context) {
+		super(context);
+	}
+
+	@Override
+	public ServerServiceDefinition configure(GrpcServiceSpec spec, @Nullable GrpcServerFactory factory) {
+		return super.configure((spec.service() instanceof EtcdServices.Service etcd)
+				? new GrpcServiceSpec(etcd::bindWithoutGlobalOnes, spec.serviceInfo()) : spec, factory);
+	}
+
+}
