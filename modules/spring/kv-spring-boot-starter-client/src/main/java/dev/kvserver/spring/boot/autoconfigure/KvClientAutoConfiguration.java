@@ -23,6 +23,8 @@ import dev.kvserver.spring.boot.internal.sharing.SharedStoreCheck;
 import dev.kvserver.spring.boot.internal.support.MessageRuntimeHints;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import dev.kvserver.spring.boot.properties.KvEncryptionProperties;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -50,6 +52,8 @@ import org.springframework.core.task.VirtualThreadTaskExecutor;
 @EnableConfigurationProperties({ KvClientProperties.class, KvEncryptionProperties.class })
 @ImportRuntimeHints(MessageRuntimeHints.class)
 public final class KvClientAutoConfiguration {
+
+	private static final Log logger = LogFactory.getLog(KvClientAutoConfiguration.class);
 
 	@Bean
 	@ConditionalOnMissingBean(KvConnectionDetails.class)
@@ -133,7 +137,10 @@ public final class KvClientAutoConfiguration {
 	private static GrpcKvStore connect(ClientFactory source, ObjectProvider<KvChannelCustomizer> customizers) {
 		GrpcKvStoreBuilder channel = source.channel();
 		customizers.orderedStream().forEach((customizer) -> customizer.customize(channel));
-		return source.connect(channel);
+		GrpcKvStore store = source.connect(channel);
+		logger.info("The KV client connects to " + String.join(", ", source.endpoints())
+				+ ", and does not use an embedded server");
+		return store;
 	}
 
 }

@@ -150,7 +150,8 @@ public final class ClientFactory {
 		return OptionsMapper.convert(PREFIX + "endpoints", String.join(",", endpoints()), step);
 	}
 
-	List<String> endpoints() {
+	/** Returns the addresses of the external servers. */
+	public List<String> endpoints() {
 		if (this.details.getEndpoints().isEmpty() && BootstrapServer.Provider.find() == null) {
 			throw new InvalidPropertiesException(NO_ENDPOINTS, NO_ENDPOINTS_ACTION);
 		}

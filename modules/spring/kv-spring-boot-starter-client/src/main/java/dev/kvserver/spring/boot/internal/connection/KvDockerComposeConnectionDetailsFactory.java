@@ -3,6 +3,8 @@ package dev.kvserver.spring.boot.internal.connection;
 import java.nio.file.Path;
 import java.util.List;
 
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.docker.compose.core.RunningService;
 import org.springframework.boot.docker.compose.service.connection.DockerComposeConnectionDetailsFactory;
@@ -10,20 +12,37 @@ import org.springframework.boot.docker.compose.service.connection.DockerComposeC
 import org.springframework.boot.ssl.SslBundle;
 
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
+import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
 import dev.kvserver.spring.boot.internal.embedded.DefaultSecret;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
+import dev.kvserver.spring.boot.internal.support.ServerMode;
 
 /**
- * Creates {@link KvConnectionDetails} for an etcd service of Docker Compose.
+ * Creates {@link KvConnectionDetails} for an etcd service of Docker Compose, unless the
+ * application has an embedded server. The service then belongs to another product.
  */
 class KvDockerComposeConnectionDetailsFactory extends DockerComposeConnectionDetailsFactory<KvConnectionDetails> {
 
+	private static final Log logger = LogFactory.getLog(KvDockerComposeConnectionDetailsFactory.class);
+
+	private final boolean serverStarterPresent;
+
 	KvDockerComposeConnectionDetailsFactory() {
+		this(BootstrapServer.Provider.find() != null);
+	}
+
+	KvDockerComposeConnectionDetailsFactory(boolean serverStarterPresent) {
 		super(EtcdImage.NAMES.toArray(String[]::new));
+		this.serverStarterPresent = serverStarterPresent;
 	}
 
 	@Override
-	protected KvConnectionDetails getDockerComposeConnectionDetails(DockerComposeConnectionSource source) {
+	protected @Nullable KvConnectionDetails getDockerComposeConnectionDetails(DockerComposeConnectionSource source) {
+		if (this.serverStarterPresent && ServerMode.of(source.getEnvironment()).hasServer()) {
+			logger.info("The KV client ignores the Docker Compose service '" + source.getRunningService().name()
+					+ "', since the application has an embedded server. To use it, set 'kv.server.mode=external'");
+			return null;
+		}
 		return new Details(source.getRunningService());
 	}
 

@@ -23,6 +23,7 @@ import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.mock.env.MockEnvironment;
 import org.testcontainers.containers.Container;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.utility.DockerImageName;
@@ -54,6 +55,15 @@ class EtcdImageTests {
 		DockerComposeConnectionSource source = composeSource(new Service(image));
 		Map<Class<?>, ConnectionDetails> details = this.factories.getConnectionDetails(source, false);
 		assertThat(details.containsKey(KvConnectionDetails.class)).isEqualTo(known);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "'',false", "embedded,false", "standalone,false", "external,true" })
+	void serviceOfDockerComposeOnlyCountsWithoutAnEmbeddedServer(String mode, boolean used) throws Exception {
+		DockerComposeConnectionSource source = composeSource(new Service("bitnami/etcd"),
+				new MockEnvironment().withProperty("kv.server.mode", mode));
+		KvConnectionDetails details = new KvDockerComposeConnectionDetailsFactory(true).getConnectionDetails(source);
+		assertThat(details != null).isEqualTo(used);
 	}
 
 	@Test
@@ -106,10 +116,15 @@ class EtcdImageTests {
 	}
 
 	private static DockerComposeConnectionSource composeSource(RunningService service) throws Exception {
+		return composeSource(service, new StandardEnvironment());
+	}
+
+	private static DockerComposeConnectionSource composeSource(RunningService service, Environment environment)
+			throws Exception {
 		Constructor<DockerComposeConnectionSource> constructor = DockerComposeConnectionSource.class
 			.getDeclaredConstructor(RunningService.class, Environment.class);
 		constructor.setAccessible(true);
-		return constructor.newInstance(service, new StandardEnvironment());
+		return constructor.newInstance(service, environment);
 	}
 
 	/** A container that is not started. */

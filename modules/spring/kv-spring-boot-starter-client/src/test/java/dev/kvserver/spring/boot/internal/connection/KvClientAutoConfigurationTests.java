@@ -6,6 +6,7 @@ import java.util.List;
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -35,6 +36,8 @@ import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.annotation.Order;
@@ -77,6 +80,16 @@ class KvClientAutoConfigurationTests {
 			assertThat(context.getBean(KvStore.class).get("a", TIMEOUT)).isNull();
 			assertThat(this.remote.server().store().get("a", TIMEOUT)).isNotNull();
 		});
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void logSaysWhenTheClientDoesNotUseTheEmbeddedServer(CapturedOutput output) {
+		this.contextRunner.run((context) -> assertThat(output).doesNotContain("The KV client connects to"));
+		this.contextRunner.withPropertyValues("kv.client.endpoints=127.0.0.1:1")
+			.run((context) -> assertThat(output).contains("127.0.0.1:1, and does not use an embedded server"));
+		this.contextRunner.withBean(KvConnectionDetails.class, () -> () -> List.of("127.0.0.1:2"))
+			.run((context) -> assertThat(output).contains("127.0.0.1:2, and does not use an embedded server"));
 	}
 
 	@Test
