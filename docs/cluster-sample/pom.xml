@@ -210,7 +210,7 @@
 										<exec executable="java" dir="${app}" failonerror="true">
 											<arg line="-XX:TieredStopAtLevel=1 -XX:ArchiveClassesAtExit=classes.jsa -Xlog:cds=error -Dspring.aot.enabled=true" />
 											<arg line="-Dspring.context.exit=onRefresh -jar ${project.build.finalName}.jar" />
-											<arg line="--server.port=0 --kv.server.listen.addresses=localhost:0" />
+											<arg line="--server.port=0" />
 										</exec>
 									</target>
 								</configuration>

@@ -9,9 +9,11 @@ import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.spring.boot.internal.support.ServerMode;
 import dev.kvserver.spring.boot.server.properties.StoreProperties;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.env.DefaultPropertiesPropertySource;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
@@ -121,13 +123,35 @@ public final class IsolationDefaults {
 		}
 	}
 
-	/** Whether an environment is that of a test with these defaults. */
+	/**
+	 * Isolates the server of a training run. Such a run usually has the command line of
+	 * the real application, so nothing takes precedence. The mode stays as it is, since
+	 * it decides which beans exist, and therefore the endpoints of the client do, too.
+	 */
+	static void addForTrainingRun(ConfigurableEnvironment environment) {
+		Map<String, Object> properties = new HashMap<>(PROPERTIES);
+		properties.keySet().removeIf((name) -> name.equals(ServerMode.PROPERTY) || name.startsWith("kv.client."));
+		environment.getPropertySources().addFirst(new MapPropertySource(ISOLATION, properties));
+	}
+
+	/** Whether an environment is that of a test or a training run with these defaults. */
 	public static boolean appliesTo(ConfigurableEnvironment environment) {
 		return environment.getPropertySources().contains(ISOLATION);
 	}
 
-	/** Puts the data of a bean where the properties of the test say, like any other. */
-	static StoreOptions isolate(StoreOptions bean, ConfigurableEnvironment environment) {
+	/** Puts the data of a {@link StoreOptions} bean where the properties say. */
+	static void isolateStoreBeans(ConfigurableApplicationContext context) {
+		context.getBeanFactory().addBeanPostProcessor(new BeanPostProcessor() {
+
+			@Override
+			public Object postProcessAfterInitialization(Object bean, String name) {
+				return (bean instanceof StoreOptions store) ? isolate(store, context.getEnvironment()) : bean;
+			}
+
+		});
+	}
+
+	private static StoreOptions isolate(StoreOptions bean, ConfigurableEnvironment environment) {
 		if (!appliesTo(environment)) {
 			return bean;
 		}

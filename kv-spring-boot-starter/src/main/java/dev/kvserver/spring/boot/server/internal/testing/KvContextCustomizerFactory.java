@@ -2,9 +2,6 @@ package dev.kvserver.spring.boot.server.internal.testing;
 
 import java.util.List;
 
-import dev.kvserver.server.options.StoreOptions;
-
-import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
@@ -30,15 +27,7 @@ final class KvContextCustomizerFactory implements ContextCustomizerFactory {
 
 			context.getBeanFactory().registerSingleton(ApplicationRecovery.BEAN_NAME, new ApplicationRecovery());
 			LenientChecks.register(context.getBeanFactory());
-			context.getBeanFactory().addBeanPostProcessor(new BeanPostProcessor() {
-
-				@Override
-				public Object postProcessAfterInitialization(Object bean, String name) {
-					return (bean instanceof StoreOptions store)
-							? IsolationDefaults.isolate(store, context.getEnvironment()) : bean;
-				}
-
-			});
+			IsolationDefaults.isolateStoreBeans(context);
 		}
 
 	}

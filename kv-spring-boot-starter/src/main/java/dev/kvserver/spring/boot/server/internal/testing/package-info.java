@@ -1,4 +1,4 @@
-/** Internal: adapts the server to the contexts of Spring's test framework. */
+/** Internal: adapts the server to Spring's test framework, and to training runs. */
 @NullMarked
 package dev.kvserver.spring.boot.server.internal.testing;
 

@@ -9,11 +9,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails;
 import org.springframework.boot.jdbc.test.autoconfigure.AutoConfigureTestDatabase;
 import org.springframework.boot.jdbc.test.autoconfigure.JdbcTest;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.core.SpringProperties;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.ContextConfiguration;
@@ -25,6 +29,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ApplicationsTestsTests {
 
 	private static final String AWAY = "spring.datasource.url=jdbc:postgresql://127.0.0.1:1/production";
+
+	@Test
+	@Tag("integration")
+	void trainingRunKeepsTheStoreInMemory() throws ClassNotFoundException {
+		// Spring reads the property once, and would end the JVM if it saw it.
+		Class.forName(DefaultLifecycleProcessor.class.getName());
+		SpringProperties.setProperty("spring.context.exit", "onRefresh");
+		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Shop.class).run("--" + AWAY,
+				"--spring.config.import=kv:", "--kv.server.store.type=jdbc",
+				"--kv.server.store.jdbc.url=jdbc:postgresql://127.0.0.1:1/kv")) {
+			assertThat(context.getBean(KvServer.class).options().store().isDurable()).isFalse();
+		}
+		finally {
+			SpringProperties.setProperty("spring.context.exit", null);
+		}
+	}
 
 	/** An annotation keeps the store in memory. */
 	abstract static class InMemory {

@@ -1,0 +1,45 @@
+package dev.kvserver.spring.boot.server.internal.testing;
+
+import dev.kvserver.spring.boot.internal.support.ServerMode;
+import org.springframework.boot.EnvironmentPostProcessor;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.core.Ordered;
+import org.springframework.core.SpringProperties;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/**
+ * Applies the {@link IsolationDefaults} to a training run for a class archive or an AOT
+ * cache, which must leave no data in the image that is being built. Runs before
+ * {@code spring.config.import=kv:} can open the store.
+ */
+final class TrainingRunIsolation implements EnvironmentPostProcessor, Ordered {
+
+	@Override
+	public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
+		String exit = SpringProperties.getProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME);
+		if (DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(exit)) {
+			IsolationDefaults.addForTrainingRun(environment);
+			application.addInitializers(TrainingRunIsolation::initialize);
+		}
+	}
+
+	/** The mode is only known when the configuration files have been read. */
+	private static void initialize(ConfigurableApplicationContext context) {
+		if (ServerMode.of(context.getEnvironment()).hasServer()) {
+			IsolationDefaults.isolateStoreBeans(context);
+		}
+		else {
+			// The client may derive its secret from that of the cluster.
+			IsolationDefaults.remove(context.getEnvironment().getPropertySources());
+		}
+	}
+
+	@Override
+	public int getOrder() {
+		return ConfigDataEnvironmentPostProcessor.ORDER - 1;
+	}
+
+}

@@ -1,0 +1,84 @@
+package dev.kvserver.spring.boot.test;
+
+import java.nio.file.Path;
+
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.StoreOptions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.SpringProperties;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A training run leaves the application's data, ports, cluster and backups alone. */
+class TrainingRunTests {
+
+	private final SpringApplicationBuilder application = new SpringApplicationBuilder(Application.class);
+
+	@BeforeEach
+	void beginTraining() throws ClassNotFoundException {
+		// Spring reads the property once, and would end the JVM if it saw it.
+		Class.forName(DefaultLifecycleProcessor.class.getName());
+		SpringProperties.setProperty("spring.context.exit", "onRefresh");
+	}
+
+	@AfterEach
+	void endTraining() {
+		SpringProperties.setProperty("spring.context.exit", null);
+	}
+
+	@Test
+	void memberThatImportsConfigurationRunsAloneInMemory(@TempDir Path directory) {
+		try (ConfigurableApplicationContext context = this.application.run("--spring.config.import=kv:",
+				"--kv.server.store.data-dir=" + directory.resolve("data"),
+				"--kv.server.store.restore-from=" + directory.resolve("snapshot.db"),
+				"--kv.backup.location=" + directory.resolve("backups").toUri(), "--kv.backup.restore=if-empty",
+				"--kv.server.listen.addresses=127.0.0.1:2379", "--kv.server.name=a",
+				"--kv.cluster.members=a=http://127.0.0.1:2380,b=http://127.0.0.1:1,c=http://127.0.0.1:2",
+				"--kv.cluster.secret=${SECRET_OF_THE_DEPLOYMENT}")) {
+			KvServer server = context.getBean(KvServer.class);
+			KvServerOptions options = server.options();
+			assertThat(options.store().isDurable()).isFalse();
+			assertThat(options.store().backup()).isNull();
+			assertThat(options.cluster().peers()).isNull();
+			assertThat(server.port()).isPositive().isNotEqualTo(2379);
+		}
+		assertThat(directory).isEmptyDirectory();
+	}
+
+	@Test
+	void directoryOfAStoreOptionsBeanIsNotUsed(@TempDir Path directory) {
+		this.application
+			.initializers((GenericApplicationContext context) -> context.registerBean(StoreOptions.class,
+					() -> StoreOptions.builder().dataDirectory(directory).build()))
+			.run()
+			.close();
+		assertThat(directory).isEmptyDirectory();
+	}
+
+	@Test
+	void applicationWithoutAServerKeepsItsSettings() {
+		try (ConfigurableApplicationContext context = this.application
+			.properties("kv.server.mode=external", "kv.client.endpoints=127.0.0.1:1",
+					"kv.cluster.secret=the-secret-of-the-cluster-with-enough-characters")
+			.run()) {
+			assertThat(context.getBeanNamesForType(KvServer.class)).isEmpty();
+			assertThat(context.getEnvironment().getProperty("kv.client.endpoints")).isEqualTo("127.0.0.1:1");
+			assertThat(context.getEnvironment().getProperty("kv.cluster.secret")).startsWith("the-secret");
+		}
+	}
+
+	@EnableAutoConfiguration
+	static class Application {
+
+	}
+
+}
