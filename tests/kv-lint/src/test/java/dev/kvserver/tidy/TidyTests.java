@@ -74,7 +74,8 @@ class TidyTests {
 			.filteredOn((file) -> file.path().contains("/src/main/java/") && named.matcher(file.text()).find())
 			.noneMatch((file) -> read.matcher(file.text()).find())
 			.extracting((file) -> file.path().substring(file.path().lastIndexOf('/') + 1))
-			.containsOnly("ServerMode.java", "KnownProperties.java", "IsolationDefaults.java", "TestKvProperties.java");
+			.containsOnly("ServerMode.java", "KnownProperties.java", "IsolationDefaults.java", "TestKvProperties.java",
+					"AotPropertiesCheck.java");
 	}
 
 	/** Checkstyle's FileLength would also count comments and imports. */
