@@ -177,6 +177,11 @@
 			</dependency>
 			<dependency>
 				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-spring-boot-starter-rocksdb</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
 				<artifactId>kv-spring-boot-starter-test</artifactId>
 				<version>${project.version}</version>
 			</dependency>

@@ -25,6 +25,7 @@
 		<module>server/kv-v2</module>
 		<module>spring/kv-spring-boot-starter-client</module>
 		<module>spring/kv-spring-boot-starter-jdbc</module>
+		<module>spring/kv-spring-boot-starter-rocksdb</module>
 		<module>spring/kv-spring-boot-starter-test</module>
 		<module>spring/kv-spring-cache</module>
 		<module>spring/kv-spring-cloud</module>

@@ -27,6 +27,12 @@
 			<artifactId>kv-spring-boot-starter</artifactId>
 			<version>0.1.0-SNAPSHOT</version>
 		</dependency>
+		<!-- RocksDB, for 'kv.server.store.data-dir'. If the data stays in memory, remove it to save 101 MB. -->
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-spring-boot-starter-rocksdb</artifactId>
+			<version>0.1.0-SNAPSHOT</version>
+		</dependency>
 		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-starter-actuator</artifactId>

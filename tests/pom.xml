@@ -17,6 +17,7 @@
 		<module>kv-test-support</module>
 		<module>applications/kv-client-only</module>
 		<module>applications/kv-coexistence</module>
+		<module>applications/kv-memory-only</module>
 		<module>applications/kv-rate-limits</module>
 		<module>applications/kv-reactive</module>
 		<module>applications/kv-security</module>

@@ -99,6 +99,11 @@
 			<artifactId>kv-test-support</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<dependency>
+			<groupId>org.rocksdb</groupId>
+			<artifactId>rocksdbjni</artifactId>
+			<scope>test</scope>
+		</dependency>
 	</dependencies>
 
 	<build>

@@ -21,6 +21,10 @@
 			<artifactId>kv-client</artifactId>
 		</dependency>
 		<dependency>
+			<groupId>org.rocksdb</groupId>
+			<artifactId>rocksdbjni</artifactId>
+		</dependency>
+		<dependency>
 			<groupId>com.alipay.sofa</groupId>
 			<artifactId>jraft-core</artifactId>
 			<version>${jraft.version}</version>

@@ -19,10 +19,6 @@
 			<optional>true</optional>
 			<exclusions>
 				<exclusion>
-					<groupId>org.rocksdb</groupId>
-					<artifactId>rocksdbjni</artifactId>
-				</exclusion>
-				<exclusion>
 					<groupId>io.netty</groupId>
 					<artifactId>netty-transport-native-epoll</artifactId>
 				</exclusion>

@@ -20,22 +20,10 @@
 		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-spring-boot-starter</artifactId>
-			<exclusions>
-				<exclusion>
-					<groupId>org.rocksdb</groupId>
-					<artifactId>rocksdbjni</artifactId>
-				</exclusion>
-			</exclusions>
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-server-jdbc</artifactId>
-			<exclusions>
-				<exclusion>
-					<groupId>org.rocksdb</groupId>
-					<artifactId>rocksdbjni</artifactId>
-				</exclusion>
-			</exclusions>
 		</dependency>
 		<dependency>
 			<groupId>org.jspecify</groupId>

@@ -40,7 +40,7 @@
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
-			<artifactId>kv-spring-boot-starter</artifactId>
+			<artifactId>kv-spring-boot-starter-rocksdb</artifactId>
 			<version>${project.version}</version>
 			<scope>test</scope>
 		</dependency>

@@ -15,12 +15,14 @@ import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.internal.shared.failure.MissingLibraryException;
+import dev.kvserver.server.internal.store.storage.RocksStorage;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDB;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -38,12 +40,15 @@ class WithoutRocksDbTests {
 
 	@Test
 	void dataDirectoryIsRejectedBeforeItIsCreated(@TempDir Path directory) {
+		RocksStorage.loadLibrary();
+		String version = RocksDB.rocksdbVersion().toString();
 		System.setProperty(OnDisk.DIRECTORY, directory.resolve("data").toString());
 		try {
 			assertThatExceptionOfType(Exception.class).isThrownBy(() -> call(OnDisk.class))
 				.satisfies(
 						(ex) -> assertThat(ex.getClass().getName()).isEqualTo(MissingLibraryException.class.getName()))
-				.withMessageContaining("org.rocksdb:rocksdbjni");
+				.withMessageContainingAll("<artifactId>rocksdbjni</artifactId>", "<version>" + version + "</version>",
+						"implementation 'org.rocksdb:rocksdbjni:" + version + "'");
 			assertThat(directory).isEmptyDirectory();
 		}
 		finally {

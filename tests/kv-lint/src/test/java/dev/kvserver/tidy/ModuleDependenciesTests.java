@@ -66,9 +66,18 @@ class ModuleDependenciesTests {
 	}
 
 	@Test
-	void sampleOnlyNeedsTheStarterAndTheTestStarter() {
+	void onlyTheModulesForDataOnADiskBringRocksDb() {
+		String required = "/project/dependencies/dependency[groupId='org.rocksdb' and not(scope='test' or optional)]";
+		assertThat(modulesOf(".")).filteredOn((folder) -> !Path.of(folder).startsWith("tests"))
+			.filteredOn((folder) -> !select(folder, required).isEmpty())
+			.map((folder) -> select(folder, "/project/artifactId").get(0))
+			.containsOnly("kv-etcd", "kv-server-raft", "kv-spring-boot-starter-rocksdb");
+	}
+
+	@Test
+	void sampleOnlyNeedsStarters() {
 		assertThat(select("sample-app", "//dependency[groupId='dev.kvserver']/artifactId"))
-			.containsExactly("kv-spring-boot-starter", "kv-spring-boot-starter-test");
+			.containsExactly("kv-spring-boot-starter", "kv-spring-boot-starter-rocksdb", "kv-spring-boot-starter-test");
 	}
 
 	@Test
@@ -80,7 +89,7 @@ class ModuleDependenciesTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "kv-spring-boot-starter", "kv-spring-boot-starter-client", "kv-spring-boot-starter-jdbc",
-			"kv-spring-boot-starter-test" })
+			"kv-spring-boot-starter-rocksdb", "kv-spring-boot-starter-test" })
 	void startersDoNotKnowTheFeatures(String starter) {
 		assertThat(SPRING.get(starter)).doesNotContain("kv-spring-cache", "kv-spring-cloud", "kv-spring-config",
 				"kv-spring-session");

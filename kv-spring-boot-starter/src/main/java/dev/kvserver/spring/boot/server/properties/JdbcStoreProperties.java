@@ -51,7 +51,7 @@ public class JdbcStoreProperties {
 	/**
 	 * Directory for a disposable copy of the values, which then take no heap. It must
 	 * have no other files, and only one instance can use it at a time. The copy is built
-	 * anew at each start. Requires 'org.rocksdb:rocksdbjni'.
+	 * anew at each start. Requires 'kv-spring-boot-starter-rocksdb'.
 	 */
 	private @Nullable String copyDir;
 

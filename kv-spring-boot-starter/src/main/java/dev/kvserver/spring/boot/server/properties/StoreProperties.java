@@ -45,7 +45,8 @@ public class StoreProperties {
 	/**
 	 * Data directory (etcd: --data-dir). Created if it does not exist. Only one server
 	 * can use it at a time. On Kubernetes, it defaults to a directory in /var/lib/kv if a
-	 * volume is mounted there. An empty value keeps the data in memory, also there.
+	 * volume is mounted there. An empty value keeps the data in memory, also there. A
+	 * directory requires 'kv-spring-boot-starter-rocksdb'.
 	 */
 	private @Nullable String dataDir;
 

@@ -54,11 +54,13 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 	}
 
 	private static FailureAnalysis missingLibrary(MissingLibraryException cause) {
-		return new FailureAnalysis("The KV server cannot start: " + cause.getMessage() + ".",
-				"Add the dependency '" + cause.library() + "', or remove its exclusion. Alternatively, remove the "
-						+ "property that requires it: 'kv.server.store.data-dir' or 'kv.server.store.jdbc.copy-dir' "
-						+ "to keep the data in memory, 'kv.cluster.members' to run a single server.",
-				cause);
+		return new FailureAnalysis("The KV server cannot start: " + cause.problem() + ".",
+				cause.adviceForSpringBoot() + """
+
+						Alternatively, do without the feature. Set 'kv.server.store.type=memory' to ignore \
+						'kv.server.store.data-dir' and the volume of a pod, and to lose the data at each stop. \
+						Remove 'kv.server.store.jdbc.copy-dir' to keep the copy of a database in the heap, or \
+						'kv.cluster.members' to run a single server.""", cause);
 	}
 
 	private static FailureAnalysis nativeLibrary(NativeLibraryException cause) {

@@ -48,9 +48,9 @@ public final class StoreOptionsMapper {
 					"'kv.server.store.data-dir' or 'wal-dir' is set, but a store of the type 'jdbc' has no directory.",
 					"Remove the property to keep the data in the database. To keep it in the directory, set "
 							+ "'kv.server.store.type=rocksdb' and add the dependency "
-							+ "'dev.kvserver:kv-spring-boot-starter'. To move it into the database, save a snapshot "
-							+ "and set 'kv.server.store.restore-from'. To keep only a copy of the values out of the "
-							+ "heap, set 'kv.server.store.jdbc.copy-dir' to another directory.");
+							+ "'dev.kvserver:kv-spring-boot-starter-rocksdb'. To move it into the database, save a "
+							+ "snapshot and set 'kv.server.store.restore-from'. To keep only a copy of the values "
+							+ "out of the heap, set 'kv.server.store.jdbc.copy-dir' to another directory.");
 		}
 		if (database == null) {
 			// Neither a volume nor a snapshot that is meant for the database applies.
