@@ -5,7 +5,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +32,6 @@ import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerHealthCont
 import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.server.internal.actuator.KvReport;
 import dev.kvserver.spring.boot.server.internal.actuator.KvServerEndpoint;
-import dev.kvserver.spring.boot.server.internal.actuator.KvSnapshotWebEndpoint;
 import dev.kvserver.spring.config.autoconfigure.KvConfigAutoConfiguration;
 import dev.kvserver.testing.Ports;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -45,7 +43,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.info.Info;
 import org.springframework.boot.actuate.info.InfoContributor;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -59,12 +56,12 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
-import org.springframework.core.io.Resource;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /** Applications without a data directory that use the cluster of the member {@code a}. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -137,16 +134,14 @@ class ClientReplicaTests {
 			.isEqualTo(KvClusterLeaderEvent.of(Long.parseUnsignedLong(leader, 16), "a", role.equals("voter")));
 	}
 
-	private static void assertClientHasNoData(ConfigurableApplicationContext client, long clusterId)
-			throws IOException {
+	private void assertClientHasNoData(ConfigurableApplicationContext client, long clusterId) {
 		Info.Builder info = new Info.Builder();
 		client.getBean(InfoContributor.class).contribute(info);
 		assertThat(info.build().get("kv")).isEqualTo(Map.of("version",
 				client.getBean(KvServer.class).options().version(), "clusterId", Long.toHexString(clusterId)));
-		WebEndpointResponse<Resource> snapshot = client.getBean(KvSnapshotWebEndpoint.class).snapshot();
-		assertThat(snapshot.getStatus()).isEqualTo(503);
-		assertThat(requireNonNull(snapshot.getBody()).getContentAsString(StandardCharsets.UTF_8))
-			.contains("This instance is not a member");
+		assertThatIllegalStateException()
+			.isThrownBy(() -> client.getBean(KvServer.class).saveSnapshot(this.directory.resolve("client.db")))
+			.withMessageContaining("This instance is not a member");
 	}
 
 	private static void assertOutageIsShown(ConfigurableApplicationContext client) throws InterruptedException {
@@ -235,10 +230,10 @@ class ClientReplicaTests {
 	}
 
 	private ConfigurableApplicationContext start(String name, String... more) {
-		List<String> arguments = new ArrayList<>(List.of("--spring.config.name=none", "--kv.server.store.type=auto",
-				"--kv.server.name=" + name, "--kv.cluster.members=a=http://" + this.address + ":2380",
-				"--kv.cluster.size=1", "--kv.server.listen.addresses=127.0.0.1:0",
-				"--management.endpoints.web.exposure.include=*", "--management.endpoint.kvsnapshot.access=read-only"));
+		List<String> arguments = new ArrayList<>(
+				List.of("--spring.config.name=none", "--kv.server.store.type=auto", "--kv.server.name=" + name,
+						"--kv.cluster.members=a=http://" + this.address + ":2380", "--kv.cluster.size=1",
+						"--kv.server.listen.addresses=127.0.0.1:0", "--management.endpoints.web.exposure.include=*"));
 		arguments.addAll(List.of(more));
 		ConfigurableApplicationContext started = new SpringApplicationBuilder(Application.class)
 			.web(WebApplicationType.NONE)

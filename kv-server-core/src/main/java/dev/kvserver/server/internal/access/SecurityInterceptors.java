@@ -1,14 +1,10 @@
 package dev.kvserver.server.internal.access;
 
-import java.security.cert.X509Certificate;
-import java.util.function.Predicate;
-
 import dev.kvserver.api.Clock;
 import dev.kvserver.server.internal.engine.serving.TlsRequirement;
 import dev.kvserver.server.internal.service.interceptor.FailedLogins;
 import dev.kvserver.server.internal.service.interceptor.RateLimit;
 import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
-import dev.kvserver.server.internal.support.tls.CertifiedNames;
 import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.ServerInterceptor;
 
@@ -29,15 +25,6 @@ public final class SecurityInterceptors {
 	 */
 	public static ServerInterceptor requireTls(TlsOptions demanded) {
 		return new TlsRequirement(demanded);
-	}
-
-	/**
-	 * Tells whether the client port would accept a chain of client certificates.
-	 * @param demanded the options of a client port that asks for certificates
-	 * @return the test, which may block to read files
-	 */
-	public static Predicate<X509Certificate[]> acceptedCertificates(TlsOptions demanded) {
-		return new CertifiedNames(demanded)::accepts;
 	}
 
 	/**

@@ -64,8 +64,7 @@ class ObservedApplication {
 			printListeningSockets(context.getEnvironment().getProperty("local.kv.server.port", Integer.class, 0));
 			String webPort = context.getEnvironment().getProperty("local.server.port");
 			if (webPort != null) {
-				for (String path : List.of("/", "/actuator/health", "/actuator/kv", "/actuator/kvsnapshot",
-						"/v3/kv/range")) {
+				for (String path : List.of("/", "/actuator/health", "/actuator/kv", "/v3/kv/range")) {
 					print("GET " + path + " " + status(webPort, "GET", path, ""));
 					print("POST " + path + " " + status(webPort, "POST", path, ""));
 				}

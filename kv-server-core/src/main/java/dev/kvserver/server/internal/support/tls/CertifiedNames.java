@@ -57,11 +57,6 @@ public final class CertifiedNames {
 		return this.accepted.asMap().computeIfAbsent(connection, (key) -> verify(ClientCertificates.of(session)));
 	}
 
-	/** Whether the client port accepts a chain now. May block to read files. */
-	public boolean accepts(X509Certificate[] chain) {
-		return verify(chain) != null;
-	}
-
 	private @Nullable String verify(X509Certificate[] chain) {
 		if (chain.length == 0) {
 			return null;

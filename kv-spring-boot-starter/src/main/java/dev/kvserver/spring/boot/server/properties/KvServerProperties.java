@@ -61,8 +61,7 @@ public class KvServerProperties implements KvPropertyGroup {
 	/**
 	 * Whether the store may be served at ports that are less protected than
 	 * 'kv.server.tls' demands of the client port, as behind a service mesh. This concerns
-	 * the application's gRPC server, 'kv.server.listen.http-addresses', and the
-	 * Actuator's endpoints 'kvsnapshot' and 'kvadmin'.
+	 * the application's gRPC server and 'kv.server.listen.http-addresses'.
 	 */
 	private boolean allowLessProtectedPorts;
 

@@ -94,7 +94,7 @@ public final class DevhGrpcServer implements ApplicationServer {
 		}
 		return new PortProtection(true,
 				(security.getProtocols() != null) ? List.of(security.getProtocols()) : List.of(),
-				(security.getClientAuth() == ClientAuth.REQUIRE) ? authorities(security) : List.of(), true, REMEDY);
+				(security.getClientAuth() == ClientAuth.REQUIRE) ? authorities(security) : List.of(), REMEDY);
 	}
 
 	/** Returns none for the JDK's public CAs, from which anybody gets a certificate. */

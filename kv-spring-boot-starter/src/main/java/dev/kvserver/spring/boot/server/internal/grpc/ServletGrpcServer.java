@@ -7,12 +7,12 @@ import java.util.List;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.spring.boot.server.internal.ports.PortProtection;
 import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
-import dev.kvserver.spring.boot.server.internal.ports.WebPorts;
 
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.grpc.server.GrpcServletRegistration;
+import org.springframework.boot.web.server.Ssl;
 import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.event.EventListener;
@@ -23,6 +23,9 @@ import org.springframework.util.unit.DataSize;
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 @ConditionalOnClass(WebServerInitializedEvent.class)
 public final class ServletGrpcServer implements ApplicationServer {
+
+	private static final String REMEDY = "Set 'spring.grpc.server.servlet.enabled=false', so that gRPC gets a port "
+			+ "of its own.";
 
 	private final ApplicationContext context;
 
@@ -56,14 +59,16 @@ public final class ServletGrpcServer implements ApplicationServer {
 		return existsIn(this.context);
 	}
 
+	/** Only tells whether it uses TLS, since its check does not rely on properties. */
 	@Override
 	public PortProtection protection() {
-		return WebPorts.ofServer(this.context);
+		Ssl ssl = Binder.get(this.context.getEnvironment()).bind("server.ssl", Ssl.class).orElse(null);
+		return new PortProtection(Ssl.isEnabled(ssl), List.of(), List.of(), REMEDY);
 	}
 
 	@Override
 	public void checkProtection(ProtectionCheck check) {
-		check.checkServletContainer(name());
+		check.checkServletContainer(name(), REMEDY);
 	}
 
 	@Override

@@ -77,13 +77,13 @@ public final class SpringGrpcServer implements ApplicationServer {
 			return PortProtection.none(REMEDY);
 		}
 		if (!ssl.isSecure()) {
-			return new PortProtection(true, List.of(), List.of(), true,
+			return new PortProtection(true, List.of(), List.of(),
 					"Remove 'spring.grpc.server.ssl.secure=false'. " + REMEDY);
 		}
 		SslBundle bundle = this.context.getBean(SslBundles.class).getBundle(ssl.getBundle());
 		List<X509Certificate> authorities = (ssl.getClientAuth() == ClientAuth.REQUIRE)
 				? Authorities.of(bundle.getManagers().getTrustManagerFactory()) : List.of();
-		return new PortProtection(true, List.of(), authorities, true, REMEDY);
+		return new PortProtection(true, List.of(), authorities, REMEDY);
 	}
 
 	/** Changes the properties, after which Spring Boot applies all customizers. */

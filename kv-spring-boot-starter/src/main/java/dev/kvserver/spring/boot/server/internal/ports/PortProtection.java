@@ -10,16 +10,13 @@ import java.util.List;
  * @param protocols the JDK's names of the versions of TLS, empty for the defaults
  * @param authorities the issuers that it trusts, if each client needs a verified
  * certificate; otherwise empty
- * @param callsChecked whether each call also passes
- * {@link ProtectionCheck#connectionChecks()}
  * @param remedy says which properties protect the port, in whole sentences
  */
-public record PortProtection(boolean tls, List<String> protocols, List<X509Certificate> authorities,
-		boolean callsChecked, String remedy) {
+public record PortProtection(boolean tls, List<String> protocols, List<X509Certificate> authorities, String remedy) {
 
 	/** Describes a port without TLS. */
 	public static PortProtection none(String remedy) {
-		return new PortProtection(false, List.of(), List.of(), false, remedy);
+		return new PortProtection(false, List.of(), List.of(), remedy);
 	}
 
 }

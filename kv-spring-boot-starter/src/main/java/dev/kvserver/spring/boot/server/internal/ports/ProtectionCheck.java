@@ -63,8 +63,8 @@ public final class ProtectionCheck {
 		if (gap != null) {
 			refuse(name, gap, actual.remedy());
 		}
-		else if (!actual.callsChecked() || this.lessProtectedAllowed) {
-			checkRestrictions(name, demanded, actual);
+		else if (this.lessProtectedAllowed) {
+			logRestrictions(name, demanded, actual);
 		}
 	}
 
@@ -74,24 +74,21 @@ public final class ProtectionCheck {
 	 * @throws InvalidPropertiesException if the client port demands TLS, and less
 	 * protected ports are not allowed
 	 */
-	public void checkServletContainer(String name) {
+	public void checkServletContainer(String name, String remedy) {
 		if (demandedTls() != null) {
-			refuse(name, "does not tell whether a gRPC call has used TLS",
-					"Set 'spring.grpc.server.servlet.enabled=false', so that gRPC gets a port of its own.");
+			refuse(name, "does not tell whether a gRPC call has used TLS", remedy);
 		}
 	}
 
-	/** Checks the settings that {@link #connectionChecks()} would otherwise apply. */
-	private void checkRestrictions(String name, TlsOptions demanded, PortProtection actual) {
+	/** Logs the settings that {@link #connectionChecks()} would otherwise apply. */
+	private static void logRestrictions(String name, TlsOptions demanded, PortProtection actual) {
 		if (demanded.minVersion() == TlsVersion.TLS1_3
 				&& !actual.protocols().equals(List.of(TlsVersion.TLS1_3.protocol()))) {
-			refuse(name, "accepts versions of TLS below 'kv.server.tls.min-version'",
-					"Remove that property, or enable only the protocol TLSv1.3 there.");
+			logAllowed(name, "accepts versions of TLS below 'kv.server.tls.min-version'");
 		}
 		String restriction = restriction(demanded);
 		if (restriction != null) {
-			refuse(name, "does not apply '" + restriction + "'", "Do not serve the store there, "
-					+ "or remove the property and give the allowed clients a CA of their own.");
+			logAllowed(name, "does not apply '" + restriction + "'");
 		}
 	}
 
@@ -105,16 +102,6 @@ public final class ProtectionCheck {
 		TlsOptions demanded = demandedTls();
 		return (demanded == null || this.lessProtectedAllowed) ? List.of()
 				: List.of(SecurityInterceptors.requireTls(demanded));
-	}
-
-	/**
-	 * Returns what applies the rule to each request of a web server, which can have
-	 * connectors that no property shows.
-	 * @return {@code null} if all connections are allowed
-	 */
-	public @Nullable WebRequestCheck requestCheck() {
-		TlsOptions demanded = demandedTls();
-		return (demanded == null || this.lessProtectedAllowed) ? null : new WebRequestCheck(demanded);
 	}
 
 	/** The settings also count while the client port is closed, and has no address. */
@@ -160,13 +147,20 @@ public final class ProtectionCheck {
 	}
 
 	private void refuse(String name, String gap, String remedy) {
-		String problem = "Clients can reach the KV store through " + name
-				+ ", which is less protected than 'kv.server.tls' demands: it " + gap + ".";
 		if (!this.lessProtectedAllowed) {
-			throw new InvalidPropertiesException(problem,
+			throw new InvalidPropertiesException(problem(name, gap),
 					remedy + " If something else protects it, such as a service mesh, set '" + PROPERTY + "=true'.");
 		}
-		logger.info(problem + " '" + PROPERTY + "' allows that");
+		logAllowed(name, gap);
+	}
+
+	private static void logAllowed(String name, String gap) {
+		logger.info(problem(name, gap) + " '" + PROPERTY + "' allows that");
+	}
+
+	private static String problem(String name, String gap) {
+		return "Clients can reach the KV store through " + name
+				+ ", which is less protected than 'kv.server.tls' demands: it " + gap + ".";
 	}
 
 }

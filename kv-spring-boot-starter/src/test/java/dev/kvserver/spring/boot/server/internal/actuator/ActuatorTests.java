@@ -1,24 +1,15 @@
 package dev.kvserver.spring.boot.server.internal.actuator;
 
-import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-import com.google.protobuf.ByteString;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -83,10 +74,8 @@ class ActuatorTests {
 			.bannerMode(Banner.Mode.OFF)
 			.run("--server.port=0", "--kv.server.listen.addresses=127.0.0.1:0",
 					"--kv.server.store.data-dir=" + directory.resolve("data"),
-					"--management.endpoints.web.exposure.include=*",
-					"--management.endpoint.kvsnapshot.access=read-only",
-					"--management.endpoint.health.show-details=always", "--management.info.kv.enabled=true",
-					"--spring.grpc.server.enabled=false");
+					"--management.endpoints.web.exposure.include=*", "--management.endpoint.health.show-details=always",
+					"--management.info.kv.enabled=true", "--spring.grpc.server.enabled=false");
 	}
 
 	@AfterAll
@@ -131,32 +120,6 @@ class ActuatorTests {
 					.isCloseTo(requireNonNull(families.get(pair.get(1))) - missed, within(1e-10));
 			}
 			assertThat(meters).containsEntry("kv_store_puts_total", 10.0);
-		}
-	}
-
-	@Test
-	void snapshotIsCompleteAndTemporaryFilesAreDeleted(@TempDir Path directory) throws Exception {
-		server().store().put("a", ByteString.copyFromUtf8("1"), Duration.ofSeconds(30));
-		Set<Path> before = temporaryFiles();
-		Path file = directory.resolve("snapshot.db");
-		HttpResponse<Path> response = this.http.send(HttpRequest.newBuilder(uri("/actuator/kvsnapshot")).build(),
-				HttpResponse.BodyHandlers.ofFile(file));
-		assertThat(response.statusCode()).isEqualTo(200);
-		assertThat(response.headers().firstValue("Content-Type")).hasValue("application/octet-stream");
-		// The response ends a moment before the file is deleted.
-		await().until(() -> before.containsAll(temporaryFiles()));
-		try (KvServer restored = KvServer.open(KvServerOptions.builder()
-			.dataDirectory(directory.resolve("restored"))
-			.restore(RestoreOptions.of(file))
-			.build())) {
-			assertThat(restored.store().get("a", Duration.ofSeconds(30))).isEqualTo(ByteString.copyFromUtf8("1"));
-		}
-	}
-
-	private static Set<Path> temporaryFiles() throws IOException {
-		try (Stream<Path> files = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
-			return files.filter((file) -> file.getFileName().toString().startsWith("kv-snapshot"))
-				.collect(Collectors.toSet());
 		}
 	}
 

@@ -1,6 +1,5 @@
 package dev.kvserver.spring.boot.server.internal.actuator;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,15 +27,15 @@ import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerEndpointAutoConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
 import org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointAutoConfiguration;
 import org.springframework.boot.actuate.context.properties.ConfigurationPropertiesReportEndpoint;
+import org.springframework.boot.actuate.endpoint.Operation;
+import org.springframework.boot.actuate.endpoint.OperationType;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.actuate.endpoint.Show;
-import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointsSupplier;
 import org.springframework.boot.actuate.env.EnvironmentEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -44,11 +43,9 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
-import org.springframework.core.io.Resource;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIOException;
 
 class KvServerEndpointAutoConfigurationTests {
 
@@ -155,45 +152,21 @@ class KvServerEndpointAutoConfigurationTests {
 	}
 
 	@Test
-	void endpointsAreDisabledByDefault() {
-		this.contextRunner.run((context) -> assertThat(context).doesNotHaveBean(KvServerEndpoint.class)
-			.doesNotHaveBean(KvSnapshotWebEndpoint.class));
+	void endpointIsDisabledByDefault() {
+		this.contextRunner.run((context) -> assertThat(context).doesNotHaveBean(KvServerEndpoint.class));
 	}
 
 	@Test
-	void snapshotNeedsAccessBesidesExposure() {
-		this.contextRunner.withPropertyValues("management.endpoints.web.exposure.include=*")
-			.run((context) -> assertThat(context).hasSingleBean(KvServerEndpoint.class)
-				.doesNotHaveBean(KvSnapshotWebEndpoint.class));
+	void onlyEndpointIsReadOnlyWhateverAccessIsPermitted() {
 		this.contextRunner
 			.withPropertyValues("management.endpoints.web.exposure.include=*",
-					"management.endpoint.kvsnapshot.access=READ_ONLY")
-			.run((context) -> assertThat(context).hasSingleBean(KvSnapshotWebEndpoint.class));
-	}
-
-	@ParameterizedTest
-	@ValueSource(strings = { "kvadmin", "kvsnapshot" })
-	void cacheThatWouldSkipTheCheckOfRequestsFailsTheStart(String endpoint) {
-		String cache = "management.endpoint." + endpoint + ".cache.time-to-live";
-		WebApplicationContextRunner opened = this.contextRunner.withPropertyValues(
-				"management.endpoints.web.exposure.include=*", "management.endpoint." + endpoint + ".access=READ_ONLY");
-		opened.withPropertyValues(cache + "=1m")
-			.run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining("Remove '" + cache));
-		opened.withPropertyValues(cache + "=0ms").run((context) -> assertThat(context).hasNotFailed());
-	}
-
-	@Test
-	void snapshotCanBeCreatedAfterAFailure(@TempDir Path directory) {
-		this.contextRunner.run((context) -> {
-			Path temporary = directory.resolve("missing");
-			KvSnapshotWebEndpoint endpoint = new KvSnapshotWebEndpoint(context.getBean(KvServer.class), () -> {
-			}, temporary);
-			assertThatIOException().isThrownBy(endpoint::snapshot);
-			Files.createDirectory(temporary);
-			WebEndpointResponse<Resource> response = endpoint.snapshot();
-			assertThat(response.getStatus()).isEqualTo(WebEndpointResponse.STATUS_OK);
-			assertThat(requireNonNull(response.getBody()).contentLength()).isPositive();
-		});
+					"management.endpoints.access.default=UNRESTRICTED")
+			.run((context) -> assertThat(context.getBean(WebEndpointsSupplier.class).getEndpoints()).singleElement()
+				.satisfies((endpoint) -> {
+					assertThat(endpoint.getEndpointId()).hasToString("kv");
+					assertThat(endpoint.getOperations()).extracting(Operation::getType)
+						.containsOnly(OperationType.READ);
+				}));
 	}
 
 	@Test

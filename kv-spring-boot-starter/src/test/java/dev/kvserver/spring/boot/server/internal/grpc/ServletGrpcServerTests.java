@@ -1,6 +1,9 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
+import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
+import dev.kvserver.testing.Certificates;
+import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -64,6 +67,17 @@ class ServletGrpcServerTests {
 	void containerWithoutTheDemandedTlsFailsTheStart() {
 		assertThatThrownBy(() -> this.application.run("--kv.server.tls.auto=true").close())
 			.hasMessageContainingAll("through the web server", "has used TLS", "servlet.enabled=false'");
+	}
+
+	@Test
+	void containerWithTlsIsAdvertisedWithHttps() {
+		X509Bundle own = new Certificates().issue("CN=server");
+		try (ConfigurableApplicationContext context = this.application.run("--server.ssl.bundle=web",
+				"--spring.ssl.bundle.pem.web.keystore.certificate=" + own.getCertificatePathPEM(),
+				"--spring.ssl.bundle.pem.web.keystore.private-key=" + own.getPrivateKeyPEM())) {
+			assertThat(context.getBean(KvServer.class).admin().members().get(0).clientUrls())
+				.containsExactly("https://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port"));
+		}
 	}
 
 	@Configuration(proxyBeanMethods = false)

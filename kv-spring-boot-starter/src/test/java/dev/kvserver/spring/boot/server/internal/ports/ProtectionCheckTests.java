@@ -16,6 +16,7 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,12 +27,13 @@ import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
 import dev.kvserver.spring.boot.server.autoconfigure.KvApplicationGrpcServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerEndpointAutoConfiguration;
 import dev.kvserver.testing.Certificates;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerAutoConfiguration;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -52,8 +54,8 @@ class ProtectionCheckTests {
 
 	private final WebApplicationContextRunner withCertificates = new WebApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class, KvServerAutoConfiguration.class,
-				KvClientPortAutoConfiguration.class, KvServerEndpointAutoConfiguration.class,
-				KvApplicationGrpcServerAutoConfiguration.class, GrpcServerAutoConfiguration.class))
+				KvClientPortAutoConfiguration.class, KvApplicationGrpcServerAutoConfiguration.class,
+				GrpcServerAutoConfiguration.class))
 		.withPropertyValues(bundle("kv", OURS))
 		.withPropertyValues(bundle("other", OTHERS))
 		.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0", "kv.server.tls.bundle=kv",
@@ -203,30 +205,16 @@ class ProtectionCheckTests {
 		assertRefused(this.withCertificates.withPropertyValues("kv.server.listen.http-addresses=http://127.0.0.1:0"),
 				"'kv.server.listen.http-addresses'", "Remove 'http://'");
 		assertStarts(this.withCertificates.withPropertyValues("kv.server.listen.http-addresses=127.0.0.1:0",
-				"kv.server.listen.metrics-addresses=http://127.0.0.1:0",
-				"management.endpoints.web.exposure.include=*"));
+				"kv.server.listen.metrics-addresses=http://127.0.0.1:0"));
 	}
 
-	@ParameterizedTest
-	@Tag("integration")
-	@ValueSource(strings = { "kvsnapshot", "kvadmin" })
-	void endpointsNeedAProtectedWebPort(String id) {
-		WebApplicationContextRunner open = this.withCertificates.withPropertyValues(
-				"management.endpoints.web.exposure.include=" + id,
-				"management.endpoint." + id + ".access=UNRESTRICTED");
-		assertRefused(open, "'" + id + "'", "'server.ssl.bundle'", "'server.ssl.client-auth=need'");
-		assertStarts(open.withPropertyValues("management.server.port=-1"));
-		WebApplicationContextRunner secured = open.withPropertyValues("server.ssl.bundle=kv",
-				"server.ssl.client-auth=need");
-		assertStarts(secured);
-		assertRefused(secured.withPropertyValues("kv.server.tls.allowed-common-names=a"), "tls.allowed-common-names");
-		assertRefused(secured.withPropertyValues("kv.server.tls.allowed-hostnames=a"), "tls.allowed-hostnames");
-		assertRefused(secured.withPropertyValues("kv.server.tls.min-version=TLS1.3"), "tls.min-version");
-		assertStarts(secured.withPropertyValues("kv.server.tls.min-version=TLS1.3",
-				"spring.ssl.bundle.pem.kv.options.enabled-protocols=TLSv1.3"));
-		assertStarts(secured.withPropertyValues("management.server.port=0"));
-		assertRefused(secured.withPropertyValues("management.server.port=0", "management.server.ssl.enabled=false"),
-				"'management.server.ssl.bundle'");
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void restrictionsThatAreWaivedAreLogged(CapturedOutput output) {
+		assertStarts(this.asAdvised.withPropertyValues(ALLOW, "kv.server.tls.allowed-common-names=a",
+				"kv.server.tls.min-version=TLS1.3"));
+		assertThat(output).contains("does not apply 'kv.server.tls.allowed-common-names'",
+				"accepts versions of TLS below 'kv.server.tls.min-version'");
 	}
 
 	private static void assertStarts(WebApplicationContextRunner runner) {
