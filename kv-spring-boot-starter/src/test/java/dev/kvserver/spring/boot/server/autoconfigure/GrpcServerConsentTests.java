@@ -13,8 +13,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.aot.AotDetector;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerAutoConfiguration;
@@ -26,9 +28,13 @@ import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.core.SpringProperties;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.grpc.server.GrpcServerFactory;
+import org.springframework.grpc.server.NettyGrpcServerFactory;
 import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
 import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 import org.springframework.grpc.server.service.GrpcService;
@@ -68,6 +74,26 @@ class GrpcServerConsentTests {
 			.withPropertyValues("server.http2.enabled=true")
 			.withBean("orders", BindableService.class, () -> ORDERS)
 			.run((context) -> assertThat(context).getFailure().hasMessageContaining("the beans [orders]"));
+	}
+
+	@Test
+	void namesOfSpringBootsBeansDoNotMatter() {
+		BeanFactoryPostProcessor rename = (beans) -> {
+			BeanDefinitionRegistry registry = (BeanDefinitionRegistry) beans;
+			for (String name : List.of("nettyGrpcServerFactory", "grpcServerHealthService")) {
+				BeanDefinition definition = registry.getBeanDefinition(name);
+				registry.removeBeanDefinition(name);
+				registry.registerBeanDefinition(name + "Renamed", definition);
+			}
+		};
+		this.contextRunner.withBean(BeanFactoryPostProcessor.class, () -> rename)
+			.run((context) -> assertThat(context).getFailure().hasMessageContaining("the beans [orders]"));
+	}
+
+	@Test
+	void serverFactoryOfTheApplicationNeedsNoConsent() {
+		this.contextRunner.withUserConfiguration(OwnFactory.class)
+			.run((context) -> assertThat(context).hasNotFailed().hasSingleBean(GrpcServerFactory.class));
 	}
 
 	@ParameterizedTest
@@ -126,6 +152,17 @@ class GrpcServerConsentTests {
 		@Override
 		public ServerServiceDefinition bindService() {
 			return ServerServiceDefinition.builder("app.Invoices").build();
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class OwnFactory {
+
+		/** Has the name and the type of Spring Boot's bean. */
+		@Bean
+		NettyGrpcServerFactory nettyGrpcServerFactory() {
+			return new NettyGrpcServerFactory("127.0.0.1:0", List.of(), null, null, null);
 		}
 
 	}

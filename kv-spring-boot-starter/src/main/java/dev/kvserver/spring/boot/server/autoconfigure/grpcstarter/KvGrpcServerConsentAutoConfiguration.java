@@ -1,7 +1,6 @@
 package dev.kvserver.spring.boot.server.autoconfigure.grpcstarter;
 
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
@@ -13,6 +12,7 @@ import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -21,9 +21,13 @@ import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
+import org.springframework.boot.grpc.server.GrpcServletRegistration;
+import org.springframework.boot.grpc.server.autoconfigure.GrpcServerProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.grpc.server.GrpcServerFactory;
+import org.springframework.grpc.server.InProcessGrpcServerFactory;
 import org.springframework.grpc.server.service.GrpcService;
 
 /**
@@ -33,31 +37,47 @@ import org.springframework.grpc.server.service.GrpcService;
  * Turning the server off would be a guess, too, so the developer has to decide.
  */
 @AutoConfiguration
-@ConditionalOnClass(GrpcService.class)
+@ConditionalOnClass({ GrpcService.class, GrpcServerProperties.class })
 public final class KvGrpcServerConsentAutoConfiguration {
 
 	private static final String PREFIX = "spring.grpc.server";
-
-	/** Spring Boot's beans that serve gRPC on a port, and what turns each one off. */
-	private static final Map<String, String> BOOT_SERVERS = Map.of("nettyGrpcServerFactory", ".factory.enabled",
-			"shadedNettyGrpcServerFactory", ".factory.enabled", "grpcServletRegistration", ".servlet.enabled");
-
-	private static final List<String> BOOT_SERVICES = List.of("grpcServerHealthService", "grpcServerReflectionService");
 
 	/** Runs before that server opens its port, even with lazy initialization. */
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 	@ConditionalOnMissingBean(name = "kvGrpcServerConsentCheck", search = SearchStrategy.CURRENT)
-	static BeanFactoryInitializer<ListableBeanFactory> kvGrpcServerConsentCheck(ConfigurableEnvironment environment) {
-		return (beans) -> BOOT_SERVERS.forEach((server, toggle) -> {
-			if (beans.containsBeanDefinition(server)) {
-				requireNotDisabled(PREFIX + ".enabled", environment);
-				requireNotDisabled(PREFIX + toggle, environment);
-				if (!isRequested(beans, environment)) {
-					throw failure(beans);
-				}
+	static BeanFactoryInitializer<ConfigurableListableBeanFactory> kvGrpcServerConsentCheck(
+			ConfigurableEnvironment environment) {
+		return (beans) -> {
+			if (bootBeans(beans, GrpcServerFactory.class)
+				.anyMatch((name) -> !beans.isTypeMatch(name, InProcessGrpcServerFactory.class))) {
+				requireConsent(PREFIX + ".factory.enabled", beans, environment);
 			}
-		});
+			if (bootBeans(beans, GrpcServletRegistration.class).findAny().isPresent()) {
+				requireConsent(PREFIX + ".servlet.enabled", beans, environment);
+			}
+		};
+	}
+
+	/** Returns the names of Spring Boot's beans of a type, without creating them. */
+	private static Stream<String> bootBeans(ConfigurableListableBeanFactory beans, Class<?> type) {
+		return Stream.of(beans.getBeanNamesForType(type, true, false)).filter((name) -> isDeclaredByBoot(beans, name));
+	}
+
+	/** An application can declare servers and services of the same types. */
+	private static boolean isDeclaredByBoot(ConfigurableListableBeanFactory beans, String name) {
+		String owner = beans.containsBeanDefinition(name) ? beans.getBeanDefinition(name).getFactoryBeanName() : null;
+		Class<?> configuration = (owner != null) ? beans.getType(owner, false) : null;
+		return configuration != null && configuration.getName().startsWith(GrpcServerProperties.class.getPackageName());
+	}
+
+	private static void requireConsent(String toggle, ConfigurableListableBeanFactory beans,
+			ConfigurableEnvironment environment) {
+		requireNotDisabled(PREFIX + ".enabled", environment);
+		requireNotDisabled(toggle, environment);
+		if (!isRequested(beans, environment)) {
+			throw failure(beans);
+		}
 	}
 
 	/**
@@ -86,10 +106,10 @@ public final class KvGrpcServerConsentAutoConfiguration {
 				.containsDescendantOf(ConfigurationPropertyName.of(PREFIX)) == ConfigurationPropertyState.PRESENT);
 	}
 
-	private static InvalidPropertiesException failure(ListableBeanFactory beans) {
+	private static InvalidPropertiesException failure(ConfigurableListableBeanFactory beans) {
 		List<String> services = Stream
 			.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, BindableService.class))
-			.filter((name) -> !BOOT_SERVICES.contains(name))
+			.filter((name) -> !isDeclaredByBoot(beans, name))
 			.toList();
 		return new InvalidPropertiesException(
 				"Spring Boot's gRPC server, which 'kv-spring-boot-starter' brings, would publish the beans " + services
