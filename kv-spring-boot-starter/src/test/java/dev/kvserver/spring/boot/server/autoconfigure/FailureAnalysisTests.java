@@ -47,13 +47,20 @@ class FailureAnalysisTests {
 	@Test
 	void portInUseIsReportedWithThePropertyToChange(CapturedOutput output) throws IOException {
 		try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			assertThatItDoesNotStart("kv.server.listen.addresses=127.0.0.1:" + taken.getLocalPort());
+			String address = "kv.server.listen.addresses=127.0.0.1:" + taken.getLocalPort();
+			assertThatItDoesNotStart(address);
 			assertThat(output).contains("APPLICATION FAILED TO START")
 				.contains("127.0.0.1:" + taken.getLocalPort())
 				.contains("Address already in use")
-				.contains("set 'kv.server.mode=external'")
-				.contains("or set 'kv.server.listen.addresses' to another port")
+				.containsPattern("Action:\\s+Set 'kv.server.listen.addresses' to another port")
+				.containsSubsequence("'localhost:0'", "set 'kv.server.listen.enabled=false'",
+						"set 'kv.server.mode=external'")
 				.doesNotContain("\tat ");
+			try (ConfigurableApplicationContext otherPort = start("kv.server.listen.addresses=localhost:0");
+					ConfigurableApplicationContext noPort = start(address, "kv.server.listen.enabled=false")) {
+				assertThat(portOf(otherPort)).isPositive();
+				assertThat(noPort.getBean(KvServer.class).status().revision()).isOne();
+			}
 		}
 	}
 

@@ -105,10 +105,11 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 	}
 
 	private static String actionWhenInUse() {
-		return "If another instance of this application uses the port, " + SECOND_INSTANCE
-				+ "With another port, each instance would have its own data, locks and leader, "
-				+ "unless the store is in a database. If another program uses the port, stop it, or set " + ADDRESSES
-				+ " to another port. Port 0 selects a free one.";
+		return "Set " + ADDRESSES + " to another port, such as 'localhost:12379', or 'localhost:0' for a free one. "
+				+ "If no other process needs the store, set 'kv.server.listen.enabled=false' to open no port. "
+				+ "If another instance of this application uses the port, " + SECOND_INSTANCE
+				+ "With another port or none, each instance would have its own data, locks and leader, "
+				+ "unless the store is in a database.";
 	}
 
 	private static String actionOtherwise() {
