@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.service.guard;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -34,12 +35,14 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Logs each call that may change something, with the category {@value #CATEGORY}: the
  * caller, every key that it writes, its status and its revision. Reads and watches are
  * not logged, but logins and snapshots are. Values, passwords and tokens are never
- * logged.
+ * logged. For structured logs, a record also has the user, the method and its keys as
+ * key-value pairs.
  */
 public final class CallAudit implements KvServerInterceptor, KvBuiltInInterceptor {
 
@@ -50,6 +53,10 @@ public final class CallAudit implements KvServerInterceptor, KvBuiltInIntercepto
 
 	/** Further keys continue in another line, since collectors cut long ones. */
 	private static final int KEYS_LENGTH_MAX = 4_096;
+
+	private static final String ANONYMOUS = "-";
+
+	private static final String INVALID_TOKEN = "?";
 
 	private static final Set<Status.Code> REFUSALS = Set.of(Status.Code.PERMISSION_DENIED, Status.Code.UNAUTHENTICATED,
 			Status.Code.INVALID_ARGUMENT);
@@ -171,10 +178,10 @@ public final class CallAudit implements KvServerInterceptor, KvBuiltInIntercepto
 		private String user() {
 			try {
 				String name = this.effects.user();
-				return name.isEmpty() ? "-" : RequestText.quote(ByteString.copyFromUtf8(name));
+				return name.isEmpty() ? ANONYMOUS : RequestText.quote(ByteString.copyFromUtf8(name));
 			}
 			catch (EtcdException ex) {
-				return "?";
+				return INVALID_TOKEN;
 			}
 		}
 
@@ -216,10 +223,14 @@ public final class CallAudit implements KvServerInterceptor, KvBuiltInIntercepto
 		}
 
 		private void log(String status, boolean refused) {
+			if (!logger.isInfoEnabled()) {
+				return;
+			}
 			Message known = this.request;
 			Object address = getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
 			String principal = this.effects.principal();
-			String start = "user=" + Objects.requireNonNullElseGet(this.user, this::user)
+			String caller = Objects.requireNonNullElseGet(this.user, this::user);
+			String start = "user=" + caller
 					+ (principal.isEmpty() ? "" : " principal=" + RequestText.quote(ByteString.copyFromUtf8(principal)))
 					+ " client=" + ((address != null) ? address : "-") + " method=" + this.effects.method()
 					+ ((known != null) ? RequestText.withoutKeys(known) : "");
@@ -228,20 +239,37 @@ public final class CallAudit implements KvServerInterceptor, KvBuiltInIntercepto
 			int count = put.size() + deleted.size();
 			int next = 0;
 			do {
-				StringBuilder keys = new StringBuilder();
-				while (next < count && keys.length() < KEYS_LENGTH_MAX) {
-					keys.append((next < put.size()) ? text(" put=", put.get(next))
-							: text(" delete=", deleted.get(next - put.size())));
+				StringBuilder text = new StringBuilder();
+				List<String> keys = new ArrayList<>();
+				while (next < count && text.length() < KEYS_LENGTH_MAX) {
+					boolean isPut = next < put.size();
+					String key = quote(isPut ? put.get(next) : deleted.get(next - put.size()));
+					text.append(isPut ? " put=" : " delete=").append(key);
+					keys.add(withoutQuotes(key));
 					next++;
 				}
-				logger.info(start + keys + ((next < count) ? " ..." : "") + " status=" + status);
+				event(caller, keys).log(start + text + ((next < count) ? " ..." : "") + " status=" + status);
 			}
 			while (next < count && !refused);
 		}
 
-		private static String text(String label, KvKeyRange range) {
-			return label + RequestText.quote(range.key())
-					+ (range.rangeEnd().isEmpty() ? "" : ".." + RequestText.quote(range.rangeEnd()));
+		/** The prefix avoids conflicts with the MDC, and with ECS's object "user". */
+		private LoggingEventBuilder event(String caller, List<String> keys) {
+			LoggingEventBuilder event = logger.atInfo();
+			if (!caller.equals(ANONYMOUS) && !caller.equals(INVALID_TOKEN)) {
+				event = event.addKeyValue("kv.user", withoutQuotes(caller));
+			}
+			return event.addKeyValue("kv.method", this.effects.method()).addKeyValue("kv.keys", keys);
+		}
+
+		private static String quote(KvKeyRange range) {
+			String key = RequestText.quote(range.key());
+			return range.rangeEnd().isEmpty() ? key : key + ".." + RequestText.quote(range.rangeEnd());
+		}
+
+		/** Quotation marks that belong to a name or a key are escaped, so they remain. */
+		private static String withoutQuotes(String quoted) {
+			return quoted.replace("\"", "");
 		}
 
 	}
