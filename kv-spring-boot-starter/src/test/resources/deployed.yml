@@ -8,7 +8,7 @@ kv:
       restore-bump-revision: 1000
     grpc.services: orders
     interceptors:
-      order: tenants
+      include: tenants
       deny.methods: app.Orders/Cancel
   encryption:
     secret: ${SESSION_SECRET}

@@ -22,11 +22,16 @@ import org.jspecify.annotations.Nullable;
  * caller,</li>
  * <li>{@code deny}, {@code read-only}, {@code rate-limit} and {@code guard}.</li>
  * </ol>
- * The client port, the in-process channels and {@code KvGrpcServices} use the
- * {@linkplain #interceptors() whole chain}, and the server of {@code net.devh}
- * {@linkplain #interceptors(List) adds its own interceptors} to the second group. Spring
- * gRPC applies the global interceptors itself, so it gets the chain
- * {@linkplain #withoutGlobalOnes() without them}. Immutable.
+ * The login limit encloses the second group. The exception handling encloses the second
+ * and the third, and further guards extend the rules of Spring Security to locks and
+ * elections.
+ * <p>
+ * The client port, the in-process channels and a server that the application builds from
+ * {@code KvGrpcServices} use the {@linkplain #interceptors() whole chain}. The server of
+ * {@code net.devh} {@linkplain #interceptors(List) adds its own interceptors} to the
+ * second group. Spring's server applies the global interceptors first, the earliest of
+ * which begins the login limit, and then the chain {@linkplain #withoutGlobalOnes()
+ * without them}. Immutable.
  */
 public final class InterceptorChain {
 
