@@ -57,10 +57,11 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 		return new FailureAnalysis("The KV server cannot start: " + cause.problem() + ".",
 				cause.adviceForSpringBoot() + """
 
-						Alternatively, do without the feature. Set 'kv.server.store.type=memory' to ignore \
-						'kv.server.store.data-dir' and the volume of a pod, and to lose the data at each stop. \
-						Remove 'kv.server.store.jdbc.copy-dir' to keep the copy of a database in the heap, or \
-						'kv.cluster.members' to run a single server.""", cause);
+						Alternatively, do without the feature that needs it:
+						- Without 'kv.server.store.jdbc.copy-dir', the copy of a database is in the heap.
+						- Without 'kv.cluster.members', the server runs alone.
+						- With 'kv.server.store.type=memory', the server ignores 'kv.server.store.data-dir' and the \
+						volume of a pod, and loses its data at each stop.""", cause);
 	}
 
 	private static FailureAnalysis nativeLibrary(NativeLibraryException cause) {

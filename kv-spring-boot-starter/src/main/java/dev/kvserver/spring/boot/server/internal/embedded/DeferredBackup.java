@@ -15,13 +15,11 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.context.aot.AbstractAotProcessor;
-
 /**
  * The backups of a {@link DefaultBootstrapServer}, which write nothing until the
  * application context has confirmed them. The file of a profile can still name another
- * location or keys, and ahead-of-time processing imports configuration during a build.
- * Opening the server without backups would discard the changes that it has kept for them.
+ * location or keys. Opening the server without backups would discard the changes that it
+ * has kept for them.
  * <p>
  * Thread-safe. Belongs to one server, so it compares by identity.
  */
@@ -50,11 +48,7 @@ final class DeferredBackup implements BackupDriver, BackupDriver.Running {
 
 	@Override
 	public boolean restoresIfEmpty() {
-		return this.backup.restoresIfEmpty() && !isBuilding();
-	}
-
-	private static boolean isBuilding() {
-		return Boolean.getBoolean(AbstractAotProcessor.AOT_PROCESSING);
+		return this.backup.restoresIfEmpty();
 	}
 
 	@Override
@@ -64,7 +58,7 @@ final class DeferredBackup implements BackupDriver, BackupDriver.Running {
 
 	@Override
 	public List<TimelineHead> heads() {
-		return isBuilding() ? List.of() : this.backup.heads();
+		return this.backup.heads();
 	}
 
 	@Override

@@ -135,7 +135,7 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 					() -> "The bean '" + name
 							+ "' would not protect the KV server, since Spring does not inject it as a guard. Declare "
 							+ KvGuard.class.getName() + ", or a subtype of it, as the return type of its bean method, "
-					+ "and let it be a default candidate for injection"));
+							+ "and let it be a default candidate for injection"));
 	}
 
 }

@@ -5,6 +5,7 @@ import org.springframework.boot.EnvironmentPostProcessor;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.core.Ordered;
 import org.springframework.core.SpringProperties;
@@ -12,15 +13,16 @@ import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * Applies the {@link IsolationDefaults} to a training run for a class archive or an AOT
- * cache, which must leave no data in the image that is being built. Runs before
- * {@code spring.config.import=kv:} can open the store.
+ * cache, and to ahead-of-time processing. Both must leave no data in the image that is
+ * being built. Runs before {@code spring.config.import=kv:} can open the store.
  */
 final class TrainingRunIsolation implements EnvironmentPostProcessor, Ordered {
 
 	@Override
 	public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
 		String exit = SpringProperties.getProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME);
-		if (DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(exit)) {
+		if (DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(exit)
+				|| SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING)) {
 			IsolationDefaults.addForTrainingRun(environment);
 			application.addInitializers(TrainingRunIsolation::initialize);
 		}

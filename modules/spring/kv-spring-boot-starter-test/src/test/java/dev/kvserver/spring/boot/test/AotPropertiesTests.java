@@ -75,6 +75,17 @@ class AotPropertiesTests {
 			.contains("'kv.server.listen.enabled' is false, but it was true", "during the build");
 	}
 
+	@Test
+	@Tag("integration")
+	void processingDoesNotOpenTheStoreForAnImport(@TempDir Path directory) throws Exception {
+		String output = directory.resolve("output").toString();
+		Path data = directory.resolve("data");
+		java(directory, 0, SpringApplicationAotProcessor.class.getName(), AotApplication.class.getName(), output,
+				output, output, "dev.kvserver", "application", "--spring.config.import=kv:",
+				"--kv.server.store.data-dir=" + data, "--kv.server.store.restore-from=missing.db");
+		assertThat(data).doesNotExist();
+	}
+
 	/** Returns a context with the check that the generated code registers. */
 	private static ApplicationContextRunner application(String build, String start) {
 		List<Map<String, String>> built = new ArrayList<>();
