@@ -29,6 +29,8 @@ import tools.jackson.databind.deser.AbstractDeserializer;
 import tools.jackson.databind.deser.SettableBeanProperty;
 import tools.jackson.databind.deser.ValueInstantiator;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.jdk.JDKKeyDeserializer;
+import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedField;
 import tools.jackson.databind.introspect.AnnotatedMember;
@@ -44,6 +46,7 @@ import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.PropertyWriter;
 import tools.jackson.databind.ser.bean.BeanSerializerBase;
 import tools.jackson.databind.ser.impl.UnknownSerializer;
+import tools.jackson.databind.ser.jdk.JDKKeySerializers;
 
 import org.springframework.util.ClassUtils;
 
@@ -59,17 +62,14 @@ final class ClassCheck {
 
 	private final ClassState state;
 
-	private final MapKeyCheck keys;
-
 	/** By name, since a restart by DevTools loads classes again. */
 	private final List<String> unchecked;
 
 	private final Map<JavaType, List<String>> verdicts = new ConcurrentHashMap<>();
 
-	ClassCheck(JsonMapper mapper, MapKeyCheck keys, List<String> unchecked) {
+	ClassCheck(JsonMapper mapper, List<String> unchecked) {
 		this.mapper = mapper;
 		this.state = new ClassState(mapper);
-		this.keys = keys;
 		this.unchecked = unchecked;
 	}
 
@@ -180,12 +180,29 @@ final class ClassCheck {
 			visit(type.getContentType(), holder);
 		}
 
-		/** Refuses a declared map even while it is absent or empty. */
+		/**
+		 * Refuses keys for which Jackson falls back to {@code toString()}, unless the
+		 * application has a deserializer for that text.
+		 */
 		private void checkKey(JavaType key, @Nullable AnnotatedMember holder) {
 			boolean custom = holder != null && (this.annotations.findKeySerializer(this.config, holder) != null
 					|| this.annotations.findKeyDeserializer(this.config, holder) != null);
-			if (!custom && ClassCheck.this.keys.refuses(key, this.writing.findKeySerializer(key, null))) {
-				this.problems.add(MapKeyCheck.problem(key));
+			Class<?> type = key.getRawClass();
+			boolean ofJdk = type.getClassLoader() == null || type.getName().matches("javax?\\..*");
+			if (!custom && this.writing.findKeySerializer(key, null) instanceof JDKKeySerializers.Default && !ofJdk
+					&& !ClassCheck.this.unchecked.contains(type.getName()) && !hasCustomKeyDeserializer(key)) {
+				this.problems.add("As the key of a map, a " + type.getName() + " is written with toString(). Annotate "
+						+ "the field or the method that has its text with @JsonKey, which may be toString() itself");
+			}
+		}
+
+		private boolean hasCustomKeyDeserializer(JavaType key) {
+			try {
+				return !(this.reading.findKeyDeserializer(key, null) instanceof JDKKeyDeserializer);
+			}
+			catch (InvalidDefinitionException ex) {
+				// There is no deserializer at all.
+				return false;
 			}
 		}
 

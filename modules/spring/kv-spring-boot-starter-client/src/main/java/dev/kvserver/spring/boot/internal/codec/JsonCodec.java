@@ -13,9 +13,7 @@ import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.value.KvCodec;
-import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JacksonSerializable;
@@ -38,7 +36,7 @@ import org.springframework.util.function.SingletonSupplier;
 /**
  * Values as JSON, by Jackson. Reading is lenient, for the sake of other versions of a
  * class. That would hide what Jackson loses, so a type must pass the {@link ClassCheck}
- * before it is written, and each value the {@link MapKeyCheck}. Thread-safe.
+ * before it is written. Values are not checked. Thread-safe.
  *
  * @param <T> the type of the values
  */
@@ -58,9 +56,7 @@ public final class JsonCodec<T> implements KvCodec<T> {
 		JavaType resolved = mapper.constructType(type);
 		this.type = resolved;
 		this.reader = mapper.readerFor(resolved);
-		JsonMapper writing = storage.unchecked().contains(resolved.getRawClass().getName()) ? mapper
-				: storage.checkingKeys();
-		this.writer = writing.writer();
+		this.writer = mapper.writer();
 	}
 
 	/**
@@ -104,9 +100,7 @@ public final class JsonCodec<T> implements KvCodec<T> {
 			.disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE,
 					DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
 			.build();
-		List<String> names = unchecked.stream().map(Class::getName).toList();
-		MapKeyCheck keys = new MapKeyCheck(mapper, names);
-		return new Storage(mapper, keys.checkingMapper(), new ClassCheck(mapper, keys, names), names);
+		return new Storage(mapper, new ClassCheck(mapper, unchecked.stream().map(Class::getName).toList()));
 	}
 
 	/**
@@ -123,28 +117,8 @@ public final class JsonCodec<T> implements KvCodec<T> {
 	@Override
 	public ByteString encode(T value) {
 		this.check.require(this.type);
-		try {
-			boolean generic = this.type.isContainerType() || this.type.hasGenericTypes();
-			byte[] json = this.writer.writeValueAsBytes(generic ? new GenericValue(this.type, value) : value);
-			requireParsable(json);
-			return ByteString.copyFrom(json);
-		}
-		catch (MapKeyCheck.RefusedKeyException ex) {
-			throw new IllegalArgumentException(
-					"This " + this.type.toCanonical() + " is not stored as JSON. " + ex.getOriginalMessage(), ex);
-		}
-	}
-
-	/** Jackson writes some keys and numbers that its own parser rejects. */
-	private void requireParsable(byte[] json) {
-		try (JsonParser parser = this.reader.createParser(json)) {
-			parser.nextToken();
-			parser.skipChildren();
-		}
-		catch (JacksonException ex) {
-			throw new IllegalArgumentException("This " + this.type.toCanonical()
-					+ " is not stored as JSON, since it could not be read back. " + ex.getOriginalMessage(), ex);
-		}
+		boolean generic = this.type.isContainerType() || this.type.hasGenericTypes();
+		return ByteString.copyFrom(this.writer.writeValueAsBytes(generic ? new GenericValue(this.type, value) : value));
 	}
 
 	@Override
@@ -228,7 +202,7 @@ public final class JsonCodec<T> implements KvCodec<T> {
 
 	}
 
-	private record Storage(JsonMapper mapper, JsonMapper checkingKeys, ClassCheck check, List<String> unchecked) {
+	private record Storage(JsonMapper mapper, ClassCheck check) {
 	}
 
 }

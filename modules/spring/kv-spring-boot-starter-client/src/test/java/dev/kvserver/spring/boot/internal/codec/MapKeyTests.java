@@ -9,10 +9,12 @@ import java.util.UUID;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonKey;
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.KeyDeserializer;
@@ -26,26 +28,31 @@ import tools.jackson.databind.module.SimpleModule;
 import dev.kvserver.client.value.KvCodec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** Keys of maps whose problems the declared types of a class do not show. */
-class MapKeyCheckTests {
+/** The keys of maps, which are only checked where a class declares their type. */
+class MapKeyTests {
 
 	private static final Map<Sku, Integer> COUNTS = Map.of(new Sku("a"), 1);
 
 	private static final JsonMapper PLAIN = new JsonMapper();
 
-	@ParameterizedTest
-	@MethodSource
-	void keyThatWouldComeBackAsAnotherIsRefused(Object value) {
-		assertThat(copy(PLAIN, value, Sku.class)).isNotEqualTo(value);
-		assertThatIllegalArgumentException().isThrownBy(() -> copy(PLAIN, value))
+	@Test
+	void declaredKeyThatWouldComeBackAsAnotherIsRefused() {
+		assertThat(copy(PLAIN, new Declared(COUNTS), Sku.class)).isNotEqualTo(new Declared(COUNTS));
+		assertThatIllegalArgumentException().isThrownBy(() -> copy(PLAIN, new Declared(Map.of())))
 			.withMessageContainingAll(Sku.class.getName(), "@JsonKey");
 	}
 
-	static List<Object> keyThatWouldComeBackAsAnotherIsRefused() {
-		return List.of(new Wrapped(COUNTS), new Custom(COUNTS), new Untyped(COUNTS),
-				new Untyped(Map.entry(new Sku("a"), 1)), new Untyped(Map.of(new Nested(new Sku("a")), 1)));
+	@ParameterizedTest
+	@MethodSource
+	void keyThatTheCheckOfTheClassDoesNotSeeIsWrittenWithToString(Object value) {
+		assertThat(codec(PLAIN, value).encode(value).toStringUtf8()).contains("{\"#a\":1}");
+	}
+
+	static List<Object> keyThatTheCheckOfTheClassDoesNotSeeIsWrittenWithToString() {
+		return List.of(new Wrapped(COUNTS), new Custom(COUNTS), new Untyped(COUNTS));
 	}
 
 	@Test
@@ -59,7 +66,7 @@ class MapKeyCheckTests {
 		JsonMapper parsing = JsonMapper.builder()
 			.addModule(new SimpleModule().addKeyDeserializer(Sku.class, new SkuParser()))
 			.build();
-		assertThat(copy(parsing, new Wrapped(COUNTS))).isEqualTo(new Wrapped(COUNTS));
+		assertThat(copy(parsing, new Declared(COUNTS))).isEqualTo(new Declared(COUNTS));
 		assertThat(copy(PLAIN, new Parsed(COUNTS))).isEqualTo(new Parsed(COUNTS));
 	}
 
@@ -87,20 +94,25 @@ class MapKeyCheckTests {
 	}
 
 	@Test
-	void whatTheParserWouldRejectIsRefused() {
+	void valueBeyondTheLimitsOfTheParserIsWrittenButCannotBeRead() {
 		for (Object content : List.of(Map.of("a\ud83d", 1), Map.of("a".repeat(50_001), 1), BigInteger.TEN.pow(1_000))) {
-			assertThatIllegalArgumentException().isThrownBy(() -> copy(PLAIN, new Untyped(content)))
-				.withMessageContaining("could not be read back");
+			Untyped value = new Untyped(content);
+			KvCodec<Object> codec = codec(PLAIN, value);
+			ByteString json = codec.encode(value);
+			assertThatExceptionOfType(JacksonException.class).isThrownBy(() -> codec.decode(json));
 		}
 		Untyped largest = new Untyped(Map.of("a".repeat(50_000), BigInteger.TEN.pow(999)));
 		assertThat(copy(PLAIN, largest)).isEqualTo(largest);
 	}
 
-	@SuppressWarnings("unchecked") // the codec is that of the value
 	private static Object copy(JsonMapper mapper, Object value, Class<?>... unchecked) {
-		KvCodec<Object> codec = (KvCodec<Object>) JsonCodec.codecs(() -> mapper, List.of(unchecked))
-			.apply(value.getClass());
+		KvCodec<Object> codec = codec(mapper, value, unchecked);
 		return codec.decode(codec.encode(value));
+	}
+
+	@SuppressWarnings("unchecked") // the codec is that of the value
+	private static KvCodec<Object> codec(JsonMapper mapper, Object value, Class<?>... unchecked) {
+		return (KvCodec<Object>) JsonCodec.codecs(() -> mapper, List.of(unchecked)).apply(value.getClass());
 	}
 
 	record Sku(String text) {
@@ -116,7 +128,7 @@ class MapKeyCheckTests {
 	record Named(@JsonKey String text) {
 	}
 
-	record Nested(@JsonKey Sku sku) {
+	record Declared(Map<Sku, Integer> counts) {
 	}
 
 	record Wrapped(@JsonValue Map<Sku, Integer> counts) {
@@ -129,7 +141,7 @@ class MapKeyCheckTests {
 	record Custom(@JsonSerialize(using = Delegating.class) Map<Sku, Integer> counts) {
 	}
 
-	record Mended(@JsonSerialize(using = Delegating.class) Map<Named, Map<UUID, Map<Thread.State, Integer>>> counts) {
+	record Mended(Map<Named, Map<UUID, Map<Thread.State, Integer>>> counts) {
 	}
 
 	record Untyped(Object content) {
