@@ -56,6 +56,8 @@ kv:
       exclude: callCounter            # Prometheus has these numbers, and watches are cheaper without this bean
     grpc:
       services: identityService       # the client port also serves this @GrpcService bean
+  config:
+    allow: sample.read-only           # the only property that the store may set, apart from log levels
   leader:
     # The name of this instance on the pages. Unlike the default with the process ID, it is the same after a restart.
     identity: ${spring.application.name}@${kv.server.name:${HOSTNAME:localhost}}:${server.port:8080}

@@ -96,7 +96,7 @@ class ClientReplicaTests {
 		await()
 			.until(() -> reading.isDone() || output.getOut().contains("instance 'reader', which forwards its calls"));
 		CompletableFuture<ConfigurableApplicationContext> importing = startLater("b", "--spring.config.import=kv:",
-				"--kv.client.request-timeout=1s");
+				"--kv.config.allow=greeting", "--kv.client.request-timeout=1s");
 		await().until(() -> importing.isDone() || output.getErr().contains("Waiting for the KV cluster"));
 		assertThat(output.getErr()).contains("of 600 s, 'kv.cluster.start-timeout'", this.address + ":2380");
 		ConfigurableApplicationContext member = startMember();
@@ -183,7 +183,8 @@ class ClientReplicaTests {
 			lost.store().put(KEY, ByteString.copyFromUtf8("hello"), Duration.ofSeconds(30));
 			lost.saveSnapshot(snapshot);
 		}
-		Files.writeString(this.directory.resolve("application.properties"), "spring.config.import=kv:");
+		Files.writeString(this.directory.resolve("application.properties"),
+				"spring.config.import=kv:\nkv.config.allow=greeting");
 		Files.writeString(this.directory.resolve("application-prod.properties"), """
 				kv.server.name=a
 				kv.cluster.members=a=http://%1$s:2380,b=http://%1$s:2381

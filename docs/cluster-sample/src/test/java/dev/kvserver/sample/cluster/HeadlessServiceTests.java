@@ -151,6 +151,7 @@ class HeadlessServiceTests {
 				"spring.config.import", "kv:", "kv.server.auth.enabled", true, "kv.server.auth.users.root.password",
 				"correct horse", "kv.server.auth.bcrypt-cost", 4));
 		properties.put("kv.server.store.type", "auto");
+		properties.put("kv.config.allow", "greeting");
 		if (pod > 0) {
 			properties.putAll(Map.of("kv.server.name", "app-" + pod, "kv.cluster.service", SERVICE));
 		}

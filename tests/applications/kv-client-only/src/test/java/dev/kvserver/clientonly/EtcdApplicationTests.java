@@ -108,8 +108,8 @@ class EtcdApplicationTests {
 
 	private ConfigurableApplicationContext start() {
 		return new SpringApplicationBuilder(ShopApplication.class)
-			.properties("spring.application.name=shop", "spring.config.import=kv:", "server.port=0",
-					"kv.client.endpoints=" + ENDPOINT, "kv.client.namespace=" + this.namespace,
+			.properties("spring.application.name=shop", "spring.config.import=kv:", "kv.config.allow=greeting",
+					"server.port=0", "kv.client.endpoints=" + ENDPOINT, "kv.client.namespace=" + this.namespace,
 					"kv.client.request-timeout=30s", "kv.encryption.secret=0123456789abcdef0123456789abcdef",
 					"kv.registration.enabled=true", "kv.registration.drain-delay=0",
 					"management.endpoints.web.exposure.include=health,kv,metrics",

@@ -186,13 +186,13 @@ class EditingTests {
 				spring.config.activate.on-profile: prod & !eu
 				mail.host: b
 				""");
-		this.kv.client.put("config/orders-eu.properties", "# Europe\nmail.host = c\nserver.port: 1");
+		this.kv.client.put("config/orders-eu.properties", "# Europe\nmail.host = c\nserver.port: ${p}");
 		this.tab.show("configuration?format=files&application=orders&profiles=prod");
 		expect(this.tab.find("td b")).hasText(new String[] { "b", "25" });
 		this.tab.enter("Profiles", "prod,eu");
-		expect(this.tab.find("td b")).hasText(new String[] { "c", "25", "1" });
+		expect(this.tab.find("td b")).hasText(new String[] { "c", "25", "${p}" });
 		expect(this.tab.find("del")).hasText("a");
-		expect(this.tab.row("server.port")).containsText("only if the application allows it");
+		expect(this.tab.row("server.port")).containsText("only if the application allows expressions");
 		this.kv.client.put("config/orders-default.properties", "mail.host=d");
 		this.tab.enter("Profiles", "");
 		expect(this.tab.row("mail.host").locator("b")).hasText("d");

@@ -319,7 +319,7 @@ final class Events {
 		StatefulSet.names(this.set.replicas()).forEach(this.set::deleteVolume);
 		this.node.history().loseAfter(revision);
 		this.founding = true;
-		this.set.update(template().with(Template.RESTORE, snapshot).with(Template.IMPORT, "kv:"));
+		this.set.update(template().with(Template.RESTORE, snapshot).withImport());
 		disturb();
 		verifyImport(greeting);
 	}
@@ -328,7 +328,7 @@ final class Events {
 		String greeting = configure();
 		List<String> late = StatefulSet.names(this.size).subList(this.size / 2, this.size);
 		killAll();
-		this.set.update(template().with(Template.IMPORT, "kv:"));
+		this.set.update(template().withImport());
 		this.set.setPending(late);
 		// This is logged after five seconds, which is the timeout of a request.
 		this.set.await("a pod that reports its progress", this.node.logs("app-0", "no majority. Waiting for"));

@@ -22,8 +22,6 @@ record Template(PodSpec spec, Map<String, String> properties) {
 
 	static final String RESTORE_BACKUP = "kv.backup.restore";
 
-	static final String IMPORT = "spring.config.import";
-
 	/** Any value of a Secret. It is also valid as the key of backups. */
 	static final String SECRET = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
 
@@ -40,6 +38,11 @@ record Template(PodSpec spec, Map<String, String> properties) {
 		Map<String, String> next = new TreeMap<>(this.properties);
 		next.remove(name);
 		return new Template(this.spec, next);
+	}
+
+	/** Imports the property 'greeting' from the store. */
+	Template withImport() {
+		return with("spring.config.import", "kv:").with("kv.config.allow", "greeting");
 	}
 
 	/** Keeps little of the log, so that new members soon need a snapshot. */

@@ -174,7 +174,7 @@ class KvBackupPropertiesTests {
 
 	@Test
 	void storeCannotConfigureItsBackups() {
-		try (ConfigurableApplicationContext context = start(IMPORT, "kv.config.allow=*")) {
+		try (ConfigurableApplicationContext context = start(IMPORT, "kv.config.allow=color,kv.backup")) {
 			archive(context, "config/application/kv.backup.retention", "1s");
 			archive(context, "config/application/color", "red");
 			await().until(() -> context.getEnvironment().containsProperty("color"));
@@ -242,7 +242,7 @@ class KvBackupPropertiesTests {
 	private SpringApplicationBuilder application(String... properties) {
 		return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
 			.properties(location(), "kv.backup.interval=40ms", "kv.backup.restore=if-empty", "kv.config.settle-time=0",
-					"spring.main.banner-mode=off")
+					"kv.config.allow=color", "spring.main.banner-mode=off")
 			.properties(properties);
 	}
 

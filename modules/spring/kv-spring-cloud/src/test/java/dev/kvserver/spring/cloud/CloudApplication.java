@@ -38,9 +38,9 @@ class CloudApplication {
 	private volatile Set<String> changed = Set.of();
 
 	static ConfigurableApplicationContext run(String... properties) {
-		List<String> arguments = new ArrayList<>(
-				List.of("--spring.application.name=orders", "--server.port=0", "--server.address=127.0.0.1",
-						"--kv.server.listen.addresses=127.0.0.1:0", "--kv.registration.drain-delay=0"));
+		List<String> arguments = new ArrayList<>(List.of("--spring.application.name=orders", "--server.port=0",
+				"--server.address=127.0.0.1", "--kv.server.listen.addresses=127.0.0.1:0",
+				"--kv.registration.drain-delay=0", "--kv.config.allow=limit,other,pool"));
 		for (String property : properties) {
 			String name = "--" + property.substring(0, property.indexOf('=') + 1);
 			arguments.removeIf((argument) -> argument.startsWith(name));

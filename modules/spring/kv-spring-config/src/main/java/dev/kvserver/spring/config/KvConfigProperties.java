@@ -23,22 +23,16 @@ public class KvConfigProperties implements KvPropertyGroup {
 	private boolean enabled = true;
 
 	/**
-	 * Properties of Spring, of libraries and of the KV server that the store may set,
-	 * such as 'spring.datasource.url'. A name includes the properties below it. Log
-	 * levels and the application's own properties need no entry.
+	 * Properties that the store may set, such as 'limits' or 'server.tomcat.threads'. A
+	 * name includes the properties below it. Log levels need no entry. All other imported
+	 * properties are ignored.
 	 */
 	private List<String> allow = new ArrayList<>();
 
 	/**
-	 * Further properties that the store must not set, '*' for all. A name includes the
-	 * properties below it, unless a longer name in 'kv.config.allow' includes them.
-	 */
-	private List<String> deny = new ArrayList<>();
-
-	/**
-	 * Properties whose imported values may contain expressions and placeholders. A name
-	 * includes the properties below it. Whoever can write their keys can read all secrets
-	 * of the application and run code in it.
+	 * Allowed properties whose imported values may contain expressions and placeholders.
+	 * A name includes the properties below it. Whoever can write their keys can read all
+	 * secrets of the application and run code in it.
 	 */
 	private List<String> allowExpressions = new ArrayList<>();
 
@@ -88,14 +82,6 @@ public class KvConfigProperties implements KvPropertyGroup {
 
 	public void setAllow(List<String> allow) {
 		this.allow = allow;
-	}
-
-	public List<String> getDeny() {
-		return this.deny;
-	}
-
-	public void setDeny(List<String> deny) {
-		this.deny = deny;
 	}
 
 	public List<String> getAllowExpressions() {

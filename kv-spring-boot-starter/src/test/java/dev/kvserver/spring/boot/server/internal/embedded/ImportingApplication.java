@@ -34,7 +34,7 @@ class ImportingApplication {
 	/** Starts it with {@code name=value} arguments, which take precedence over files. */
 	static ConfigurableApplicationContext run(String... properties) {
 		List<String> arguments = new ArrayList<>(
-				List.of("--spring.application.name=orders", "--kv.config.settle-time=0"));
+				List.of("--spring.application.name=orders", "--kv.config.allow=a,size", "--kv.config.settle-time=0"));
 		List.of(properties).forEach((property) -> arguments.add("--" + property));
 		return new SpringApplicationBuilder(ImportingApplication.class).web(WebApplicationType.NONE)
 

@@ -100,7 +100,8 @@ class ApplicationsPoolTests {
 				HIKARI + "password=p");
 		first.getBean(JdbcTemplate.class).execute("CREATE TABLE orders (id INT)");
 		first.getBean(KvClient.class).put("config/shop/greeting", "hello");
-		ApplicationContext second = start(Shop.class, IMPORT, role, HIKARI + "username=pod2", HIKARI + "password=p");
+		ApplicationContext second = start(Shop.class, IMPORT, "kv.config.allow=greeting", role,
+				HIKARI + "username=pod2", HIKARI + "password=p");
 		assertThat(second.getEnvironment().getProperty("greeting")).isEqualTo("hello");
 		first.close();
 		execute("DROP OWNED BY pod1", "DROP ROLE pod1");

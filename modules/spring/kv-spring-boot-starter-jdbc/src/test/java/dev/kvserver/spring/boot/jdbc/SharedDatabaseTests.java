@@ -197,7 +197,8 @@ class SharedDatabaseTests {
 				"spring.flyway.locations=filesystem:" + migrations);
 		client(first).put("config/shop/greeting", "hello");
 		first.close();
-		ApplicationContext second = start("spring.config.import=kv:", "kv.config.watch=false");
+		ApplicationContext second = start("spring.config.import=kv:", "kv.config.allow=greeting",
+				"kv.config.watch=false");
 		assertThat(second.getEnvironment().getProperty("greeting")).isEqualTo("hello");
 		assertThatException().isThrownBy(() -> start(application().initializers((context) -> context.getBeanFactory()
 			.registerSingleton("details", new Login(postgres.url("postgres"), Postgres.USER, Postgres.PASSWORD))),
@@ -233,7 +234,8 @@ class SharedDatabaseTests {
 			client.put("config/shop/greeting", "hello");
 			source.saveSnapshot(snapshot);
 		}
-		String[] restore = { "kv.server.store.restore-from=" + snapshot, "kv.server.store.restore-bump-revision=1000" };
+		String[] restore = { "kv.server.store.restore-from=" + snapshot, "kv.server.store.restore-bump-revision=1000",
+				"kv.config.allow=greeting" };
 		// The import reads the snapshot, but leaves the tables to the context.
 		assertThatException().isThrownBy(() -> start(application().initializers((context) -> {
 			throw new IllegalStateException(context.getEnvironment().getProperty("greeting"));
@@ -256,7 +258,8 @@ class SharedDatabaseTests {
 			client.put("a", "1");
 			source.saveSnapshot(snapshot);
 		}
-		ApplicationContext shop = start("kv.server.store.restore-from=" + snapshot, "spring.config.import=kv:");
+		ApplicationContext shop = start("kv.server.store.restore-from=" + snapshot, "spring.config.import=kv:",
+				"kv.config.allow=greeting");
 		assertThat(client(shop).get("a")).isNotNull();
 		client(shop).put("config/shop/greeting", "hello");
 		await().until(() -> "hello".equals(shop.getEnvironment().getProperty("greeting")));

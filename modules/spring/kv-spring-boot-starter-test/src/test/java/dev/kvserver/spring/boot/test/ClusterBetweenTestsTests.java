@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** A cluster whose data is not reset. */
 @SpringBootTest(classes = AutoConfigureTestKvMembersTests.Application.class,
-		properties = { "spring.config.import=kv:", "kv.client.request-timeout=30s" })
+		properties = { "spring.config.import=kv:", "kv.config.allow=limits", "kv.client.request-timeout=30s" })
 @AutoConfigureTestKv(members = 3, reset = Reset.NEVER)
 @TestMethodOrder(OrderAnnotation.class)
 @DirtiesContext

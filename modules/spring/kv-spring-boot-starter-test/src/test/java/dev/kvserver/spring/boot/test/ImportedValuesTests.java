@@ -16,7 +16,7 @@ import org.springframework.core.env.Environment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Imported configuration between test methods. The watch is too slow to help. */
-@SpringBootTest(properties = { "spring.config.import=kv:", "kv.config.settle-time=1h" })
+@SpringBootTest(properties = { "spring.config.import=kv:", "kv.config.allow=limit,limits", "kv.config.settle-time=1h" })
 @AutoConfigureTestKv
 @TestMethodOrder(OrderAnnotation.class)
 class ImportedValuesTests {

@@ -40,7 +40,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Nothing here polls. Set {@code -Dkv.repetitions} to repeat the tests more often. */
 @SpringBootTest(classes = RecoveryTests.Application.class,
-		properties = { "spring.config.import=kv:", "kv.config.settle-time=1h" })
+		properties = { "spring.config.import=kv:", "kv.config.allow=limit,limits", "kv.config.settle-time=1h" })
 class RecoveryTests {
 
 	private static final int REPETITIONS = Integer.getInteger("kv.repetitions", 3);

@@ -3,20 +3,25 @@ package dev.kvserver.spring.config.internal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 import dev.kvserver.spring.config.KvConfigProperties;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.logging.LogLevel;
+import org.springframework.util.StringUtils;
 
 /**
  * Decides which properties the store may set. Configuration is code: Spring evaluates
  * expressions in values, placeholders read secrets, and properties of the frameworks load
  * classes and URLs, or open ports. So whoever can write a key would control the
- * application.
+ * application. The store therefore only sets log levels and the names that the
+ * application has allowed, and only to plain values.
  * <p>
  * The policy sees properties after their document was parsed, so escapes and aliases hide
  * nothing. Names are split by Spring Boot's parser and compared without case and
@@ -35,16 +40,7 @@ final class ImportPolicy {
 	private static final Names SECRETS = Names.of("kv.encryption", "kv.cluster.secret", "kv.cluster.previous-secret",
 			"kv.rate-limit.secret");
 
-	/** The properties of Spring, logging and gRPC libraries, the JVM and the server. */
-	private static final Names RESERVED = Names.of("spring", "server", "management", "logging", "debug", "trace",
-			"info", "error.path", "local", "random", "org.springframework", "encrypt", "eureka", "vcap", "cachedrandom",
-			"remote-url", "log4j", "log4j2", "log4j-context-selector", "logback", "grpc.server", "grpc.client", "java",
-			"javax", "jakarta", "jdk", "sun", "kv");
-
 	private static final Names LOG_LEVELS = Names.of("logging.level");
-
-	/** Spring Boot reads some variables, and files refer to them, as in ${PORT:8080}. */
-	private static final Pattern VARIABLE = Pattern.compile("[A-Z][A-Z0-9_]*");
 
 	/**
 	 * The start of an expression or a placeholder. Also the parts of one that other text
@@ -64,38 +60,45 @@ final class ImportPolicy {
 
 	private final Names allowed;
 
-	private final Names denied;
+	/** The entries of 'kv.config.allow', each followed by a comma. */
+	private final String allowedEntries;
 
 	private final Names expressions;
 
 	ImportPolicy(KvConfigProperties properties) {
 		this.enabled = properties.isEnabled();
-		this.allowed = Names.of(properties.getAllow());
-		this.denied = Names.of(properties.getDeny());
-		this.expressions = Names.of(properties.getAllowExpressions());
+		this.allowed = Names.configured("kv.config.allow", properties.getAllow());
+		this.allowedEntries = properties.getAllow()
+			.stream()
+			.filter(StringUtils::hasText)
+			.map((entry) -> entry + ",")
+			.collect(Collectors.joining());
+		this.expressions = Names.configured("kv.config.allow-expressions", properties.getAllowExpressions());
 	}
 
 	/** Returns why a property is refused, without its value, or {@code null}. */
 	@Nullable String refusal(String name, Object value) {
-		if (!isValid(name)) {
-			return "its name is not valid";
-		}
-		String uniform = uniform(name);
-		String reason = refusalOfName(name, uniform);
-		return (reason != null) ? reason : refusalOfValue(uniform, value);
+		String reason = refusalOfName(name);
+		return (reason != null) ? reason : refusalOfValue(uniform(name), value);
 	}
 
-	boolean allowsExpressions(String name) {
-		return this.expressions.contains(uniform(name));
+	/** Returns whether the store may set a property, provided that its value is valid. */
+	boolean allows(String name) {
+		return refusalOfName(name) == null;
 	}
 
 	/** Spring resolves ${a:b} to a property named 'a:b', which would stand in for 'a'. */
 	private static boolean isValid(String name) {
 		return name.length() <= NAME_CHARACTERS_MAX && name.chars().noneMatch(Character::isISOControl)
-				&& !CODE.matcher(name).find() && !BRACKETS.matcher(name).replaceAll("").contains(":");
+				&& !CODE.matcher(name).find() && !BRACKETS.matcher(name).replaceAll("").contains(":")
+				&& !uniform(name).isEmpty();
 	}
 
-	private @Nullable String refusalOfName(String name, String uniform) {
+	private @Nullable String refusalOfName(String name) {
+		if (!isValid(name)) {
+			return "its name is not valid";
+		}
+		String uniform = uniform(name);
 		if (!this.enabled) {
 			return "'kv.config.enabled' is false";
 		}
@@ -108,18 +111,28 @@ final class ImportPolicy {
 		if (SECRETS.contains(uniform)) {
 			return "the store cannot hold the secrets that protect it";
 		}
-		int allowedBy = this.allowed.longestMatch(uniform);
-		if (this.denied.contains(uniform) && this.denied.longestMatch(uniform) >= allowedBy) {
-			return "it is listed in 'kv.config.deny'";
-		}
-		if (allowedBy > 0 || isLogLevel(uniform)) {
+		if (this.allowed.contains(uniform) || isLogLevel(uniform)) {
 			return null;
 		}
-		if (RESERVED.contains(uniform) || RESERVED.contains(uniform(name.replace('_', '.')))) {
-			return "it is a property of Spring, a library or the KV server, and not listed in 'kv.config.allow'";
+		return "the application has not allowed it. To allow it, set 'kv.config.allow=" + this.allowedEntries
+				+ entryFor(name) + "'";
+	}
+
+	/**
+	 * Returns the entry that allows a property, or the whole list if it is an element of
+	 * one. Characters that could end the entry, such as commas, are left out.
+	 */
+	private static String entryFor(String name) {
+		ConfigurationPropertyName parsed = ConfigurationPropertyName.adapt(name, '.');
+		StringJoiner entry = new StringJoiner(".");
+		for (int i = 0; i < parsed.getNumberOfElements(); i++) {
+			String element = parsed.getElement(i, Form.ORIGINAL).replaceAll("[^\\p{L}\\p{Nd}._-]", "");
+			if (element.matches("\\d+") && !uniform(entry.toString()).isEmpty()) {
+				break;
+			}
+			entry.add(element.matches("[\\w-]*") ? element : "[" + element + "]");
 		}
-		return VARIABLE.matcher(name).matches()
-				? "it is named like an environment variable, and not listed in 'kv.config.allow'" : null;
+		return entry.toString().replace(".[", "[");
 	}
 
 	private @Nullable String refusalOfValue(String uniform, Object value) {
@@ -136,7 +149,7 @@ final class ImportPolicy {
 	}
 
 	private static boolean isLogLevel(String uniform) {
-		return LOG_LEVELS.contains(uniform) && LOG_LEVELS.longestMatch(uniform) < uniform.length();
+		return LOG_LEVELS.contains(uniform) && !LOG_LEVELS.prefixes().contains(uniform);
 	}
 
 	/** YAML reads 'off' as false. */
@@ -146,7 +159,7 @@ final class ImportPolicy {
 			.anyMatch((known) -> known.name().toLowerCase(Locale.ROOT).equals(level.toLowerCase(Locale.ROOT)));
 	}
 
-	/** Returns "a.bc.0." for "A.b-c[0]", and an empty string for "*". */
+	/** Returns "a.bc.0." for "A.b-c[0]". */
 	private static String uniform(String name) {
 		ConfigurationPropertyName parsed = ConfigurationPropertyName.adapt(name, '.');
 		StringBuilder uniform = new StringBuilder();
@@ -169,24 +182,24 @@ final class ImportPolicy {
 	private record Names(List<String> prefixes) {
 
 		static Names of(String... names) {
-			return of(List.of(names));
+			return new Names(Arrays.stream(names).map(ImportPolicy::uniform).toList());
 		}
 
-		/** An entry that is left empty must not stand for all names. */
-		static Names of(List<String> names) {
-			return new Names(names.stream()
-				.filter((name) -> name.equals("*") || !uniform(name).isEmpty())
-				.map(ImportPolicy::uniform)
-				.toList());
+		/** An entry without a name must not stand for all names. */
+		static Names configured(String property, List<String> entries) {
+			String[] names = entries.stream().filter(StringUtils::hasText).toArray(String[]::new);
+			for (String name : names) {
+				if (uniform(name).isEmpty()) {
+					throw new InvalidConfigurationPropertyValueException(property, name,
+							"Each entry must be the name of a property. List names such as 'limits', "
+									+ "which includes the properties below it.");
+				}
+			}
+			return of(names);
 		}
 
 		boolean contains(String uniform) {
-			return longestMatch(uniform) >= 0;
-		}
-
-		/** Returns the length of the longest entry that includes a name, or -1. */
-		int longestMatch(String uniform) {
-			return this.prefixes.stream().filter(uniform::startsWith).mapToInt(String::length).max().orElse(-1);
+			return this.prefixes.stream().anyMatch(uniform::startsWith);
 		}
 
 	}

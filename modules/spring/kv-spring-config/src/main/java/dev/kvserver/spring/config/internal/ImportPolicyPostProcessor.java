@@ -15,7 +15,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * Sets the final {@link ImportPolicy} once all files are read. Spring Boot imports from
- * the store before it reads files of profiles, which may allow or deny properties.
+ * the store before it reads files of profiles, which may allow other properties.
  */
 @Order(ConfigDataEnvironmentPostProcessor.ORDER + 1)
 final class ImportPolicyPostProcessor implements EnvironmentPostProcessor {

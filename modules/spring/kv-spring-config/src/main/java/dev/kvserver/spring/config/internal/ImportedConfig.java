@@ -98,9 +98,6 @@ public final class ImportedConfig implements AutoCloseable {
 	/** Everything that is refused, for readers that must not wait for the server. */
 	private volatile List<KvConfigRefusal> refusals = List.of();
 
-	/** Current and previous values that must not be evaluated as expressions. */
-	private volatile List<ImportedProperty> untrusted = List.of();
-
 	/** The revision of the last reload, 0 before it. Guarded by this. */
 	private long revision;
 
@@ -134,7 +131,6 @@ public final class ImportedConfig implements AutoCloseable {
 		ConfigurableListableBeanFactory beans = event.getApplicationContext().getBeanFactory();
 		BootstrapServer server = (this.bootstrap != null) ? this.bootstrap.server() : null;
 		beans.registerSingleton("kvImportedConfig", this);
-		event.getApplicationContext().addBeanFactoryPostProcessor(new ExpressionGuard(() -> this.untrusted));
 		if (server != null) {
 			beans.registerSingleton("kvBootstrapServer", server);
 		}
@@ -217,8 +213,8 @@ public final class ImportedConfig implements AutoCloseable {
 	/** Throws an exception unless the keys are valid. Other threads do not see them. */
 	private synchronized void validate(List<KvEntry> entries) {
 		List<KvPropertySource> all = all();
+		requireValidValues(entries);
 		List<Map<String, ImportedProperty>> next = permitted(entries, new HashSet<>());
-		distrust(next);
 		try {
 			for (int i = 0; i < next.size(); i++) {
 				all.get(i).beginTrial(next.get(i));
@@ -230,12 +226,29 @@ public final class ImportedConfig implements AutoCloseable {
 		}
 	}
 
+	/**
+	 * Fails if a changed key has a refused value for an allowed property. Leaving out
+	 * that property would discard its previous value.
+	 */
+	private synchronized void requireValidValues(List<KvEntry> entries) {
+		Set<KvEntry> unchanged = new HashSet<>(this.applied);
+		List<KvEntry> changed = entries.stream().filter((entry) -> !unchanged.contains(entry)).toList();
+		for (KvPropertySource target : all()) {
+			for (ImportedProperty property : propertiesOf(target, changed)) {
+				String reason = this.policy.refusal(property.name(), property.value().getValue());
+				if (reason != null && this.policy.allows(property.name())) {
+					throw new KvConfigException(property.describe() + " is refused: " + reason,
+							KvConfigException.WAY_OUT, null);
+				}
+			}
+		}
+	}
+
 	/** Updates the environment, and returns the names of the changed properties. */
 	private synchronized Set<String> apply(List<KvEntry> entries) {
 		List<KvPropertySource> all = all();
 		Set<KvConfigRefusal> refusedNow = new LinkedHashSet<>();
 		List<Map<String, ImportedProperty>> next = permitted(entries, refusedNow);
-		distrust(next);
 		Set<String> changed = new HashSet<>();
 		for (int i = 0; i < next.size(); i++) {
 			changed.addAll(all.get(i).replace(next.get(i)));
@@ -243,13 +256,6 @@ public final class ImportedConfig implements AutoCloseable {
 		this.applied = entries;
 		report(refusedNow);
 		return changed;
-	}
-
-	/** Marks both old and new values as untrusted, since threads may see either. */
-	private synchronized void distrust(List<Map<String, ImportedProperty>> next) {
-		this.untrusted = Stream.concat(properties().stream(), next.stream().flatMap((each) -> each.values().stream()))
-			.filter((property) -> !this.policy.allowsExpressions(property.name()))
-			.toList();
 	}
 
 	/**
@@ -289,9 +295,8 @@ public final class ImportedConfig implements AutoCloseable {
 
 	private synchronized Map<String, ImportedProperty> permitted(KvPropertySource target, List<KvEntry> entries,
 			Set<KvConfigRefusal> refusedNow) {
-		ConfigSource source = target.getSource();
 		Map<String, ImportedProperty> permitted = new LinkedHashMap<>();
-		for (ImportedProperty property : this.documents.read(source, source.select(entries), target.activation())) {
+		for (ImportedProperty property : propertiesOf(target, entries)) {
 			String reason = this.policy.refusal(property.name(), property.value().getValue());
 			if (reason == null) {
 				permitted.put(property.name(), property);
@@ -302,6 +307,11 @@ public final class ImportedConfig implements AutoCloseable {
 			}
 		}
 		return permitted;
+	}
+
+	private List<ImportedProperty> propertiesOf(KvPropertySource target, List<KvEntry> entries) {
+		ConfigSource source = target.getSource();
+		return this.documents.read(source, source.select(entries), target.activation());
 	}
 
 	private synchronized void log(List<KvConfigRefusal> added) {

@@ -4,8 +4,7 @@
  * The store is less trusted than the application's files. {@code ImportedConfig} reads
  * all keys at one revision, and {@code ConfigDocuments} parses them. Each property then
  * passes the {@code ImportPolicy}, the only way into the environment, at the start and in
- * each refresh. {@code ExpressionGuard} keeps values from becoming code in the
- * application's own expressions.
+ * each refresh.
  * <p>
  * A change is tried before it is applied: only the reloading thread sees it in the
  * environment ({@code KvPropertySource}), and binds the type of each {@code KvConfig}

@@ -7,7 +7,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** The names and values that the store may set. */
 class ImportPolicyTests {
@@ -21,26 +24,35 @@ class ImportPolicyTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "spring.datasource.url", "server.port", "management.endpoints.web.exposure.include[0]",
-			"logging.config", "logging.group.a", "logging.level", "logging.level.!", "logging.levels.a", "debug",
-			"trace", "info.a", "error.path", "local.server.port", "kv.client.endpoints", "encrypt.key",
-			"log4j2.configurationFile", "eureka.client.service-url.defaultZone", "grpc.server.port", "Server.Port",
-			"SERVER.PORT", "s-e_r ver.port", "[server].port", "[server][port]", "server[port]", ".server..port",
-			"!.server.port", "日本.server.port", "\uFEFFserver.port", "\u212Av.server.name", "ERROR.pa-th", "server_port",
-			"SERVER_PORT", "VCAP_SERVICES", "SPRING_APPLICATION_JSON_", "DYNO", "DB_URL" })
-	void propertyOfTheFrameworksIsRefusedInEachSpelling(String name) {
-		assertThat(refusal(name, "info")).contains("'kv.config.allow'");
+	@ValueSource(strings = { "limit", "mail.host", "Mail.HOST", "servers[0]", "hosts[a:80]", "hosts[a,b.c].port",
+			"hosts[größe]", "größe", "spring.datasource.url", "logging.config", "logging.level", "logging.level.!",
+			"logging.levels.a", "s-e_r ver.port", "[server][port]", ".server..port", "!.0", "日本.server.port",
+			"\u212Av.server.name", "DB_URL", "limits-x", "limits_max", "app.limits" })
+	void propertyIsRefusedUntilTheAdviceIsFollowed(String name) {
+		this.properties.setAllow(List.of("limits"));
+		String entries = refusal(name, "info").replaceAll(".*'kv.config.allow=(.*)'", "$1");
+		assertThat(entries.split(",")).hasSize(2).startsWith("limits");
+		this.properties.setAllow(List.of(entries.split(",")));
+		assertThat(refusal(name, "info")).isEmpty();
+		assertThat(refusal("other", "info")).isNotEmpty();
+	}
+
+	@Test
+	void adviceForAnElementAllowsTheWholeList() {
+		assertThat(List.of("mail.servers[1].host", "mail.servers.1"))
+			.allSatisfy((name) -> assertThat(refusal(name, "a")).endsWith("'kv.config.allow=mail.servers'"));
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "limit", "mail.host", "Mail.HOST", "servers[0]", "server-name", "springfield.a",
-			"error.message", "app.server.port", "hosts[a:80]", "größe", "logging.level.root", "Logging.Level[a.B$C]" })
-	void propertyOfTheApplicationAndLogLevelAreImported(String name) {
+	@ValueSource(strings = { "app.pool-size", "app.poolSize", "APP.POOL_SIZE", "app[pool-size]", "app.pool-size[0]",
+			"app.poolSize.0.max", "app.pool-size[a.b:80]", "logging.level.root", "Logging.Level[a.B$C]" })
+	void allowedPropertyAndLogLevelAreImportedInEachSpelling(String name) {
+		this.properties.setAllow(List.of("app.pool-size"));
 		assertThat(refusal(name, "info")).isEmpty();
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "a.${secret}", "a[#{1}]", "a\nb", "error.path:/error", "PORT:8080", "a[0]:b" })
+	@ValueSource(strings = { "a.${secret}", "a[#{1}]", "a\nb", "error.path:/error", "PORT:8080", "a[0]:b", "*" })
 	void nameWithCodeOrADefaultIsRefused(String name) {
 		assertThat(refusal(name, "1")).isEqualTo("its name is not valid");
 	}
@@ -66,6 +78,7 @@ class ImportPolicyTests {
 	@ValueSource(
 			strings = { "", "pa$$word", "#ff0000", "C#", "^a{2}$", "/users/{id}", "{}", "{ \"a\": {\"b\": \"#1\"} }" })
 	void textThatOnlyLooksLikeCodeIsImported(String value) {
+		this.properties.setAllow(List.of("app"));
 		assertThat(refusal("app.text", value)).isEmpty();
 	}
 
@@ -78,7 +91,7 @@ class ImportPolicyTests {
 
 	@Test
 	void allowedNameIncludesOnlyThePropertiesBelowIt() {
-		this.properties.setAllow(List.of("server.tomcat.threads", "DB_URL", "", "*"));
+		this.properties.setAllow(List.of("server.tomcat.threads", "DB_URL", ""));
 		assertThat(refusal("server.tomcat.threads.minSpare", 1)).isEmpty();
 		assertThat(refusal("DB_URL", 1)).isEmpty();
 		assertThat(refusal("server.tomcat.threads-x", 1)).isNotEmpty();
@@ -95,12 +108,11 @@ class ImportPolicyTests {
 	}
 
 	@Test
-	void longerNameDecidesBetweenAllowAndDeny() {
-		this.properties.setDeny(List.of("*", "app.admin", "both"));
-		this.properties.setAllow(List.of("app", "both"));
-		assertThat(refusal("app.limit", 1)).isEmpty();
-		assertThat(List.of("other", "APP.ad-min.name", "both", "logging.level.root"))
-			.allSatisfy((name) -> assertThat(refusal(name, "info")).contains("'kv.config.deny'"));
+	void wildcardIsRejected() {
+		this.properties.setAllow(List.of("*"));
+		assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
+			.isThrownBy(() -> new ImportPolicy(this.properties))
+			.withMessageContainingAll("kv.config.allow", "List names");
 	}
 
 }

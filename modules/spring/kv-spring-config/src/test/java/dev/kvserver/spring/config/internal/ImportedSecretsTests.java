@@ -28,7 +28,7 @@ class ImportedSecretsTests {
 	@Test
 	void storeCannotSetASecretThroughAPlaceholder() throws InterruptedException {
 		try (ConfigurableApplicationContext context = ImportingApplication.run("spring.config.import=optional:kv:",
-				"kv.encryption.previous-secrets=${shop.secret:}")) {
+				"kv.config.allow=shop", "kv.encryption.previous-secrets=${shop.secret:}")) {
 			context.getBean(KvClient.class).put("config/orders/shop/secret", SECRET);
 			assertThat(context.getBean(ImportingApplication.class).nextChange()).contains("shop.secret");
 			assertThat(context.getEnvironment().getProperty("kv.encryption.previous-secrets")).isEqualTo(SECRET);

@@ -41,10 +41,10 @@ class KvConfigFailureTests {
 
 	@Test
 	void misspelledPropertyIsRejected() {
-		UnknownPropertyCheck.check(Binder.get(new MockEnvironment().withProperty("kv.config.deny", "a")));
-		Binder misspelled = Binder.get(new MockEnvironment().withProperty("kv.config.denny", "a"));
+		UnknownPropertyCheck.check(Binder.get(new MockEnvironment().withProperty("kv.config.allow", "a")));
+		Binder misspelled = Binder.get(new MockEnvironment().withProperty("kv.config.alow", "a"));
 		assertThatException().isThrownBy(() -> UnknownPropertyCheck.check(misspelled))
-			.withStackTraceContaining("kv.config.denny");
+			.withStackTraceContaining("kv.config.alow");
 	}
 
 	@Test

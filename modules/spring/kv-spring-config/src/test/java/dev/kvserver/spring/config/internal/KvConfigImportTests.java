@@ -40,6 +40,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The configuration that {@code spring.config.import=kv:} reads, and its changes. */
 class KvConfigImportTests {
 
+	private static final String ALLOW = "kv.config.allow=a,b,c,d,all,orders,dev,both,mail,servers,level,url,limit,"
+			+ "old,new,shared";
+
 	private final RemoteServer server = new RemoteServer(null);
 
 	private final String endpoints = "kv.client.endpoints=" + this.server.endpoint();
@@ -54,11 +57,12 @@ class KvConfigImportTests {
 	}
 
 	private ConfigurableApplicationContext run(String... properties) {
-		String[] all = new String[properties.length + 3];
-		System.arraycopy(properties, 0, all, 3, properties.length);
+		String[] all = new String[properties.length + 4];
+		System.arraycopy(properties, 0, all, 4, properties.length);
 		all[0] = "spring.config.import=kv:";
 		all[1] = "kv.server.mode=external";
 		all[2] = this.endpoints;
+		all[3] = ALLOW;
 		return ImportingApplication.run(all);
 	}
 
@@ -94,7 +98,7 @@ class KvConfigImportTests {
 		Files.writeString(directory.resolve("application-dev.properties"), "b=dev file\nc=dev file");
 		Stream.of("a", "b", "c").forEach((name) -> put("config/orders/" + name, "orders"));
 		put("config/application,dev/c", "shared dev");
-		try (ConfigurableApplicationContext context = ImportingApplication.run("spring.profiles.active=dev",
+		try (ConfigurableApplicationContext context = ImportingApplication.run(ALLOW, "spring.profiles.active=dev",
 				"spring.config.location=file:" + directory + "/", "kv.server.mode=external",
 				"kv.client.endpoints=" + this.server.endpoint())) {
 			assertThat(context.getEnvironment().resolvePlaceholders("${a}, ${b}, ${c}"))
@@ -178,7 +182,7 @@ class KvConfigImportTests {
 		put("config/orders/a", "1");
 		Path file = Files.writeString(directory.resolve("application.properties"),
 				"kv.server.mode=external\n" + this.endpoints);
-		try (ConfigurableApplicationContext context = ImportingApplication.run("spring.config.import=kv:",
+		try (ConfigurableApplicationContext context = ImportingApplication.run("spring.config.import=kv:", ALLOW,
 				"spring.config.location=file:" + file)) {
 			assertThat(context.getEnvironment().getProperty("a")).isEqualTo("1");
 		}
@@ -190,8 +194,10 @@ class KvConfigImportTests {
 		String variables = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
 		StandardEnvironment environment = new StandardEnvironment();
 		environment.getPropertySources()
-			.replace(variables, new SystemEnvironmentPropertySource(variables, Map.of("SPRING_CONFIG_IMPORT", "kv:",
-					"KV_SERVER_MODE", "external", "KV_CLIENT_ENDPOINTS", this.server.endpoint())));
+			.replace(variables,
+					new SystemEnvironmentPropertySource(variables,
+							Map.of("SPRING_CONFIG_IMPORT", "kv:", "KV_CONFIG_ALLOW", "a", "KV_SERVER_MODE", "external",
+									"KV_CLIENT_ENDPOINTS", this.server.endpoint())));
 		try (ConfigurableApplicationContext context = ImportingApplication.run(environment)) {
 			assertThat(context.getEnvironment().getProperty("a")).isEqualTo("1");
 		}
@@ -297,7 +303,7 @@ class KvConfigImportTests {
 		Certificates certificates = new Certificates();
 		try (RemoteServer secure = new RemoteServer(RemoteServer.tls(() -> certificates))) {
 			secure.server().store().put("config/orders/a", ByteString.copyFromUtf8("1"), Duration.ofSeconds(30));
-			try (ConfigurableApplicationContext context = ImportingApplication.run("spring.config.import=kv:",
+			try (ConfigurableApplicationContext context = ImportingApplication.run("spring.config.import=kv:", ALLOW,
 					"kv.server.mode=external", "kv.client.endpoints=" + secure.endpoint(), "kv.client.tls.bundle=kv",
 					"spring.ssl.bundle.pem.kv.truststore.certificate=" + certificates.authority())) {
 				assertThat(context.getEnvironment().getProperty("a")).isEqualTo("1");

@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -27,18 +29,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 
@@ -92,8 +91,8 @@ class KvConfigRefusalTests {
 		put("logging/config", "http://127.0.0.1:1/hidden.xml");
 		put("logging/level/orders", "hidden");
 		long revision = put("spring/config/import", "file:" + directory.resolve("hidden.properties"));
-		try (ConfigurableApplicationContext context = run(with(Texts.class), "secret=hunter2",
-				"management.endpoints.web.exposure.include=kv")) {
+		try (ConfigurableApplicationContext context = run(with(Texts.class), "kv.config.allow=whole,head,tail,copy",
+				"secret=hunter2", "management.endpoints.web.exposure.include=kv")) {
 			assertThat(marker).doesNotExist();
 			assertThat(context.getBean(Texts.class).text).isEqualTo("none # none");
 			List<KvConfigRefusal> refused = context.getBean(KvClientEndpoint.class).kv().refusedConfiguration();
@@ -108,47 +107,57 @@ class KvConfigRefusalTests {
 		}
 	}
 
-	@ParameterizedTest
-	@CsvSource(delimiter = '|', quoteCharacter = '`',
-			value = { "hosts|'+%s+'", "hosts|a'+%s} {'", "enabled|%s", "size|%s", "size|systemEnvironment" })
-	void valueDoesNotBecomeCodeInAnExpressionOfTheApplication(String name, String value, @TempDir Path directory,
-			CapturedOutput output) {
-		Path marker = directory.resolve("marker");
-		put(name, value.replace("%s", "new java.io.File('" + marker + "').createNewFile()"));
-		assertThatException().isThrownBy(() -> run(with(WithExpressions.class)).close());
-		assertThat(marker).doesNotExist();
-		assertThat(output).contains("'config/orders/" + name + "' would be code", "--kv.config.enabled=false");
-	}
-
 	@Test
-	void valueCanBeDataInAnExpressionOrBeAllowedAsCode() {
-		put("hosts", "a.org (new),\"b\"");
-		put("enabled", "true");
-		put("size", "T(Math).max(1, 2)");
-		put("unrelated", "split");
-		try (ConfigurableApplicationContext context = run(with(WithExpressions.class),
-				"kv.config.allow-expressions=size")) {
-			assertThat(context.getBean(Expressions.class).values).containsExactly("a.org (new)", "\"b\"", "2");
+	void valueThatNamesABeanInAnExpressionDoesNotFailTheStart() {
+		put("queue", "orders");
+		try (ConfigurableApplicationContext context = run(with(Expressions.class), "kv.config.allow=queue")) {
+			assertThat(context.getEnvironment().getProperty("queue")).isEqualTo("orders");
+			assertThat(context.getBean("label")).isEqualTo("tea");
 		}
 	}
 
 	@Test
-	void changesAreRefusedInTheSameWay(CapturedOutput output) throws InterruptedException {
+	void ignoredKeyIsLoggedWithTheLineThatAllowsIt(@TempDir Path directory, CapturedOutput output) throws IOException {
+		put("limit", "1");
+		put("mail/smtpHosts[0]", "a");
+		put("mail/smtpHosts[1]", "b");
+		Path file = Files.writeString(directory.resolve("application.properties"), "kv.config.allow=limit\n");
+		String values = "${limit:-} ${mail.smtp-hosts[0]:-} ${mail.smtp-hosts[1]:-}";
+		try (ConfigurableApplicationContext context = run("spring.config.location=file:" + file)) {
+			assertThat(context.getEnvironment().resolvePlaceholders(values)).isEqualTo("1 - -");
+		}
+		Matcher advice = Pattern.compile("'config/orders/mail/smtpHosts\\[0]' is refused: .* set '(.*)'")
+			.matcher(output);
+		assertThat(advice.find()).isTrue();
+		Files.writeString(file, advice.group(1));
+		try (ConfigurableApplicationContext context = run("spring.config.location=file:" + file)) {
+			assertThat(context.getEnvironment().resolvePlaceholders(values)).isEqualTo("1 a b");
+			assertThat(refusals(context)).isEmpty();
+		}
+	}
+
+	@Test
+	void refusedChangeKeepsThePreviousValue(CapturedOutput output) throws InterruptedException {
 		put("text", "plain");
-		try (ConfigurableApplicationContext context = run()) {
+		put("refused-at-start", "${java.home}");
+		try (ConfigurableApplicationContext context = run("kv.config.allow=text,other,refused-at-start")) {
 			ImportingApplication application = context.getBean(ImportingApplication.class);
 			put("kv/config/allow", "server");
 			put("server/port", "1");
 			put("forged\nline", "1");
-			put("text", "${java.home}");
-			assertThat(application.nextChange()).containsExactly("text");
-			assertThat(context.getEnvironment().getProperty("text")).isNull();
+			put("text", "Hello ${java.home}");
+			put("other", "1");
+			assertThat(application.nextChange()).containsExactly("other");
+			assertThat(context.getEnvironment().getProperty("text")).isEqualTo("plain");
 			assertThat(context.getEnvironment().getProperty("server.port")).isNull();
-			assertThat(refusals(context)).hasSize(4);
-			put("text", "plain");
+			assertThat(refusals(context)).extracting(KvConfigRefusal::key).contains("config/orders/text");
+			put("text", "Hello");
 			assertThat(application.nextChange()).containsExactly("text");
-			assertThat(refusals(context)).hasSize(3);
-			assertThat(output).containsOnlyOnce("'config/orders/server/port' is refused").contains("forged?line");
+			assertThat(refusals(context)).extracting(KvConfigRefusal::property)
+				.containsExactly("forged?line", "kv.config.allow", "refused-at-start", "server.port");
+			assertThat(output).containsOnlyOnce("'config/orders/server/port' is refused")
+				.contains("forged?line")
+				.doesNotContain("Hello");
 		}
 	}
 
@@ -157,8 +166,7 @@ class KvConfigRefusalTests {
 	void allFilesDecideWhatIsAllowedButTheStoreDoesNot(@TempDir Path directory, CapturedOutput output)
 			throws IOException {
 		Files.writeString(directory.resolve("application-prod.properties"), """
-				kv.config.allow=server.port,${more:}
-				kv.config.deny=admin
+				kv.config.allow=server.port,url,more,${more:}
 				kv.config.allow-expressions=url
 				""");
 		put("server/port", "1");
@@ -187,7 +195,8 @@ class KvConfigRefusalTests {
 				---
 				"\\x73pring": {profiles.include: admin}
 				""");
-		try (ConfigurableApplicationContext context = run("kv.config.format=yaml")) {
+		try (ConfigurableApplicationContext context = run("kv.config.format=yaml",
+				"kv.config.allow=base,escaped,pairs,binary,spring")) {
 			assertThat(refusals(context)).extracting(KvConfigRefusal::property)
 				.containsExactly("server.port", "escaped", "pairs[0]", "binary", "spring.profiles.include");
 			assertThat(context.getEnvironment().getProperty("base.port")).isEqualTo("1");
@@ -201,7 +210,7 @@ class KvConfigRefusalTests {
 			.collect(Collectors.joining("", "a0: &a0 [1]\n", ""));
 		String profiles = "spring.config.activate.on-profile: " + "(".repeat(100_000);
 		put("data", "limit: 1");
-		try (ConfigurableApplicationContext context = run("kv.config.format=yaml")) {
+		try (ConfigurableApplicationContext context = run("kv.config.format=yaml", "kv.config.allow=limit")) {
 			for (String document : List.of(doubling, "a: &a {b: *a}", profiles)) {
 				long revision = put("data", document);
 				await().until(() -> refusals(context).stream().anyMatch((refusal) -> refusal.revision() == revision));
@@ -213,7 +222,8 @@ class KvConfigRefusalTests {
 	@Test
 	void propertiesAreReadAsUtf8AndTheirEscapesHideNothing() throws InterruptedException {
 		put("data", "text=Grüße 日本\nescaped=\\u0023{1}\njoined=$\\\n  {a}\n#---\nser\\ver.port=1");
-		try (ConfigurableApplicationContext context = run("kv.config.format=properties")) {
+		try (ConfigurableApplicationContext context = run("kv.config.format=properties",
+				"kv.config.allow=text,escaped,joined")) {
 			assertThat(context.getEnvironment().getProperty("text")).isEqualTo("Grüße 日本");
 			assertThat(refusals(context)).extracting(KvConfigRefusal::property)
 				.containsExactly("escaped", "joined", "server.port");
@@ -226,7 +236,7 @@ class KvConfigRefusalTests {
 	@Test
 	void changeThatTheApplicationCannotUseIsUndoneAndHoldsUpNoOther(CapturedOutput output) {
 		put("size", "1");
-		try (ConfigurableApplicationContext context = run(with(Pool.class))) {
+		try (ConfigurableApplicationContext context = run(with(Pool.class), "kv.config.allow=name,size,other")) {
 			Environment environment = context.getEnvironment();
 			Pool pool = context.getBean(Pool.class);
 			context.getBean(KvClient.class)
@@ -249,7 +259,7 @@ class KvConfigRefusalTests {
 
 	@Test
 	void forbiddenKeyAndTypedValueAreUndoneWithAChangeThatAListenerRejects(CapturedOutput output) {
-		try (ConfigurableApplicationContext context = run(with(Pool.class))) {
+		try (ConfigurableApplicationContext context = run(with(Pool.class), "kv.config.allow=name,size,other")) {
 			KvConfig<Named> named = context.getBean(KvConfigs.class).get(Named.class);
 			context.getBean(KvClient.class)
 				.txn(TxnRequest.newBuilder()
@@ -284,7 +294,7 @@ class KvConfigRefusalTests {
 	@Test
 	void startThatFailsForAnUnknownReasonNamesTheWayOut(CapturedOutput output) {
 		put("size", "-1");
-		assertThatException().isThrownBy(() -> run(with(Pool.class)).close());
+		assertThatException().isThrownBy(() -> run(with(Pool.class), "kv.config.allow=name,size,other").close());
 		assertThat(output).contains("If an imported value is the cause", "--kv.config.enabled=false", "negative size");
 	}
 
@@ -300,21 +310,18 @@ class KvConfigRefusalTests {
 
 	}
 
-	/** Inserts properties into expressions. */
-	@ConditionalOnExpression("${enabled:true}")
+	/** Has an expression that names a bean. */
 	static class Expressions {
 
-		private final List<String> values;
-
-		Expressions(@Value("#{'${hosts:}'.split(',')}") List<String> hosts, @Value("#{${size:1}}") String size) {
-			this.values = Stream.concat(hosts.stream(), Stream.of(size)).toList();
+		@Bean
+		Named orders() {
+			return new Named("tea");
 		}
 
-	}
-
-	/** Imports it, so that its condition is evaluated as in an application. */
-	@Import(Expressions.class)
-	static class WithExpressions {
+		@Bean
+		String label(@Value("#{orders.name}") String name) {
+			return name;
+		}
 
 	}
 

@@ -47,7 +47,8 @@ class KvConfigTests {
 	private static final Limits DEFAULTS = new Limits(1, 10);
 
 	private final ConfigurableApplicationContext context = ImportingApplication.run("spring.config.import=optional:kv:",
-			"kv.config.watch=false", "pool.name=${owner:nobody}", "spring.main.sources=" + Shop.class.getName());
+			"kv.config.allow=limits,pool,owner,other", "kv.config.watch=false", "pool.name=${owner:nobody}",
+			"spring.main.sources=" + Shop.class.getName());
 
 	private final Shop shop = this.context.getBean(Shop.class);
 
@@ -181,6 +182,25 @@ class KvConfigTests {
 		assertThat(this.shop.limits.get()).isEqualTo(new Limits(2, 30));
 		change("limits/min=3");
 		assertThat(this.shop.limits.get()).isEqualTo(new Limits(3, 30));
+	}
+
+	@Test
+	void refusedValueKeepsThePreviousValuesOfItsTransaction() {
+		change("owner=alice", "limits/max=20", "logging/level/shop=warn");
+		change("owner=Hello ${name}", "limits/max=30");
+		change("logging/level/shop=loud");
+		change("other=1");
+		assertThat(this.environment.resolvePlaceholders("${owner} ${limits.max} ${logging.level.shop} ${other}"))
+			.isEqualTo("alice 20 warn 1");
+		change("owner=bob");
+		assertThat(this.environment.resolvePlaceholders("${owner} ${limits.max}")).isEqualTo("bob 30");
+	}
+
+	@Test
+	void propertyThatIsNotAllowedDoesNotHoldUpItsTransaction() {
+		change("limits/max=30", "greeting=Hello ${name}");
+		assertThat(this.shop.limits.get().max()).isEqualTo(30);
+		assertThat(this.environment.containsProperty("greeting")).isFalse();
 	}
 
 	@Test

@@ -25,9 +25,6 @@ const ESCAPES = { f: '\f', n: '\n', r: '\r', t: '\t' };
 
 const ON_PROFILE = /^spring\.config\.activate\.on-profile(\[\d+\])?$/;
 
-/** What the starter refuses unless the application allows it; the most common of ImportPolicy's names. */
-const RESERVED = /^(spring|server|management|kv|logging(?!\.level\.)|debug|trace|info|java|javax|jakarta|jdk)(\.|$)/;
-
 /**
  * Returns the sources in ascending precedence, each with a prefix and its properties, and all properties by name. The
  * "candidates" of a property begin with the one that wins.
@@ -50,9 +47,9 @@ export async function readConfiguration({ prefix, application, profiles, format 
 	}
 	const strongestFirst = sources.flatMap(({ properties }) => properties).reverse();
 	const byName = Map.groupBy(strongestFirst, ({ name }) => uniform(name));
-	const properties = [...byName].sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, candidates]) => ({
+	const properties = [...byName].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, candidates]) => ({
 		candidates,
-		restricted: RESERVED.test(name) || /[#$]\{/.test(candidates[0].value),
+		restricted: /[#$]\{/.test(candidates[0].value),
 	}));
 	return { sources, properties };
 }

@@ -45,7 +45,8 @@ class Configuration extends Screen {
 		const { profiles, prefix, format } = this.#settings;
 		const { known = [], application = this.#settings.application } = this.#result.value ?? {};
 		const change = (name) => (value) => go('configuration', { ...this.parameters, [name]: value });
-		const summary = html`What an application imports with <code>spring.config.import=kv:</code>`;
+		const summary = html`What an application imports with <code>spring.config.import=kv:</code>. Apart from
+			log levels, it only uses the names in <code>kv.config.allow</code>.`;
 		const tab = (name) => {
 			const url = link('configuration', { ...this.parameters, application: name });
 			return [keyText(name), url, name === application];
@@ -108,7 +109,7 @@ function sourcesCard(sources) {
 }
 
 function rows({ candidates, restricted }) {
-	const warning = restricted ? badge('warn', 'only if the application allows it') : nothing;
+	const warning = restricted ? badge('warn', 'only if the application allows expressions') : nothing;
 	return candidates.map(({ name, value, key }, i) => {
 		const shown = excerpt(name, fromText(value));
 		if (i > 0) {

@@ -17,7 +17,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A {@link KvConfig} in the test slice. */
-@KvTest(properties = { "spring.config.import=kv:", "kv.config.settle-time=0" })
+@KvTest(properties = { "spring.config.import=kv:", "kv.config.allow=limits", "kv.config.settle-time=0" })
 @TestMethodOrder(OrderAnnotation.class)
 class TypedConfigurationTests {
 
