@@ -28,6 +28,7 @@ backup:
   # A Secret whose entry "keys" has the keys for encryption, one per line. Keep a copy outside of Kubernetes.
   keys: ""
   # Instead of S3: one volume to which all pods can write, such as {persistentVolumeClaim: {claimName: backups}}.
+  # Create the folder "timelines" in the location once. The server never creates it.
   volume: {}
 
 # An existing service account for the pods, such as one with a role for the bucket instead of backup.credentials.

@@ -9,9 +9,15 @@ from common import COMMAND, ETCD, GO, build_command, load, output, timed
 from members import Cluster
 
 
+def new_location(cluster):
+    """Creates a backup location, and returns the flag that names it."""
+    os.makedirs(f'{cluster.directory}/backups/timelines')
+    return f'--backup-location=file:{cluster.directory}/backups'
+
+
 def puts(with_backups, seconds):
     with closing(Cluster('KV Server', COMMAND, 1)) as cluster:
-        cluster.flags = [f'--backup-location=file:{cluster.directory}/backups'] if with_backups else []
+        cluster.flags = [new_location(cluster)] if with_backups else []
         cluster.start()
         load(cluster.members[0], 'put', keys=100_000, seconds=10)
         return load(cluster.members[0], 'put', keys=100_000, seconds=seconds)
@@ -53,7 +59,7 @@ def times(given):
         with timed('etcd: the start after that'):
             cluster.start()
     with closing(Cluster('KV Server', COMMAND, 1)) as cluster:
-        member, location = filled(cluster, given.keys), f'--backup-location=file:{cluster.directory}/backups'
+        member, location = filled(cluster, given.keys), new_location(cluster)
         member.stop()
         cluster.flags = [location, '--backup-restore=if-empty', '--log-level=info']
         cluster.start()

@@ -223,6 +223,7 @@ class PrometheusTests {
 
 	private void startMembers() throws IOException {
 		String peers = "a=http://%1$s1:2380,b=http://%1$s2:2380,c=http://%1$s3:2380".formatted(Ports.reserveNetwork());
+		Files.createDirectories(this.directory.resolve("backups/timelines"));
 		for (String name : List.of("a", "b", "c")) {
 			start("--kv.server.name=" + name, "--kv.cluster.members=" + peers,
 					"--kv.backup.location=file:" + this.directory.resolve("backups"),

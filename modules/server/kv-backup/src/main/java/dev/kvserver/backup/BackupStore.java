@@ -53,13 +53,6 @@ public interface BackupStore extends AutoCloseable {
 	void delete(String name);
 
 	/**
-	 * Prepares the location for uploads. Called by a server that makes backups, before it
-	 * lists them for the first time.
-	 */
-	default void prepare() {
-	}
-
-	/**
 	 * Deletes what interrupted uploads have left.
 	 * @param before only uploads that began before this time
 	 */

@@ -20,7 +20,8 @@ public class BackupProgram {
 
 	public static void main(String[] arguments) throws Exception {
 		PortOptions port = PortOptions.builder().addresses(List.of(new InetSocketAddress("127.0.0.1", 0))).build();
-		BackupLocation location = BackupLocation.of("file:" + Files.createDirectory(Path.of("backups")).toRealPath());
+		Files.createDirectories(Path.of("backups", "timelines"));
+		BackupLocation location = BackupLocation.of("file:" + Path.of("backups").toRealPath());
 		BackupKeys keys = BackupKeys.of(List.of(Base64.getEncoder().encodeToString(new byte[32])));
 		BackupOptions backup = BackupOptions.builder(location).keys(keys).build();
 		try (KvServer server = KvServer.open(KvServerOptions.builder().port(port).backup(backup).build())) {

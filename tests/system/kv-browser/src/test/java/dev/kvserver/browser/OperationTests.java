@@ -129,6 +129,7 @@ class OperationTests {
 			expect(editor.main()).not().containsText("vault");
 
 			Files.delete(blocker);
+			Files.createDirectories(blocker.resolve("timelines"));
 			expect(root.show("maintenance").find("dt:text('Last verified') + dd")).containsText("s ago");
 			expect(root.find(".card > .facts")).containsText("file:" + blocker);
 			expect(root.find(".notice")).hasCount(0);
@@ -138,6 +139,7 @@ class OperationTests {
 	@Test
 	void backUpNowReportsAFailureAndThenReachesTheRevisionOfTheMember(@TempDir Path directory) throws IOException {
 		Path vault = directory.resolve("vault");
+		Files.createDirectories(vault.resolve("timelines"));
 		BackupOptions backup = BackupOptions.builder(BackupLocation.of("file:" + vault))
 			.interval(Duration.ofHours(1))
 			.build();

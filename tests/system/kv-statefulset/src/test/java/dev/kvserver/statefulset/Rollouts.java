@@ -44,7 +44,8 @@ final class Rollouts {
 		Manifest manifest = new Manifest("three-replicas");
 		start(manifest.application()
 			.withShortLog()
-			.with("kv.backup.location", "file:" + Files.createDirectories(this.node.volume("backups")))
+			.with("kv.backup.location",
+					"file:" + Files.createDirectories(this.node.volume("backups").resolve("timelines")).getParent())
 			.with(Template.RESTORE_BACKUP, "if-empty"), manifest.replicas());
 		for (int update = 1; update <= updates; update++) {
 			roll(update);

@@ -76,7 +76,8 @@ final class Scenarios {
 	private void archive() throws IOException {
 		new Rollouts(this.node, this.set, false).start(new Manifest("three-replicas").application()
 			.withShortLog()
-			.with("kv.backup.location", "file:" + Files.createDirectories(this.node.volume("backups")))
+			.with("kv.backup.location",
+					"file:" + Files.createDirectories(this.node.volume("backups").resolve("timelines")).getParent())
 			.with(Template.SIZE, 2), 2);
 		this.set.ask("app-0", "list");
 		this.set.setPending(StatefulSet.names(2));

@@ -58,19 +58,23 @@ final class Upgrade {
 	/** Takes the version and the class path of the previous build. */
 	void run(String version, String classPath) throws IOException {
 		PodSpec previous = spec(classPath);
-		this.rollouts.start(new Template(previous, Template.PLAIN.properties())
-			.with("kv.backup.location", "file:" + Files.createDirectories(this.node.volume("backups")))
-			.with("kv.backup.encryption-keys", Template.SECRET)
-			.with("kv.backup.interval", "1s")
-			.with("kv.cache.shared", true)
-			.with("kv.cache.time-to-live", "1h")
-			.with("kv.lock.time-to-live", "2m")
-			.with("kv.server.listen.addresses", "*:2379")
-			.with("kv.server.snapshot.count", 50)
-			.with("kv.server.auth.enabled", true)
-			.with("kv.server.auth.bcrypt-cost", 4)
-			.with("kv.server.auth.users.root.password", PASSWORD)
-			.with("management.endpoints.web.exposure.include", "kv"), PODS.size());
+		this.rollouts.start(
+				new Template(previous, Template.PLAIN.properties())
+					.with("kv.backup.location",
+							"file:" + Files.createDirectories(this.node.volume("backups").resolve("timelines"))
+								.getParent())
+					.with("kv.backup.encryption-keys", Template.SECRET)
+					.with("kv.backup.interval", "1s")
+					.with("kv.cache.shared", true)
+					.with("kv.cache.time-to-live", "1h")
+					.with("kv.lock.time-to-live", "2m")
+					.with("kv.server.listen.addresses", "*:2379")
+					.with("kv.server.snapshot.count", 50)
+					.with("kv.server.auth.enabled", true)
+					.with("kv.server.auth.bcrypt-cost", 4)
+					.with("kv.server.auth.users.root.password", PASSWORD)
+					.with("management.endpoints.web.exposure.include", "kv"),
+				PODS.size());
 		this.voters = this.set.settle();
 		this.set.await("logs without their first entries",
 				() -> this.set.pods().stream().allMatch(this::hasTruncatedLog));

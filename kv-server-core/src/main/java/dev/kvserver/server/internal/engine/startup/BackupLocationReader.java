@@ -36,8 +36,6 @@ public final class BackupLocationReader {
 
 	private final @Nullable BackupDriver backup;
 
-	private final boolean creating;
-
 	private final BackupOwner self;
 
 	private final Clock clock;
@@ -62,14 +60,9 @@ public final class BackupLocationReader {
 	/** The first failure of a probe. Later ones name other temporary files. */
 	private String probeFailure = "";
 
-	/**
-	 * Takes {@code null} for a server without backups. With {@code creating}, a missing
-	 * directory is a new location, and not one that is away.
-	 */
-	public BackupLocationReader(@Nullable KvBackup backup, boolean creating, BackupOwner self, Clock clock,
-			Executor executor) {
+	/** Takes {@code null} for a server without backups. */
+	public BackupLocationReader(@Nullable KvBackup backup, BackupOwner self, Clock clock, Executor executor) {
 		this.backup = (backup != null && !backup.readOnly()) ? BackupDriver.of(backup) : null;
-		this.creating = creating;
 		this.self = self;
 		this.clock = clock;
 		this.executor = executor;
@@ -137,9 +130,6 @@ public final class BackupLocationReader {
 
 	private void read(BackupDriver location, boolean probing) {
 		try {
-			if (this.creating) {
-				location.prepare();
-			}
 			List<BackupLocationView.Owner> owners = new ArrayList<>();
 			long beginNanos = this.clock.nanoTime();
 			for (TimelineHead head : location.heads()) {

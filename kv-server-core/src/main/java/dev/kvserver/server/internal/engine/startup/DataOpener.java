@@ -101,9 +101,8 @@ public final class DataOpener implements AutoCloseable {
 	/** Returns the reader of the backup location, the same for all engines. */
 	public BackupLocationReader location(KvServerOptions options) {
 		if (this.location == null) {
-			boolean restores = options.store().restore() != null || options.store().restoresBackup();
-			this.location = new BackupLocationReader(options.store().backup(), !restores, backupOwner(options),
-					Clock.system(), FETCHING);
+			this.location = new BackupLocationReader(options.store().backup(), backupOwner(options), Clock.system(),
+					FETCHING);
 		}
 		return this.location;
 	}

@@ -30,14 +30,6 @@ public interface BackupDriver extends KvBackup {
 	}
 
 	/**
-	 * Creates the location if it is a directory that does not exist, but never its
-	 * parent. Blocks.
-	 * @throws RuntimeException if that fails
-	 */
-	default void prepare() {
-	}
-
-	/**
 	 * Reads the timeline heads at the backup location. Blocks, and can be interrupted.
 	 * @return no head if there is no backup, and several if histories have diverged
 	 * @throws RuntimeException if the location cannot be read

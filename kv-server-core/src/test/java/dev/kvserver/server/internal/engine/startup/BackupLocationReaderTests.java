@@ -28,7 +28,7 @@ class BackupLocationReaderTests {
 
 	private long nanos;
 
-	private final BackupLocationReader reader = new BackupLocationReader(this.location, false, SELF, () -> this.nanos,
+	private final BackupLocationReader reader = new BackupLocationReader(this.location, SELF, () -> this.nanos,
 			Runnable::run);
 
 	@Test
@@ -102,9 +102,8 @@ class BackupLocationReaderTests {
 		this.location.readable = false;
 		this.reader.refresh();
 		assertThat(this.reader.view()).isEqualTo(BackupLocationView.UNREACHABLE);
-		BackupLocationReader hanging = new BackupLocationReader(this.location, false, SELF, () -> this.nanos,
-				(read) -> {
-				});
+		BackupLocationReader hanging = new BackupLocationReader(this.location, SELF, () -> this.nanos, (read) -> {
+		});
 		hanging.refresh();
 		this.nanos += TimeUnit.SECONDS.toNanos(16);
 		assertThat(hanging.view()).isEqualTo(BackupLocationView.UNREACHABLE);

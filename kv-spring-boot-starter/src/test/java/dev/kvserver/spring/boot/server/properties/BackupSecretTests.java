@@ -45,8 +45,8 @@ class BackupSecretTests {
 			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientAutoConfiguration.class))
 			.withPropertyValues("kv.server.store.data-dir=" + this.data, "kv.client.request-timeout=1m");
 		this.withBackups = this.withoutBackups.withPropertyValues("kv.backup.interval=40ms",
-				"kv.backup.restore=if-empty",
-				"kv.backup.location=file:" + Files.createDirectory(directory.resolve("backups")));
+				"kv.backup.restore=if-empty", "kv.backup.location=file:"
+						+ Files.createDirectories(directory.resolve("backups/timelines")).getParent());
 	}
 
 	@ParameterizedTest

@@ -70,7 +70,8 @@ class KvBackupPropertiesTests {
 
 	KvBackupPropertiesTests(@TempDir Path directory) throws IOException {
 		this.directory = directory;
-		this.backups = Files.createDirectory(directory.resolve("backups"));
+		this.backups = directory.resolve("backups");
+		Files.createDirectories(this.backups.resolve("timelines"));
 	}
 
 	@Test
@@ -169,7 +170,8 @@ class KvBackupPropertiesTests {
 		assertThatException().isThrownBy(() -> start(dataDirectory(), "kv.backup.restore=" + restore,
 				"spring.profiles.active=late", "spring.config.location=" + this.directory.toUri()));
 		assertThat(output).contains("FAILED TO START", "Set 'kv.backup.*' beside");
-		assertThat(this.backups).isEmptyDirectory();
+		assertThat(this.backups.toFile().list()).containsExactly("timelines");
+		assertThat(this.backups.resolve("timelines")).isEmptyDirectory();
 	}
 
 	@Test
@@ -210,6 +212,7 @@ class KvBackupPropertiesTests {
 				assertThat(gauge(meters, "verified.age")).isGreaterThan(1e9);
 
 				Files.delete(obstacle);
+				Files.createDirectories(obstacle.resolve("timelines"));
 				await().until(() -> gauge(meters, "verified.age") < 1e9 && gauge(meters, "snapshot.age") < 1e9
 						&& gauge(meters, "unarchived") == 0 && gauge(meters, "problems") == 0);
 			});

@@ -49,13 +49,6 @@ public final class DefaultBackupDriver implements BackupDriver {
 	}
 
 	@Override
-	public void prepare() {
-		try (Repository repository = new Repository(this.options.location(), this.options.keys())) {
-			repository.store().prepare();
-		}
-	}
-
-	@Override
 	public void probe(BackupOwner asking) {
 		try (Repository repository = new Repository(this.options.location(), this.options.keys());
 				Workspace workspace = new Workspace(asking.workDirectory(), 0)) {

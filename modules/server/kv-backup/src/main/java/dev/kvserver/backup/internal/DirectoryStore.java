@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -30,6 +31,10 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * Objects as files. An upload is written beside its place, and then renamed.
+ * <p>
+ * A directory is a backup location only if it has the folder of the manifests. The
+ * operator creates that folder, and this class never creates or deletes it. Otherwise,
+ * the mount point of a missing volume would look like a location without backups.
  */
 final class DirectoryStore implements BackupStore {
 
@@ -41,27 +46,17 @@ final class DirectoryStore implements BackupStore {
 	/** The directory with all objects. */
 	private final Path root;
 
+	/** The folder that makes the directory a backup location. */
+	private final Path manifests;
+
 	DirectoryStore(Path root) {
 		this.root = root;
-	}
-
-	/** Creates no parents, since they may be on a volume that is not mounted. */
-	@Override
-	public void prepare() {
-		Path parent = this.root.getParent();
-		try {
-			if (!Files.isDirectory(this.root) && parent != null && Files.isDirectory(parent)) {
-				Files.createDirectories(this.root);
-			}
-		}
-		catch (IOException ex) {
-			throw failure("created", ex);
-		}
-		requireRoot();
+		this.manifests = root.resolve(Manifest.FOLDER);
 	}
 
 	@Override
 	public void put(String name, Path content) {
+		requireLocation();
 		Path target = this.root.resolve(name);
 		try {
 			createFolder(requireNonNull(target.getParent()));
@@ -87,13 +82,23 @@ final class DirectoryStore implements BackupStore {
 		}
 	}
 
+	/** Creates no parents, since the volume can disappear at any moment. */
 	private void createFolder(Path folder) throws IOException {
-		if (!folder.equals(this.root) && !Files.isDirectory(folder)) {
-			requireRoot();
+		if (isManaged(folder) && !Files.isDirectory(folder)) {
 			createFolder(requireNonNull(folder.getParent()));
-			Files.createDirectories(folder);
+			try {
+				Files.createDirectory(folder);
+			}
+			catch (FileAlreadyExistsException ex) {
+				// Another upload has just created the folder.
+			}
 			DirectorySync.sync(folder.getParent());
 		}
+	}
+
+	/** Returns whether this store may create and delete a folder. */
+	private boolean isManaged(Path folder) {
+		return !folder.equals(this.root) && !folder.equals(this.manifests);
 	}
 
 	@Override
@@ -102,7 +107,7 @@ final class DirectoryStore implements BackupStore {
 			return Files.newInputStream(this.root.resolve(name));
 		}
 		catch (NoSuchFileException ex) {
-			requireRoot();
+			requireLocation();
 			return null;
 		}
 		catch (IOException ex) {
@@ -112,6 +117,7 @@ final class DirectoryStore implements BackupStore {
 
 	@Override
 	public List<String> folders() {
+		requireLocation();
 		try (Stream<Path> entries = Files.list(this.root)) {
 			return entries.filter(Files::isDirectory).map((each) -> each.getFileName().toString()).toList();
 		}
@@ -132,7 +138,7 @@ final class DirectoryStore implements BackupStore {
 	}
 
 	private Map<Path, BasicFileAttributes> files(String folder) {
-		requireRoot();
+		requireLocation();
 		Map<Path, BasicFileAttributes> files = new HashMap<>();
 		try {
 			Files.walkFileTree(this.root.resolve(folder), Set.of(FileVisitOption.FOLLOW_LINKS), 3,
@@ -155,6 +161,8 @@ final class DirectoryStore implements BackupStore {
 						}
 
 					});
+			// The listing is incomplete if the volume has disappeared meanwhile.
+			requireLocation();
 			return files;
 		}
 		catch (IOException ex) {
@@ -162,23 +170,24 @@ final class DirectoryStore implements BackupStore {
 		}
 	}
 
-	/** A volume that is not mounted must not look like one without backups. */
-	private void requireRoot() {
-		if (!Files.isDirectory(this.root)) {
+	private void requireLocation() {
+		if (!Files.isDirectory(this.manifests)) {
 			throw new BackupException(BackupException.Kind.INVALID,
-					"The directory %s does not exist. Mount it, or create it if there are no backups yet"
-						.formatted(this.root),
+					("The directory %s is not a backup location, because it has no folder 'timelines'. "
+							+ "If its volume is missing, mount it. If this is a new location, "
+							+ "run \"mkdir -p '%s'\" as the user of the server")
+						.formatted(this.root, this.manifests.toString().replace("'", "'\\''")),
 					null);
 		}
 	}
 
 	@Override
 	public void delete(String name) {
+		requireLocation();
 		try {
 			Path file = this.root.resolve(name);
 			Files.deleteIfExists(file);
-			for (Path folder = file.getParent(); folder != null
-					&& !folder.equals(this.root); folder = folder.getParent()) {
+			for (Path folder = file.getParent(); folder != null && isManaged(folder); folder = folder.getParent()) {
 				Files.deleteIfExists(folder);
 			}
 		}

@@ -92,17 +92,12 @@ final class RunningBackups implements BackupDriver.Running {
 		if (this.source.history() == null) {
 			if (!last && (retry || isDue(null))) {
 				this.roundNanos = System.nanoTime();
-				// A directory created here would look empty to the check of the start.
 				open().archiver().poll();
 			}
 			return;
 		}
 		long term = this.source.leadingTerm();
 		Parts open = open();
-		// A directory that vanishes later has probably been unmounted.
-		if (this.roundTerm < 0) {
-			open.repository().store().prepare();
-		}
 		if (last) {
 			finish(open);
 			return;

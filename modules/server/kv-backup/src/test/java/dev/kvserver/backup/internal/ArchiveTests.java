@@ -280,6 +280,7 @@ class ArchiveTests extends BackupFixture {
 		this.location.awaitRounds(1);
 		erase("bucket/timelines");
 		erase("bucket/" + timeline);
+		initialize(bucket());
 		this.location.recover();
 		awaitStatus(server, (each) -> !each.timeline().equals(timeline) && each.lastVerified() != null);
 		assertThat(restored(RestorePoint.LATEST).keys()).containsOnlyKeys("a");

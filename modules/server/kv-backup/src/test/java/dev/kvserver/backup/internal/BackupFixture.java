@@ -82,12 +82,12 @@ abstract class BackupFixture {
 	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
 	@BeforeEach
-	void createLocation() {
+	void createLocation() throws IOException {
 		this.log.list = new CopyOnWriteArrayList<>();
 		this.log.start();
 		this.logger.setLevel(Level.INFO);
 		this.logger.addAppender(this.log);
-		this.location = new FaultyLocation(bucket());
+		this.location = new FaultyLocation(initialize(bucket()));
 		this.options = BackupOptions.builder(this.location).interval(Duration.ofMillis(40)).build();
 	}
 
@@ -104,6 +104,12 @@ abstract class BackupFixture {
 			.filter((event) -> event.getLevel().equals(level))
 			.map(ILoggingEvent::getFormattedMessage)
 			.toList();
+	}
+
+	/** Makes a directory a backup location, as an operator does, and returns it. */
+	static Path initialize(Path directory) throws IOException {
+		Files.createDirectories(directory.resolve("timelines"));
+		return directory;
 	}
 
 	Path bucket() {

@@ -150,8 +150,7 @@ class BackupFormatTests extends BackupFixture {
 	private void writeManifest(String name, String text) throws IOException {
 		Path file = Files.writeString(newFile(),
 				text + "checksum=" + Hashing.sha256().hashString(name + text, StandardCharsets.UTF_8) + "\n");
-		Files.move(file, Files.createDirectories(bucket().resolve(Manifest.FOLDER)).resolve(name),
-				StandardCopyOption.REPLACE_EXISTING);
+		Files.move(file, bucket().resolve(Manifest.FOLDER).resolve(name), StandardCopyOption.REPLACE_EXISTING);
 	}
 
 	private Map<String, String> contentOfLocation() throws IOException {
@@ -167,6 +166,7 @@ class BackupFormatTests extends BackupFixture {
 	void fixture() throws Exception {
 		this.options = this.options.toBuilder().keys(BackupKeys.of(List.of(KEY_A))).build();
 		FormatFixtures.checkFiles("backup", this.directory, this::writeFixture, (level, unpacked) -> {
+			erase("bucket");
 			FormatFixtures.copy(unpacked, this.directory);
 			assertThat(backups().verify(null).revision()).isEqualTo(4);
 			assertThat(restored(RestorePoints.at(3)).keys()).containsOnlyKeys("in-snapshot", "deleted");
@@ -184,7 +184,6 @@ class BackupFormatTests extends BackupFixture {
 			assertThat(backups().list()).hasSize(1);
 			assertThat(restored(RestorePoint.LATEST).leases()).containsOnly(1L, 2L);
 			erase("data");
-			erase("bucket");
 		});
 	}
 
@@ -193,7 +192,7 @@ class BackupFormatTests extends BackupFixture {
 		try (KvServer server = ServerAtLevel.open(level, server("data", null))) {
 			put(server, "in-snapshot", "1");
 		}
-		FaultyLocation failing = new FaultyLocation(Files.createDirectories(target.resolve("bucket")));
+		FaultyLocation failing = new FaultyLocation(initialize(target.resolve("bucket")));
 		BackupOptions backup = BackupOptions.builder(failing)
 			.interval(this.options.interval())
 			.keys(this.options.keys())

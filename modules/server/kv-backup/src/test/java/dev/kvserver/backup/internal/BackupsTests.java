@@ -144,8 +144,9 @@ class BackupsTests extends BackupFixture {
 
 	@Test
 	void badInputSaysWhatCanBeRestoredAndChangesNothing() throws IOException {
-		assertThatThrownBy(() -> backups().list()).hasMessageContaining("does not exist");
-		Files.createDirectories(bucket());
+		erase("bucket");
+		assertThatThrownBy(() -> backups().list()).hasMessageContaining("is not a backup location");
+		initialize(bucket());
 		Files.writeString(bucket().resolve("foreign.txt"), "text");
 		assertThatThrownBy(() -> restored(RestorePoint.LATEST)).hasMessageStartingWith("There is no backup at file:");
 		KvServer server = startVerified("data");

@@ -67,7 +67,6 @@ final class FaultyLocation implements BackupLocation {
 	@Override
 	public BackupStore open() {
 		BackupStore real = new DirectoryStore(this.directory);
-		real.prepare();
 		return new BackupStore() {
 
 			@Override

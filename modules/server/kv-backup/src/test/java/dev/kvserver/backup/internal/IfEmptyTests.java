@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.backup.BackupKeys;
-import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.KvServer;
@@ -95,13 +94,11 @@ class IfEmptyTests extends BackupFixture {
 	}
 
 	@Test
-	void aMissingDirectoryIsNotAnEmptyOne() {
-		BackupOptions missing = BackupOptions.builder(BackupLocation.of("file:" + bucket()))
-			.restore(BackupOptions.Restore.IF_EMPTY)
-			.build();
-		assertThatExceptionOfType(RestoreException.class).isThrownBy(() -> start(server("data", missing)))
-			.withMessageContainingAll("kv.backup.restore", "does not exist");
-		assertThat(bucket()).doesNotExist();
+	void aDirectoryThatIsNoLocationIsNotAnEmptyOne() throws IOException {
+		erase("bucket/timelines");
+		assertThatExceptionOfType(RestoreException.class).isThrownBy(() -> start("data"))
+			.withMessageContainingAll("kv.backup.restore", "is not a backup location", "mkdir -p");
+		assertThat(bucket()).isEmptyDirectory();
 	}
 
 	@Test

@@ -1,17 +1,12 @@
 package dev.kvserver.backup.internal;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 
-import dev.kvserver.backup.BackupLocation;
-import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.internal.shared.backup.BackupDriver;
 import dev.kvserver.server.options.RestoreOptions;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,26 +35,6 @@ class LostDiskTests extends BackupFixture {
 		this.location.recover();
 		assertThatException().isThrownBy(next::join)
 			.withMessageContaining("The backup has writes that this server lacks");
-	}
-
-	@Test
-	void parentOfTheDirectoryIsNeverCreated() throws IOException {
-		Path location = bucket().resolve("orders");
-		BackupOptions backup = BackupOptions.builder(BackupLocation.of("file:" + location)).build();
-		assertThatException().isThrownBy(BackupDriver.of(backup)::prepare)
-			.withMessageContaining("Mount it, or create it");
-		assertThat(bucket()).doesNotExist();
-		Files.createDirectories(location);
-		put(start(server(null, backup)), "a", "1");
-	}
-
-	@Test
-	void firstStartCreatesTheDirectory() {
-		archive(start(server(null,
-				BackupOptions.builder(BackupLocation.of("file:" + bucket()))
-					.interval(this.options.interval())
-					.build())),
-				"a", "1");
 	}
 
 }

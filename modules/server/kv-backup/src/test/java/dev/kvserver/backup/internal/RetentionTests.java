@@ -95,8 +95,8 @@ class RetentionTests extends BackupFixture {
 	@Tag("integration")
 	void ancestorsAreDeletedButNoUnrelatedTimeline() throws IOException {
 		String unrelated;
-		try (KvServer other = start(
-				server(null, BackupOptions.builder(new FaultyLocation(this.directory.resolve("other"))).build()))) {
+		try (KvServer other = start(server(null,
+				BackupOptions.builder(new FaultyLocation(initialize(this.directory.resolve("other")))).build()))) {
 			put(other, "a", "other");
 			unrelated = awaitStatus(other, (status) -> status.lastSnapshot() != null).timeline();
 		}

@@ -95,7 +95,6 @@ class TimelineChoiceTests extends BackupFixture {
 
 	@Test
 	void aServerIsOnlyFollowedToOtherAddressesByItsOwnToken() throws IOException {
-		Files.createDirectories(bucket());
 		this.options = this.options.toBuilder()
 			.interval(Duration.ofSeconds(10))
 			.restore(BackupOptions.Restore.IF_EMPTY)
@@ -207,14 +206,15 @@ class TimelineChoiceTests extends BackupFixture {
 	}
 
 	@Test
-	void firstAdvisedOptionKeepsBothDivergedHistories() {
+	void firstAdvisedOptionKeepsBothDivergedHistories() throws IOException {
 		write(startVerified("blue"), "old");
 		write(start(server("blue", null)), "blue");
 		write(restoring("green"), "green");
 		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start("blue"))
 			.withMessageContaining("file. To keep both, give this server its own 'kv.backup.location'");
-		assertThat(
-				get(start(server("blue", BackupOptions.builder(BackupLocation.of("file:" + newFile())).build())), "k"))
+		assertThat(get(start(
+				server("blue", BackupOptions.builder(BackupLocation.of("file:" + initialize(newFile()))).build())),
+				"k"))
 			.isEqualTo("blue");
 		assertThat(get(start("green"), "k")).isEqualTo("green");
 	}
@@ -283,7 +283,7 @@ class TimelineChoiceTests extends BackupFixture {
 	void aDirectoryThatVanishesIsNotCreatedAgain() throws IOException {
 		KvServer server = startVerified(null);
 		Files.move(bucket(), newFile());
-		assertThat(awaitStatus(server, (status) -> status.failures() > 3).problems()).asString().contains("Mount it");
+		assertThat(awaitStatus(server, (status) -> status.failures() > 3).problems()).asString().contains("mount it");
 		assertThat(bucket()).doesNotExist();
 	}
 

@@ -52,6 +52,7 @@ class BackupCommandTests {
 	@BeforeAll
 	static void backUp() throws Exception {
 		Files.writeString(source.resolve("plain"), "none");
+		Files.createDirectories(source.resolve("backups/timelines"));
 		variables = Map.of("ETCD_BACKUP_LOCATION", "file:" + source.resolve("backups"), "ETCD_BACKUP_KEY_FILE",
 				Files.writeString(source.resolve("keys"), BackupFlagsTests.KEY).toString());
 		FlagValues flags = MemberFlags.of(source, "source", 0);
@@ -72,6 +73,7 @@ class BackupCommandTests {
 		Call verify = call("verify --timeline " + list.split("\\s", 3)[1]);
 		assertThat(verify.out()).contains("are intact", "revision 3 (");
 		assertThat(verify.err()).contains("Checking all objects");
+		Files.createDirectory(this.directory.resolve("timelines"));
 		Files.writeString(this.directory.resolve("etcd.yml"), "backup-location: file:" + this.directory);
 		assertThat(output("list --config-file @/etcd.yml")).isEqualTo("There are no backups.\n");
 		assertThat(output("restore --help")).contains("--keep-revision");
@@ -152,7 +154,11 @@ class BackupCommandTests {
 			restore --output ~/keys | 1 | expected a new file
 			restore --data-dir ~/source | 1 | is not empty
 			restore --data-dir @/a/b --backup-key-file ~/plain | 1 | is encrypted with the key
-			list --backup-location file:@/a | 1 | does not exist
+			list --backup-location file:@/a | 1 | is not a backup location
+			list --backup-location file:@ | 1 | mkdir -p
+			verify --backup-location file:@ | 1 | mkdir -p
+			restore --backup-location file:@ --output @/a | 1 | mkdir -p
+			restore --backup-location file:@ --data-dir @/a | 1 | mkdir -p
 			""")
 	void badInputIsExplainedAndChangesNothing(String arguments, int code, String message) throws IOException {
 		Call call = call(arguments);

@@ -19,6 +19,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,6 +49,11 @@ class BackupProcessTests {
 
 	@TempDir
 	private Path backups;
+
+	@BeforeEach
+	void createLocation() throws IOException {
+		Files.createDirectories(this.backups.resolve("timelines"));
+	}
 
 	@AfterEach
 	void kill() {

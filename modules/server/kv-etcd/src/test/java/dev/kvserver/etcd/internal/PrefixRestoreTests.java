@@ -5,6 +5,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -70,6 +71,7 @@ class PrefixRestoreTests {
 
 	@BeforeEach
 	void start() throws Exception {
+		Files.createDirectories(this.directory.resolve("backups/timelines"));
 		this.variables = Map.of("ETCD_BACKUP_LOCATION", "file:" + this.directory.resolve("backups"));
 		FlagValues flags = MemberFlags.of(this.directory, "data", 0);
 		EnvironmentVariables.read(this.variables, flags);

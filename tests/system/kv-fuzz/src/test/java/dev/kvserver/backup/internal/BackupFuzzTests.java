@@ -53,7 +53,8 @@ class BackupFuzzTests extends FuzzTarget {
 	}
 
 	/** With this interval, the server uploads the changes when it stops. */
-	private Timeline backUp() {
+	private Timeline backUp() throws IOException {
+		Files.createDirectories(file(Manifest.FOLDER));
 		BackupOptions options = BackupOptions.builder(this.location).interval(Duration.ofHours(1)).build();
 		try (KvServer server = KvServer.open(Samples.withUser().backup(options).build())) {
 			server.listen();

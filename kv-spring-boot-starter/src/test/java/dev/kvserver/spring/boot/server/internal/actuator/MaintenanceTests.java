@@ -4,6 +4,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -41,6 +42,7 @@ class MaintenanceTests {
 	@Test
 	@Tag("integration")
 	void operationsNeedNeitherAPortNorALogin(CapturedOutput output, @TempDir Path backups) throws Exception {
+		Files.createDirectory(backups.resolve("timelines"));
 		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
 			.web(WebApplicationType.SERVLET)
 			.bannerMode(Banner.Mode.OFF)

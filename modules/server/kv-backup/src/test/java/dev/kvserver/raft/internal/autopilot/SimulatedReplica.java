@@ -158,7 +158,7 @@ final class SimulatedReplica implements MemberLifecycle.Host, Clock {
 			.build();
 		BackupOwner self = owner();
 		MemberDirectory files = new MemberDirectory(this.disk, LAYOUT, (directory) -> true);
-		BackupLocationReader location = new BackupLocationReader(this.options.store().backup(), false, self, this,
+		BackupLocationReader location = new BackupLocationReader(this.options.store().backup(), self, this,
 				Runnable::run);
 		MemberLifecycle lifecycle = new MemberLifecycle(this, files, location,
 				new BackupFetch(() -> backups.fetch(backup, self), this, Runnable::run), this);

@@ -1,5 +1,7 @@
 package dev.kvserver.spring.boot.test;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -123,7 +125,8 @@ class DurableStoreTests {
 	static class WithBackups {
 
 		@DynamicPropertySource
-		static void store(DynamicPropertyRegistry properties) {
+		static void store(DynamicPropertyRegistry properties) throws IOException {
+			Files.createDirectories(backups.resolve("timelines"));
 			properties.add("kv.backup.location", () -> backups.toUri().toString());
 		}
 

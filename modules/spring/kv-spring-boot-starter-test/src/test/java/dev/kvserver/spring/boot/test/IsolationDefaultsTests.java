@@ -1,5 +1,7 @@
 package dev.kvserver.spring.boot.test;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -9,6 +11,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -109,6 +112,11 @@ class IsolationDefaultsTests {
 			properties = { "spring.config.name=fixed", "kv.server.store.data-dir=target/of-the-test",
 					"kv.backup.location=file:target/backups-of-the-test", "kv.server.listen.addresses=localhost:0" })
 	class Otherwise {
+
+		@BeforeAll
+		static void createBackupLocation() throws IOException {
+			Files.createDirectories(Path.of("target/backups-of-the-test/timelines"));
+		}
 
 		@Test
 		void propertiesOfTheTestApply(@Autowired KvServer server) {
