@@ -21,6 +21,7 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.ServerCluster;
+import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
@@ -52,6 +53,8 @@ class ClusterBackupTests extends BackupFixture {
 	private Duration interval = Duration.ofMillis(100);
 
 	private boolean autopilot = true;
+
+	private boolean existing;
 
 	private @Nullable String forced;
 
@@ -223,6 +226,26 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	@Test
+	void stateExistingReplacesALostVolumeAndIsRemovedForAnAutomaticRestore() {
+		startWithKey();
+		this.existing = true;
+		lose(2);
+		startMembers(2);
+		archive(member(awaitVoters()), "b", "1");
+		assertThat(get(member(2), "a")).isEqualTo("1");
+		this.cluster.stop(0, 1, 2);
+		this.cluster.lose(0, 1, 2);
+		startMembers(0);
+		assertThatExceptionOfType(MembershipException.class).isThrownBy(() -> startMembers(1))
+			.withMessageContaining("no member of the existing cluster");
+		this.cluster.stop(0);
+		this.existing = false;
+		startMembers(0, 1, 2);
+		archive(member(awaitVoters()), "c", "1");
+		this.cluster.connected().forEach((member) -> assertThat(get(member, "b")).isEqualTo("1"));
+	}
+
+	@Test
 	void aMemberWithDataAlwaysWins() throws IOException {
 		startWithKey();
 		kill(2);
@@ -342,6 +365,7 @@ class ClusterBackupTests extends BackupFixture {
 
 	private void startMembers(int... numbers) {
 		PeerOptions peers = PeerOptions.builder(this.cluster.peerUrls())
+			.existing(this.existing)
 			.autopilot(this.autopilot ? AutopilotOptions.builder().forcedMember(this.forced).build() : null)
 			.build();
 		IntStream.of(numbers).forEach((number) -> this.cluster.launch(number, peers));

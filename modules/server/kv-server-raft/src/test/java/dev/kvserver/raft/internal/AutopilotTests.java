@@ -19,6 +19,7 @@ import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Replicas that lose their data, change in number, and lose their majority. */
 @Timeout(600)
@@ -225,6 +227,24 @@ class AutopilotTests {
 			cluster.awaitWarning(1, "has no further effect");
 			cluster.launch(0, 2);
 			assertThat(ids(cluster.awaitVoters(3))).isEqualTo(ids);
+		}
+	}
+
+	@Test
+	void stateExistingFormsNoEmptyClusterButRestoresASnapshot() throws IOException {
+		try (ServerCluster cluster = new ServerCluster(this.directory, 3).customize(this.template.voters(3))) {
+			cluster.startAll();
+			cluster.put(0, "saved");
+			Path snapshot = cluster.get(0).saveSnapshot(this.directory.resolve("backup.db")).file();
+			this.template.existing = true;
+			cluster.lose(0, 1, 2);
+			assertThatExceptionOfType(MembershipException.class).isThrownBy(() -> cluster.launch(0))
+				.withMessageContaining("no member of the existing cluster");
+			this.template.snapshot = snapshot;
+			cluster.launch(0, 1, 2);
+			cluster.awaitVoters(3);
+			cluster.put(0, "later");
+			assertThat(cluster.has(2, "saved") && cluster.has(1, "later")).isTrue();
 		}
 	}
 

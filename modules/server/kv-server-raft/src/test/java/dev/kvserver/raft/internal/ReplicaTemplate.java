@@ -33,6 +33,8 @@ final class ReplicaTemplate implements UnaryOperator<KvServerOptions.Builder> {
 
 	boolean autopilot = true;
 
+	boolean existing;
+
 	@Nullable String forced;
 
 	@Nullable Path snapshot;
@@ -64,6 +66,7 @@ final class ReplicaTemplate implements UnaryOperator<KvServerOptions.Builder> {
 			.forcedMember(this.forced)
 			.build();
 		PeerOptions peers = PeerOptions.builder(replicas.headMap(firstSpare))
+			.existing(this.existing)
 			.snapshotEntries(ServerCluster.SNAPSHOT_ENTRIES)
 			.catchUpEntries(ServerCluster.SNAPSHOT_ENTRIES)
 			.autopilot(this.autopilot ? pilot : null)
