@@ -89,7 +89,6 @@
 		<!-- The last published version. It works with later versions of ShedLock. -->
 		<shedlock-test-support.version>6.6.1</shedlock-test-support.version>
 		<spring-javaformat.version>0.0.48</spring-javaformat.version>
-		<spring-modulith.version>2.1.1</spring-modulith.version>
 		<tink.version>1.24.0</tink.version>
 		<zstd.version>1.6.0-3</zstd.version>
 

@@ -342,4 +342,4 @@ groups:
           severity: warning
         annotations:
           summary: The store had no room for writes to the {{ $labels.feature }} of {{ $labels.job }}.
-          description: Delete data such as failed items, enlarge the store, or raise the limit in kv.client.budgets.
+          description: Delete data, enlarge the store, or raise the limit in kv.client.budgets.

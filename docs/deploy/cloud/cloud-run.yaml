@@ -9,7 +9,7 @@ spec:
     metadata:
       annotations:
         run.googleapis.com/cpu-throttling: "false" # leases are renewed and watches are read between requests
-        autoscaling.knative.dev/minScale: "1" # jobs, listeners and queues need an instance
+        autoscaling.knative.dev/minScale: "1" # jobs and listeners need an instance
         run.googleapis.com/network-interfaces: '[{"network": "default", "subnetwork": "default"}]'
         run.googleapis.com/vpc-access-egress: private-ranges-only
     spec:

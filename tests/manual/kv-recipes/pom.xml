@@ -9,7 +9,7 @@
 	</parent>
 	<artifactId>kv-recipes</artifactId>
 	<name>KV Server recipes</name>
-	<description>The manual's recipes for server-sent events, Spring Modulith and Bucket4j's local tokens</description>
+	<description>The manual's recipes for server-sent events and Bucket4j's local tokens</description>
 
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>
@@ -53,24 +53,8 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
-			<groupId>com.h2database</groupId>
-			<artifactId>h2</artifactId>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
 			<groupId>io.projectreactor</groupId>
 			<artifactId>reactor-core</artifactId>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
-			<groupId>org.springframework.boot</groupId>
-			<artifactId>spring-boot-starter-jdbc</artifactId>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
-			<groupId>org.springframework.modulith</groupId>
-			<artifactId>spring-modulith-starter-jdbc</artifactId>
-			<version>${spring-modulith.version}</version>
 			<scope>test</scope>
 		</dependency>
 	</dependencies>

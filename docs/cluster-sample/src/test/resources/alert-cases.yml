@@ -535,11 +535,11 @@ tests:
   - name: a budget has refused writes, not long ago
     interval: 1m
     input_series:
-      - { series: 'kv_budget_refusals_total{job="bad", feature="queues"}', values: '0x20 1x10' }
+      - { series: 'kv_budget_refusals_total{job="bad", feature="rate-limits"}', values: '0x20 1x10' }
       - { series: 'kv_budget_refusals_total{job="bad", feature="sessions"}', values: '0x30' }
-      - { series: 'kv_budget_refusals_total{job="earlier", feature="queues"}', values: '0 1x30' }
+      - { series: 'kv_budget_refusals_total{job="earlier", feature="rate-limits"}', values: '0 1x30' }
     promql_expr_test:
       - expr: count by (alertname, job, feature) (ALERTS{alertstate="firing"})
         eval_time: 25m
         exp_samples:
-          - { labels: '{alertname="KvBudgetRefusals", job="bad", feature="queues"}', value: 1 }
+          - { labels: '{alertname="KvBudgetRefusals", job="bad", feature="rate-limits"}', value: 1 }

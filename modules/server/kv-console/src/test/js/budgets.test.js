@@ -11,11 +11,6 @@ test('a budget evicts near its limit, and is full at the limit', () => {
 	assert.deepEqual(states('sessions'), ['', '', 'evicting', 'evicting', 'full', 'full']);
 });
 
-test('queues are full when their producers are refused', () => {
-	const state = (bytes) => describeBudget({ kind: 'queues', used_bytes: bytes, limit_bytes: 100 }).state;
-	assert.deepEqual([60, 74, 75, 100].map(state), ['', 'filling up', 'full', 'full']);
-});
-
 test('rate limits are never evicted', () => {
 	assert.deepEqual(states('rate-limits'), ['', '', 'filling up', 'filling up', 'full', 'full']);
 	assert.equal(describeBudget({ kind: 'rate-limits', refusal_count: 1 }).counts, '1 write refused');

@@ -6,7 +6,6 @@ import { startServer, stopServer, until } from './server.js';
 
 const { call } = await load('core/api');
 const { session } = await load('core/session');
-const { deleteFailed, readFailed, retry } = await load('data/application');
 const { readConfiguration } = await load('data/configuration');
 const { Feed } = await load('data/feed');
 const { readKey, readKeys, readPrefix, transactions, write } = await load('data/keys');
@@ -130,27 +129,6 @@ describe('with a server', () => {
 			assert.deepEqual([queue.kind, queue.contenders.map((each) => each.holds)], [kind, holds]);
 		});
 	}
-
-	it('reads the reasons of failed items, and removes them with their items', async () => {
-		await put('jobs/failed/', { a: '1', b: '2', c: '3' });
-		await put('jobs/reasons/', { a: 'time=7\ninstance=one\n\nError\n\tat main', b: 'foreign', orphan: '' });
-		const { items: [a, b, c] } = await readFailed('jobs/');
-		assert.deepEqual([a.failure, b.failure, c.failure],
-			[{ millis: 7, instance: 'one', lines: ['Error', '\tat main'] }, undefined, undefined]);
-		await put('jobs/failed/', { c: 'again' });
-		assert.deepEqual([await deleteFailed('jobs/', a), await retry('jobs/', b), await deleteFailed('jobs/', c)],
-			[true, true, false]);
-		assert.deepEqual(await contents('jobs/'), { 'failed/c': 'again', 'queued/b': '2', 'reasons/orphan': '' });
-		await put('jobs/', { format: 'format-level=99' });
-		await assert.rejects(deleteFailed('jobs/', c), /format level 99/);
-	});
-
-	it('lists failed items for a user who may not read their reasons', async () => {
-		await put('hidden/', { 'failed/a': '1', 'reasons/a': 'time=7\ninstance=one\n\nError' });
-		session.overview.viewer.readable = [{ key: 'hidden/failed/', range_end: 'hidden/failed0' }];
-		const { items } = await readFailed('hidden/');
-		assert.deepEqual(items.map(({ value, failure }) => [value, failure]), [['1', undefined]]);
-	});
 
 	it('has no time for the changes that a feed replays', async () => {
 		const feed = new Feed('feed/');

@@ -26,7 +26,6 @@ import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.client.internal.write.WriteEvidence;
 import dev.kvserver.client.internal.write.WriteExecutor;
-import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.value.KvTxn;
 import dev.kvserver.spring.boot.test.KvTestCluster;
 import org.junit.jupiter.api.Test;
@@ -84,10 +83,8 @@ class ClientBoundaryTests {
 	}
 
 	@Test
-	void onlyTransactionsOfTheApplicationAndQueuesHaveWritesThatAreNotRecovered() {
+	void onlyTransactionsOfTheApplicationHaveWritesThatAreNotRecovered() {
 		noClasses().that(not(belongToAnyOf(KvTxn.class)))
-			.and()
-			.resideOutsideOfPackage(KvQueue.class.getPackageName())
 			.should()
 			.callMethod(Write.Transaction.class, "unrecoverable")
 			.check(CLASSES);

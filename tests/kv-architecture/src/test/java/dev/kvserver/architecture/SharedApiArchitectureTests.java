@@ -21,6 +21,7 @@ import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.Marker;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.tls.ServerTrustManager;
@@ -50,7 +51,7 @@ class SharedApiArchitectureTests {
 	 */
 	private static final DescribedPredicate<JavaClass> INDIVISIBLE = belongToAnyOf(BlockingCall.class, Futures.class,
 			DaemonThreads.class, ServerTrustManager.class, DeadlineLeases.class, Build.class, LockKeys.class,
-			Requests.class);
+			Marker.class, Requests.class);
 
 	private static final JavaClasses CLASSES = new ClassFileImporter()
 		.withImportOption(new ImportOption.DoNotIncludeTests())

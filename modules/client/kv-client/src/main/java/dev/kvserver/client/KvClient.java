@@ -42,8 +42,8 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
  * {@link GrpcKvStore}. To that store, it adds watches that reconnect, leases that are
  * renewed, a namespace, and a timeout for all requests.
  * <p>
- * Typed values, locks, queues and service discovery are built on this client. They are in
- * the packages {@code value}, {@code concurrency}, {@code queue} and {@code naming}.
+ * Typed values, locks and service discovery are built on this client. They are in the
+ * packages {@code value}, {@code concurrency} and {@code naming}.
  * <p>
  * This class is thread-safe. Methods whose names end in {@code Async} do not block. The
  * dependent stages of their futures never run on a thread of the server, so those stages

@@ -110,7 +110,7 @@ public final class KvClientBuilder {
 	 * Limits the space that HTTP sessions take in the store. Near the limit, sessions are
 	 * evicted.
 	 * @param bytes at least 1 MB, and capped at three quarters of the store; by default,
-	 * the part of those three quarters that other data leaves free, or 3/16 of an etcd
+	 * the part of those three quarters that other data leaves free, or 3/8 of an etcd
 	 * @return this builder
 	 */
 	public KvClientBuilder sessionBudgetBytes(long bytes) {
@@ -137,17 +137,6 @@ public final class KvClientBuilder {
 	 */
 	public KvClientBuilder rateLimitBudgetBytes(long bytes) {
 		return limit(BudgetKind.RATE_LIMITS, bytes);
-	}
-
-	/**
-	 * Limits the space that all queues together take in the store. From three quarters of
-	 * the limit, only workers can add items.
-	 * @param bytes at least 1 MB, and capped at three quarters of the store; by default,
-	 * 3/16 of the store
-	 * @return this builder
-	 */
-	public KvClientBuilder queueBudgetBytes(long bytes) {
-		return limit(BudgetKind.QUEUES, bytes);
 	}
 
 	private KvClientBuilder limit(BudgetKind kind, long bytes) {

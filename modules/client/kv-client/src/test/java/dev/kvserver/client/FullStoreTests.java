@@ -1,7 +1,5 @@
 package dev.kvserver.client;
 
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -10,12 +8,7 @@ import dev.kvserver.api.EtcdException;
 import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
-import dev.kvserver.client.queue.KvClaim;
-import dev.kvserver.client.queue.KvQueue;
-import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.transport.GrpcKvStore;
-import dev.kvserver.client.value.KvCodec;
-import dev.kvserver.client.value.KvTypedEntry;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.internal.access.ServerInternals;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -40,25 +33,6 @@ class FullStoreTests {
 	void stop() {
 		this.client.close();
 		this.server.close();
-	}
-
-	@Test
-	void queueNamesTheRemedyAndIsDrainedByDeletions() throws Exception {
-		KvQueue<String> queue = new KvQueues(this.client, "", LONG).queue("a", KvCodec.text());
-		List.of("claimed", "second", "third", "last").forEach(queue::add);
-		KvClaim<String> claim = queue.take();
-		setFull(true);
-		assertNoSpace(queue::take).withMessageContaining("KvQueue.queued()");
-		assertThat(claim.acknowledge()).isTrue();
-		assertNoSpace(() -> queue.poll(Duration.ofDays(1))).withMessageContaining("KvQueue.queued()");
-		List<String> done = new ArrayList<>();
-		for (KvTypedEntry<String> item : queue.queued().list(2, null).entries()) {
-			done.add(item.value());
-			queue.queued().delete(item.key());
-		}
-		assertThat(done).containsExactly("second", "third");
-		setFull(false);
-		assertThat(queue.take()).extracting(KvClaim::value, KvClaim::attempt).containsExactly("last", 1L);
 	}
 
 	@Test

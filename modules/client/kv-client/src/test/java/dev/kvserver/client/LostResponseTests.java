@@ -22,13 +22,9 @@ import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.concurrency.KvCounter;
 import dev.kvserver.client.concurrency.KvCounters;
-import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.Write;
-import dev.kvserver.client.queue.KvClaim;
-import dev.kvserver.client.queue.KvQueue;
-import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvTxn;
@@ -142,33 +138,21 @@ class LostResponseTests {
 
 	@ParameterizedTest
 	@CsvSource({ "true, true", "true, false", "false, true", "false, false" })
-	void itemIsAddedOnceEvenIfItIsGoneMeanwhile(boolean applied, boolean receipts) {
+	void valueIsPutOnceEvenIfItIsGoneMeanwhile(boolean applied, boolean receipts) {
 		if (!receipts) {
 			this.store.dropReceipts();
 		}
 		AtomicLong taken = new AtomicLong();
-		Runnable take = () -> taken.addAndGet(this.far.deleteAll("queues/q/queued/"));
+		Runnable take = () -> taken.addAndGet(this.far.deleteAll("v/"));
 		this.store.loseWrite(applied, () -> {
 			take.run();
 			IntStream.range(0, 70).forEach((i) -> this.far.put("other", "x"));
 		});
-		queue(this.near).add("item");
+		values(this.near).put("a", "x");
 		take.run();
 		this.store.deliverLostWrite();
 		take.run();
 		assertThat(taken).hasValue(1);
-	}
-
-	@ParameterizedTest
-	@ValueSource(booleans = { true, false })
-	void itemIsClaimedAndAcknowledged(boolean applied) throws Exception {
-		KvQueue<String> queue = queue(this.near);
-		queue.add("item");
-		this.store.loseWrite(applied);
-		KvClaim<String> claim = requireNonNull(queue.poll(Duration.ZERO));
-		this.store.loseWrite(applied);
-		assertThat(claim.acknowledge()).isTrue();
-		assertThat(this.far.getAll("queues/")).map(KvEntry::keyText).containsExactly("queues/q/format");
 	}
 
 	@ParameterizedTest
@@ -302,25 +286,25 @@ class LostResponseTests {
 	void userWithoutPermissionForFencesOnlyFailsIfAnAttemptMayStillArrive(Permission.@Nullable Type fences) {
 		try (TestServer server = new TestServer(); GrpcKvStore user = workerOf(server, fences)) {
 			LossyStore lossy = new LossyStore(user);
-			KvQueue<String> queue = queue(this.instances.client(lossy, (builder) -> builder.namespace("")));
-			queue.add("a");
+			KvValues<String> values = values(this.instances.client(lossy, (builder) -> builder.namespace("")));
+			values.put("a", "x");
 			lossy.loseWrite(true);
-			queue.add("b");
+			values.put("b", "x");
 			lossy.loseWrite(false);
 			if (fences == Permission.Type.READWRITE) {
-				queue.add("c");
+				values.put("c", "x");
 			}
 			else {
-				assertThatExceptionOfType(KvUnavailableException.class).isThrownBy(() -> queue.add("c"))
+				assertThatExceptionOfType(KvUnavailableException.class).isThrownBy(() -> values.put("c", "x"))
 					.matches(KvException::isOutcomeUnknown);
-				assertThat(queue.size()).isEqualTo(2);
+				assertThat(values.list().count()).isEqualTo(2);
 			}
 			lossy.deliverLostWrite();
-			assertThat(queue.size()).isEqualTo(3);
+			assertThat(values.list().count()).isEqualTo(3);
 		}
 	}
 
-	/** Turns on authentication, with a user who may use the queues. */
+	/** Turns on authentication, with a user who may use the values. */
 	private static GrpcKvStore workerOf(TestServer server, Permission.@Nullable Type fences) {
 		try (GrpcKvStore store = server.grpc().build()) {
 			AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(store.channel());
@@ -329,7 +313,7 @@ class LostResponseTests {
 				auth.userAdd(AuthUserAddRequest.newBuilder().setName(name).setPassword("secret").build());
 				auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name).build());
 			}
-			auth.roleGrantPermission(permission("queues", Permission.Type.READWRITE));
+			auth.roleGrantPermission(permission("v", Permission.Type.READWRITE));
 			if (fences != null) {
 				auth.roleGrantPermission(permission("fences", fences));
 			}
@@ -367,10 +351,6 @@ class LostResponseTests {
 
 	private static KvCounter counter(KvClient client) {
 		return new KvCounters(client).counter("a");
-	}
-
-	private static KvQueue<String> queue(KvClient client) {
-		return new KvQueues(client).queue("q", KvCodec.text());
 	}
 
 	/** Loses a request before it is applied, or its response afterwards. */

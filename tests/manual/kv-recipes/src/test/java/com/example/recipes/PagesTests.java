@@ -18,8 +18,6 @@ class PagesTests {
 	@CsvSource(textBlock = """
 			listeners.md, java/com/example/recipes/Scoreboard.java
 			listeners.md, resources/scoreboard.properties
-			queues.md, java/com/example/recipes/Shop.java
-			queues.md, resources/shop.properties
 			rate-limits.md, java/com/example/recipes/ApiLimit.java
 			""")
 	void pageShowsTheFile(String page, String file) throws IOException {

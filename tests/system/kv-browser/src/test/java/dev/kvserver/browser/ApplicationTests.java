@@ -1,8 +1,6 @@
 package dev.kvserver.browser;
 
-import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
@@ -11,12 +9,7 @@ import com.deque.html.axecore.playwright.AxeBuilder;
 import com.microsoft.playwright.Locator;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.lease.KvOwnership;
-import dev.kvserver.client.queue.KvClaim;
-import dev.kvserver.client.queue.KvQueue;
-import dev.kvserver.client.queue.KvQueues;
-import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.console.internal.KvConsole;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.session.KvSessionRepository;
@@ -61,8 +54,8 @@ class ApplicationTests {
 	@AutoClose
 	private static final ConfigurableApplicationContext SHOP = start("kv.server.auth.enabled=true",
 			"kv.server.auth.bcrypt-cost=4", "kv.server.auth.users.root.password=root",
-			"kv.server.auth.users.clerk.password=clerk", "kv.server.auth.users.clerk.roles=queues",
-			"kv.server.auth.roles.queues.read=eu/queues/", "kv.server.auth.principals[0].name=alice",
+			"kv.server.auth.users.clerk.password=clerk", "kv.server.auth.users.clerk.roles=prices",
+			"kv.server.auth.roles.prices.read=eu/cached/values/prices/", "kv.server.auth.principals[0].name=alice",
 			"kv.server.auth.principals[0].user=root");
 
 	@AutoClose
@@ -84,8 +77,7 @@ class ApplicationTests {
 	}
 
 	@Test
-	void showsTheApplicationAndRetriesItemsAndClearsCaches() throws Exception {
-		KvQueue<String> mails = failItems(SHOP, "mails/out", 17);
+	void showsTheApplicationAndClearsCaches() throws Exception {
 		Cache local = fillCache(SHOP, "best sellers");
 		Cache shared = fillCache(SHOP, "prices");
 		addSession(SHOP.getBean(KvSessionRepository.class));
@@ -94,20 +86,6 @@ class ApplicationTests {
 		expect(this.tab.find("h1")).hasText("Application shop");
 		expect(this.tab.row("eu/logins/").locator(".number").first()).hasText("2");
 		expect(this.tab.row("prices").locator(".number").first()).hasText("1");
-		this.tab.row("mails/out").getByText("17 items").click();
-		this.tab.press(this.tab.row("item 3"), "Retry");
-		this.tab.agree("Retry");
-		expect(this.tab.row("mails/out").locator(".number")).hasText(new String[] { "1", "0", "0", "16 items" });
-		try (KvClaim<String> claim = mails.take()) {
-			assertThat(claim.value()).isEqualTo("item 3");
-			claim.acknowledge();
-		}
-		this.tab.press(this.tab.row("mails/out"), "Retry all");
-		this.tab.agree("Retry");
-		assertThat(mails.size()).isEqualTo(16);
-		SHOP.getBean(KvClient.class).put("queues/later/format", "format-level=99");
-		expect(this.tab.row("unknown format level 99")).isVisible();
-		SHOP.getBean(KvClient.class).delete("queues/later/format");
 
 		this.tab.press(this.tab.row("prices"), "Clear");
 		this.tab.agree("Clear");
@@ -123,25 +101,6 @@ class ApplicationTests {
 		}
 		SHOP.getBean(KvClient.class).put("settings/shop/mail/host", "mx");
 		expect(this.tab.show("configuration").row("mail.host")).containsText("mx");
-	}
-
-	@Test
-	void showsWhyAnItemHasFailedAndDeletesIt() throws Exception {
-		KvQueue<String> queue = SHOP.getBean(KvQueues.class).queue("faxes", KvCodec.text(), 1);
-		queue.add("fax to Zoë");
-		queue.take().fail(new IllegalStateException("<img src=x> is busy", new IOException("No line")));
-		Locator row = this.tab.logIn("alice").show("application?failed=eu/queues/faxes/").row("fax to Zoë");
-		expect(row.locator("summary")).hasText("java.lang.IllegalStateException: <img src=x> is busy");
-		expect(row.locator("td").nth(3)).hasText(Pattern.compile("\\d\\d:\\d\\d"));
-		expect(row.locator("td").nth(4)).hasText("shop-0");
-		row.locator("summary").click();
-		expect(row.getByText("Caused by: java.io.IOException: No line")).isVisible();
-		assertThat(new AxeBuilder(this.tab.page).analyze().getViolations()).isEmpty();
-		this.tab.press(row, "Delete");
-		this.tab.agree("Delete");
-		expect(this.tab.main()).containsText("No failed items");
-		assertThat(SHOP.getBean(KvClient.class).getAll("queues/faxes/")).map(KvEntry::keyText)
-			.containsExactly("queues/faxes/format");
 	}
 
 	@Test
@@ -189,7 +148,7 @@ class ApplicationTests {
 
 	@Test
 	void principalWithoutAMappingAlsoLogsInToTheServer() throws Exception {
-		failItems(SHOP, "orders", 1);
+		fillCache(SHOP, "prices");
 		fillCache(SHOP, "hidden");
 		this.tab.show("application").field("User").fill("bob");
 		this.tab.enter("Password", "wrong");
@@ -198,7 +157,7 @@ class ApplicationTests {
 		expect(this.tab.find("kv-login")).containsText("No user of this server is mapped");
 		this.tab.logIn("clerk").show("application").loaded("application");
 		expect(this.tab.find(".top")).containsText("bob as clerk");
-		expect(this.tab.row("orders")).containsText("1 item");
+		expect(this.tab.row("prices").locator(".number").first()).hasText("1");
 		expect(this.tab.find("main button")).hasCount(0);
 		assertThat(this.tab.main().textContent()).doesNotContain("hidden", "logins");
 		assertThat(this.tab.page.waitForResponse("**/inspect/overview", () -> this.tab.show("overview")).text())
@@ -213,32 +172,16 @@ class ApplicationTests {
 	void refusedCallOffersALoginAndAReadOnlyConsoleOffersNoChanges() throws Exception {
 		try (ConfigurableApplicationContext shop = start("kv.console.read-only=true",
 				"open-method=inspectpb.Inspect/Overview"); Tab reader = open(shop)) {
-			failItems(shop, "orders", 1);
 			fillCache(shop, "prices");
-			reader.mayFail("inspect/children").show("application?failed=eu/queues/orders/");
+			reader.mayFail("inspect/children").show("application");
 			reader.press(reader.find(".notice").first(), "Log in");
 			expect(reader.find("kv-login")).containsText("Cancel");
 			reader.field("User").fill("zoë");
 			reader.enter("Password", "zoë");
-			expect(reader.row("item 0")).isVisible();
 			expect(reader.row("prices")).isVisible();
 			expect(reader.find("main button")).hasCount(0);
 			assertThat(new AxeBuilder(reader.page).analyze().getViolations()).isEmpty();
 		}
-	}
-
-	private static KvQueue<String> failItems(ConfigurableApplicationContext application, String name, int count) {
-		KvQueue<String> queue = application.getBean(KvQueues.class).queue(name, KvCodec.text(), 1);
-		for (int i = 0; i < count; i++) {
-			queue.add("item " + i);
-		}
-		Waiting.await("the failure of all items").until(() -> {
-			for (KvClaim<String> claim = queue.poll(Duration.ZERO); claim != null; claim = queue.poll(Duration.ZERO)) {
-				claim.close();
-			}
-			return queue.size() == 0;
-		});
-		return queue;
 	}
 
 	private static Cache fillCache(ConfigurableApplicationContext application, String name) {

@@ -210,7 +210,7 @@ class SafetyTests {
 			expect(viewer.find(".detail h2")).hasText(shown);
 			expect(viewer.editor()).containsText("ff 00");
 			addMarkup(hostile, viewer);
-			for (String layout : List.of("queues/*/failed/a", "caches/values/*/a", "sessions/*/data/a")) {
+			for (String layout : List.of("caches/values/*/a", "sessions/*/data/a")) {
 				hostile.client.put(layout.replace("*", MARKUP), MARKUP);
 			}
 			for (String screen : Tab.SCREENS) {

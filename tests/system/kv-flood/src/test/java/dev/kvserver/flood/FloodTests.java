@@ -126,8 +126,7 @@ class FloodTests {
 		try {
 			for (int host = 1; host <= 2; host++) {
 				start("etcd-client-" + host, host, "--kv.server.mode=external", "--kv.client.endpoints=" + url,
-						"--kv.client.budgets.sessions=9MB", "--kv.client.budgets.caches=9MB",
-						"--kv.client.budgets.queues=9MB");
+						"--kv.client.budgets.sessions=9MB", "--kv.client.budgets.caches=9MB");
 			}
 			flood("etcd-client-2-restarted");
 		}
@@ -174,7 +173,6 @@ class FloodTests {
 		});
 		this.serving.forEach((instance) -> round());
 		useUntil(() -> System.nanoTime() - beginNanos >= TIME.toNanos());
-		this.users.roundBesideABacklog(first, restarted);
 		this.flood.end();
 		logger.info("{} visitors in {} s", this.flood.visits(),
 				Duration.ofNanos(System.nanoTime() - beginNanos).toSeconds());
@@ -231,7 +229,7 @@ class FloodTests {
 	}
 
 	private static void checkBudgets(Instance instance) {
-		for (String feature : List.of("sessions", "caches", "rate-limits", "queues")) {
+		for (String feature : List.of("sessions", "caches", "rate-limits")) {
 			await("the budget of " + feature).until(() -> instance.budget("used", feature) > 0);
 			double limit = instance.budget("limit", feature);
 			logger.info("{}: {} use {} of {} KB, with {} evictions and {} refusals", instance, feature,

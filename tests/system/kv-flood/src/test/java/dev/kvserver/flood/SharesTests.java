@@ -1,20 +1,13 @@
 package dev.kvserver.flood;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import dev.kvserver.api.KvException;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.queue.KvQueue;
-import dev.kvserver.client.queue.KvQueues;
-import dev.kvserver.spring.boot.data.KvTemplate;
-import dev.kvserver.spring.boot.listener.KvQueueListener;
 import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Postgres;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -25,6 +18,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.session.FindByIndexNameSessionRepository;
@@ -32,10 +27,10 @@ import org.springframework.session.Session;
 import org.springframework.session.SessionRepository;
 
 import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** The default limits of sessions, caches and queues, on each kind of store. */
+/** The default limits of sessions and caches, on each kind of store. */
 @Tag("floods")
 @Timeout(600)
 class SharesTests {
@@ -103,26 +98,28 @@ class SharesTests {
 
 	private ConfigurableApplicationContext start(Class<?> application, int host, String... properties) {
 		ConfigurableApplicationContext context = new SpringApplicationBuilder(application)
-			.properties("server.address=127.0.0.1", "server.port=0", "kv.lock.time-to-live=10m",
+			.properties("server.address=127.0.0.1", "server.port=0",
 					"kv.server.listen.addresses=" + this.network + host + ":23790",
-					"kv.session.enabled=" + (application == Shop.class), "logging.level.dev.kvserver.client.queue=off")
+					"kv.session.enabled=" + (application == Shop.class), "kv.cache.caches.prices.shared=true")
 			.run(Stream.of(properties).map("--"::concat).toArray(String[]::new));
 		this.started.push(context);
 		return context;
 	}
 
-	private static void check(ConfigurableApplicationContext context) throws InterruptedException {
+	private static void check(ConfigurableApplicationContext context) {
 		Shop shop = context.getBean(Shop.class);
-		// The limit of the queues is 3/16 of the store.
-		shop.mails.add("x".repeat(100_000));
-		await("a measurement").until(() -> shop.meter("used", "queues") > 100_000);
-		int percent = (int) (shop.meter("limit", "queues") * 16 / 3 / 100);
-		shop.mails.take().acknowledge();
+		// The limit of the caches is 3/16 of the store.
+		Cache prices = requireNonNull(context.getBean(CacheManager.class).getCache("prices"));
+		await("a cached value").until(() -> {
+			prices.put("a", "x".repeat(100_000));
+			return !shop.client.getAll("caches/values/").isEmpty();
+		});
+		await("a measurement").until(() -> shop.meter("used", "caches") > 100_000);
+		int percent = (int) (shop.meter("limit", "caches") * 16 / 3 / 100);
+		prices.clear();
 
 		loginsTakeTheRoomOfEmptyFeatures(shop, percent);
 		crawlerBesideOwnDataIsEvicted(shop, percent);
-		failedItemsStayWithinTheLimit(shop, percent);
-		fullQueueDrainsIntoAnother(shop, percent);
 		assertThat(shop.meter("refusals", "sessions")).isZero();
 	}
 
@@ -139,37 +136,6 @@ class SharesTests {
 		IntStream.range(0, 80).forEach((request) -> visit(shop.sessions, percent, false));
 		assertThat(shop.hasSession(crawled)).isFalse();
 		assertThat(List.of(login, visit(shop.sessions, percent, true))).allMatch(shop::hasSession);
-	}
-
-	private static void failedItemsStayWithinTheLimit(Shop shop, int percent) throws InterruptedException {
-		// Even short reasons of this many items would exceed the limit.
-		List<String> ids = Stream.generate(() -> shop.mails.add("x")).limit(percent / 100).toList();
-		fill(shop.mails, percent);
-		for (int item = 0; item < ids.size(); item++) {
-			shop.mails.take().fail(new IOException("The service is down. ".repeat(100)));
-		}
-		assertThat(shop.mails.statistics().failed()).isEqualTo(ids.size());
-		assertThat(shop.mails.failure(ids.get(0))).isNotNull();
-		assertThat(ids).anyMatch((id) -> shop.mails.failure(id) == null);
-		assertThat(shop.meter("used", "queues")).isLessThan(shop.meter("limit", "queues"));
-		assertThat(shop.hasSession(visit(shop.sessions, percent, true))).isTrue();
-		shop.client.deleteAll("queues/mails/");
-	}
-
-	private static void fullQueueDrainsIntoAnother(Shop shop, int percent) {
-		fill(shop.orders, percent);
-		fill(shop.orders, percent / 20);
-		fill(shop.orders, 1);
-		long imported = shop.orders.size();
-		shop.imported.countDown();
-		await("the last order").until(() -> shop.orders.size() == 0);
-		assertThat(shop.invoices.size()).isPositive().isEqualTo(imported);
-	}
-
-	private static void fill(KvQueue<String> queue, int itemBytes) {
-		assertThatExceptionOfType(KvException.class)
-			.isThrownBy(() -> IntStream.range(0, 10_000).forEach((item) -> queue.add("x".repeat(itemBytes))))
-			.withMessageContaining("kept for workers");
 	}
 
 	private static <S extends Session> String visit(SessionRepository<S> sessions, int bytes, boolean logsIn) {
@@ -191,33 +157,16 @@ class SharesTests {
 	@EnableCaching
 	static class Shop {
 
-		private final CountDownLatch imported = new CountDownLatch(1);
-
 		private final KvClient client;
 
 		private final SessionRepository<?> sessions;
 
 		private final MeterRegistry meters;
 
-		private final KvQueue<String> mails;
-
-		private final KvQueue<String> orders;
-
-		private final KvQueue<String> invoices;
-
-		Shop(KvClient client, SessionRepository<?> sessions, MeterRegistry meters, KvQueues queues, KvTemplate kv) {
+		Shop(KvClient client, SessionRepository<?> sessions, MeterRegistry meters) {
 			this.client = client;
 			this.sessions = sessions;
 			this.meters = meters;
-			this.mails = queues.queue("mails", kv.codec(String.class), 1);
-			this.orders = queues.queue("orders", kv.codec(String.class));
-			this.invoices = queues.queue("invoices", kv.codec(String.class));
-		}
-
-		@KvQueueListener(value = "orders", maxAttempts = "1")
-		void bill(String order) throws InterruptedException {
-			this.imported.await();
-			this.invoices.add(Integer.toString(order.length()));
 		}
 
 		boolean hasSession(String id) {

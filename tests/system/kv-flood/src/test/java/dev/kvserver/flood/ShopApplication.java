@@ -12,9 +12,6 @@ import java.util.stream.IntStream;
 
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
-import dev.kvserver.client.queue.KvClaim;
-import dev.kvserver.client.queue.KvQueue;
-import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.leader.KvLeadership;
@@ -159,16 +156,13 @@ class ShopApplication {
 
 		private final KvValues<String> articles;
 
-		private final KvQueue<String> orders;
-
 		private final Map<String, CompletableFuture<KvOwnership>> holders = new ConcurrentHashMap<>();
 
-		Work(KvLocks locks, KvLeadership leadership, KvTemplate kv, KvQueues queues) {
+		Work(KvLocks locks, KvLeadership leadership, KvTemplate kv) {
 			this.locks = locks;
 			this.leadership = leadership;
 			this.counters = kv.values("counters/", Long.class);
 			this.articles = kv.values("articles/", String.class);
-			this.orders = queues.queue("orders", kv.codec(String.class));
 		}
 
 		/** Asks for the lock, and returns its token, or 0 while the holder waits. */
@@ -195,31 +189,10 @@ class ShopApplication {
 			return String.valueOf(this.counters.update("rounds", (count) -> (count != null) ? count + 1 : 1));
 		}
 
-		@PostMapping("/add/{order}")
-		void add(@PathVariable String order) {
-			this.orders.add(order);
-		}
-
 		@PostMapping("/import/{bytes}")
 		void importArticles(@PathVariable int bytes) {
 			String text = "x".repeat(100_000);
 			IntStream.range(0, bytes / text.length()).forEach((id) -> this.articles.put(Integer.toString(id), text));
-		}
-
-		@PostMapping("/backlog")
-		void addBacklog() {
-			IntStream.range(0, 20).forEach((item) -> this.orders.add("x".repeat(100_000)));
-		}
-
-		@PostMapping("/take")
-		String take() throws InterruptedException {
-			try (KvClaim<String> claim = this.orders.poll(Duration.ofSeconds(1))) {
-				if (claim == null) {
-					return "";
-				}
-				claim.acknowledge();
-				return claim.value();
-			}
 		}
 
 		/** Makes this instance a candidate, and returns whether it leads. */

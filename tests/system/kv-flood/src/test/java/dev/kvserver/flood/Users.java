@@ -82,17 +82,6 @@ final class Users {
 			.containsOnly("idle");
 	}
 
-	/** Fills the queues. Users must still log in, and workers must still get items. */
-	void roundBesideABacklog(Instance first, Instance second) {
-		work(first, "add/last");
-		await("a full queue").until(() -> new Visitor().post(first, "/chores/backlog", "").statusCode() == 503
-				&& first.budget("refusals", "queues") > 0);
-		logIn(new Visitor(), "last", first, second, () -> {
-		});
-		handOverLock(first, second);
-		await("the item of the full queue").until(() -> work(second, "take").equals("last"));
-	}
-
 	/**
 	 * Uses each feature once, through two instances.
 	 * @param typing runs between the login form and its submission
@@ -108,19 +97,6 @@ final class Users {
 		assertThat(counted).as("a counter").isGreaterThan(this.count);
 		this.count = counted;
 		handOverLock(first, second);
-		String order = "order-" + this.rounds;
-		work(first, "add/" + order);
-		await("the item of the queue").until(() -> isDelivered(order, first, second));
-	}
-
-	/** The acknowledgement of an item can have been applied in spite of a 503. */
-	private boolean isDelivered(String order, Instance first, Instance second) {
-		HttpResponse<String> taken = new Visitor().post(second, "/chores/take", "");
-		if (taken.statusCode() == 503) {
-			work(first, "add/" + order);
-			return false;
-		}
-		return ok("take", () -> taken).equals(order);
 	}
 
 	private void logIn(Visitor visitor, String name, Instance first, Instance second, Runnable typing) {

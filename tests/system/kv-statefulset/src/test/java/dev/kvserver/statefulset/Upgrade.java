@@ -46,7 +46,7 @@ final class Upgrade {
 
 	private Map<String, Long> voters = Map.of();
 
-	/** The number in the cache, which is also the only item of the queue. */
+	/** The number in the cache. */
 	private int note;
 
 	Upgrade(Node node, StatefulSet set) {
@@ -155,7 +155,7 @@ final class Upgrade {
 		HttpResponse<String> visit = this.rollouts.visitor().send(copy.container().address());
 		assertThat(visit.statusCode()).as("the status for the restored session").isEqualTo(HttpURLConnection.HTTP_OK);
 		assertThat(Long.parseLong(visit.body().split(" ", 2)[0])).isGreaterThan(visits);
-		takeNote(copy);
+		readNote(copy);
 		copy.kill();
 		copy.reap();
 	}
@@ -165,7 +165,7 @@ final class Upgrade {
 		long revision = this.set.number("app-0", "revision");
 		Set<String> hashes = new HashSet<>();
 		for (Pod pod : this.set.pods()) {
-			takeNote(pod);
+			readNote(pod);
 			this.note++;
 			pod.container().ask("note " + this.note);
 			hashes.add(hash(pod, revision));
@@ -176,12 +176,11 @@ final class Upgrade {
 		assertThat(this.rollouts.verify("The rollout to " + builds)).as("the failed requests").isEmpty();
 	}
 
-	/** Reads what another pod has left in the cache and in the queue. */
-	private void takeNote(Pod pod) throws IOException {
+	/** Reads what another pod has left in the cache. */
+	private void readNote(Pod pod) {
 		List<String> expected = List.of(Integer.toString(this.note));
 		this.set.await(expected + " in the cache of " + pod.name(),
 				() -> pod.container().ask("cached").equals(expected));
-		assertThat(pod.container().ask("take")).as("the queue at " + pod.name()).isEqualTo(expected);
 	}
 
 	/** Asks as the declared user. */

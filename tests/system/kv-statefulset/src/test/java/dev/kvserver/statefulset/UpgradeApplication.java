@@ -3,10 +3,6 @@ package dev.kvserver.statefulset;
 import java.io.IOException;
 import java.util.List;
 
-import dev.kvserver.client.queue.KvClaim;
-import dev.kvserver.client.queue.KvQueue;
-import dev.kvserver.client.queue.KvQueues;
-import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.report.KvBuild;
 import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerEndpointAutoConfiguration;
@@ -25,8 +21,8 @@ import org.springframework.context.annotation.Import;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Adds a cache, a queue and the Actuator's endpoint to the web application. These classes
- * also run on the previous build, so they can only use what that has.
+ * Adds a cache and the Actuator's endpoint to the web application. These classes also run
+ * on the previous build, so they can only use what that has.
  */
 @EnableCaching
 @Import(WebApplication.class)
@@ -38,20 +34,14 @@ final class UpgradeApplication {
 	}
 
 	@Bean
-	PodApplication.Requests requests(KvServer server, KvServerEndpoint endpoint, CacheManager caches, KvQueues queues) {
+	PodApplication.Requests requests(KvServer server, KvServerEndpoint endpoint, CacheManager caches) {
 		Cache cache = requireNonNull(caches.getCache("notes"));
-		KvQueue<String> queue = queues.queue("notes", KvCodec.text());
 		return (name, argument) -> switch (name) {
 			case "note" -> {
 				cache.put("last", argument);
-				yield List.of(queue.add(argument));
+				yield List.of(argument);
 			}
 			case "cached" -> List.of(String.valueOf(cache.get("last", String.class)));
-			case "take" -> {
-				try (KvClaim<String> claim = queue.take()) {
-					yield List.of(claim.acknowledge() ? claim.value() : "The claim is lost");
-				}
-			}
 			case "back-up" -> List.of(Long.toString(server.admin().backUp()));
 			case "builds" -> endpoint.kv().members().stream().map(UpgradeApplication::describe).toList();
 			default -> throw new IllegalArgumentException(name);

@@ -3,7 +3,6 @@ package dev.kvserver.server.internal.shared.backup;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +22,9 @@ import dev.kvserver.proto.mvccpb.KeyValue;
  * restoring that of an earlier holder, would give the lock two holders. By etcd's recipe,
  * the key of a contender ends with the id of its own lease. But any other key with a
  * lease can be a lock, too. So a key is never detached from a lease that a client can
- * renew. Likewise, an earlier state of a counter or a queue would give out its ids or
- * items a second time. Each of them has recorded what it is with a {@link Marker}, which
- * counts if either state has it.
+ * renew. Likewise, an earlier state of a counter would give out its ids a second time. A
+ * counter has recorded what it is with a {@link Marker}, which counts if either state has
+ * it.
  */
 public final class RestoreRule {
 
@@ -48,7 +47,7 @@ public final class RestoreRule {
 
 	private final boolean onlyMissing;
 
-	private final boolean countersAndQueues;
+	private final boolean counters;
 
 	/**
 	 * Creates the rule for two states.
@@ -56,15 +55,15 @@ public final class RestoreRule {
 	 * @param current the present state
 	 * @param leaseExists whether the lease of an earlier key still exists
 	 * @param onlyMissing whether no existing key is changed or deleted
-	 * @param countersAndQueues whether these return like other keys
+	 * @param counters whether counters return like other keys
 	 */
 	public RestoreRule(State earlier, State current, Predicate<KeyValue> leaseExists, boolean onlyMissing,
-			boolean countersAndQueues) {
+			boolean counters) {
 		this.earlier = earlier;
 		this.current = current;
 		this.leaseExists = leaseExists;
 		this.onlyMissing = onlyMissing;
-		this.countersAndQueues = countersAndQueues;
+		this.counters = counters;
 	}
 
 	/**
@@ -78,7 +77,7 @@ public final class RestoreRule {
 		if (owner != null && (this.earlier.get(owner) != null || this.current.get(owner) != null)) {
 			return Nothing.COMPANION;
 		}
-		if (!this.countersAndQueues && isMarker(key)) {
+		if (!this.counters && isMarker(key)) {
 			return Nothing.COMPANION;
 		}
 		KeyWithMetadata wanted = KeyWithMetadata.read(this.earlier, key);
@@ -92,8 +91,8 @@ public final class RestoreRule {
 		if (this.onlyMissing && found.stored() != null) {
 			return new Skip(SkipReason.EXISTS);
 		}
-		if (!this.countersAndQueues && isCounterOrQueue(key)) {
-			return new Skip(SkipReason.COUNTER_OR_QUEUE);
+		if (!this.counters && isCounter(key)) {
+			return new Skip(SkipReason.COUNTER);
 		}
 		if (isRenewable(found.lease()) && found.lease() != wanted.lease()) {
 			return new Skip(SkipReason.HELD);
@@ -108,8 +107,8 @@ public final class RestoreRule {
 		return key != null && key.getLease() != 0 && key.getKey().endsWith(LockKeys.key(SLASH, key.getLease()));
 	}
 
-	private boolean isCounterOrQueue(ByteString key) {
-		return Stream.of(Marker.values()).flatMap((kind) -> kind.candidatesFor(key)).anyMatch(this::isMarker);
+	private boolean isCounter(ByteString key) {
+		return Marker.candidatesFor(key).anyMatch(this::isMarker);
 	}
 
 	private boolean isMarker(ByteString key) {
@@ -118,7 +117,7 @@ public final class RestoreRule {
 
 	private static boolean hasMarker(State state, ByteString key) {
 		KeyValue entry = state.get(key);
-		return entry != null && Stream.of(Marker.values()).anyMatch((kind) -> kind.matches(entry));
+		return entry != null && Marker.matches(entry);
 	}
 
 	private static boolean isRenewable(long lease) {

@@ -6,8 +6,8 @@ public enum SkipReason {
 	/** The key belongs or belonged to a lock or an election. */
 	LOCK("lock or election"),
 
-	/** The earlier state would give out ids or items a second time. */
-	COUNTER_OR_QUEUE("counter or queue"),
+	/** The earlier state would give out ids a second time. */
+	COUNTER("counter"),
 
 	/** The key is now attached to a different lease, which a client may be renewing. */
 	HELD("held by a client"),

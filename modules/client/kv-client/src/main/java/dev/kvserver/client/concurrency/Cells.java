@@ -69,7 +69,7 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 
 	/** Takes the cells from the response to {@link #reads}. */
 	static Cells of(ByteString key, TxnResponse response) {
-		ByteString marker = Marker.COUNTER.key(key);
+		ByteString marker = Marker.key(key);
 		List<KvEntry> entries = response.getResponsesList()
 			.stream()
 			.flatMap((result) -> result.getResponseRange().getKvsList().stream())
@@ -88,20 +88,19 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 
 	/** The operation that writes the marker. */
 	static RequestOp mark(ByteString key, long lease) {
-		return Requests.putOp(Marker.COUNTER.key(key), format(0), lease);
+		return Requests.putOp(Marker.key(key), format(0), lease);
 	}
 
 	/** Whether the counter has a marker that ends with it. */
 	boolean isMarked() {
 		KvEntry first = find(this.key);
-		KvEntry marker = find(Marker.COUNTER.key(this.key));
+		KvEntry marker = find(Marker.key(this.key));
 		return first != null && marker != null && marker.lease() == first.lease();
 	}
 
 	/** The operation that deletes all cells but the first one and the marker. */
 	static RequestOp deleteFurther(ByteString key) {
-		return Requests
-			.op(DeleteRangeRequest.newBuilder().setKey(cell(key, 0)).setRangeEnd(Marker.COUNTER.key(key)).build());
+		return Requests.op(DeleteRangeRequest.newBuilder().setKey(cell(key, 0)).setRangeEnd(Marker.key(key)).build());
 	}
 
 	/** The condition that no further cell was created since these were read. */
@@ -182,7 +181,7 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 	 */
 	ByteString unusedSince(long since, int conflicts) {
 		List<ByteString> unused = this.entries.stream()
-			.filter((entry) -> entry.modRevision() <= since && !entry.key().equals(Marker.COUNTER.key(this.key)))
+			.filter((entry) -> entry.modRevision() <= since && !entry.key().equals(Marker.key(this.key)))
 			.map(KvEntry::key)
 			.toList();
 		long further = (conflicts > 2) ? (long) Math.pow(2, conflicts - 2) : (unused.isEmpty() ? 1 : 0);

@@ -145,7 +145,7 @@ public final class KvCounter {
 
 	private boolean deleteIfSame(Cells cells) {
 		TxnRequest txn = ifSameCounter(cells).addSuccess(Requests.deleteOp(this.key))
-			.addSuccess(Requests.deleteOp(Marker.COUNTER.key(this.key)))
+			.addSuccess(Requests.deleteOp(Marker.key(this.key)))
 			.addSuccess(Cells.deleteFurther(this.key))
 			.build();
 		return this.writer.execute(Write.of(txn).atMostOnce(new WriteEvidence(cells.revision(), false))).getSucceeded();

@@ -3,9 +3,9 @@ package dev.kvserver.client.lease;
 import dev.kvserver.proto.etcdserverpb.Compare;
 
 /**
- * Something that one holder has for a time: a lock, a permit of a semaphore, the claim of
- * a queue's item, or a leadership. Close it to release it. Any thread can use and close
- * it, and no method blocks.
+ * Something that one holder has for a time: a lock, a permit of a semaphore, or a
+ * leadership. Close it to release it. Any thread can use and close it, and no method
+ * blocks.
  * <p>
  * An ownership is a key with a lease, which the client renews in the background. The
  * ownership can be lost while its holder still works:
@@ -23,7 +23,7 @@ import dev.kvserver.proto.etcdserverpb.Compare;
 public interface KvOwnership extends AutoCloseable {
 
 	/**
-	 * The name of the lock, semaphore, queue or election.
+	 * The name of the lock, semaphore or election.
 	 * @return the name, without the prefix of the locks
 	 */
 	String name();

@@ -9,7 +9,7 @@ public enum PrefixOption {
 	/** Only creates keys that do not exist. Changes and deletes none. */
 	ONLY_MISSING,
 
-	/** Also restores counters and queues, which can give out ids and items again. */
-	COUNTERS_AND_QUEUES
+	/** Also restores counters, which can give out ids again. */
+	COUNTERS
 
 }

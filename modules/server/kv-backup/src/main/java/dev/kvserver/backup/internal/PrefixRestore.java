@@ -95,8 +95,7 @@ final class PrefixRestore {
 		});
 		readCurrent();
 		RestoreRule rule = new RestoreRule(this.earlier::get, this::findCurrent, this::leaseExists,
-				this.options.contains(PrefixOption.ONLY_MISSING),
-				this.options.contains(PrefixOption.COUNTERS_AND_QUEUES));
+				this.options.contains(PrefixOption.ONLY_MISSING), this.options.contains(PrefixOption.COUNTERS));
 		KvSnapshotFiles.readKeys(file, (key) -> {
 			if (key.getKey().startsWith(this.prefix)) {
 				follow(rule, key.getKey(), Requests.putOp(key.getKey(), key.getValue(), key.getLease()));
@@ -128,7 +127,7 @@ final class PrefixRestore {
 		while (page.getMore());
 	}
 
-	/** The restored prefix can be a part of a counter or a queue, without its marker. */
+	/** The restored prefix can be a part of a counter, without its marker. */
 	private @Nullable KeyValue findCurrent(ByteString key) {
 		if (key.startsWith(this.prefix) || !Marker.isPossibleAt(key)) {
 			return this.current.get(key);

@@ -68,24 +68,23 @@ class InspectServiceTests {
 	}
 
 	@Test
-	void anUndoSkipsCountersAndQueuesUnlessItNamesTheKey() {
+	void anUndoSkipsCountersUnlessItNamesTheKey() {
 		try (InspectedServer server = open()) {
 			server.put("counters/ids/cell-63.counter", "0", 0);
-			server.put("queues/mail/format", "format-level=1", 0);
-			List.of("counters/ids", "orders/queued/42", "queues/mail/queued/1")
-				.forEach((key) -> server.put(key, "1", 0));
+			server.put("views/cell-63.counter", "0", 0);
+			List.of("counters/ids", "sheet/cell-01", "views/cell-01").forEach((key) -> server.put(key, "1", 0));
 			DifferenceRequest.Builder undo = SINCE_START.toBuilder().setUndo(true);
 			assertThat(server.anonymous().difference(undo.build()).getDifferencesList())
 				.extracting((each) -> each.getUndo().getSkipped())
-				.containsExactly("counter or queue", "", "counter or queue");
+				.containsExactly("counter", "", "counter");
 			undo.setPrefix(ByteString.copyFromUtf8("counters/ids")).setExact(true);
 			assertThat(server.anonymous().difference(undo.build()).getDifferences(0).getUndo().getSkipped()).isEmpty();
 
-			server.enableAuth(List.of(List.of("counters/ids", ""), List.of("queues/mail/q", "queues/mail/r")));
+			server.enableAuth(List.of(List.of("counters/ids", ""), List.of("views/cell-0", "views/cell-1")));
 			assertThat(server.login("reader")
 				.difference(SINCE_START.toBuilder().setUndo(true).build())
 				.getDifferencesList()).extracting((each) -> each.getUndo().getSkipped())
-				.containsExactly("counter or queue", "counter or queue");
+				.containsExactly("counter", "counter");
 		}
 	}
 

@@ -44,9 +44,9 @@ final class BackupArguments extends SubcommandArguments {
 			  --data-dir DIR          A new or empty data directory, for a single server.
 
 			  --prefix PREFIX         The keys with this prefix in a running cluster. Newer keys there are deleted.
-			                          Locks, counters, queues and expired values are left alone and listed.
+			                          Locks, counters and expired values are left alone and listed.
 			    --only-missing        Only create the keys that do not exist. Change and delete none.
-			    --counters-and-queues Restore these, too. Ids are then given out again, and items delivered again.
+			    --counters            Restore counters, too. Their ids are then given out again.
 			    --dry-run             Only report what would happen.
 			    --endpoints URLS      The cluster, separated by commas. Default: $ETCDCTL_ENDPOINTS
 			    --user NAME:PASSWORD  The user. Default: $ETCDCTL_USER
@@ -62,11 +62,10 @@ final class BackupArguments extends SubcommandArguments {
 			Set.of("timeline"), "restore", Set.of("timeline", "revision", "time", "output", "data-dir", "prefix"));
 
 	private static final Map<String, Set<String>> FLAGS_BY_TARGET = Map.of("output", Set.of("keep-revision"),
-			"data-dir", Set.of(), "prefix", Set.of("dry-run", "only-missing", "counters-and-queues", "endpoints",
-					"user", "password", "cacert", "cert", "key"));
+			"data-dir", Set.of(), "prefix",
+			Set.of("dry-run", "only-missing", "counters", "endpoints", "user", "password", "cacert", "cert", "key"));
 
-	private static final Set<String> WITHOUT_VALUE = Set.of("keep-revision", "dry-run", "only-missing",
-			"counters-and-queues");
+	private static final Set<String> WITHOUT_VALUE = Set.of("keep-revision", "dry-run", "only-missing", "counters");
 
 	BackupArguments(List<String> arguments, Map<String, String> environment) throws UsageException {
 		super("backup", arguments, environment);

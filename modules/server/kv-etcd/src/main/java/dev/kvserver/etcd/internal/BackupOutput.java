@@ -83,9 +83,8 @@ final class BackupOutput {
 				+ origin(result.state()) + row(dryRun ? "To write" : "Written", result.written())
 				+ row(dryRun ? "To delete" : "Deleted", result.deleted()) + row("Unchanged", result.unchanged())
 				+ skipped(result.skipped())
-				+ (result.skipped().containsValue(SkipReason.COUNTER_OR_QUEUE)
-						? "With --counters-and-queues, these return, too, and give out their ids and items again.\n"
-						: "")
+				+ (result.skipped().containsValue(SkipReason.COUNTER)
+						? "With --counters, counters return, too, and give out their ids again.\n" : "")
 				+ (dryRun ? "\nNothing was changed. To restore the keys, run the command without --dry-run.\n"
 						: "\nWatchers receive these changes as usual. Nothing needs a restart.\n");
 	}

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.DeadlineLeases;
@@ -33,8 +33,6 @@ import dev.kvserver.client.concurrency.KvElection;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.lease.KvOwnership;
-import dev.kvserver.client.queue.KvQueue;
-import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
@@ -108,10 +106,8 @@ class PrefixRestoreTests {
 
 	@Test
 	void contendersOfAllKindsAreNeitherDeletedNorWritten() throws Exception {
-		KvQueue<String> queue = new KvQueues(this.client, "/queues/", HOUR).queue("queue", KvCodec.text());
-		queue.add("item");
+		this.client.put("/plain", "value");
 		long without = archive();
-		queue.take();
 		locks().semaphore("semaphore", 2).acquire();
 		locks().readWriteLock("read").acquireRead();
 		locks().readWriteLock("written").acquireWrite();
@@ -124,13 +120,13 @@ class PrefixRestoreTests {
 				})) {
 			await().until(() -> election.leadership() != null);
 			with = archive();
-			assertThat(restore(without, "")).contains("5 (lock or election)", "1 (held by a client)");
+			assertThat(restore(without, "")).contains("4 (lock or election)", "1 (held by a client)");
 			assertThat(this.server.status().revision()).isEqualTo(with);
 		}
 		this.client.deleteAll("/");
 		this.client.revokeAsync(extended).join();
-		assertThat(restore(with, " --counters-and-queues")).contains("5 (lock or election)", "1 (expired)");
-		assertThat(this.client.getAll("/")).extracting(KvEntry::text).containsExactly("format-level=1", "item");
+		assertThat(restore(with, " --counters")).contains("4 (lock or election)", "1 (expired)");
+		assertThat(this.client.getAll("/")).extracting(KvEntry::text).containsExactly("value");
 	}
 
 	@Test
@@ -142,76 +138,59 @@ class PrefixRestoreTests {
 			revision = archive();
 			counter.incrementAndGet();
 		}
-		assertThat(restore(revision, "")).contains("1 (counter or queue)");
+		assertThat(restore(revision, "")).contains("1 (counter)");
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "/app/counters/, /app/queues/", "/ids/, /jobs/" })
-	void countersAndQueuesOnlyReturnIfAsked(String counterPrefix, String queuePrefix) throws Exception {
+	@ValueSource(strings = { "/app/counters/", "/ids/" })
+	void countersOnlyReturnIfAsked(String counterPrefix) throws Exception {
 		KvCounters counters = new KvCounters(this.client, counterPrefix);
-		KvQueue<String> queue = new KvQueues(this.client, queuePrefix, HOUR).queue("mail", KvCodec.text());
-		List<String> others = List.of("/size", "/orders/queued/42", "/shop/counters/7", "/orders/failed/17",
-				"/encounters/42", "/sheet/cell-01");
+		List<String> others = List.of("/size", "/shop/counters/7", "/encounters/42", "/sheet/cell-01");
 		others.forEach((key) -> this.client.put(key, "10"));
 		counters.counter("order").idGenerator(1).next();
 		counters.counter("views").set(0);
-		queue.add("done");
-		this.client.put(queuePrefix + "other/format", "format-level=1");
-		this.client.put(queuePrefix + "other/queued/order-17", "done");
+		counters.counter("deleted").set(7);
 		long revision = archive();
 		long id = counters.counter("order").idGenerator(1).next();
 		counters.counter("newer").addAndGet(-5);
 		this.client.put(counterPrefix + "views/cell-03", "1");
-		queue.take().acknowledge();
-		this.client.delete(queuePrefix + "other/queued/order-17");
-		queue.add("waiting");
-		queue.add("delayed", HOUR);
-		KvQueue<String> failing = new KvQueues(this.client, queuePrefix, HOUR).queue("fax", KvCodec.text(), 1);
-		failing.add("failed");
-		Exception cause = new IllegalStateException("fits into a request of this server");
-		cause.setStackTrace(new StackTraceElement[0]);
-		failing.take().fail(cause);
+		counters.counter("deleted").delete();
 		others.forEach((key) -> this.client.put(key, "20"));
 
-		assertThat(restore(revision, " --only-missing")).contains("2 (counter or queue)");
-		assertThat(restore(revision, "")).contains("9 (counter or queue)", counterPrefix + "order",
-				queuePrefix + "mail/queued/", "--counters-and-queues");
+		assertThat(restore(revision, " --only-missing")).contains("1 (counter)");
+		assertThat(restore(revision, "")).contains("4 (counter)", counterPrefix + "order", "--counters");
 		assertThat(counters.counter("order").idGenerator(1).next()).isGreaterThan(id);
 		assertThat(counters.counter("newer").get()).isEqualTo(-5);
 		assertThat(counters.counter("views").get()).isOne();
-		assertThat(this.client.getAll("/")).extracting(KvEntry::text)
-			.contains("waiting", "delayed", "10")
-			.doesNotContain("done", "20");
+		assertThat(this.client.getAll("/")).extracting(KvEntry::text).contains("10").doesNotContain("7", "20");
 
-		assertThat(restore(revision, " --counters-and-queues")).doesNotContain("Left alone");
+		assertThat(restore(revision, " --counters")).doesNotContain("Left alone");
 		assertThat(counters.counter("order").get()).isOne();
-		assertThat(this.client.getAll(queuePrefix)).extracting(KvEntry::text)
-			.containsExactly("format-level=1", "done", "format-level=1", "done");
+		assertThat(counters.counter("deleted").get()).isEqualTo(7);
 	}
 
 	@Test
 	void aMarkerCountsInEitherStateAndOutsideTheRestoredPrefix() throws Exception {
-		this.client.put("/mail/queued/1", "of another client");
+		this.client.put("/ids/cell-03", "1");
 		long withoutMarker = archive();
-		KvQueue<String> queue = new KvQueues(this.client, "/", HOUR).queue("mail", KvCodec.text());
-		queue.take().acknowledge();
-		assertThat(report("/mail/queued/", withoutMarker, "")).contains("1 (counter or queue)");
-		assertThat(restore(withoutMarker, "")).contains("1 (counter or queue)");
-		assertThat(this.client.getAll("/")).extracting(KvEntry::keyText).containsExactly("/mail/format");
+		new KvCounters(this.client, "/").counter("ids").set(5);
+		assertThat(report("/ids/cell-0", withoutMarker, "")).contains("1 (counter)");
+		assertThat(restore(withoutMarker, "")).contains("2 (counter)");
+		assertThat(this.client.getAll("/")).extracting(KvEntry::keyText)
+			.containsExactly("/ids", "/ids/cell-63.counter");
 
-		queue.add("item");
+		this.client.put("/ids/cell-03", "1");
 		long withMarker = archive();
 		this.client.deleteAll("/");
-		assertThat(report("/mail/queued/", withMarker, "")).contains("1 (counter or queue)");
-		assertThat(restore(withMarker, "")).contains("1 (counter or queue)");
+		assertThat(report("/ids/cell-0", withMarker, "")).contains("1 (counter)");
+		assertThat(restore(withMarker, "")).contains("2 (counter)");
 		assertThat(this.client.getAll("/")).isEmpty();
 	}
 
 	@Test
 	void aMarkerOnlyCoversTheKeysOfItsObject() throws Exception {
 		new KvCounters(this.client, "/").counter("order").set(5);
-		new KvQueues(this.client, "/", HOUR).queue("mail", KvCodec.text()).add("item");
-		List<String> others = List.of("/orders/1", "/order/1", "/mail/host", "/x/format", "/x/queued/1");
+		List<String> others = List.of("/orders/1", "/order/1", "/order/cell-64", "/x/cell-01");
 		others.forEach((key) -> this.client.put(key, "0"));
 		long revision = archive();
 		others.forEach(this.client::delete);
@@ -229,15 +208,13 @@ class PrefixRestoreTests {
 	}
 
 	@Test
-	void permissionForOneCounterAndOneQueueIsEnoughToWriteAndToRestore() throws Exception {
+	void permissionForOneCounterIsEnoughToWriteAndToRestore() throws Exception {
 		auth("role/add", "{'name':'own'}");
-		for (String prefix : List.of("/s/ids", "/s/mail/")) {
-			RangeRequest range = Requests.prefix(ByteString.copyFromUtf8(prefix)).build();
-			auth("role/grant",
-					"{'name':'own','perm':{'permType':'READWRITE','key':'%s','range_end':'%s'}}".formatted(
-							Base64.getEncoder().encodeToString(range.getKey().toByteArray()),
-							Base64.getEncoder().encodeToString(range.getRangeEnd().toByteArray())));
-		}
+		RangeRequest range = Requests.prefix(ByteString.copyFromUtf8("/s/ids")).build();
+		auth("role/grant",
+				"{'name':'own','perm':{'permType':'READWRITE','key':'%s','range_end':'%s'}}".formatted(
+						Base64.getEncoder().encodeToString(range.getKey().toByteArray()),
+						Base64.getEncoder().encodeToString(range.getRangeEnd().toByteArray())));
 		for (String user : List.of("root", "own")) {
 			auth("user/add", "{'name':'%s','password':'secret'}".formatted(user));
 			auth("user/grant", "{'user':'%s','role':'%s'}".formatted(user, user));
@@ -261,16 +238,11 @@ class PrefixRestoreTests {
 
 	private void assertNothingIsGivenOutTwice(KvClient writer, String flags) throws Exception {
 		KvCounter ids = new KvCounters(writer, "").counter("ids");
-		KvQueue<String> queue = new KvQueues(writer, "", HOUR).queue("mail", KvCodec.text());
 		ids.incrementAndGet();
-		queue.add("item");
 		long revision = archive();
 		ids.incrementAndGet();
-		queue.take().acknowledge();
-		assertThat(report("/s/ids", revision, flags)).contains("1 (counter or queue)");
-		assertThat(report("/s/mail/", revision, flags)).contains("1 (counter or queue)");
+		assertThat(report("/s/ids", revision, flags)).contains("1 (counter)");
 		assertThat(ids.incrementAndGet()).isEqualTo(3);
-		assertThat(queue.size()).isZero();
 	}
 
 	@Test

@@ -95,7 +95,7 @@ class BudgetOnEtcdTests {
 			.hasMessageContaining("compact the history");
 		this.client.put("values/a", "still has room");
 		assertThat(requireNonNull(this.budget.figures()).limitBytes()).as("the default, whatever etcd holds")
-			.isEqualTo(QUOTA_BYTES / 8 * 7 / 16 * 3);
+			.isEqualTo(QUOTA_BYTES / 8 * 7 / 8 * 3);
 	}
 
 	@Test

@@ -28,8 +28,6 @@ import dev.kvserver.client.concurrency.KvCounter;
 import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
-import dev.kvserver.client.queue.KvQueue;
-import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.spring.boot.internal.ratelimit.KvProxyManager;
@@ -45,18 +43,18 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * 32 threads that use the features through several clients. No call may fail, and none
+ * 28 threads that use the features through several clients. No call may fail, and none
  * may take effect twice.
  */
 final class FailoverLoad implements AutoCloseable {
 
-	private static final int THREADS = 32;
+	private static final int THREADS = 28;
 
 	private static final Duration PAUSE = Duration.ofMillis(40);
 
 	/** What a thread does. Each client has one thread for each of these. */
 	private static final List<String> KINDS = List.of("cache", "session", "rate limit", "counter", "update",
-			"shared lock", "free lock", "queue");
+			"shared lock", "free lock");
 
 	private static final long TOKENS = 1_000_000;
 
@@ -87,8 +85,6 @@ final class FailoverLoad implements AutoCloseable {
 	private final Set<Long> remainingTokens = ConcurrentHashMap.newKeySet();
 
 	private final AtomicLong unknown = new AtomicLong();
-
-	private final AtomicLong added = new AtomicLong();
 
 	private final AtomicBoolean locked = new AtomicBoolean();
 
@@ -138,12 +134,7 @@ final class FailoverLoad implements AutoCloseable {
 			case "counter" -> () -> increment(this.counted, counter(client)::incrementAndGet);
 			case "update" -> () -> increment(this.updated, () -> update(client));
 			case "shared lock" -> () -> holdAlone(locks);
-			case "free lock" ->
-				() -> requireNonNull(locks.tryAcquire("free-" + UUID.randomUUID()), "a free lock").close();
-			default -> () -> {
-				queue(client).add("item");
-				this.added.incrementAndGet();
-			};
+			default -> () -> requireNonNull(locks.tryAcquire("free-" + UUID.randomUUID()), "a free lock").close();
 		};
 	}
 
@@ -197,10 +188,6 @@ final class FailoverLoad implements AutoCloseable {
 		return new KvCounters(client).counter("a");
 	}
 
-	private static KvQueue<String> queue(KvClient client) {
-		return new KvQueues(client).queue("a", KvCodec.text());
-	}
-
 	/**
 	 * Waits until each thread has made several requests. Returns the milliseconds of the
 	 * longest of each kind since the last call.
@@ -222,7 +209,6 @@ final class FailoverLoad implements AutoCloseable {
 		long increments = counter(client).get() + update(client) - 1 + TOKENS - bucket(client).getAvailableTokens();
 		long confirmed = (long) this.counted.size() + this.updated.size() + this.remainingTokens.size();
 		assertThat(increments).isBetween(confirmed, confirmed + this.unknown.get());
-		assertThat(queue(client).size()).isEqualTo(this.added.get());
 		await("the end of all locks").until(() -> client.getAll("locks/").isEmpty());
 	}
 

@@ -82,7 +82,7 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 		}
 	}
 
-	/** Returns the features of all clients that have locks or claims. */
+	/** Returns the features of all clients that have locks. */
 	public List<Resettable> resettables() {
 		return this.clients.stream()
 			.flatMap((client) -> ClientInternals.of(client).lifecycle().resettables().stream())

@@ -111,7 +111,7 @@ public final class Budget {
 		this.scheduler = scheduler;
 		this.kind = kind;
 		this.prefix = prefix;
-		this.gauge = new SpaceGauge(reader.background(), kind, prefix, limit);
+		this.gauge = new SpaceGauge(reader.background(), prefix, limit);
 		this.usage = new Usage(List.of(SpaceGauge.quota(INITIAL_CAPACITY_BYTES).build()), 0, limit);
 		this.staleNanos = System.nanoTime();
 	}
@@ -184,7 +184,7 @@ public final class Budget {
 				return CompletableFuture.failedFuture(refusal(full));
 			}
 			boolean overdue = System.nanoTime() - write.deadlineNanos() > 0;
-			if ((full != null && !evicts) || (!overdue && (full != null || isTooFarAhead(write.cost())))) {
+			if ((full != null && !evicts) || (!overdue && (full != null || isTooFarAhead()))) {
 				if (evicts) {
 					this.wanted = this.wanted.max(write.cost());
 				}
@@ -210,12 +210,10 @@ public final class Budget {
 
 	/**
 	 * The size of this write is not counted, or small writes could keep a large one
-	 * waiting. Where room is kept for others, measurements get more frequent towards it,
-	 * so that sixteen instances together only take one write each from it.
+	 * waiting.
 	 */
-	private boolean isTooFarAhead(WriteCost write) {
-		double room = (write.limitShare() < 1) ? Math.max(0, write.limitShare() - this.usage.fill()) : 1;
-		return share(this.admitted.minus(this.counted)) > UNMEASURED_MAX * room;
+	private boolean isTooFarAhead() {
+		return share(this.admitted.minus(this.counted)) > UNMEASURED_MAX;
 	}
 
 	/** The caller gets a copy, whose cancellation cannot skip the accounting. */

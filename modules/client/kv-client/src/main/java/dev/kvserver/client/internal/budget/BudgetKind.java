@@ -3,7 +3,7 @@ package dev.kvserver.client.internal.budget;
 /** A feature that has a budget. */
 public enum BudgetKind {
 
-	SESSIONS("sessions"), CACHES("caches"), RATE_LIMITS("rate-limits"), QUEUES("queues");
+	SESSIONS("sessions"), CACHES("caches"), RATE_LIMITS("rate-limits");
 
 	private final String tag;
 

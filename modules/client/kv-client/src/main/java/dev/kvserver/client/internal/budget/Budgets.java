@@ -13,10 +13,7 @@ import dev.kvserver.proto.extensionpb.SpaceLimit;
 /** The budgets of a client, for its features, its meters and the console. Thread-safe. */
 public final class Budgets {
 
-	/** The part of the limit of the queues that producers can fill. */
-	public static final double PRODUCERS_SHARE = 0.75;
-
-	/** The part of the store that caches, rate limits and queues each get by default. */
+	/** The part of the store that caches and rate limits each get by default. */
 	static final double FIXED_SHARE = 3.0 / 16;
 
 	/** Sessions fill the store up to this part. No limit is larger. */

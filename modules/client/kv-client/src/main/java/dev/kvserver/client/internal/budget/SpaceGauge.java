@@ -35,10 +35,10 @@ final class SpaceGauge {
 	private static final double USABLE_QUOTA = 7.0 / 8;
 
 	/**
-	 * etcd cannot tell live data from history, so the other three features are taken to
-	 * use their whole shares.
+	 * etcd cannot tell live data from history, so caches and rate limits are taken to use
+	 * their whole shares.
 	 */
-	private static final double ASSUMED_OTHERS_SHARE = 3 * Budgets.FIXED_SHARE;
+	private static final double ASSUMED_OTHERS_SHARE = 2 * Budgets.FIXED_SHARE;
 
 	/** The metadata of a key in etcd's database. */
 	private static final int BYTES_PER_KEY = 64;
@@ -62,9 +62,6 @@ final class SpaceGauge {
 	private final RangeRequest request;
 
 	private final ToLongFunction<SpaceLimit> limit;
-
-	/** From this part of the limit, an error of the estimate could evict or refuse. */
-	private final double nearShare;
 
 	/** The last one that was received. */
 	private volatile StatusResponse status = StatusResponse.getDefaultInstance();
@@ -93,9 +90,8 @@ final class SpaceGauge {
 
 	private long nextReadNanos = System.nanoTime();
 
-	SpaceGauge(StoreReader reader, BudgetKind kind, String prefix, ToLongFunction<SpaceLimit> limit) {
+	SpaceGauge(StoreReader reader, String prefix, ToLongFunction<SpaceLimit> limit) {
 		this.limit = limit;
-		this.nearShare = Usage.EVICTED_FROM * ((kind == BudgetKind.QUEUES) ? Budgets.PRODUCERS_SHARE : 1);
 		this.reader = reader;
 		this.request = Requests.prefix(ByteString.copyFromUtf8(prefix)).setCountOnly(true).setReportSpace(true).build();
 	}
@@ -116,8 +112,7 @@ final class SpaceGauge {
 
 	/** Returns a write together with the growth that no measurement has seen yet. */
 	synchronized WriteCost withUnmeasured(WriteCost write) {
-		return new WriteCost(write.newKeys() + this.addedKeys, write.bytes() + this.addedBytes, write.replacedBytes(),
-				write.limitShare());
+		return new WriteCost(write.newKeys() + this.addedKeys, write.bytes() + this.addedBytes, write.replacedBytes());
 	}
 
 	CompletableFuture<Usage> measure() {
@@ -174,7 +169,7 @@ final class SpaceGauge {
 		boolean grown = this.unreadBytes > UNREAD_MAX * limitBytes
 				|| this.estimatedKeys > (1 + UNREAD_MAX) * this.readKeys;
 		return (estimated.getUsedBytes() > limitBytes / 2 && grown)
-				|| (estimated.getRangeBytes() > this.nearShare * limitBytes
+				|| (estimated.getRangeBytes() > Usage.EVICTED_FROM * limitBytes
 						&& System.nanoTime() - this.nextReadNanos >= 0);
 	}
 

@@ -66,11 +66,11 @@ record Usage(List<SpaceLimit> resources, long keys, ToLongFunction<SpaceLimit> l
 
 	/** Returns the resource in which a write would exceed the limit, or {@code null}. */
 	@Nullable SpaceLimit overLimit(WriteCost write) {
-		return divided().filter((resource) -> growth(resource, write) > room(resource, write)).findFirst().orElse(null);
+		return divided().filter((resource) -> growth(resource, write) > room(resource)).findFirst().orElse(null);
 	}
 
-	private long room(SpaceLimit resource, WriteCost write) {
-		return Math.max(0, (long) (write.limitShare() * limitBytes(resource)) - resource.getRangeBytes());
+	private long room(SpaceLimit resource) {
+		return Math.max(0, limitBytes(resource) - resource.getRangeBytes());
 	}
 
 	/**
@@ -125,9 +125,6 @@ record Usage(List<SpaceLimit> resources, long keys, ToLongFunction<SpaceLimit> l
 		String own = "They take %d KB of the store's %s, and their budget is %d KB. ".formatted(
 				resource.getRangeBytes() >> 10,
 				resource.getResource().name().toLowerCase(Locale.ROOT).replace('_', ' '), limitBytes(resource) >> 10);
-		if (kind == BudgetKind.QUEUES) {
-			own += "Its last quarter is kept for workers, who need add(item, delay, claim) on another thread. ";
-		}
 		if (isCrowded(resource)) {
 			return own + "Other keys and history take " + 100 * outsideBytes(resource) / resource.getCapacityBytes()
 					+ " % of the store. Delete keys and compact the history, lower 'kv.client.budgets', or raise "

@@ -1,5 +1,5 @@
 /**
- * Internal: the limits of sessions, the values of shared caches, rate limits and queues.
+ * Internal: the limits of sessions, the values of shared caches, and rate limits.
  * <p>
  * Start with {@code Budget}, which admits writes. {@code Budgets} has the limits,
  * {@code SpaceGauge} measures a prefix, {@code Usage} compares that with the limit, and a

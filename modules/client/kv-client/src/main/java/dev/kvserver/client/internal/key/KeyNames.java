@@ -1,12 +1,12 @@
 package dev.kvserver.client.internal.key;
 
-/** The names of locks, counters and queues, which become parts of keys. */
+/** The names of locks and counters, which become parts of keys. */
 public final class KeyNames {
 
 	private KeyNames() {
 	}
 
-	/** Returns the name of a lock, a counter or a queue, which must not be empty. */
+	/** Returns the name of a lock or a counter, which must not be empty. */
 	public static String checkName(String name) {
 		if (name.isEmpty()) {
 			throw new IllegalArgumentException("name: '' (expected: not empty)");

@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Records where the users of a client keep queues, caches and sessions, for the console.
- * The store does not show that: an empty queue and a local cache have no keys. Also
- * reports when they first use a feature that instances must share. Thread-safe.
+ * Records where the users of a client keep caches and sessions, for the console. The
+ * store does not show that: a local cache has no keys. Also reports when they first use a
+ * feature that instances must share. Thread-safe.
  */
 public final class FeatureRegistry {
 
@@ -48,7 +48,7 @@ public final class FeatureRegistry {
 		this.firstUse.thenAccept(listener);
 	}
 
-	/** Records a prefix, and the names of queues or caches as written in their keys. */
+	/** Records a prefix, and the names of caches as written in their keys. */
 	public synchronized void add(Kind kind, String prefix, String... used) {
 		use(kind.name().toLowerCase(Locale.ROOT));
 		Location location = new Location(kind, this.namespace + prefix);
@@ -71,7 +71,7 @@ public final class FeatureRegistry {
 	/** What the keys with a prefix are for. */
 	public enum Kind {
 
-		QUEUES, CACHES, SESSIONS
+		CACHES, SESSIONS
 
 	}
 

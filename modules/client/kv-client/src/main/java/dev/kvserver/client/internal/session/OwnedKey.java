@@ -13,20 +13,17 @@ import dev.kvserver.client.internal.read.StoreWatcher;
 import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.Write;
-import dev.kvserver.client.internal.write.WriteEvidence;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
-import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A key in the queue of a lock or an election, or the claim of an item. It is lost with
- * its lease, and when the key is deleted or no longer has that lease.
+ * A key in the queue of a lock or an election. It is lost with its lease, and when the
+ * key is deleted or no longer has that lease.
  */
 public final class OwnedKey implements KvOwnership {
 
@@ -205,27 +202,6 @@ public final class OwnedKey implements KvOwnership {
 				closed(own);
 				return held && (own || deleted == null);
 			});
-	}
-
-	/**
-	 * Releases the ownership and runs operations in one transaction, which is applied at
-	 * most once. The ownership ends whatever the outcome is.
-	 * @return {@code false} if the ownership had ended before, so that nothing was done
-	 */
-	public CompletableFuture<Boolean> releaseWith(List<RequestOp> operations) {
-		if (!end(State.CLOSED)) {
-			return CompletableFuture.completedFuture(false);
-		}
-		this.watch.close();
-		TxnRequest txn = TxnRequest.newBuilder()
-			.addCompare(condition())
-			.addAllSuccess(operations)
-			.addSuccess(Requests.deleteOp(this.key))
-			.build();
-		// Only the owner makes these changes.
-		return Futures.detached(() -> this.writer.submit(Write.of(txn).atMostOnce(new WriteEvidence(this.token, true))))
-			.whenComplete((response, failure) -> closed(response != null && response.getSucceeded()))
-			.thenApply(TxnResponse::getSucceeded);
 	}
 
 	private void closed(boolean keyIsDeleted) {

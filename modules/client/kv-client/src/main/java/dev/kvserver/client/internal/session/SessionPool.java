@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionPool {
 
-	/** Of locks, leaderships, claims and registrations. */
+	/** Of locks, leaderships and registrations. */
 	public static final Duration DEFAULT_TIME_TO_LIVE = Duration.ofSeconds(10);
 
 	/** How long a lease is reused, as a multiple of its time to live. */

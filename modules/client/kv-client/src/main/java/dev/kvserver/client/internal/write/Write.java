@@ -160,9 +160,8 @@ public final class Write {
 		}
 
 		/**
-		 * This cannot be {@link #atMostOnce}: it does not meet those conditions, or may
-		 * be too large for a further comparison. It is sent once, and a lost response
-		 * leaves its outcome unknown.
+		 * This cannot be {@link #atMostOnce}, since it does not meet those conditions. It
+		 * is sent once, and a lost response leaves its outcome unknown.
 		 */
 		public Write unrecoverable() {
 			return toWrite(Delivery.UNRECOVERABLE, WriteEvidence.NONE);

@@ -3,19 +3,10 @@ package dev.kvserver.client.internal.budget;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
@@ -24,10 +15,6 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.write.Write;
-import dev.kvserver.client.queue.KvClaim;
-import dev.kvserver.client.queue.KvQueue;
-import dev.kvserver.client.queue.KvQueues;
-import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -44,7 +31,6 @@ import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The limits of features in a small store. */
 class LimitTests {
@@ -74,7 +60,7 @@ class LimitTests {
 
 	@ParameterizedTest
 	@CsvSource({ "SESSIONS, 0, 120", "SESSIONS, 50, 70", "SESSIONS, 110, 16", "SESSIONS, 200, 16", "CACHES, 0, 30",
-			"RATE_LIMITS, 50, 30", "QUEUES, 110, 30" })
+			"RATE_LIMITS, 50, 30", "RATE_LIMITS, 110, 30" })
 	void onlyTheDefaultOfSessionsFollowsOtherData(BudgetKind kind, long otherBytes, long limitBytes) {
 		SpaceLimit store = SpaceGauge.quota(160).setOtherBytes(otherBytes).build();
 		assertThat(this.budgets.limitBytes(kind, store)).isEqualTo(limitBytes);
@@ -91,117 +77,23 @@ class LimitTests {
 	}
 
 	@Test
-	void onlyTheHolderOfAClaimAddsToFullQueues() throws Exception {
-		KvQueues queues = new KvQueues(this.client, KvQueues.DEFAULT_PREFIX, Duration.ofDays(1));
-		KvQueue<String> orders = queues.queue("orders", KvCodec.text());
-		KvQueue<String> invoices = queues.queue("invoices", KvCodec.text());
-		await("a measurement").until(() -> this.budgets.all().get(0).figures() != null);
-		fill(orders);
-		KvClaim<String> claim = orders.take();
-
-		assertThatThrownBy(CompletableFuture.supplyAsync(() -> orders.add(ITEM), DaemonThreads.ASYNC)::join)
-			.hasCauseInstanceOf(OverBudgetException.class);
-		CompletableFuture.supplyAsync(() -> invoices.add(ITEM, Duration.ZERO, claim), DaemonThreads.ASYNC).join();
-		fill(invoices);
-		assertThat(invoices.size()).as("a quarter of the limit").isEqualTo(4);
-
-		claim.acknowledge();
-		assertThatExceptionOfType(OverBudgetException.class).isThrownBy(() -> invoices.add(ITEM));
-		assertThatExceptionOfType(OverBudgetException.class).isThrownBy(() -> invoices.add(ITEM, Duration.ZERO, claim));
-	}
-
-	@Test
-	void fullQueueDrainsIfItsWorkerAddsOnAnotherThread() throws Exception {
-		this.budgets.setLimit(BudgetKind.QUEUES, 100_000);
-		KvQueues queues = new KvQueues(this.client, KvQueues.DEFAULT_PREFIX, Duration.ofDays(1));
-		KvQueue<String> orders = queues.queue("orders", KvCodec.text());
-		KvQueue<String> invoices = queues.queue("invoices", KvCodec.text());
-		await("a measurement").until(() -> this.budgets.all().get(0).figures() != null);
-		IntStream.range(0, 100).forEach((item) -> invoices.add("waiting"));
-		fill(orders, "x".repeat(2_000));
-		fill(orders, "x");
-		long imported = orders.size();
-		for (long item = 0; item < imported; item++) {
-			KvClaim<String> claim = orders.take();
-			CompletableFuture.supplyAsync(() -> invoices.add("x"), DaemonThreads.ASYNC).join();
-			claim.acknowledge();
-		}
-		assertThat(invoices.size()).isGreaterThan(100).isEqualTo(100 + imported);
-	}
-
-	@Test
-	void burstOfManyInstancesLeavesRoomForWorkers() throws Exception {
-		List<KvClient> instances = Stream.generate(() -> builder().build()).limit(10).toList();
-		ExecutorService threads = Executors.newCachedThreadPool();
-		try {
-			List<Callable<Object>> producers = new ArrayList<>();
-			for (KvClient instance : instances) {
-				KvQueue<String> queue = queue(instance);
-				Budget budget = ClientInternals.of(instance).budgets().all().get(0);
-				await("a measurement").until(() -> budget.figures() != null);
-				producers.addAll(Collections.nCopies(8, Executors.callable(() -> fill(queue, "x".repeat(4_000)))));
-			}
-			for (Future<?> producer : threads.invokeAll(producers)) {
-				producer.get();
-			}
-			KvQueue<String> queue = queue(instances.get(0));
-			queue.add("x", Duration.ZERO, queue.take());
-		}
-		finally {
-			threads.shutdownNow();
-			instances.forEach(KvClient::close);
+	void higherLimitTakesMoreKeys() {
+		try (KvClient low = builder().rateLimitBudgetBytes(MEGABYTE).build();
+				KvClient high = builder().rateLimitBudgetBytes(2 * MEGABYTE).build()) {
+			fillRateLimits(low);
+			assertThat(this.client.getAll("limits/")).hasSizeBetween(20, 24);
+			fillRateLimits(high);
+			assertThat(this.client.getAll("limits/")).hasSizeBetween(40, 46);
 		}
 	}
 
 	@Test
-	void failureReasonsLeaveRoomForWorkers() throws Exception {
-		this.budgets.setLimit(BudgetKind.QUEUES, 40_000);
-		KvQueue<String> queue = new KvQueues(this.client, KvQueues.DEFAULT_PREFIX, Duration.ofDays(1)).queue("mails",
-				KvCodec.text(), 1);
-		await("a measurement").until(() -> this.budgets.all().get(0).figures() != null);
-		assertThatExceptionOfType(OverBudgetException.class)
-			.isThrownBy(() -> IntStream.range(0, 1_000).forEach((item) -> queue.add("x")));
-		long failing = queue.size() - 1;
-		for (long item = 0; item < failing; item++) {
-			queue.take().fail(new IllegalStateException(ITEM));
-		}
-
-		assertThat(queue.statistics().failed()).isEqualTo(failing);
-		assertThat(this.client.getAll("queues/mails/reasons/")).hasSizeBetween(1, 15);
-		queue.add("x", Duration.ZERO, queue.take());
-	}
-
-	@Test
-	void fullQueueRefusesOnlyNewItems() throws Exception {
-		KvQueue<String> queue = queue(this.client);
-		fill(queue);
-		assertThat(queue.size()).isBetween(11L, 13L);
-		queue.take().close();
-		await("the retry").until(() -> queue.delayed().list().count() == 1);
-		while (queue.size() > 8) {
-			assertThat(queue.take().acknowledge()).isTrue();
-		}
-		queue.add(ITEM);
-	}
-
-	@Test
-	void higherLimitTakesMoreItems() {
-		try (KvClient low = builder().queueBudgetBytes(MEGABYTE).build();
-				KvClient high = builder().queueBudgetBytes(2 * MEGABYTE).build()) {
-			fill(queue(low));
-			assertThat(queue(low).size()).isBetween(15L, 18L);
-			fill(queue(high));
-			assertThat(queue(high).size()).isBetween(30L, 35L);
-		}
-	}
-
-	@Test
-	void backlogNeitherEvictsNorRefusesSessions() {
+	void fullBudgetOfAnotherFeatureNeitherEvictsNorRefusesSessions() {
 		Budget sessions = sessions();
-		IntStream.range(0, 40).forEach((key) -> write(sessions, key, ITEM.length()));
-		fill(queue(this.client));
+		IntStream.range(0, 36).forEach((key) -> write(sessions, key, ITEM.length()));
+		fillRateLimits(this.client);
 		write(sessions, 40, ITEM.length());
-		assertThat(this.client.getAll("sessions/")).hasSize(41);
+		assertThat(this.client.getAll("sessions/")).hasSize(37);
 	}
 
 	@Test
@@ -265,18 +157,12 @@ class LimitTests {
 		assertThat(DeadlineLeases.deadline(lease)).isBetween(end.plusSeconds(8), end.plusSeconds(16));
 	}
 
-	private static KvQueue<String> queue(KvClient client) {
-		return new KvQueues(client).queue("mails", KvCodec.text());
-	}
-
-	private static void fill(KvQueue<String> queue) {
-		fill(queue, ITEM);
-	}
-
-	private static void fill(KvQueue<String> queue, String value) {
+	private void fillRateLimits(KvClient instance) {
+		Budget budget = ClientInternals.of(instance).budgets().get(BudgetKind.RATE_LIMITS, "limits/");
+		int first = this.client.getAll("limits/").size();
 		assertThatExceptionOfType(OverBudgetException.class)
-			.isThrownBy(() -> IntStream.range(0, 1_000).forEach((item) -> queue.add(value)))
-			.withMessageContaining("raise 'kv.client.budgets.queues'");
+			.isThrownBy(() -> IntStream.range(first, 1_000).forEach((key) -> write(budget, key, ITEM.length())))
+			.withMessageContaining("raise 'kv.client.budgets.rate-limits'");
 	}
 
 	private Budget sessions() {
@@ -287,7 +173,7 @@ class LimitTests {
 	}
 
 	private void write(Budget budget, int key, int bytes) {
-		RequestOp put = Requests.putOp(Keys.of("sessions/" + key), ByteString.copyFrom(new byte[bytes]), 0);
+		RequestOp put = Requests.putOp(Keys.of(budget.prefix() + key), ByteString.copyFrom(new byte[bytes]), 0);
 		Futures.await(budget.write(WriteCost.ofNewKey(bytes),
 				() -> this.client.txnAsync(TxnRequest.newBuilder().addSuccess(put).build())));
 	}

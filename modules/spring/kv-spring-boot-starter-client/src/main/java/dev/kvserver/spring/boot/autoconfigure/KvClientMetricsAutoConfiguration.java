@@ -1,13 +1,11 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.spring.boot.internal.actuator.BudgetMeters;
 import dev.kvserver.spring.boot.internal.actuator.ClientMeters;
 import dev.kvserver.spring.boot.internal.actuator.CoordinationMeters;
 import dev.kvserver.spring.boot.internal.actuator.EncryptionMeters;
 import dev.kvserver.spring.boot.internal.actuator.ListenerMeters;
-import dev.kvserver.spring.boot.internal.actuator.QueueMeters;
 import dev.kvserver.spring.boot.internal.listener.KvListenerBeanPostProcessor;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -24,7 +22,7 @@ import org.springframework.core.annotation.Order;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the meters of locks, leaders,
- * queues, listeners and budgets, and {@code grpc.client.*} for calls to external servers.
+ * listeners and budgets, and {@code grpc.client.*} for calls to external servers.
  * <p>
  * All beans are binders, and none depends on the registry. The registry depends on the
  * application's filters and customizers, whose classes may need locks or a client.
@@ -51,12 +49,6 @@ public final class KvClientMetricsAutoConfiguration {
 	@ConditionalOnMissingBean
 	BudgetMeters kvBudgetMeters(ObjectProvider<KvClient> clients) {
 		return new BudgetMeters(clients);
-	}
-
-	@Bean
-	@ConditionalOnMissingBean
-	QueueMeters kvQueueMeters(ObjectProvider<KvQueues> queues) {
-		return new QueueMeters(queues);
 	}
 
 	@Bean

@@ -8,7 +8,6 @@ import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.concurrency.KvLockListener;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.runtime.ProcessIdentity;
-import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.spring.boot.internal.coordination.ExecutorsFirst;
 import dev.kvserver.spring.boot.internal.coordination.LockLifecycle;
 import dev.kvserver.spring.boot.internal.leader.KvLeaderOnlyBeanPostProcessor;
@@ -37,8 +36,8 @@ import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for locks, counters and queues, and
- * for methods annotated with {@link KvLeaderOnly}.
+ * {@link EnableAutoConfiguration Auto-configuration} for locks and counters, and for
+ * methods annotated with {@link KvLeaderOnly}.
  */
 @AutoConfiguration(after = KvClientAutoConfiguration.class)
 @ConditionalOnBean(KvClient.class)
@@ -66,14 +65,14 @@ public final class KvCoordinationAutoConfiguration {
 	@ConditionalOnMissingBean(name = "kvLockLifecycle")
 	@ConditionalOnSingleCandidate(KvLocks.class)
 	LockLifecycle kvLockLifecycle(KvLocks locks, ConfigurableApplicationContext context) {
-		return new LockLifecycle(context, locks::cancelWaiters, locks::releaseAll);
+		return new LockLifecycle(context, locks);
 	}
 
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 	@ConditionalOnMissingBean(name = "kvLockShutdownOrder", search = SearchStrategy.CURRENT)
 	ExecutorsFirst kvLockShutdownOrder(ConfigurableListableBeanFactory beans) {
-		return new ExecutorsFirst(beans, KvLocks.class, KvQueues.class);
+		return new ExecutorsFirst(beans, KvLocks.class);
 	}
 
 	@Bean
@@ -81,23 +80,6 @@ public final class KvCoordinationAutoConfiguration {
 	@ConditionalOnSingleCandidate(KvClient.class)
 	KvCounters kvCounters(KvClient client) {
 		return new KvCounters(client);
-	}
-
-	@Bean
-	@ConditionalOnMissingBean
-	@ConditionalOnSingleCandidate(KvClient.class)
-	KvQueues kvQueues(KvClient client, KvLockProperties properties, KvLeaderProperties leader,
-			Environment environment) {
-		checkPositive("kv.lock.time-to-live", properties.getTimeToLive());
-		return new KvQueues(client, KvQueues.DEFAULT_PREFIX, properties.getTimeToLive(), identity(leader, environment));
-	}
-
-	@Bean
-	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-	@ConditionalOnMissingBean(name = "kvQueueLifecycle")
-	@ConditionalOnSingleCandidate(KvQueues.class)
-	LockLifecycle kvQueueLifecycle(KvQueues queues, ConfigurableApplicationContext context) {
-		return new LockLifecycle(context, queues::cancelWaiters, queues::releaseAll);
 	}
 
 	@Bean

@@ -5,18 +5,13 @@ import java.util.List;
 import java.util.function.Function;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.value.KvCodec;
-import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.internal.codec.JsonCodec;
 import dev.kvserver.spring.boot.internal.listener.ApplicationValueConverter;
 import dev.kvserver.spring.boot.internal.listener.ApplicationValueConverter.JsonValues;
 import dev.kvserver.spring.boot.internal.listener.KvListenerBeanPostProcessor;
 import dev.kvserver.spring.boot.internal.listener.KvListenerLifecycle;
 import dev.kvserver.spring.boot.internal.listener.ListenerInterrupter;
-import dev.kvserver.spring.boot.internal.listener.QueueListenerLifecycle;
-import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
-import dev.kvserver.spring.boot.listener.KvQueueListener;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -38,8 +33,8 @@ import org.springframework.core.convert.ConversionService;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for methods annotated with
- * {@link dev.kvserver.spring.boot.listener.KvListener} or {@link KvQueueListener}. Each
- * context of a hierarchy starts the listeners of its own beans.
+ * {@link dev.kvserver.spring.boot.listener.KvListener}. Each context of a hierarchy
+ * starts the listeners of its own beans.
  */
 @AutoConfiguration(after = KvClientAutoConfiguration.class,
 		afterName = "org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration")
@@ -51,12 +46,6 @@ public final class KvListenerAutoConfiguration {
 	@ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
 	static KvListenerBeanPostProcessor kvListenerBeanPostProcessor() {
 		return new KvListenerBeanPostProcessor();
-	}
-
-	@Bean
-	@ConditionalOnMissingBean(name = "kvQueueListenerFeature")
-	static SharedFeature kvQueueListenerFeature() {
-		return new SharedFeature("@KvQueueListener", (beans) -> beans.hasMethodWith(KvQueueListener.class.getName()));
 	}
 
 	/** Creates beans with listeners even with {@code spring.main.lazy-initialization}. */
@@ -78,17 +67,8 @@ public final class KvListenerAutoConfiguration {
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 	@ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
-	QueueListenerLifecycle kvQueueListenerLifecycle(KvListenerBeanPostProcessor listeners,
-			ObjectProvider<KvQueues> queues, ObjectProvider<KvTemplate> templates) {
-		return new QueueListenerLifecycle(listeners, queues, templates);
-	}
-
-	@Bean
-	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-	@ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
-	ListenerInterrupter kvListenerInterrupter(ObjectProvider<KvListenerLifecycle> keys,
-			ObjectProvider<QueueListenerLifecycle> queues) {
-		return new ListenerInterrupter(keys, queues);
+	ListenerInterrupter kvListenerInterrupter(ObjectProvider<KvListenerLifecycle> listeners) {
+		return new ListenerInterrupter(listeners);
 	}
 
 	@Bean

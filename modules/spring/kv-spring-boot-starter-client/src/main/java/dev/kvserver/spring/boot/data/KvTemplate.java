@@ -61,7 +61,7 @@ public final class KvTemplate {
 	}
 
 	/**
-	 * Returns the codec for a class, for example for a queue.
+	 * Returns the codec for a class.
 	 * @param <T> the type of the values
 	 * @param type their class
 	 * @return the codec

@@ -151,7 +151,7 @@ public class KvClientProperties implements KvPropertyGroup {
 		 * Space that HTTP sessions may take in the store, from 1MB to three quarters of
 		 * the store. Near the limit, sessions are evicted. Defaults to what other data
 		 * leaves of three quarters of the store, but at least a tenth of the store. On
-		 * etcd, defaults to 3/16 of the store.
+		 * etcd, defaults to 3/8 of the store.
 		 */
 		private @Nullable DataSize sessions;
 
@@ -167,13 +167,6 @@ public class KvClientProperties implements KvPropertyGroup {
 		 * store. At the limit, new names are refused. Defaults to 3/16 of the store.
 		 */
 		private @Nullable DataSize rateLimits;
-
-		/**
-		 * Space that all queues together may take in the store, from 1MB to three
-		 * quarters of the store. From three quarters of the limit, only workers can add
-		 * items. Defaults to 3/16 of the store.
-		 */
-		private @Nullable DataSize queues;
 
 		public @Nullable DataSize getSessions() {
 			return this.sessions;
@@ -197,14 +190,6 @@ public class KvClientProperties implements KvPropertyGroup {
 
 		public void setRateLimits(@Nullable DataSize rateLimits) {
 			this.rateLimits = rateLimits;
-		}
-
-		public @Nullable DataSize getQueues() {
-			return this.queues;
-		}
-
-		public void setQueues(@Nullable DataSize queues) {
-			this.queues = queues;
 		}
 
 	}

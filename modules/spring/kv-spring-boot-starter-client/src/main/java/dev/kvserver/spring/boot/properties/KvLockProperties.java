@@ -20,9 +20,8 @@ public class KvLockProperties implements KvPropertyGroup {
 	private String prefix = "locks/";
 
 	/**
-	 * Time after which a lock, a permit or the claim of a queue's item is released if its
-	 * holder has failed. A holder that cannot reach the server loses it a tenth of this
-	 * time earlier.
+	 * Time after which a lock or a permit is released if its holder has failed. A holder
+	 * that cannot reach the server loses it a tenth of this time earlier.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration timeToLive = Duration.ofSeconds(10);

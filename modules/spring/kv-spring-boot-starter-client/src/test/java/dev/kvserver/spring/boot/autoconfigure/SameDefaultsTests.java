@@ -5,18 +5,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 
-import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.concurrency.KvElection;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.session.SessionPool;
-import dev.kvserver.client.queue.KvQueue;
-import dev.kvserver.client.queue.KvQueues;
-import dev.kvserver.client.queue.KvRetryPolicy;
 import dev.kvserver.client.transport.GrpcKvStore;
-import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.data.KvMetadataStore;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
@@ -79,19 +74,6 @@ class SameDefaultsTests {
 				context.getBean(KvCounters.class).counter("views").incrementAndGet();
 				return !client.getAll("counters/views/cell-0").isEmpty();
 			});
-
-			KvQueue<ByteString> queue = context.getBean(KvQueues.class).queue("mails", KvCodec.bytes());
-			queue.add(ByteString.fromHex("ff"));
-			queue.add(ByteString.copyFromUtf8("text"));
-			queue.add(ByteString.EMPTY, Duration.ofDays(1));
-			KvRetryPolicy strict = KvRetryPolicy.builder()
-				.maxAttempts(1)
-				.initialDelay(Duration.ZERO)
-				.maxDelay(Duration.ZERO)
-				.unreadableTimeout(Duration.ZERO)
-				.build();
-			assertThat(new KvQueues(client).queue("mails", KvCodec.text(), strict).poll(Duration.ZERO)).isNotNull();
-			assertThat(queue.poll(Duration.ZERO)).isNull();
 
 			context.getBean(KvMetadataStore.class).put("file", "read");
 			KeyLayoutPage.assertDescribes("Coordination", client.getAll("").stream().map(KvEntry::keyText).toList());

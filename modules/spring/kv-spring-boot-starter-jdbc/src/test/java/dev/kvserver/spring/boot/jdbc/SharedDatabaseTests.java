@@ -14,11 +14,8 @@ import java.util.stream.Stream;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.lease.KvOwnership;
-import dev.kvserver.client.queue.KvQueue;
-import dev.kvserver.client.queue.KvQueues;
-import dev.kvserver.client.value.KvCodec;
-import dev.kvserver.client.value.KvTypedEntry;
 import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
@@ -278,22 +275,22 @@ class SharedDatabaseTests {
 		assertThat(postgres.number(this.database, "SELECT COUNT(*) FROM kv_store WHERE token = 'shop'")).isOne();
 	}
 
-	/** The rule and the first remedy in docs/develop/queues.md. */
+	/** The rule and the remedy in docs/develop/data.md. */
 	@Test
-	void queueDoesNotJoinATransactionButCanFollowItsCommit() {
+	void writeDoesNotJoinATransactionButCanFollowItsCommit() {
 		ApplicationContext shop = start(application().sources(AfterCommit.class));
-		KvQueue<String> mails = shop.getBean(AfterCommit.class).mails;
+		KvClient client = shop.getBean(KvClient.class);
 		TransactionTemplate transactions = shop.getBean(TransactionTemplate.class);
 		transactions.executeWithoutResult((transaction) -> {
-			mails.add("direct");
+			client.put("mails/1", "direct");
 			shop.publishEvent("rolled back");
 			transaction.setRollbackOnly();
 		});
 		transactions.executeWithoutResult((transaction) -> {
 			shop.publishEvent("committed");
-			assertThat(mails.size()).isOne();
+			assertThat(client.getAll("mails/")).hasSize(1);
 		});
-		assertThat(mails.queued().list().map(KvTypedEntry::value)).containsExactly("direct", "committed");
+		assertThat(client.getAll("mails/")).map(KvEntry::text).containsExactly("direct", "committed");
 	}
 
 	private static SpringApplicationBuilder application() {
@@ -340,15 +337,15 @@ class SharedDatabaseTests {
 
 	static class AfterCommit {
 
-		private final KvQueue<String> mails;
+		private final KvClient client;
 
-		AfterCommit(KvQueues queues) {
-			this.mails = queues.queue("mails", KvCodec.text());
+		AfterCommit(KvClient client) {
+			this.client = client;
 		}
 
 		@TransactionalEventListener
 		void committed(String mail) {
-			this.mails.add(mail);
+			this.client.put("mails/" + mail, mail);
 		}
 
 	}

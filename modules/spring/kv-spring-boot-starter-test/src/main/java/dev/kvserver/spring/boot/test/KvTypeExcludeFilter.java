@@ -14,7 +14,6 @@ import org.springframework.core.type.classreading.MetadataReaderFactory;
 import dev.kvserver.spring.boot.connection.KvChannelCustomizer;
 import dev.kvserver.spring.boot.connection.KvClientCustomizer;
 import dev.kvserver.spring.boot.listener.KvListener;
-import dev.kvserver.spring.boot.listener.KvQueueListener;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
 
@@ -43,7 +42,6 @@ final class KvTypeExcludeFilter extends StandardAnnotationCustomizableTypeExclud
 	/** Whether a type declares or inherits a listener. */
 	private static boolean hasListener(AnnotationMetadata type, MetadataReaderFactory factory) {
 		return type.hasAnnotatedMethods(KvListener.class.getName())
-				|| type.hasAnnotatedMethods(KvQueueListener.class.getName())
 				|| Stream.concat(Stream.ofNullable(type.getSuperClassName()), Stream.of(type.getInterfaceNames()))
 					.filter((name) -> !name.startsWith("java."))
 					.anyMatch((name) -> hasListener(name, factory));

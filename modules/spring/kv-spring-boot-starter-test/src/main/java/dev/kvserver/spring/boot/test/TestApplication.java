@@ -13,7 +13,6 @@ import dev.kvserver.server.internal.access.KvTestControls;
 import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.access.StoreReset;
 import dev.kvserver.spring.boot.data.KvLocalState;
-import dev.kvserver.spring.boot.internal.listener.QueueListenerLifecycle;
 import dev.kvserver.spring.boot.server.internal.testing.ApplicationRecovery;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
@@ -55,12 +54,10 @@ final class TestApplication {
 		// Listeners may still have events of the last test, and request further locks.
 		awaitRecovery(leader, impaired);
 		cancelWaiters();
-		// Before the claims end, or the workers would take the same items again.
 		StoreReset.run(leader.store(), controls);
 		revokeOwnerships();
 		awaitRecovery(leader, impaired);
-		awaitQueueListeners();
-		// Holders, workers and listeners may have written when they were told of that.
+		// Holders and listeners may have written when they were told of that.
 		StoreReset.run(leader.store(), controls);
 		discardLocalState();
 	}
@@ -70,7 +67,7 @@ final class TestApplication {
 		awaitBriefly(this.recovery.resettables().stream().map(Resettable::cancelWaiters));
 	}
 
-	/** Takes locks, permits and claims from their holders. */
+	/** Takes locks and permits from their holders. */
 	void revokeOwnerships() {
 		awaitBriefly(this.recovery.resettables().stream().map(Resettable::revokeAll));
 	}
@@ -78,13 +75,6 @@ final class TestApplication {
 	/** See {@link ApplicationRecovery#await}. */
 	void awaitRecovery(KvServer leader, BooleanSupplier impaired) {
 		this.recovery.await(leader, impaired);
-	}
-
-	/** Waits for the calls that are running now. */
-	void awaitQueueListeners() {
-		awaitBriefly(this.beans.getBeanProvider(QueueListenerLifecycle.class)
-			.stream()
-			.map(QueueListenerLifecycle::currentCalls));
 	}
 
 	/** Discards what the application has copied from the store. */

@@ -132,10 +132,9 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	/**
 	 * Resets the server, as before each test method: deletes all keys and leases, disarms
 	 * alarms, removes injected faults, and ends the watches of the test. Held calls fail,
-	 * waiters for locks are cancelled, and holders lose their locks and claims. Revisions
-	 * continue to increase. Watches of the application stay open and receive the delete
-	 * events. With a namespace, only its keys are deleted. Caches of the application are
-	 * emptied.
+	 * waiters for locks are cancelled, and holders lose their locks. Revisions continue
+	 * to increase. Watches of the application stay open and receive the delete events.
+	 * With a namespace, only its keys are deleted. Caches of the application are emptied.
 	 */
 	public void reset() {
 		clear();
@@ -357,8 +356,6 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	 */
 	public void advance(Duration time) {
 		VirtualClock virtual = virtualClock();
-		// A call that has just failed must begin its delay first.
-		this.application.awaitQueueListeners();
 		ServerInternals.of(this.server).controls().settle(TIMEOUT);
 		virtual.advance(time);
 		ServerInternals.of(this.server).controls().settle(TIMEOUT);

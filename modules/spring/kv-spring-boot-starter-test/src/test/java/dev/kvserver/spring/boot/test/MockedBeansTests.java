@@ -4,11 +4,9 @@ import java.util.Optional;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import dev.kvserver.spring.boot.listener.KvListener;
-import dev.kvserver.spring.boot.listener.KvQueueListener;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,7 +48,7 @@ class MockedBeansTests {
 
 	@Nested
 	@MockitoSpyBean(types = KvClient.class)
-	@MockitoBean(types = { KvTemplate.class, KvQueues.class, KvLocks.class })
+	@MockitoBean(types = { KvTemplate.class, KvLocks.class })
 	@TestPropertySource(properties = "spring.main.lazy-initialization=true")
 	class SpiedClient {
 
@@ -95,10 +93,6 @@ class MockedBeansTests {
 
 		@KvListener(key = "limit")
 		void onLimit(Integer limit) {
-		}
-
-		@KvQueueListener("mails")
-		void onMail(String mail) {
 		}
 
 	}

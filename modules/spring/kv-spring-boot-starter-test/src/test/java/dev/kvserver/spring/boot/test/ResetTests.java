@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -20,8 +19,6 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
-import dev.kvserver.client.queue.KvQueues;
-import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
@@ -30,7 +27,6 @@ import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.proto.v3lockpb.LockRequest;
 import dev.kvserver.spring.boot.listener.KvListener;
-import dev.kvserver.spring.boot.listener.KvQueueListener;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import io.grpc.ManagedChannel;
@@ -288,25 +284,11 @@ class ResetTests {
 			}
 		}
 
-		@Test
-		void runningQueueListenerEndsAndTakesLaterItems(@Autowired KvClient client, @Autowired KvQueues queues,
-				@Autowired Application application) {
-			for (int i = 0; i < 2; i++) {
-				queues.queue("jobs", KvCodec.text()).add("a");
-				await("the listener").until(application.working::get);
-				reset();
-				assertThat(application.working).isFalse();
-				assertThat(client.get("interrupted")).isNull();
-			}
-		}
-
 	}
 
 	@SpringBootConfiguration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
 	static class Application {
-
-		private final AtomicBoolean working = new AtomicBoolean();
 
 		private final KvClient client;
 
@@ -326,18 +308,6 @@ class ResetTests {
 			for (int i = 0; event.isDelete() && i < 50; i++) {
 				this.client.put("audit", "deleted");
 			}
-		}
-
-		@KvQueueListener("jobs")
-		void work(String job) {
-			this.working.set(true);
-			try {
-				new CountDownLatch(1).await();
-			}
-			catch (InterruptedException ex) {
-				this.client.put("interrupted", job);
-			}
-			this.working.set(false);
 		}
 
 	}

@@ -1,11 +1,8 @@
-/* What the budgets of an application say: the space that its sessions, caches, rate limits and queues may take. */
+/* What the budgets of an application say: the space that its sessions, caches and rate limits may take. */
 import { count } from '../core/format.js';
 
 /** @type {Record<string, string | undefined>} */
-const LABELS = { sessions: 'Sessions', caches: 'Caches', 'rate-limits': 'Rate limits', queues: 'Queues' };
-
-/** Beyond this part of their limit, queues only take the items of workers. */
-const PRODUCERS_SHARE = 0.75;
+const LABELS = { sessions: 'Sessions', caches: 'Caches', 'rate-limits': 'Rate limits' };
 
 /**
  * Returns the label of a budget, the share of it that is used, a tone and a text for its state, and its counts as a
@@ -20,7 +17,7 @@ export function describeBudget(budget) {
 	return {
 		label: LABELS[kind] ?? kind,
 		share,
-		...stateOf(kind === 'queues' ? share / PRODUCERS_SHARE : share, evicts),
+		...stateOf(share, evicts),
 		counts: evicts ? `${count(eviction_count, 'eviction')}, ${refused}` : refused,
 	};
 }

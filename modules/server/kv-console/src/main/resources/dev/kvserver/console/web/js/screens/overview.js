@@ -221,7 +221,7 @@ function toneOf(share) {
 function budgets(all) {
 	return html`<div class="gauges budgets">${all.map(budgetGauge)}</div>
 		<p class="more">Sessions and cache values are evicted from 90 % of their limit. New rate limits are refused at
-			theirs, and the producers of queues at 75 %. To change a limit, set <code>kv.client.budgets</code>. The
+			theirs. To change a limit, set <code>kv.client.budgets</code>. The
 			counts are those of this instance since its start.</p>`;
 }
 

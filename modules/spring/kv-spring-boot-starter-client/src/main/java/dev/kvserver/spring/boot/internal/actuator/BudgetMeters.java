@@ -21,9 +21,8 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 
 /**
- * The meters of the budgets of sessions, shared caches, rate limits and queues. A budget
- * gets them when its feature is first used. A scrape gets the last figures, and does not
- * wait.
+ * The meters of the budgets of sessions, shared caches and rate limits. A budget gets
+ * them when its feature is first used. A scrape gets the last figures, and does not wait.
  */
 public final class BudgetMeters implements MeterBinder {
 

@@ -10,8 +10,7 @@ import dev.kvserver.spring.boot.internal.listener.KvListenerBeanPostProcessor;
 import dev.kvserver.spring.boot.internal.listener.ListenerInvoker;
 
 /**
- * Meters for annotated listeners of keys and of queues. Unlike observations, they need no
- * tracing.
+ * Meters for annotated listeners. Unlike observations, they need no tracing.
  */
 public final class ListenerMeters implements MeterBinder {
 

@@ -72,7 +72,6 @@ public final class ClientFactory {
 		budget("sessions", budgets.getSessions(), builder::sessionBudgetBytes);
 		budget("caches", budgets.getCaches(), builder::cacheBudgetBytes);
 		budget("rate-limits", budgets.getRateLimits(), builder::rateLimitBudgetBytes);
-		budget("queues", budgets.getQueues(), builder::queueBudgetBytes);
 		return builder;
 	}
 

@@ -17,28 +17,30 @@ public final class ExecutorsFirst implements SmartInitializingSingleton {
 
 	private final ConfigurableListableBeanFactory beans;
 
-	private final List<Class<?>> providers;
+	private final Class<?> provider;
 
 	/**
 	 * Creates the order.
 	 * @param beans the beans of the context
-	 * @param providers the types of the beans that must outlast the executors
+	 * @param provider the type of the beans that must outlast the executors
 	 */
-	public ExecutorsFirst(ConfigurableListableBeanFactory beans, Class<?>... providers) {
+	public ExecutorsFirst(ConfigurableListableBeanFactory beans, Class<?> provider) {
 		this.beans = beans;
-		this.providers = List.of(providers);
+		this.provider = provider;
 	}
 
 	@Override
 	public void afterSingletonsInstantiated() {
-		List<String> executors = namesOf(List.of(Executor.class, TaskScheduler.class));
-		for (String provider : namesOf(this.providers)) {
-			executors.forEach((executor) -> this.beans.registerDependentBean(provider, executor));
+		List<String> executors = namesOf(Executor.class, TaskScheduler.class);
+		for (String name : namesOf(this.provider)) {
+			executors.forEach((executor) -> this.beans.registerDependentBean(name, executor));
 		}
 	}
 
-	private List<String> namesOf(List<Class<?>> types) {
-		return types.stream().flatMap((type) -> Stream.of(this.beans.getBeanNamesForType(type, false, false))).toList();
+	private List<String> namesOf(Class<?>... types) {
+		return Stream.of(types)
+			.flatMap((type) -> Stream.of(this.beans.getBeanNamesForType(type, false, false)))
+			.toList();
 	}
 
 }

@@ -1,12 +1,13 @@
 package dev.kvserver.spring.boot.internal.coordination;
 
+import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
 
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Releases all locks or claims when the context is stopped, or paused between tests:
- * after the beans that may hold them, and before the embedded server stops.
+ * Releases all locks when the context is stopped, or paused between tests: after the
+ * beans that may hold them, and before the embedded server stops.
  * <p>
  * When the context is closed, this only cancels the waiters. Some beans wait for their
  * work until they are destroyed, so the holders keep what they have until its bean is
@@ -19,15 +20,12 @@ public final class LockLifecycle extends PhasedLifecycle {
 
 	private final ConfigurableApplicationContext context;
 
-	private final Runnable cancelWaiters;
+	private final KvLocks locks;
 
-	private final Runnable releaseAll;
-
-	public LockLifecycle(ConfigurableApplicationContext context, Runnable cancelWaiters, Runnable releaseAll) {
+	public LockLifecycle(ConfigurableApplicationContext context, KvLocks locks) {
 		super(PHASE);
 		this.context = context;
-		this.cancelWaiters = cancelWaiters;
-		this.releaseAll = releaseAll;
+		this.locks = locks;
 	}
 
 	@Override
@@ -39,10 +37,10 @@ public final class LockLifecycle extends PhasedLifecycle {
 	public void stop() {
 		setRunning(false);
 		if (this.context.isClosed()) {
-			this.cancelWaiters.run();
+			this.locks.cancelWaiters();
 		}
 		else {
-			this.releaseAll.run();
+			this.locks.releaseAll();
 		}
 	}
 

@@ -1,6 +1,5 @@
 package dev.kvserver.spring.boot.internal.listener;
 
-import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Set;
@@ -10,7 +9,6 @@ import java.util.function.Consumer;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.spring.boot.internal.support.AnnotatedMethods;
 import dev.kvserver.spring.boot.listener.KvListener;
-import dev.kvserver.spring.boot.listener.KvQueueListener;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -22,17 +20,14 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 
 /**
- * Finds bean methods that are annotated with {@link KvListener} or
- * {@link KvQueueListener}. It does not depend on the client, so that it also processes
- * the beans that the client depends on.
+ * Finds bean methods that are annotated with {@link KvListener}. It does not depend on
+ * the client, so that it also processes the beans that the client depends on.
  */
 public final class KvListenerBeanPostProcessor implements BeanPostProcessor, BeanFactoryAware {
 
 	private final Set<Class<?>> withoutListeners = ConcurrentHashMap.newKeySet();
 
-	private final ListenerRegistry<KvListenerMethod> keyListeners = new ListenerRegistry<>();
-
-	private final ListenerRegistry<QueueListenerMethod> queueListeners = new ListenerRegistry<>();
+	private final ListenerRegistry registry = new ListenerRegistry();
 
 	private @Nullable ConfigurableBeanFactory beanFactory;
 
@@ -52,12 +47,8 @@ public final class KvListenerBeanPostProcessor implements BeanPostProcessor, Bea
 			return bean;
 		}
 		AnnotatedMethods.find(type, KvListener.class)
-			.forEach((method, annotation) -> this.keyListeners
-				.add(new KvListenerMethod(bean, beanName, callable(bean, beanName, method, annotation),
-						request(method, annotation), annotation.encrypted())));
-		AnnotatedMethods.find(type, KvQueueListener.class)
-			.forEach((method, annotation) -> this.queueListeners.add(new QueueListenerMethod(bean, beanName,
-					callable(bean, beanName, method, annotation), annotation, this::resolve)));
+			.forEach((method, annotation) -> this.registry.add(new KvListenerMethod(bean, beanName,
+					callable(bean, beanName, method), request(method, annotation), annotation.encrypted())));
 		return bean;
 	}
 
@@ -65,19 +56,17 @@ public final class KvListenerBeanPostProcessor implements BeanPostProcessor, Bea
 	 * Whether a type has listeners. Its beans must be created when the application
 	 * starts, since other beans may not depend on them.
 	 * @param type the type
-	 * @return whether it has methods with one of the annotations
+	 * @return whether it has methods with the annotation
 	 */
 	public static boolean listens(Class<?> type) {
-		return !AnnotatedMethods.find(type, KvListener.class).isEmpty()
-				|| !AnnotatedMethods.find(type, KvQueueListener.class).isEmpty();
+		return !AnnotatedMethods.find(type, KvListener.class).isEmpty();
 	}
 
-	private Method callable(Object bean, String beanName, Method method, Annotation annotation) {
+	private Method callable(Object bean, String beanName, Method method) {
 		ConfigurableBeanFactory factory = this.beanFactory;
 		if (factory != null && factory.containsBean(beanName) && !factory.isSingleton(beanName)) {
-			throw new IllegalStateException(
-					"@" + annotation.annotationType().getSimpleName() + " method '" + method.toGenericString()
-							+ "' of bean '" + beanName + "' would never be removed: the bean must be a singleton");
+			throw new IllegalStateException("@KvListener method '" + method.toGenericString() + "' of bean '" + beanName
+					+ "' would never be removed: the bean must be a singleton");
 		}
 		return AopUtils.selectInvocableMethod(method, bean.getClass());
 	}
@@ -112,16 +101,11 @@ public final class KvListenerBeanPostProcessor implements BeanPostProcessor, Bea
 	 * @param observer receives each of them
 	 */
 	public void observe(Consumer<ListenerInvoker> observer) {
-		this.keyListeners.attach(observer, (listener) -> observer.accept(listener.invoker()));
-		this.queueListeners.attach(observer, (listener) -> observer.accept(listener.invoker()));
+		this.registry.attach(observer, (listener) -> observer.accept(listener.invoker()));
 	}
 
-	ListenerRegistry<KvListenerMethod> keyListeners() {
-		return this.keyListeners;
-	}
-
-	ListenerRegistry<QueueListenerMethod> queueListeners() {
-		return this.queueListeners;
+	ListenerRegistry registry() {
+		return this.registry;
 	}
 
 }

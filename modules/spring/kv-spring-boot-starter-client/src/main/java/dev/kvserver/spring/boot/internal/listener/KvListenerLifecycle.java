@@ -62,7 +62,7 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 			}
 			this.stopped = new CompletableFuture<>();
 		}
-		this.listeners.keyListeners().attach(this, this::watch);
+		this.listeners.registry().attach(this, this::watch);
 	}
 
 	private void watch(KvListenerMethod listener) {
@@ -97,7 +97,7 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 
 	@Override
 	public void stop() {
-		this.listeners.keyListeners().detach(this);
+		this.listeners.registry().detach(this);
 		synchronized (this) {
 			this.stopped.complete(null);
 			this.watches.forEach(KvWatch::close);
@@ -109,14 +109,14 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 	@Override
 	public void stop(Runnable callback) {
 		stop();
-		Futures.onDone(this.listeners.keyListeners().all((listener) -> listener.invoker().callsEnded()),
+		Futures.onDone(this.listeners.registry().all((listener) -> listener.invoker().callsEnded()),
 				(nothing, never) -> callback.run());
 	}
 
 	/** Interrupts the calls that have outlasted a stop. Completes at their end. */
 	CompletableFuture<Void> interrupt() {
 		return isRunning() ? CompletableFuture.completedFuture(null)
-				: this.listeners.keyListeners().all((listener) -> listener.invoker().interrupt());
+				: this.listeners.registry().all((listener) -> listener.invoker().interrupt());
 	}
 
 	@Override

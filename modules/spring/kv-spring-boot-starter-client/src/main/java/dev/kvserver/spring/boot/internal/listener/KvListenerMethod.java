@@ -44,7 +44,7 @@ final class KvListenerMethod {
 	 * not for deletions
 	 */
 	KvListenerMethod(Object bean, String beanName, Method method, KvWatchRequest request, boolean encrypted) {
-		this.invoker = new ListenerInvoker(KvListener.class, bean, beanName, method);
+		this.invoker = new ListenerInvoker(bean, beanName, method);
 		this.request = request;
 		this.encrypted = encrypted;
 		this.name = this.invoker.name();

@@ -66,7 +66,9 @@ final class ListenerCall {
 	 * without having done its work.
 	 */
 	synchronized @Nullable Throwable outcome(@Nullable Throwable failure) {
-		return this.interrupted ? new ShutdownException().initCause(failure) : failure;
+		return this.interrupted
+				? new CancellationException("The call was interrupted, since the application stops").initCause(failure)
+				: failure;
 	}
 
 	/** Frees the thread for other work. */
@@ -81,17 +83,6 @@ final class ListenerCall {
 		if (!this.begun) {
 			this.work.complete(null);
 		}
-	}
-
-	/** The outcome of a call that was interrupted. */
-	static final class ShutdownException extends CancellationException {
-
-		private static final long serialVersionUID = 1L;
-
-		ShutdownException() {
-			super("The call was interrupted, since the application stops");
-		}
-
 	}
 
 }

@@ -24,25 +24,19 @@ public final class ListenerInterrupter extends PhasedLifecycle {
 	/** Not the timeout of a phase, which may be too short for a rollback. */
 	private static final int WAIT_SECONDS = 30;
 
-	private final ObjectProvider<KvListenerLifecycle> keys;
-
-	private final ObjectProvider<QueueListenerLifecycle> queues;
+	private final ObjectProvider<KvListenerLifecycle> listeners;
 
 	private volatile Supplier<CompletableFuture<Void>> interrupt = () -> CompletableFuture.completedFuture(null);
 
-	/** Takes providers, since Spring stops a bean before those that it depends on. */
-	public ListenerInterrupter(ObjectProvider<KvListenerLifecycle> keys,
-			ObjectProvider<QueueListenerLifecycle> queues) {
+	/** Takes a provider, since Spring stops a bean before those that it depends on. */
+	public ListenerInterrupter(ObjectProvider<KvListenerLifecycle> listeners) {
 		super(KvListenerLifecycle.PHASE - 1);
-		this.keys = keys;
-		this.queues = queues;
+		this.listeners = listeners;
 	}
 
 	@Override
 	public void start() {
-		KvListenerLifecycle keyListeners = this.keys.getObject();
-		QueueListenerLifecycle queueListeners = this.queues.getObject();
-		this.interrupt = () -> CompletableFuture.allOf(keyListeners.interrupt(), queueListeners.interrupt());
+		this.interrupt = this.listeners.getObject()::interrupt;
 		setRunning(true);
 	}
 
@@ -56,7 +50,7 @@ public final class ListenerInterrupter extends PhasedLifecycle {
 			Thread.currentThread().interrupt();
 		}
 		catch (ExecutionException | TimeoutException ex) {
-			logger.warn("A @KvListener or @KvQueueListener method still runs " + WAIT_SECONDS
+			logger.warn("A @KvListener method still runs " + WAIT_SECONDS
 					+ " seconds after it was interrupted. The application stops without waiting for it");
 		}
 	}

@@ -22,7 +22,7 @@ import dev.kvserver.client.watch.KvEvent;
 import org.springframework.core.KotlinDetector;
 import org.springframework.util.ReflectionUtils;
 
-/** Calls the method of a listener of keys or of a queue. */
+/** Calls the method of a listener. */
 public final class ListenerInvoker {
 
 	private final Object bean;
@@ -39,11 +39,10 @@ public final class ListenerInvoker {
 
 	private volatile BooleanSupplier running = () -> false;
 
-	ListenerInvoker(Class<?> annotation, Object bean, String beanName, Method method) {
+	ListenerInvoker(Object bean, String beanName, Method method) {
 		this.bean = bean;
 		this.method = method;
-		this.name = "@" + annotation.getSimpleName() + " method '" + method.toGenericString() + "' of bean '" + beanName
-				+ "'";
+		this.name = "@KvListener method '" + method.toGenericString() + "' of bean '" + beanName + "'";
 		this.id = beanName + "." + method.getName();
 		String problem = ListenerSignature.problem(bean, method);
 		if (problem != null) {

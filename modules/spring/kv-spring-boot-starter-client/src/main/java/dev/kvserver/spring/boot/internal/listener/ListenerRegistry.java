@@ -9,18 +9,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The listeners of one kind. Thread-safe.
- *
- * @param <L> the type of the listeners
+ * The listeners that were found. Thread-safe.
  */
-final class ListenerRegistry<L> {
+final class ListenerRegistry {
 
-	private final List<L> found = new ArrayList<>();
+	private final List<KvListenerMethod> found = new ArrayList<>();
 
-	private final Map<Object, Consumer<L>> consumers = new LinkedHashMap<>();
+	private final Map<Object, Consumer<KvListenerMethod>> consumers = new LinkedHashMap<>();
 
-	void add(L listener) {
-		List<Consumer<L>> current;
+	void add(KvListenerMethod listener) {
+		List<Consumer<KvListenerMethod>> current;
 		synchronized (this) {
 			this.found.add(listener);
 			current = List.copyOf(this.consumers.values());
@@ -32,8 +30,8 @@ final class ListenerRegistry<L> {
 	 * Passes all listeners to a consumer, including those of beans that are created
 	 * later.
 	 */
-	void attach(Object owner, Consumer<L> consumer) {
-		List<L> before;
+	void attach(Object owner, Consumer<KvListenerMethod> consumer) {
+		List<KvListenerMethod> before;
 		synchronized (this) {
 			this.consumers.put(owner, consumer);
 			before = List.copyOf(this.found);
@@ -42,8 +40,8 @@ final class ListenerRegistry<L> {
 	}
 
 	/** Starts an action for each listener. Completes when all of them have. */
-	CompletableFuture<Void> all(Function<L, CompletableFuture<?>> action) {
-		List<L> current;
+	CompletableFuture<Void> all(Function<KvListenerMethod, CompletableFuture<?>> action) {
+		List<KvListenerMethod> current;
 		synchronized (this) {
 			current = List.copyOf(this.found);
 		}

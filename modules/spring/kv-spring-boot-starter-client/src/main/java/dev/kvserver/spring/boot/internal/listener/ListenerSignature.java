@@ -17,7 +17,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 
-/** Examines the declarations of the methods that listen to keys or queues. */
+/** Examines the declarations of listener methods. */
 final class ListenerSignature {
 
 	private ListenerSignature() {

@@ -4,9 +4,6 @@ import java.util.List;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.access.ClientInternals;
-import dev.kvserver.client.queue.KvQueues;
-import dev.kvserver.spring.boot.data.KvTemplate;
-import dev.kvserver.spring.boot.internal.listener.QueueListenerLifecycle;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -28,11 +25,7 @@ public final class MockedBeans implements BeanPostProcessor {
 
 	/** Whether a client is a mock. A spy is none. */
 	public static boolean isMock(KvClient client) {
-		return lacks(client, "store");
-	}
-
-	private static boolean lacks(@Nullable Object bean, String field) {
-		return bean != null && ReflectionTestUtils.getField(bean, field) == null;
+		return ReflectionTestUtils.getField(client, "store") == null;
 	}
 
 	/** A {@code @MockitoBean} is a singleton by now, and is not post-processed. */
@@ -45,10 +38,6 @@ public final class MockedBeans implements BeanPostProcessor {
 	@Override
 	public Object postProcessBeforeInitialization(Object bean, String name) {
 		completeMockedClient(bean, name);
-		if (bean instanceof QueueListenerLifecycle workers
-				&& (isMocked(KvQueues.class) || isMocked(KvTemplate.class))) {
-			workers.setAutoStartup(false);
-		}
 		return bean;
 	}
 
@@ -63,10 +52,6 @@ public final class MockedBeans implements BeanPostProcessor {
 				registry.registerDisposableBean(name + ".parts", rejecting::close);
 			}
 		}
-	}
-
-	private boolean isMocked(Class<?> type) {
-		return lacks(this.beans.getBeanProvider(type).getIfUnique(), "client");
 	}
 
 }

@@ -49,8 +49,6 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.Nulls;
-import dev.kvserver.client.queue.KvQueue;
-import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
@@ -124,20 +122,15 @@ class JsonCodecTests {
 		KvValues<Account> accounts = kv.values("ways/", Account.class);
 		Account locked = new Account("ada", true);
 		Duration hour = Duration.ofHours(1);
-		try (KvQueues queues = new KvQueues(kv.client(), "ways/", hour)) {
-			KvQueue<Account> queue = queues.queue("queue", kv.codec(Account.class));
-			List<ThrowingCallable> writes = List.of(() -> accounts.put("a", locked, hour),
-					() -> accounts.encrypted().put("a", locked), () -> accounts.putIfAbsent("a", locked),
-					() -> accounts.update("a", (old) -> locked),
-					() -> kv.txn().then().put(accounts, "a", locked).commit(),
-					() -> kv.atomically((stm) -> stm.update(accounts, "a", (old) -> locked)),
-					() -> kv.atomically((stm) -> {
-						stm.put(accounts, "a", locked);
-						return true;
-					}), () -> queue.add(locked), () -> queue.add(locked, hour));
-			assertThat(writes).allSatisfy((write) -> assertThatIllegalArgumentException().isThrownBy(write)
-				.withMessageContaining("'isLocked'"));
-		}
+		List<ThrowingCallable> writes = List.of(() -> accounts.put("a", locked, hour),
+				() -> accounts.encrypted().put("a", locked), () -> accounts.putIfAbsent("a", locked),
+				() -> accounts.update("a", (old) -> locked), () -> kv.txn().then().put(accounts, "a", locked).commit(),
+				() -> kv.atomically((stm) -> stm.update(accounts, "a", (old) -> locked)), () -> kv.atomically((stm) -> {
+					stm.put(accounts, "a", locked);
+					return true;
+				}));
+		assertThat(writes).allSatisfy(
+				(write) -> assertThatIllegalArgumentException().isThrownBy(write).withMessageContaining("'isLocked'"));
 		assertThat(kv.client().getAll("ways/")).isEmpty();
 	}
 

@@ -7,10 +7,6 @@ import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.lease.KvOwnership;
-import dev.kvserver.client.queue.KvClaim;
-import dev.kvserver.client.queue.KvQueue;
-import dev.kvserver.client.queue.KvQueues;
-import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;
@@ -19,7 +15,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The beans for counters, semaphores and queues. */
+/** The beans for counters and semaphores. */
 class PrimitiveBeansTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
@@ -32,16 +28,11 @@ class PrimitiveBeansTests {
 		this.runner.run((context) -> {
 			context.getBean(KvCounters.class).counter("visits").incrementAndGet();
 			KvOwnership permit = context.getBean(KvLocks.class).semaphore("exports", 2).acquire();
-			KvQueue<String> mails = context.getBean(KvQueues.class).queue("mails", KvCodec.text());
-			mails.add("hello");
-			KvClaim<String> claim = mails.take();
 			assertThat(context.getBean(KvClient.class).getAll("")).map(KvEntry::keyText)
 				.map((key) -> key.replaceAll("(/[0-9a-f-]+)+$", ""))
-				.containsExactly("counters/visits", "counters/visits/cell-63.counter", "locks/exports",
-						"queues/mails/claims", "queues/mails/format", "queues/mails/queued");
+				.containsExactly("counters/visits", "counters/visits/cell-63.counter", "locks/exports");
 			context.stop();
 			assertThat(permit.isHeld()).isFalse();
-			assertThat(claim.isHeld()).isFalse();
 		});
 	}
 

@@ -1,7 +1,6 @@
 package dev.kvserver.spring.boot.internal.coordination;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -17,10 +16,6 @@ import org.junit.jupiter.api.Timeout;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
-import dev.kvserver.client.queue.KvClaim;
-import dev.kvserver.client.queue.KvQueue;
-import dev.kvserver.client.queue.KvQueues;
-import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.connection.KvClientCustomizer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
@@ -59,17 +54,14 @@ class ShutdownTests {
 
 	/** The executor is created first, so Spring would destroy it after the locks. */
 	@Test
-	void jobKeepsItsLockAndItsClaimUntilItsExecutorHasWaitedForIt() {
+	void jobKeepsItsLockUntilItsExecutorHasWaitedForIt() {
 		CompletableFuture<Void> awaited = new CompletableFuture<>();
 		AtomicBoolean heldToTheEnd = new AtomicBoolean();
 		this.runner.withBean(ThreadPoolTaskExecutor.class, () -> new WaitingExecutor(awaited)).run((context) -> {
 			KvOwnership lock = context.getBean(KvLocks.class).acquire("import");
-			KvQueue<String> queue = context.getBean(KvQueues.class).queue("imports", KvCodec.text());
-			queue.add("prices");
-			KvClaim<String> claim = queue.take();
 			context.getBean(ThreadPoolTaskExecutor.class).execute(() -> {
 				awaited.join();
-				heldToTheEnd.set(lock.isHeld() && claim.isHeld());
+				heldToTheEnd.set(lock.isHeld());
 			});
 		});
 		assertThat(heldToTheEnd).isTrue();
@@ -81,19 +73,15 @@ class ShutdownTests {
 		KvOwnership taken = new KvLocks(this.other).acquire("import");
 		this.runner.withBean(Workers.class).run((context) -> {
 			Workers workers = context.getBean(Workers.class);
-			KvQueue<String> queue = context.getBean(KvQueues.class).queue("imports", KvCodec.text());
-			int watchers = this.server.server().status().watches().watchers();
-			Future<?> taking = workers.threads.submit(() -> queue.take());
-			await("the worker").until(() -> this.server.server().status().watches().watchers() > watchers);
 			Future<?> acquiring = workers.threads.submit(() -> workers.locks.acquire("import"));
 			await("the waiter").until(() -> this.other.getAll("locks/import/").size() == 2);
 
 			context.getSourceApplicationContext().close();
 
 			assertThat(workers.endedWithItsLock).isTrue();
-			assertThat(List.of(taking, acquiring)).allSatisfy((waiter) -> assertThat(waiter).failsWithin(TIMEOUT)
+			assertThat(acquiring).failsWithin(TIMEOUT)
 				.withThrowableThat()
-				.withCauseInstanceOf(CancellationException.class));
+				.withCauseInstanceOf(CancellationException.class);
 		});
 		assertThat(taken.isHeld()).isTrue();
 	}

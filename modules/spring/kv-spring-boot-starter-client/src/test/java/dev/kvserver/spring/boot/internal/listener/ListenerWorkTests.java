@@ -1,49 +1,46 @@
 package dev.kvserver.spring.boot.internal.listener;
 
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.reflect.Method;
-import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 
-import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.junit.jupiter.api.Test;
+import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.aot.hint.annotation.ReflectiveRuntimeHintsRegistrar;
 import reactor.core.publisher.Mono;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.queue.KvClaim;
-import dev.kvserver.client.queue.KvQueue;
-import dev.kvserver.client.queue.KvQueues;
-import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvListenerAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.KvTemplateAutoConfiguration;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;
+import dev.kvserver.spring.boot.internal.actuator.ListenerMeters;
 import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
-import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import dev.kvserver.spring.boot.listener.KvListener;
-import dev.kvserver.spring.boot.listener.KvQueueListener;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.web.context.request.async.DeferredResult;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -56,88 +53,68 @@ class ListenerWorkTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(InMemoryServer.class, KvClientAutoConfiguration.class,
-				KvListenerAutoConfiguration.class, KvTemplateAutoConfiguration.class,
-				KvCoordinationAutoConfiguration.class, LifecycleAutoConfiguration.class));
+				KvListenerAutoConfiguration.class, LifecycleAutoConfiguration.class));
 
 	@Test
-	void lateFailureIsRetriedAndKept() {
-		this.runner.withBean(Failing.class)
-			.withUserConfiguration(WithAsync.class)
-			.withPropertyValues("kv.leader.identity=shop-0")
-			.run((context) -> {
-				KvQueues queues = context.getBean(KvQueues.class);
-				assertThat(failure(queues, "async").reason()).startsWith("java.io.IOException: item 2\n");
-				assertThat(failure(queues, "hidden").reason()).startsWith("java.io.IOException\n");
-				assertThat(failure(queues, "lazy")).satisfies((failure) -> {
-					assertThat(failure.reason()).contains("whose work cannot be awaited");
-					assertThat(failure.instance()).isEqualTo("shop-0");
-				});
-			});
+	void lateFailureIsReportedAndMeasured() {
+		MeterRegistry registry = new SimpleMeterRegistry();
+		Map<String, Throwable> failures = new ConcurrentHashMap<>();
+		this.runner.withBean("failing", Failing.class).withUserConfiguration(WithAsync.class).run((context) -> {
+			new ListenerMeters(context.getBeanProvider(KvListenerBeanPostProcessor.class)).bindTo(registry);
+			context.getBean(KvListenerBeanPostProcessor.class)
+				.observe((listener) -> listener
+					.observe((time, failure) -> failures.put(listener.id(), requireNonNull(failure))));
+			context.getBean(KvClient.class).put("key", "value");
+			await().until(() -> failures.size() == 3);
+			assertThat(failures.get("failing.async")).isInstanceOf(IOException.class);
+			assertThat(failures.get("failing.hidden")).isInstanceOf(IOException.class);
+			assertThat(failures.get("failing.lazy")).hasMessageContaining("whose work cannot be awaited");
+			assertThat(registry.get("kv.listener.duration").tag("outcome", "failure").timers()).map(Timer::count)
+				.containsExactly(1L, 1L, 1L);
+			assertThat(registry.get("kv.listener.running").gauges()).map(Gauge::value).containsOnly(1.0);
+			context.getBean(KvListenerLifecycle.class).stop();
+			assertThat(registry.get("kv.listener.running").gauges()).map(Gauge::value).containsOnly(0.0);
+		});
 	}
 
-	private static KvQueue.Failure failure(KvQueues queues, String name) {
-		KvQueue<String> queue = queues.queue(name, KvCodec.text());
-		String id = queue.add("item");
-		await().until(() -> queue.size() == 0);
-		return requireNonNull(queue.failure(id));
+	@Test
+	void nativeImageCanReadTheValue() {
+		RuntimeHints hints = new RuntimeHints();
+		new ReflectiveRuntimeHintsRegistrar().registerRuntimeHints(hints, InBackground.class);
+		assertThat(hints.reflection().getTypeHint(Mail.class)).isNotNull();
 	}
 
 	@Test
 	void methodWhoseWorkCannotBeAwaitedIsRefused() {
 		for (Method method : Refused.class.getDeclaredMethods()) {
 			assertThatIllegalStateException().as(method.getName())
-				.isThrownBy(() -> new ListenerInvoker(KvListener.class, new Refused(), "bean", method))
+				.isThrownBy(() -> new ListenerInvoker(new Refused(), "bean", method))
 				.withMessageContaining(method.getName().startsWith("async") ? "is @Async" : "cannot be awaited");
 		}
 		this.runner.withBean(InBackground.class)
 			.withUserConfiguration(WithOwnAnnotation.class)
 			.run((context) -> assertThat(context).getFailure().hasMessageContaining("is @Async"));
-		this.runner.withBean(OnLeader.class)
-			.run((context) -> assertThat(context).getFailure().hasMessageContaining("must not be @KvLeaderOnly"));
-		this.runner.withBean(WithLock.class)
-			.run((context) -> assertThat(context).getFailure().hasMessageContaining("must not be @SchedulerLock"));
 	}
 
 	@Test
-	void shutdownWaitsForInterruptedCallsAndCostsNoAttempt() {
+	void shutdownWaitsForInterruptedCalls() {
 		Slow slow = new Slow();
 		try (KvServer server = KvServer.open(KvServerOptions.builder().build());
 				KvClient other = KvClient.builder(server.store()).build()) {
-			KvQueue<String> jobs = new KvQueues(other).queue("jobs", KvCodec.text(), 1);
-			List<String> items = List.of("throws", "returns", "future", "stage", "mono");
-			items.forEach(jobs::add);
-			other.put("key", "returns");
+			List.of("throws", "returns", "future", "stage", "mono").forEach((key) -> other.put(key, key));
 			this.runner.withBean(KvClient.class, KvClient.builder(server.store())::build)
 				.withBean(Slow.class, () -> slow)
 				.withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=10ms")
 				.run((context) -> {
-					await().until(() -> slow.started.availablePermits() == 6);
+					await().until(() -> slow.started.availablePermits() == 5);
 					Thread closing = new Thread(context::close);
 					closing.start();
-					await().until(() -> slow.interrupted.availablePermits() == 5);
+					await().until(() -> slow.interrupted.availablePermits() == 4);
 					await().until(() -> closing.getState() != Thread.State.RUNNABLE);
 					slow.mayEnd.complete(null);
 					closing.join();
-					assertThat(slow.events).containsExactly("ended", "ended", "ended", "ended", "stopped", "destroyed");
-					for (String item : items) {
-						assertThat(requireNonNull(jobs.poll(Duration.ZERO), item).attempt()).isOne();
-					}
+					assertThat(slow.events).containsExactly("ended", "ended", "ended", "stopped", "destroyed");
 				});
-		}
-	}
-
-	/** Spring's scheduler refuses tasks as soon as the context begins to close. */
-	@Test
-	void failureDuringAShutdownCostsNoAttempt() throws InterruptedException {
-		try (KvServer server = KvServer.open(KvServerOptions.builder().build());
-				KvClient other = KvClient.builder(server.store()).build()) {
-			KvQueue<String> jobs = new KvQueues(other).queue("jobs", KvCodec.text(), 1);
-			jobs.add("item");
-			this.runner.withBean(KvClient.class, KvClient.builder(server.store())::build)
-				.withBean(ThreadPoolTaskScheduler.class)
-				.withBean(Scheduling.class)
-				.run((context) -> context.getBean(Scheduling.class).started().acquire());
-			assertThat(requireNonNull(jobs.poll(Duration.ZERO), "the item").attempt()).isOne();
 		}
 	}
 
@@ -152,32 +129,6 @@ class ListenerWorkTests {
 		});
 		call.leave();
 		assertThat(call.ended()).isCompleted();
-	}
-
-	static class Scheduling {
-
-		private final Semaphore started = new Semaphore(0);
-
-		private final ApplicationContext context;
-
-		Scheduling(ApplicationContext context) {
-			this.context = context;
-		}
-
-		Semaphore started() {
-			return this.started;
-		}
-
-		@KvQueueListener(value = "jobs", maxAttempts = "1")
-		void on(String item) {
-			QueueListenerLifecycle listeners = this.context.getBean(QueueListenerLifecycle.class);
-			ThreadPoolTaskScheduler scheduler = this.context.getBean(ThreadPoolTaskScheduler.class);
-			this.started.release();
-			// The lock is held until all workers know of the stop.
-			await().until(() -> !listeners.isRunning() && listeners.currentCalls().isDone());
-			scheduler.execute(this.started::release);
-		}
-
 	}
 
 	@Configuration(proxyBeanMethods = false)
@@ -200,50 +151,35 @@ class ListenerWorkTests {
 	static class InBackground {
 
 		@Background
-		@KvQueueListener("jobs")
-		void on(String item) {
+		@KvListener(key = "mail")
+		void on(Mail mail) {
 		}
 
 	}
 
-	static class OnLeader {
-
-		@KvLeaderOnly
-		@KvQueueListener("jobs")
-		void on(String item) {
-		}
-
-	}
-
-	static class WithLock {
-
-		@SchedulerLock(name = "jobs")
-		@KvQueueListener("jobs")
-		void on(String item) {
-		}
-
+	record Mail(String to) {
 	}
 
 	static class Failing {
 
 		@Async
-		@KvQueueListener(value = "async", maxAttempts = "2", initialDelay = "0s")
-		Future<String> async(String item, KvClaim<String> claim) throws IOException {
-			throw new IOException(item + " " + claim.attempt());
+		@KvListener(key = "key", initialValues = true)
+		Future<String> async(String value) throws IOException {
+			throw new IOException(value);
 		}
 
-		@KvQueueListener(value = "hidden", maxAttempts = "1", keepMessages = "false")
+		@KvListener(key = "key", initialValues = true)
 		@SuppressWarnings("FutureReturnValueIgnored") // the caller finds it
-		Object hidden(String item) {
+		Object hidden(String value) {
 			FutureTask<String> task = new FutureTask<>(() -> {
-				throw new IOException(item);
+				throw new IOException(value);
 			});
 			task.run();
 			return task;
 		}
 
-		@KvQueueListener(value = "lazy", maxAttempts = "1")
-		Object lazy(String item) {
+		@KvListener(key = "key", initialValues = true)
+		Object lazy(String value) {
 			return new DeferredResult<String>();
 		}
 
@@ -288,24 +224,47 @@ class ListenerWorkTests {
 			super(DEFAULT_PHASE - 1000);
 		}
 
-		@KvListener(key = "key", initialValues = true)
-		@KvQueueListener(value = "jobs", concurrency = "5", maxAttempts = "1")
-		Object on(String item) {
+		@KvListener(key = "throws", initialValues = true)
+		Object onThrows(String value) {
+			return work(value);
+		}
+
+		@KvListener(key = "returns", initialValues = true)
+		Object onReturns(String value) {
+			return work(value);
+		}
+
+		@KvListener(key = "future", initialValues = true)
+		Object onFuture(String value) {
+			return work(value);
+		}
+
+		@KvListener(key = "stage", initialValues = true)
+		Object onStage(String value) {
+			return work(value);
+		}
+
+		@KvListener(key = "mono", initialValues = true)
+		Object onMono(String value) {
+			return work(value);
+		}
+
+		private Object work(String value) {
 			this.started.release();
-			return switch (item) {
+			return switch (value) {
 				case "stage" -> this.mayEnd.thenRun(() -> this.events.add("ended"));
 				case "mono" -> Mono.never().doOnCancel(this.interrupted::release);
-				case "future" -> new FutureTask<>(() -> item) {
+				case "future" -> new FutureTask<>(() -> value) {
 					@Override
 					protected void done() {
 						Slow.this.interrupted.release();
 					}
 				};
-				default -> block(item);
+				default -> block(value);
 			};
 		}
 
-		private String block(String item) {
+		private String block(String value) {
 			try {
 				new CountDownLatch(1).await();
 			}
@@ -314,10 +273,10 @@ class ListenerWorkTests {
 			}
 			this.mayEnd.join();
 			this.events.add("ended");
-			if (item.equals("throws")) {
+			if (value.equals("throws")) {
 				throw new IllegalStateException("rolled back");
 			}
-			return item;
+			return value;
 		}
 
 		@Override

@@ -8,8 +8,6 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.naming.KvServices;
-import dev.kvserver.client.queue.KvQueues;
-import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.autoconfigure.KvBucket4jAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
@@ -22,7 +20,6 @@ import dev.kvserver.spring.boot.data.KvMetadataStore;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import dev.kvserver.spring.boot.leader.KvLeadership;
-import dev.kvserver.spring.boot.listener.KvQueueListener;
 import io.github.bucket4j.distributed.proxy.AsyncProxyManager;
 import io.github.bucket4j.distributed.proxy.ProxyManager;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -65,8 +62,8 @@ class SharedStoreCheckTests {
 		.withPropertyValues("spring.main.cloud-platform=kubernetes");
 
 	@ParameterizedTest
-	@ValueSource(classes = { Job.class, Worker.class, LockedJob.class, RegistryUser.class, Election.class,
-			Limiter.class, AsyncLimiter.class })
+	@ValueSource(classes = { Job.class, LockedJob.class, RegistryUser.class, Election.class, Limiter.class,
+			AsyncLimiter.class })
 	void declaredFeatureFailsBeforeTheServerOpens(Class<?> bean) {
 		this.pod.withBean(bean)
 			.run((context) -> assertThat(context).getFailure()
@@ -124,8 +121,8 @@ class SharedStoreCheckTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "locks", "semaphores", "counters", "queues", "leader election", "service discovery",
-			"ShedLock", "Spring Integration's metadata" })
+	@ValueSource(strings = { "locks", "semaphores", "counters", "leader election", "service discovery", "ShedLock",
+			"Spring Integration's metadata" })
 	void otherFeaturesWarnOnceWhenTheyAreUsed(String feature, CapturedOutput output) {
 		this.pod.run((context) -> {
 			assertThat(output).doesNotContain(PRIVATE);
@@ -140,7 +137,6 @@ class SharedStoreCheckTests {
 			case "locks" -> context.getBean(KvLocks.class).acquire("a").close();
 			case "semaphores" -> context.getBean(KvLocks.class).semaphore("a", 2).acquire().close();
 			case "counters" -> context.getBean(KvCounters.class).counter("a");
-			case "queues" -> context.getBean(KvQueues.class).queue("a", KvCodec.text());
 			case "leader election" -> context.getBean(KvLeadership.class).leadership("a");
 			case "service discovery" -> context.getBean(KvServices.class).instances("a");
 			case "ShedLock" -> context.getBean(LockProvider.class)
@@ -195,14 +191,6 @@ class SharedStoreCheckTests {
 
 		@SchedulerLock(name = "job")
 		void run() {
-		}
-
-	}
-
-	static class Worker {
-
-		@KvQueueListener("orders")
-		void take(String order) {
 		}
 
 	}
