@@ -139,29 +139,28 @@ def load(plane, given):
             f'{figures["p99"]:.1f} ms | {1000 * p99(updates(plane) - before):.1f} ms')
 
 
-def on_database(given):
-    """The load on two instances of the command that share PostgreSQL. One is killed during the changes."""
-    with closing(Postgres()) as database:
-        flags = [f'--database-url=jdbc:postgresql://127.0.0.1:{database.port}/postgres', '--database-user=kv', QUOTA]
-        with closing(ControlPlane(Cluster('KV Server', COMMAND, 2, flags), given.key)) as plane:
-            plane.start()
-            with plane.nodes(given, '-repeat') as nodes:
-                nodes.stdout.readline()
-                time.sleep(given.seconds / 4)
-                plane.store.stop(signal.SIGKILL)
-                time.sleep(given.seconds / 4)
-                plane.store.start()
-                if nodes.wait():
-                    sys.exit('The API server has failed on the database')
-                figures = json.load(nodes.stdout)
+def on_database(given, command, url):
+    """The load on two instances of the command that share a database. One is killed during the changes."""
+    with closing(ControlPlane(Cluster('KV Server', command, 2, [f'--database-url={url}', QUOTA]), given.key)) as plane:
+        plane.start()
+        with plane.nodes(given, '-repeat') as nodes:
+            nodes.stdout.readline()
+            time.sleep(given.seconds / 4)
+            plane.store.stop(signal.SIGKILL)
+            time.sleep(given.seconds / 4)
+            plane.store.start()
+            if nodes.wait():
+                sys.exit('The API server has failed on the database')
+            figures = json.load(nodes.stdout)
     print(f'On a database, with a kill: renewal p50 {figures["p50"]:.1f} ms, p99 {figures["p99"]:.1f} ms; '
           f'{figures["repeated"]} requests were repeated')
 
 
 def add_options(options):
     add_servers(options)
-    options.add_argument('--only', choices=['start', 'load', 'database'],
-                         help='one of the two tables, or in their place the load on a database')
+    options.add_argument('--only', choices=['start', 'load', 'database', 'mysql'],
+                         help='one of the two tables, or in their place the load on PostgreSQL, or on the '
+                              'database of .ci/with-mysql')
     options.add_argument('--key', choices=KEYS, default='rsa', help='the kind of the certificates (rsa, as in kubeadm)')
     options.add_argument('--nodes', type=int, default=5_000, help='the number of nodes (5,000)')
     options.add_argument('--pods', type=int, default=50_000, help='the number of pods (50,000)')
@@ -170,7 +169,10 @@ def add_options(options):
 
 def run(given):
     if given.only == 'database':
-        on_database(given)
+        with closing(Postgres()) as database:
+            on_database(given, COMMAND, f'jdbc:postgresql://127.0.0.1:{database.port}/postgres?user=kv')
+    if given.only == 'mysql':
+        on_database(given, os.environ['KV_COMMAND'], os.environ['KV_DATABASE_URL'])
     for table in start, load:
         if given.only in (None, table.__name__):
             print(f'| | {table.__doc__} |')

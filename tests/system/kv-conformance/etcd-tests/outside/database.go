@@ -3,6 +3,7 @@ package outside
 import (
 	"context"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -18,19 +19,54 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// etcd's own scenarios have one member or three. Those with two are instances on the empty PostgreSQL that the
-// variables PGPORT, PGDATABASE, PGUSER and PGPASSWORD name.
+// etcd's own scenarios have one member or three. Those with two are instances on an empty database.
 const instances = 2
 
-// The validators need the whole log, also the rows that a snapshot replaces.
-const keepDeletedRows = `CREATE TABLE deleted (LIKE kv_log);
-	CREATE RULE keep AS ON DELETE TO kv_log DO ALSO INSERT INTO deleted VALUES (OLD.*)`
+// dialect has what differs between the databases.
+type dialect struct {
+	// client is a command that runs the statements in its last argument, and prints only the values.
+	client []string
+	// flags connect an instance to the database.
+	flags []string
+	// The validators need the whole log, also the rows that a snapshot replaces.
+	keepDeletedRows, selectPayloads string
+	// selectKills returns a statement for each connection of the instances, which ends that connection.
+	selectKills string
+}
+
+// postgres is the database that the variables of pg_virtualenv name.
+var postgres = dialect{
+	client: []string{"psql", "--no-psqlrc", "--no-align", "--tuples-only", "--command"},
+	flags: []string{
+		os.ExpandEnv("--database-url=jdbc:postgresql://localhost:$PGPORT/$PGDATABASE?sslmode=disable"),
+		os.ExpandEnv("--database-user=$PGUSER"), os.ExpandEnv("--database-password=$PGPASSWORD"),
+	},
+	keepDeletedRows: `CREATE TABLE deleted (LIKE kv_log);
+		CREATE RULE keep AS ON DELETE TO kv_log DO ALSO INSERT INTO deleted VALUES (OLD.*)`,
+	selectPayloads: "SELECT encode(payload, 'hex') FROM (TABLE deleted UNION TABLE kv_log) log ORDER BY seq",
+	selectKills: `SELECT 'SELECT pg_terminate_backend(' || pid || ');' FROM pg_stat_activity
+		WHERE application_name = 'kv-server'`,
+}
+
+// mysql is the MySQL or MariaDB that the variables of .ci/with-mysql name.
+var mysql = dialect{
+	client: []string{"mysql", "--no-defaults", "--user=root", "--database=shop", "--skip-column-names", "--execute"},
+	flags:  []string{os.ExpandEnv("--database-url=$KV_DATABASE_URL")},
+	keepDeletedRows: `CREATE TABLE deleted (seq BIGINT, payload LONGBLOB);
+		CREATE TRIGGER keep AFTER DELETE ON kv_log FOR EACH ROW INSERT INTO deleted VALUES (OLD.seq, OLD.payload)`,
+	selectPayloads: `SELECT HEX(payload)
+		FROM (SELECT seq, payload FROM deleted UNION ALL SELECT seq, payload FROM kv_log) log ORDER BY seq`,
+	selectKills: "SELECT CONCAT('KILL ', id, ';') FROM information_schema.processlist WHERE user = 'shop'",
+}
+
+// database is the dialect of the scenario that runs.
+var database = postgres
 
 var flagOfMember = regexp.MustCompile(`^--(data-dir|initial-cluster|[a-z-]*peer-urls)=`)
 
 var disconnect = fault{"Disconnect", func(in *injection) error {
 	for range 5 {
-		_, err := psql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'kv-server'")
+		err := endConnections()
 		if err == nil {
 			err = in.awaitWrites(revisionsAroundFault, in.leader, in.follower())
 		}
@@ -41,13 +77,29 @@ var disconnect = fault{"Disconnect", func(in *injection) error {
 	return nil
 }}
 
-// onDatabase returns the traffic of a scenario for one member with each fault of instances.
+// endConnections fails unless it has ended a connection. Others may have ended by themselves since they were listed.
+func endConnections() error {
+	kills, err := execute(database.selectKills)
+	ended := false
+	for kill := range strings.Lines(kills) {
+		_, err = execute(kill)
+		ended = ended || err == nil
+	}
+	if !ended {
+		return errors.Join(errors.New("no connection of an instance was ended"), err)
+	}
+	return nil
+}
+
+// onDatabase returns the traffic of a scenario for one member with each fault of instances, on each database.
 func onDatabase(scenario scenarios.TestScenario) (all []scenarios.TestScenario) {
 	scenario.Cluster.ClusterSize = instances
 	for _, f := range []fault{kill, killAll, suspendLeader, disconnect} {
-		next := with(scenario, f)
-		next.Name += "-PostgreSQL"
-		all = append(all, next)
+		for _, name := range []string{"PostgreSQL", "MySQL", "MariaDB"} {
+			next := with(scenario, f)
+			next.Name += "-" + name
+			all = append(all, next)
+		}
 	}
 	return all
 }
@@ -62,19 +114,23 @@ func NewCluster(ctx context.Context, t *testing.T, option e2e.EPClusterOption) (
 	if err != nil {
 		return nil, err
 	}
+	command := e2e.BinPath.Etcd
+	if !strings.HasSuffix(t.Name(), "-PostgreSQL") {
+		database, command = mysql, os.Getenv("KV_COMMAND")
+	}
 	for _, instance := range cluster.Procs {
-		instance.Config().Args = append(slices.DeleteFunc(instance.Config().Args, flagOfMember.MatchString),
-			os.ExpandEnv("--database-url=jdbc:postgresql://localhost:$PGPORT/$PGDATABASE?sslmode=disable"),
-			os.ExpandEnv("--database-user=$PGUSER"), os.ExpandEnv("--database-password=$PGPASSWORD"))
+		process := instance.Config()
+		process.ExecPath = command
+		process.Args = append(slices.DeleteFunc(process.Args, flagOfMember.MatchString), database.flags...)
 	}
 	if cluster, err = e2e.StartEtcdProcessCluster(ctx, t, cluster, config); err == nil {
-		_, err = psql(keepDeletedRows)
+		_, err = execute(database.keepDeletedRows)
 	}
 	return cluster, err
 }
 
-func psql(sql string) (string, error) {
-	command := exec.Command("psql", "--no-psqlrc", "--no-align", "--tuples-only", "--command", sql)
+func execute(sql string) (string, error) {
+	command := exec.Command(database.client[0], append(database.client[1:], sql)...)
 	command.Stderr = os.Stderr
 	output, err := command.Output()
 	return string(output), err
@@ -83,7 +139,7 @@ func psql(sql string) (string, error) {
 // readDatabase returns the requests of clients in the rows that count, by the rules of the class LogState. The leader
 // decides nothing that the model has, since no lease expires during a test.
 func readDatabase() (entries []*raftpb.Entry, err error) {
-	payloads, err := psql("SELECT encode(payload, 'hex') FROM (TABLE deleted UNION TABLE kv_log) log ORDER BY seq")
+	payloads, err := execute(database.selectPayloads)
 	if err != nil {
 		return nil, err
 	}
