@@ -19,9 +19,9 @@ discardHistory: ""
 # Continuous backups. Their other flags, such as --backup-retention=720h, go into extraArgs.
 backup:
   # s3://bucket/prefix, with ?endpoint=URL&region=NAME if needed. With a volume, file:/var/lib/backups.
-  # If you name a directory below that, create it first.
   location: ""
-  # With if-empty, the cluster starts with its newest backup if no pod has data.
+  # With if-empty, the cluster starts with its newest backup if no pod has data. If extraArgs has
+  # --initial-cluster-state=existing, remove that flag for the restore.
   restore: never
   # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. All of its entries become variables.
   credentials: ""

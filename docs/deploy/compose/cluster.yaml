@@ -1,5 +1,6 @@
 # Three members that run themselves. Build the image "etcd" as docs/operate/command.md says. Then, in this directory:
 #   openssl rand -base64 32 >secret && docker compose -f cluster.yaml up --wait
+# Once the cluster runs, add ETCD_INITIAL_CLUSTER_STATE=existing to the file .env, so that it never forms again.
 # After the majority was lost, name the member that continues, and then run the command again without the variable:
 #   ETCD_FORCE_NEW_CLUSTER=etcd-0 docker compose -f cluster.yaml up --wait
 name: kv-etcd
@@ -14,6 +15,7 @@ x-member: &member
     ETCD_PEER_SECRET_FILE: /run/secrets/peers
     ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380
     ETCD_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
+    ETCD_INITIAL_CLUSTER_STATE:
     ETCD_FORCE_NEW_CLUSTER:
     ETCD_DISCARD_HISTORY:
   secrets: [peers]

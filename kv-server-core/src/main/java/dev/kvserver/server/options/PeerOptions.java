@@ -45,8 +45,8 @@ public final class PeerOptions extends KvOptions<PeerOptions.Builder> {
 	}
 
 	/**
-	 * Whether this member joins an existing cluster, to which it was added; only used at
-	 * the first start.
+	 * Whether this member joins an existing cluster, to which it was added; only used by
+	 * a member that starts without data.
 	 */
 	public boolean existing() {
 		return this.values.existing;

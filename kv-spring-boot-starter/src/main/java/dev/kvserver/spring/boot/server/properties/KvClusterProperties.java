@@ -75,7 +75,7 @@ public class KvClusterProperties implements KvPropertyGroup {
 
 	/**
 	 * Whether the cluster is new, or an existing one to which this member was added
-	 * (etcd: --initial-cluster-state). Only used at the first start.
+	 * (etcd: --initial-cluster-state). Only used by a member that starts without data.
 	 */
 	private ClusterState state = ClusterState.NEW;
 

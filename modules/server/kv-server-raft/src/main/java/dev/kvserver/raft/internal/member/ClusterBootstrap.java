@@ -162,11 +162,11 @@ public final class ClusterBootstrap {
 			.distinct()
 			.toList();
 		Listed self = HostNames.find(this.options.peerUrls(), listed, (each) -> peerUrls(each.member))
-			.orElseThrow(
-					() -> new MembershipException(
-							"no member of the existing cluster has a member with the peer URLs "
-									+ this.options.peerUrls() + " in its list. Responses: " + ofOthers(responses),
-							MembershipException.JOIN));
+			.orElseThrow(() -> new MembershipException(
+					"no member of the existing cluster has a member with the peer URLs " + this.options.peerUrls()
+							+ " in its list. Responses: " + ofOthers(responses),
+					MembershipException.JOIN + ". If all members have lost their data, set the state to 'new' "
+							+ "and restore a backup"));
 		requireUnused(id(self.member), responses);
 		requireNew(self.member);
 		return new MemberIdentity(self.clusterId, id(self.member));
