@@ -50,6 +50,7 @@ import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvBackupStatus;
 import org.jspecify.annotations.Nullable;
@@ -132,6 +133,11 @@ public final class Engine implements AutoCloseable {
 		this.requests = new KvRequests(store, consensus.proposer(), this.replication.barrier(), this.headers, options,
 				this.space.quota(), resources.workers().readers(), resources.memory(), this.auth.authorizer(),
 				this.state.receipts());
+		if (options.earlyCompaction() || !(options.compactionPolicy() instanceof CompactionPolicy.None)) {
+			// The store does not record who has started a compaction. One that a client
+			// has requested on another member, or before a restart, counts as automatic.
+			this.watches.compacted().reportIf((revision) -> revision != this.requests.requestedCompactRevision());
+		}
 
 		this.embedded = storeOf(Credentials.EMBEDDER, WatchAuthorizer.ALLOW_ALL, null);
 		this.metrics = new EngineMetrics(this, options, this.replication.applyMetrics());

@@ -210,6 +210,9 @@ public final class EngineMetrics {
 				() -> stats().slowWatchers());
 		this.registry.gauge("etcd_debugging_mvcc_pending_events_total", "Total number of pending events to be sent.",
 				() -> StatusReader.pendingRevisions(this.engine));
+		this.registry.counter("kvserver_watchers_compacted_total",
+				"Watchers that were cancelled because of an automatic compaction.",
+				() -> this.engine.watches().compacted().count());
 	}
 
 	private WatchStats stats() {

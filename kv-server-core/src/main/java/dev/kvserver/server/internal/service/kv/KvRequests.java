@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.service.kv;
 
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -80,6 +81,8 @@ public final class KvRequests {
 
 	private final TrafficSampler traffic;
 
+	private final AtomicLong requestedCompactRevision;
+
 	private final Credentials credentials;
 
 	/**
@@ -99,6 +102,7 @@ public final class KvRequests {
 			KvServerOptions options, SpaceQuota quota, Executor readers, MemoryBudget memory, Authorizer authorizer,
 			Receipts receipts) {
 		this.store = store;
+		this.requestedCompactRevision = new AtomicLong();
 		this.receipts = receipts;
 		this.proposer = proposer;
 		this.barrier = barrier;
@@ -127,6 +131,7 @@ public final class KvRequests {
 		this.receipts = other.receipts;
 		this.authorizer = other.authorizer;
 		this.traffic = other.traffic;
+		this.requestedCompactRevision = other.requestedCompactRevision;
 		this.credentials = credentials;
 	}
 
@@ -378,9 +383,19 @@ public final class KvRequests {
 	public void compact(CompactionRequest request, Completion completion) {
 		RequestStep.now(completion, () -> {
 			this.authorizer.checkAdmin(this.credentials);
+			// Watchers can be cancelled before the completion is called.
+			this.requestedCompactRevision.set(request.getRevision());
 			this.authorizer.propose(this.proposer, this.credentials,
 					InternalRaftRequest.newBuilder().setCompaction(request), completion);
 		});
+	}
+
+	/**
+	 * Returns the revision of the last compaction that a client has requested on this
+	 * member since its start, or 0.
+	 */
+	public long requestedCompactRevision() {
+		return this.requestedCompactRevision.get();
 	}
 
 }

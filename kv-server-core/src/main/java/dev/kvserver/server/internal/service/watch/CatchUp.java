@@ -113,7 +113,11 @@ final class CatchUp {
 				stream.behind().remove(watcher);
 				proceed(watcher);
 			}
-			case COMPACTED -> cancel(watcher, Math.max(after, this.loop.newest().compactRevision()), "");
+			case COMPACTED -> {
+				long compactRevision = this.loop.newest().compactRevision();
+				this.loop.compacted().report(watcher, compactRevision);
+				cancel(watcher, Math.max(after, compactRevision), "");
+			}
 			case TOO_LARGE -> {
 				logger.warn("A watch is cancelled at revision {}: {}", watcher.cursor(), TOO_LARGE);
 				cancel(watcher, Math.max(after, this.loop.newest().compactRevision()), TOO_LARGE);
@@ -163,6 +167,7 @@ final class CatchUp {
 				continue;
 			}
 			if (watcher.cursor() < view.compactRevision()) {
+				this.loop.compacted().report(watcher, view.compactRevision());
 				cancel(watcher, view.compactRevision(), "");
 				continue;
 			}

@@ -52,6 +52,8 @@ public final class WatchLoop implements Agent, EventSink {
 
 	private final WatchMetrics metrics = new WatchMetrics();
 
+	private final CompactedWatchers compacted = new CompactedWatchers();
+
 	private final EventHistory history;
 
 	private final StoredHistory stored;
@@ -193,6 +195,10 @@ public final class WatchLoop implements Agent, EventSink {
 	/** The metrics that are not part of {@link #stats()}. */
 	public WatchMetrics metrics() {
 		return this.metrics;
+	}
+
+	public CompactedWatchers compacted() {
+		return this.compacted;
 	}
 
 	/**

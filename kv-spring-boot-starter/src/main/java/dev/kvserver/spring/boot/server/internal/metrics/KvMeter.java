@@ -162,6 +162,8 @@ enum KvMeter {
 	WATCHERS(GAUGE, "kv.watch.watchers", "etcd_debugging_mvcc_watcher_total", "Watchers."),
 	SLOW_WATCHERS(GAUGE, "kv.watch.watchers.slow", "etcd_debugging_mvcc_slow_watcher_total",
 			"Watchers that are behind."),
+	COMPACTED_WATCHERS(COUNTER, "kv.watch.watchers.compacted", "kvserver_watchers_compacted_total",
+			"Watchers that were cancelled because of an automatic compaction."),
 	EVENTS(COUNTER, "kv.watch.events", "etcd_debugging_mvcc_events_total", "Events that were sent to watchers."),
 	EVENTS_PENDING(GAUGE, "kv.watch.revisions.pending", "etcd_debugging_mvcc_pending_events_total",
 			"Revisions that were not yet delivered to watchers."),
