@@ -11,6 +11,20 @@ import dev.kvserver.api.internal.Checks;
 public sealed interface CompactionPolicy {
 
 	/**
+	 * Returns the policy of an application that has not set a retention. It keeps the
+	 * history of an hour, and all history while that is smaller than 16 MB, so that the
+	 * watchers of a quiet store can always resume. With a copy directory, it keeps five
+	 * minutes, since the heap does not limit the history there, and each snapshot and
+	 * each start has to process all of it.
+	 * @param store the location of the data
+	 * @return the policy
+	 */
+	static CompactionPolicy standard(StoreOptions store) {
+		Duration retention = (store.copyDirectory() != null) ? Duration.ofMinutes(5) : Duration.ofHours(1);
+		return new Periodic(retention, Periodic.STANDARD_MIN_HISTORY_BYTES);
+	}
+
+	/**
 	 * Parses a retention as etcd does. A period without a unit is in hours.
 	 * @param retention the retention; empty or 0 disables automatic compaction
 	 * @param revisions whether the retention is a number of revisions, not a period
@@ -36,19 +50,32 @@ public sealed interface CompactionPolicy {
 	 * Keeps the history of a period.
 	 *
 	 * @param retention the period, from a second to 100 years of 365 days
+	 * @param minHistoryBytes the stored size that all earlier values and deletions must
+	 * have before the schedule compacts any of them; 0 or more
 	 */
-	record Periodic(Duration retention) implements CompactionPolicy {
+	record Periodic(Duration retention, long minHistoryBytes) implements CompactionPolicy {
+
+		private static final long STANDARD_MIN_HISTORY_BYTES = 16 << 20;
 
 		private static final Duration MIN = Duration.ofSeconds(1);
 
 		private static final Duration MAX = Duration.ofDays(36_500);
 
 		/**
-		 * Checks the period.
+		 * Checks the period and the size.
 		 */
 		public Periodic {
 			Checks.require(retention.compareTo(MIN) >= 0 && retention.compareTo(MAX) <= 0, "retention", retention,
 					"a second to 100 years");
+			Checks.require(minHistoryBytes >= 0, "minHistoryBytes", minHistoryBytes, "0 or more");
+		}
+
+		/**
+		 * Creates a policy that compacts a history of any size, as etcd does.
+		 * @param retention the period
+		 */
+		public Periodic(Duration retention) {
+			this(retention, 0);
 		}
 
 	}

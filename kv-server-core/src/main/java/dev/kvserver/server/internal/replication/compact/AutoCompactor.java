@@ -2,7 +2,7 @@ package dev.kvserver.server.internal.replication.compact;
 
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
@@ -11,6 +11,7 @@ import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.store.mvcc.index.HistorySize;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
@@ -24,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * <pre>
  *   periodic    The interval is the retention period, but at most an hour. Once per
  *               interval, the history before the revision of a period ago is compacted.
- *               That revision is checked ten times per interval.
+ *               That revision is checked ten times per interval. Nothing is compacted
+ *               while the history is smaller than the minimum size of the policy.
  *   revisions   Every five minutes, all but the configured number of revisions are
  *               compacted.
  * </pre>
@@ -42,7 +44,7 @@ public final class AutoCompactor implements Agent {
 
 	private static final int CHECKS_PER_INTERVAL = 10;
 
-	private final LongSupplier revision;
+	private final Supplier<HistorySize> size;
 
 	private final Proposer proposer;
 
@@ -73,16 +75,16 @@ public final class AutoCompactor implements Agent {
 	/**
 	 * Creates the agent. Its thread has to be woken up when the leader changes.
 	 * @param options which revisions to keep
-	 * @param revision returns the current revision
+	 * @param size returns the current revision and the size of the history
 	 * @param times the times of the revisions
 	 * @param proposer proposes the compactions
 	 * @param leading whether this member is the leader
 	 * @param clock the source of time
 	 */
-	public AutoCompactor(KvServerOptions options, LongSupplier revision, RevisionTimes times, Proposer proposer,
+	public AutoCompactor(KvServerOptions options, Supplier<HistorySize> size, RevisionTimes times, Proposer proposer,
 			BooleanSupplier leading, Clock clock) {
 		this.policy = options.compactionPolicy();
-		this.revision = revision;
+		this.size = size;
 		this.times = times;
 		this.proposer = proposer;
 		this.leading = leading;
@@ -116,16 +118,22 @@ public final class AutoCompactor implements Agent {
 				this.due = this.times.newestOfAge(periodic.retention());
 			}
 			if (((checking && this.failed) || now - this.notBeforeNanos >= 0) && this.due > this.compacted
-					&& this.leading.getAsBoolean()) {
+					&& this.leading.getAsBoolean() && hasHistoryOf(periodic.minHistoryBytes())) {
 				this.notBeforeNanos = now + interval(periodic).toNanos();
 				compact(this.due);
 			}
 		}
 		else if (checking && this.policy instanceof CompactionPolicy.Revisions revisions
 				&& this.leading.getAsBoolean()) {
-			compact(this.revision.getAsLong() - revisions.retention());
+			compact(this.size.get().revision() - revisions.retention());
 		}
 		return checking ? 1 : 0;
+	}
+
+	/** The size is not known while an earlier compaction is still removing revisions. */
+	private boolean hasHistoryOf(long minBytes) {
+		HistorySize now = this.size.get();
+		return (now.removing() ? 0 : now.obsoleteBytes()) >= minBytes;
 	}
 
 	private void compact(long at) {

@@ -10,6 +10,7 @@ import dev.kvserver.proto.etcdserverpb.CompactionResponse;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.store.mvcc.index.HistorySize;
 import dev.kvserver.server.internal.support.loop.ManualClock;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
@@ -28,6 +29,10 @@ class AutoCompactorTests implements Proposer {
 	private boolean leading = true;
 
 	private long revision = 1;
+
+	private long historyBytes;
+
+	private boolean removing;
 
 	private final RevisionTimes times = new RevisionTimes(this.clock, null, 1);
 
@@ -49,6 +54,26 @@ class AutoCompactorTests implements Proposer {
 		assertThat(this.compactedAt).isEmpty();
 		pass(compactor, Duration.ofMinutes(121));
 		assertThat(this.compactedAt).containsExactly(1L, 61L, 121L);
+	}
+
+	@Test
+	void historyBelowTheMinimumSizeIsKept() {
+		AutoCompactor compactor = compactor(new CompactionPolicy.Periodic(Duration.ofMinutes(10), 1000));
+		this.historyBytes = 999;
+		pass(compactor, Duration.ofMinutes(60));
+		assertThat(this.compactedAt).isEmpty();
+		this.historyBytes = 1000;
+		pass(compactor, Duration.ofMinutes(1));
+		assertThat(this.compactedAt).containsExactly(52L);
+	}
+
+	@Test
+	void compactedRevisionsDoNotCountWhileTheyAreRemoved() {
+		AutoCompactor compactor = compactor(new CompactionPolicy.Periodic(Duration.ofMinutes(10), 1000));
+		this.historyBytes = 1000;
+		this.removing = true;
+		pass(compactor, Duration.ofMinutes(20));
+		assertThat(this.compactedAt).isEmpty();
 	}
 
 	@Test
@@ -108,8 +133,9 @@ class AutoCompactorTests implements Proposer {
 	}
 
 	private AutoCompactor compactor(CompactionPolicy policy) {
-		return new AutoCompactor(KvServerOptions.builder().compactionPolicy(policy).build(), () -> this.revision,
-				this.times, this, () -> this.leading, this.clock);
+		return new AutoCompactor(KvServerOptions.builder().compactionPolicy(policy).build(),
+				() -> new HistorySize(this.revision, -1, this.removing, 5000, this.historyBytes, 0), this.times, this,
+				() -> this.leading, this.clock);
 	}
 
 	/** Lets time pass, with one new revision per minute. */

@@ -1,17 +1,19 @@
 package dev.kvserver.spring.boot.server.properties;
 
-import java.util.Objects;
-
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.convert.DurationStyle;
 
 /**
  * Compaction properties of the embedded server.
  */
 public class CompactionProperties {
+
+	private static final String REVISIONS_REQUIRED = "It must be a number of revisions when "
+			+ "'kv.server.compaction.mode' is 'revision'";
 
 	/**
 	 * Automatic compaction mode (etcd: --auto-compaction-mode).
@@ -22,8 +24,8 @@ public class CompactionProperties {
 	 * History to keep (etcd: --auto-compaction-retention). A duration or a number of
 	 * hours in mode 'periodic', a number of revisions in mode 'revision'. Less is kept if
 	 * the quota or the heap runs short. Automatic compaction is disabled when 0, which is
-	 * the default of etcd. Defaults to 1h, and to 5m with
-	 * 'kv.server.store.jdbc.copy-dir'.
+	 * the default of etcd. When not set, all history is kept until it reaches 16MB, and
+	 * then that of 1h, or of 5m with 'kv.server.store.jdbc.copy-dir'.
 	 */
 	private @Nullable String retention;
 
@@ -44,12 +46,13 @@ public class CompactionProperties {
 	}
 
 	void applyTo(KvServerOptions.Builder server) {
-		// Keep less with a copy directory: the heap does not limit the history there, and
-		// every snapshot and every start has to process all of it.
-		String byDefault = (server.build().store().copyDirectory() != null) ? "5m" : "1h";
+		if (this.retention == null && this.mode == CompactionMode.REVISION) {
+			throw new InvalidConfigurationPropertyValueException("kv.server.compaction.retention", null,
+					REVISIONS_REQUIRED + ".");
+		}
+		server.compactionPolicy(CompactionPolicy.standard(server.build().store()));
 		OptionsMapper.of("kv.server.compaction", server)
-			.set("retention", Objects.requireNonNullElse(this.retention, byDefault),
-					(options, value) -> options.compactionPolicy(policy(value)));
+			.set("retention", this.retention, (options, value) -> options.compactionPolicy(policy(value)));
 		server.earlyCompaction(!(server.build().compactionPolicy() instanceof CompactionPolicy.None));
 	}
 
@@ -57,8 +60,7 @@ public class CompactionProperties {
 		boolean revisions = this.mode == CompactionMode.REVISION;
 		return CompactionPolicy.parse(retention, revisions, (duration) -> {
 			if (revisions) {
-				throw new IllegalArgumentException(
-						"It must be a number of revisions when 'kv.server.compaction.mode' is 'revision'");
+				throw new IllegalArgumentException(REVISIONS_REQUIRED);
 			}
 			return DurationStyle.detectAndParse(duration);
 		});

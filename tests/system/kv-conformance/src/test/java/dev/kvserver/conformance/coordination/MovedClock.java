@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import dev.kvserver.api.Clock;
 
 /** A clock that only changes by {@link #advance}. Any thread. */
-final class MovedClock implements Clock {
+public final class MovedClock implements Clock {
 
 	private final AtomicLong nanos = new AtomicLong();
 
@@ -15,7 +15,7 @@ final class MovedClock implements Clock {
 		return this.nanos.get();
 	}
 
-	void advance(Duration by) {
+	public void advance(Duration by) {
 		this.nanos.addAndGet(by.toNanos());
 	}
 

@@ -230,7 +230,7 @@ class ServerOptionsMapperTests {
 	@Test
 	void historyIsCompactedAndLeasesHaveCheckpointsByDefault() {
 		KvServerOptions options = options(Map.of());
-		assertThat(options.compactionPolicy()).isEqualTo(new CompactionPolicy.Periodic(Duration.ofHours(1)));
+		assertThat(options.compactionPolicy()).isEqualTo(new CompactionPolicy.Periodic(Duration.ofHours(1), 16 << 20));
 		assertThat(options.earlyCompaction()).isTrue();
 		assertThat(options.compactionPause()).isZero();
 		assertThat(options.leaseCheckpoint()).isTrue();
@@ -382,6 +382,9 @@ class ServerOptionsMapperTests {
 			.isEqualTo(new CompactionPolicy.Periodic(Duration.ofHours(2)));
 		assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
 			.isThrownBy(() -> options(Map.of("compaction.mode", "revision", "compaction.retention", "30m")))
+			.satisfies((ex) -> assertThat(ex.getName()).isEqualTo("kv.server.compaction.retention"));
+		assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
+			.isThrownBy(() -> options(Map.of("compaction.mode", "revision")))
 			.satisfies((ex) -> assertThat(ex.getName()).isEqualTo("kv.server.compaction.retention"));
 	}
 

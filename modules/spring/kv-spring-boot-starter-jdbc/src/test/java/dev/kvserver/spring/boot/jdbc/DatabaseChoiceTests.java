@@ -181,7 +181,8 @@ class DatabaseChoiceTests {
 			.withPropertyValues("kv.server.store.jdbc.copy-dir=" + directory, "kv.server.store.jdbc.key-quota=7MB");
 		runner.run((context) -> {
 			KvServerOptions options = options(context);
-			assertThat(options.compactionPolicy()).isEqualTo(new CompactionPolicy.Periodic(Duration.ofMinutes(5)));
+			assertThat(options.compactionPolicy())
+				.isEqualTo(new CompactionPolicy.Periodic(Duration.ofMinutes(5), 16 << 20));
 			assertThat(options.store().keyQuotaBytes()).isEqualTo(7 << 20);
 			assertThatThrownBy(() -> KvServer.open(options)).hasMessageContainingAll("copy-dir",
 					"org.rocksdb:rocksdbjni");
