@@ -14,7 +14,7 @@ from contextlib import closing, contextmanager
 from pathlib import Path
 
 from common import COMMAND, GO, ROOT, add_servers, cpu_seconds, free_port, megabytes, output, running, servers
-from database import QUOTA, Postgres
+from database import Postgres
 from members import Cluster
 
 API_SERVER = ROOT / 'tests' / 'system' / 'kv-conformance' / 'target' / 'kubernetes' / 'bin' / 'kube-apiserver'
@@ -140,8 +140,8 @@ def load(plane, given):
 
 
 def on_database(given, command, url):
-    """The load on two instances of the command that share a database. One is killed during the changes."""
-    with closing(ControlPlane(Cluster('KV Server', command, 2, [f'--database-url={url}', QUOTA]), given.key)) as plane:
+    """The load on two instances of the command that share a database, with the default quota. One is killed."""
+    with closing(ControlPlane(Cluster('KV Server', command, 2, [f'--database-url={url}']), given.key)) as plane:
         plane.start()
         with plane.nodes(given, '-repeat') as nodes:
             nodes.stdout.readline()
@@ -160,7 +160,7 @@ def add_options(options):
     add_servers(options)
     options.add_argument('--only', choices=['start', 'load', 'database', 'mysql'],
                          help='one of the two tables, or in their place the load on PostgreSQL, or on the '
-                              'database of .ci/with-mysql')
+                              'database of .ci/with-mysql. The objects must then fit into the default quota of 44 MB')
     options.add_argument('--key', choices=KEYS, default='rsa', help='the kind of the certificates (rsa, as in kubeadm)')
     options.add_argument('--nodes', type=int, default=5_000, help='the number of nodes (5,000)')
     options.add_argument('--pods', type=int, default=50_000, help='the number of pods (50,000)')

@@ -31,12 +31,13 @@ class Member:
             PRCTL(PR_SET_PTRACER, ANY_PROCESS)  # allows strace without root
 
         store = self.cluster.database or [
-            f'--data-dir={self.data}', f'--listen-peer-urls=http://{self.listening}',
+            f'--data-dir={self.data}', '--quota-backend-bytes=8589934592',
+            f'--listen-peer-urls=http://{self.listening}',
             f'--initial-advertise-peer-urls=http://{self.peer}', f'--initial-cluster-state={self.state}',
             '--initial-cluster=' + ','.join(f'{m.name}=http://{m.peer}' for m in self.cluster.members)]
         with open(f'{self.data}.log', 'ab') as log:
             self.process = subprocess.Popen(
-                [self.cluster.program, f'--name={self.name}', '--quota-backend-bytes=8589934592', *store,
+                [self.cluster.program, f'--name={self.name}', *store,
                  *(f'--{use}-client-urls={self.scheme}://{self.address}' for use in ('listen', 'advertise')),
                  '--log-level=warn', *self.cluster.flags],
                 stdout=log, stderr=log, preexec_fn=prepare)

@@ -122,6 +122,8 @@ func NewCluster(ctx context.Context, t *testing.T, option e2e.EPClusterOption) (
 		process := instance.Config()
 		process.ExecPath = command
 		process.Args = append(slices.DeleteFunc(process.Args, flagOfMember.MatchString), database.flags...)
+		// The model only knows the compactions that its clients request.
+		process.Args = append(process.Args, "--auto-compaction-retention=0")
 	}
 	if cluster, err = e2e.StartEtcdProcessCluster(ctx, t, cluster, config); err == nil {
 		_, err = execute(database.keepDeletedRows)

@@ -103,26 +103,31 @@ final class ServerOptions {
 		long memoryBytes = this.values.number(EtcdFlag.MEMORY_BYTES);
 		// The v2 API needs lease checkpoints, or each restart would reset its TTLs.
 		boolean v2 = this.values.bool(EtcdFlag.ENABLE_V2);
+		// Clients of the v2 API request no compactions, and on a database, the history
+		// can fill the small quota before a client such as Kubernetes requests one.
+		boolean compactsByDefault = v2 || DatabaseFlags.isUsed(this.values);
 		try {
-			CompactionPolicy compaction = compactionPolicy();
+			ClusterOptions cluster = cluster(restore);
+			StoreOptions store = location().restore(restore)
+				.discardedBranches(discardedBranches())
+				.backup(BackupFlags.options(this.values))
+				.quotaBytes(this.values.number(EtcdFlag.QUOTA_BACKEND_BYTES))
+				.build();
+			CompactionPolicy compaction = (compactsByDefault && !this.values.isSet(EtcdFlag.AUTO_COMPACTION_RETENTION))
+					? CompactionPolicy.standard(store) : compactionPolicy();
 			KvServerOptions options = KvServerOptions.builder()
 				.name(this.values.text(EtcdFlag.NAME))
 				.version(ETCD_VERSION)
 				.port(port())
 				.advertisedUrls(EtcdUrl.texts(this.values.urls(EtcdFlag.ADVERTISE_CLIENT_URLS)))
-				.cluster(cluster(restore))
-				.store(location().restore(restore)
-					.discardedBranches(discardedBranches())
-					.backup(BackupFlags.options(this.values))
-					.quotaBytes(this.values.number(EtcdFlag.QUOTA_BACKEND_BYTES))
-					.build())
+				.cluster(cluster)
+				.store(store)
 				.endpoints(endpoints())
 				.maxTxnOps(number(EtcdFlag.MAX_TXN_OPS))
 				.maxFormatLevel(number(EtcdFlag.MAX_FORMAT_LEVEL))
 				.watchProgressNotifyInterval(progress())
 				.compactionPolicy(compaction)
-				// In etcd, earlier values of v2 keys never fill the quota.
-				.earlyCompaction(v2 && !(compaction instanceof CompactionPolicy.None))
+				.earlyCompaction(compactsByDefault && !(compaction instanceof CompactionPolicy.None))
 				.compactionBatchLimit(batchLimit())
 				.compactionPause(compactionPause())
 				.sync(this.values.bool(EtcdFlag.UNSAFE_NO_FSYNC) ? SyncPolicy.NEVER : SyncPolicy.ALWAYS)
@@ -248,15 +253,6 @@ final class ServerOptions {
 	}
 
 	private CompactionPolicy compactionPolicy() {
-		if (!this.values.isDefault(EtcdFlag.DATABASE_COPY_DIR)
-				&& !this.values.isSet(EtcdFlag.AUTO_COMPACTION_RETENTION)) {
-			// No heap limits the history, and each snapshot and start has all of it.
-			return CompactionPolicy.parse("5m", false, ServerOptions::period);
-		}
-		if (this.values.bool(EtcdFlag.ENABLE_V2) && !this.values.isSet(EtcdFlag.AUTO_COMPACTION_RETENTION)) {
-			// The clients of the v2 API request no compactions.
-			return CompactionPolicy.parse("1h", false, ServerOptions::period);
-		}
 		return CompactionPolicy.parse(this.values.text(EtcdFlag.AUTO_COMPACTION_RETENTION),
 				this.values.text(EtcdFlag.AUTO_COMPACTION_MODE).equals("revision"), ServerOptions::period);
 	}

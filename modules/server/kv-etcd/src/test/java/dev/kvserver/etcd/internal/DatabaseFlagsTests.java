@@ -62,6 +62,24 @@ class DatabaseFlagsTests {
 	}
 
 	@Test
+	void historyIsCompactedAsInAnApplication() throws Exception {
+		FlagValues values = new FlagValues();
+		values.set(EtcdFlag.DATABASE_URL, URL);
+		DatabaseFlags.check(values);
+		assertCompaction(values, new CompactionPolicy.Periodic(Duration.ofHours(1), 16 << 20), true);
+		values.set(EtcdFlag.AUTO_COMPACTION_RETENTION, "1h");
+		assertCompaction(values, new CompactionPolicy.Periodic(Duration.ofHours(1), 0), true);
+		values.set(EtcdFlag.AUTO_COMPACTION_RETENTION, "0");
+		assertCompaction(values, new CompactionPolicy.None(), false);
+	}
+
+	private static void assertCompaction(FlagValues values, CompactionPolicy policy, boolean early) throws Exception {
+		KvServerOptions options = ServerOptions.of(values, null, null);
+		assertThat(options.compactionPolicy()).isEqualTo(policy);
+		assertThat(options.earlyCompaction()).isEqualTo(early);
+	}
+
+	@Test
 	void aCopyKeepsFiveMinutesOfHistoryByDefault() throws Exception {
 		FlagValues values = new FlagValues();
 		values.set(EtcdFlag.DATABASE_URL, URL);
@@ -71,7 +89,8 @@ class DatabaseFlagsTests {
 		KvServerOptions options = ServerOptions.of(values, null, null);
 		assertThat(options.store().copyDirectory()).isEqualTo(Path.of("copy"));
 		assertThat(options.store().keyQuotaBytes()).isEqualTo(2_000_000);
-		assertThat(options.compactionPolicy()).isEqualTo(new CompactionPolicy.Periodic(Duration.ofMinutes(5)));
+		assertThat(options.compactionPolicy())
+			.isEqualTo(new CompactionPolicy.Periodic(Duration.ofMinutes(5), 16 << 20));
 		values.set(EtcdFlag.AUTO_COMPACTION_RETENTION, "0");
 		assertThat(ServerOptions.of(values, null, null).compactionPolicy()).isEqualTo(new CompactionPolicy.None());
 	}

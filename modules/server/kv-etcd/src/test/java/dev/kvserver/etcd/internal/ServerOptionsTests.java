@@ -49,9 +49,10 @@ class ServerOptionsTests {
 		CompactionPolicy never = options().compactionPolicy();
 		this.values.set(EtcdFlag.ENABLE_V2, "true");
 		assertThat(options().leaseCheckpoint()).isTrue();
-		CompactionPolicy implied = options().compactionPolicy();
+		assertThat(options().compactionPolicy())
+			.isEqualTo(new CompactionPolicy.Periodic(Duration.ofHours(1), 16 << 20));
 		this.values.set(EtcdFlag.AUTO_COMPACTION_RETENTION, "1h");
-		assertThat(options().compactionPolicy()).isEqualTo(implied).isNotEqualTo(never);
+		assertThat(options().compactionPolicy()).isEqualTo(new CompactionPolicy.Periodic(Duration.ofHours(1), 0));
 		this.values.set(EtcdFlag.AUTO_COMPACTION_RETENTION, "0");
 		assertThat(options().compactionPolicy()).isEqualTo(never);
 	}

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import dev.kvserver.conformance.cluster.ProcessCluster;
 import dev.kvserver.conformance.cluster.ProxiedPostgres;
 import dev.kvserver.conformance.grpc.Call;
+import dev.kvserver.conformance.grpc.Connection;
 import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.CommandProcess;
 import dev.kvserver.conformance.process.EtcdBinary;
@@ -153,6 +154,29 @@ class DatabaseToolsTests {
 				restored.awaitLog(READY);
 				assertThat(data(restored.name())).isEqualTo(data);
 			}
+		}
+	}
+
+	@Test
+	void historyDoesNotFillTheDefaultQuota() {
+		Postgres postgres = this.database.postgres();
+		String host = Ports.reserveNetwork() + 1;
+		Call put = Call.of(KVGrpc.getPutMethod(),
+				PutRequest.newBuilder()
+					.setKey(ByteString.copyFromUtf8("large"))
+					.setValue(ByteString.copyFrom(new byte[1 << 20]))
+					.build());
+		try (CommandProcess instance = new CommandProcess(host,
+				ProxiedPostgres.flags(postgres.url(postgres.createDatabase())))) {
+			instance.start();
+			instance.awaitLog(READY);
+			try (Connection connection = new Connection(host, instance.port())) {
+				for (int i = 0; i < 50; i++) {
+					// On a busy machine, writes can be ahead of the compaction.
+					await("put " + i).until(() -> connection.run(put).code() == Status.Code.OK);
+				}
+			}
+			assertThat(etcdctl(instance.name(), "alarm list")).isEmpty();
 		}
 	}
 

@@ -53,8 +53,7 @@ public final class ProxiedPostgres implements AutoCloseable {
 		this.proxies.add(instance, proxy);
 		List<String> flags = new ArrayList<>(flags(this.postgres.url(this.database, proxy.port())));
 		if (withCopy) {
-			// The checks read the whole history.
-			flags.addAll(List.of("--database-copy-dir=copy", "--auto-compaction-retention=0"));
+			flags.add("--database-copy-dir=copy");
 		}
 		return withQuotaOfEtcd(this.network + (instance + 1), flags);
 	}
@@ -63,6 +62,7 @@ public final class ProxiedPostgres implements AutoCloseable {
 	static CommandProcess withQuotaOfEtcd(String host, List<String> flags) {
 		List<String> all = new ArrayList<>(flags);
 		all.add("--quota-backend-bytes=" + (2L << 30));
+		all.add("--auto-compaction-retention=0");
 		return new CommandProcess(host, all).withHeap("6g");
 	}
 

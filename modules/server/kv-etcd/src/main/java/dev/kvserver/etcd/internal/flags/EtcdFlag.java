@@ -114,7 +114,9 @@ public enum EtcdFlag {
 			"Whether to reject membership changes that would cause a loss of quorum."),
 	PRE_VOTE(CLUSTERING, BOOLEAN, "true",
 			"Whether to run an additional election phase, so that a rejoining member does not disrupt the cluster."),
-	AUTO_COMPACTION_RETENTION(CLUSTERING, TEXT, "0", "History to keep in automatic compactions; 0 disables them."),
+	AUTO_COMPACTION_RETENTION(CLUSTERING, TEXT, "0",
+			"History to keep in automatic compactions; 0 disables them. "
+					+ "With --database-url or --enable-v2, they are enabled unless this flag is set to 0."),
 	AUTO_COMPACTION_MODE(CLUSTERING, TEXT, "periodic",
 			"Type of the retention: 'periodic' for a duration (in hours without a unit), 'revision' for a number."),
 	V2_DEPRECATION(CLUSTERING, NAMES, "write-only", "Stage of the removal of the v2 store."),
