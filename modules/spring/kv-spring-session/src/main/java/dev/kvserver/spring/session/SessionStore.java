@@ -265,12 +265,13 @@ final class SessionStore {
 
 	/** Stores a new session. The result is its first version. */
 	CompletableFuture<@Nullable StoredSession> create(SessionRecord session) {
-		return create(indexed(session), newConflicts());
+		return create(indexed(session), this.budget.newDeadline(), newConflicts());
 	}
 
-	private CompletableFuture<@Nullable StoredSession> create(SessionRecord session, Conflicts conflicts) {
-		return new SessionWrite(this, null, session)
-			.commit(limited(conflicts, session.id(), (absent) -> create(session, conflicts)));
+	private CompletableFuture<@Nullable StoredSession> create(SessionRecord session, long budgetDeadlineNanos,
+			Conflicts conflicts) {
+		return new SessionWrite(this, null, session).commit(budgetDeadlineNanos,
+				limited(conflicts, session.id(), (absent) -> create(session, budgetDeadlineNanos, conflicts)));
 	}
 
 	/**
@@ -283,9 +284,11 @@ final class SessionStore {
 	 */
 	CompletableFuture<@Nullable StoredSession> update(StoredSession known, SessionRecord before, SessionRecord after,
 			Assigned assigned) {
-		return inTurn(before.id(),
-				(conflicts) -> apply(new Change(known.data().createRevision(), before, after, assigned, conflicts),
-						known));
+		// Taken before the turn, or the waits of a session's requests would add up.
+		long budgetDeadlineNanos = this.budget.newDeadline();
+		return inTurn(before.id(), (conflicts) -> apply(
+				new Change(known.data().createRevision(), before, after, assigned, budgetDeadlineNanos, conflicts),
+				known));
 	}
 
 	private CompletableFuture<@Nullable StoredSession> apply(Change change, @Nullable StoredSession current) {
@@ -305,7 +308,7 @@ final class SessionStore {
 		}
 		return new SessionWrite(this, current,
 				merged.attributes().equals(content.attributes()) ? merged : indexed(merged))
-			.commit(retry)
+			.commit(change.budgetDeadlineNanos(), retry)
 			.exceptionallyCompose((failure) -> unlessFull(failure, current, merged, change.conflicts()));
 	}
 
@@ -406,7 +409,7 @@ final class SessionStore {
 	}
 
 	private record Change(long createRevision, SessionRecord before, SessionRecord after, Assigned assigned,
-			Conflicts conflicts) {
+			long budgetDeadlineNanos, Conflicts conflicts) {
 	}
 
 	/** Returns the result of the read at a position, or {@code null}. */

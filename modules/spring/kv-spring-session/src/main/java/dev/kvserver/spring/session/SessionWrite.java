@@ -86,9 +86,9 @@ final class SessionWrite {
 		return this.store.encryption().encrypt(Keys.of(key), plaintext);
 	}
 
-	CompletableFuture<@Nullable StoredSession> commit(SessionStore.Retry retry) {
+	CompletableFuture<@Nullable StoredSession> commit(long budgetDeadlineNanos, SessionStore.Retry retry) {
 		return this.store.writer()
-			.submit(toWrite().within(this.store.budget(), cost()))
+			.submit(toWrite().within(this.store.budget(), cost(), budgetDeadlineNanos))
 			.thenCompose((response) -> response.getSucceeded() ? written(response.getHeader().getRevision())
 					: refused(response, retry));
 	}

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.budget.BudgetKind;
+import dev.kvserver.client.internal.budget.OverBudgetException;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.access.ServerInternals;
@@ -32,6 +33,7 @@ import org.springframework.session.UuidSessionIdGenerator;
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Visitors create several times as many sessions as a small store can hold. */
 class SessionBudgetTests {
@@ -138,6 +140,30 @@ class SessionBudgetTests {
 		saves.forEach(CompletableFuture::join);
 	}
 
+	/** If each request had to wait for its own timeout, the last would take minutes. */
+	@Test
+	void loginsInANearlyFullStoreAreRefusedWhileTheEvictionGoesOn() {
+		String id = visit(100);
+		this.client.put("data", ByteString.copyFrom(new byte[QUOTA_BYTES * 92 / 100]));
+		try (KvClient impatient = application("shop/", Duration.ofSeconds(2))) {
+			ClientInternals.of(impatient).budgets().setLimit(BudgetKind.SESSIONS, 1);
+			this.store = store(impatient, Duration.ofMinutes(30));
+			// As if there were always more sessions to evict.
+			this.store.budget().setEvictor((shortage) -> CompletableFuture.completedFuture(1L));
+			await("a measurement").until(() -> !this.store.budget().hasRoom());
+			List<CompletableFuture<?>> saves = new ArrayList<>(List.of(created(100).save()));
+			for (int request = 0; request < 100; request++) {
+				KvSession session = requireNonNull(repository().findById(id));
+				session.setAttribute(SessionContract.PRINCIPAL, "ann");
+				saves.add(session.save());
+			}
+
+			await("the end of all requests").until(() -> saves.stream().allMatch(CompletableFuture::isDone));
+
+			saves.forEach((save) -> assertThatThrownBy(save::join).hasCauseInstanceOf(OverBudgetException.class));
+		}
+	}
+
 	@Test
 	void leastRecentlyUsedLoginsMakeRoomAndDoNotReturn() {
 		String active = logIn(visit(SMALL));
@@ -186,9 +212,13 @@ class SessionBudgetTests {
 	}
 
 	private KvClient application(String namespace) {
+		return application(namespace, Duration.ofMinutes(1));
+	}
+
+	private KvClient application(String namespace, Duration requestTimeout) {
 		return KvClient.builder(this.server.store())
 			.namespace(namespace)
-			.requestTimeout(Duration.ofMinutes(1))
+			.requestTimeout(requestTimeout)
 			.secrets(() -> List.of(GeneratedSecrets.ofProcess()))
 			.build();
 	}

@@ -111,7 +111,7 @@ class BudgetOnEtcdTests {
 	private long write(String key, int bytes) {
 		RequestOp put = Requests.putOp(Keys.of("sessions/" + key), ByteString.copyFrom(new byte[bytes]), 0);
 		return this.budget
-			.write(WriteCost.ofNewKey(bytes),
+			.write(WriteCost.ofNewKey(bytes), this.budget.newDeadline(),
 					() -> this.client.txnAsync(TxnRequest.newBuilder().addSuccess(put).build()))
 			.join()
 			.getHeader()

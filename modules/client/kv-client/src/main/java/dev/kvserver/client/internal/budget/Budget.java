@@ -27,9 +27,12 @@ import org.slf4j.LoggerFactory;
  * A <em>round</em> measures them. If they are close to the limit, and the feature has an
  * {@link Evictor}, it also evicts one batch. A write is judged by the last measurement,
  * and usually costs no further request. It waits for the next round if it does not fit,
- * or if much was written since, so that a burst cannot outrun the eviction. It is only
- * refused by a round that began after it, and has found no room and nothing to evict. If
- * the rounds merely cannot keep up, it goes ahead after the request timeout.
+ * or if much was written since, so that a burst cannot outrun the eviction. It is refused
+ * by a round that began after it, and has found no room and nothing to evict.
+ * <p>
+ * No write waits beyond its deadline, not even for a round that is under way. The last
+ * measurement then decides: the write goes ahead if the rounds merely cannot keep up, and
+ * is refused if an eviction is no remedy.
  * <p>
  * Thread-safe; no method blocks.
  */
@@ -168,11 +171,19 @@ public final class Budget {
 	}
 
 	/**
+	 * Returns the {@link System#nanoTime()} until which a request that begins now may
+	 * wait for room.
+	 */
+	public long newDeadline() {
+		return System.nanoTime() + TimeUnit.NANOSECONDS.convert(this.scheduler.requestTimeout());
+	}
+
+	/**
 	 * Runs a transaction that writes an entry, for the executor of writes. Fails with an
 	 * {@link OverBudgetException} if there is no room.
 	 */
-	public CompletableFuture<TxnResponse> write(WriteCost cost, Supplier<CompletableFuture<TxnResponse>> txn) {
-		long deadlineNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(this.scheduler.requestTimeout());
+	public CompletableFuture<TxnResponse> write(WriteCost cost, long deadlineNanos,
+			Supplier<CompletableFuture<TxnResponse>> txn) {
 		return attempt(new Applicant(cost, txn, deadlineNanos), 0);
 	}
 
@@ -180,11 +191,12 @@ public final class Budget {
 		synchronized (this) {
 			SpaceLimit full = this.measured ? this.usage.refusing(write.cost()) : null;
 			boolean evicts = full != null && evictsFor(write.cost());
-			if (full != null && fruitlessRounds >= (evicts ? FRUITLESS_ROUNDS_MAX : 1)) {
+			long remainingNanos = write.deadlineNanos() - System.nanoTime();
+			boolean overdue = remainingNanos <= 0;
+			if (full != null && (evicts ? fruitlessRounds >= FRUITLESS_ROUNDS_MAX : (fruitlessRounds > 0 || overdue))) {
 				return CompletableFuture.failedFuture(refusal(full));
 			}
-			boolean overdue = System.nanoTime() - write.deadlineNanos() > 0;
-			if ((full != null && !evicts) || (!overdue && (full != null || isTooFarAhead()))) {
+			if (!overdue && (full != null || isTooFarAhead())) {
 				if (evicts) {
 					this.wanted = this.wanted.max(write.cost());
 				}
@@ -192,12 +204,22 @@ public final class Budget {
 						CompletableFuture::new);
 				this.nextRound = round;
 				refresh();
-				return round
+				return waitFor(round, remainingNanos)
 					.thenCompose((evicted) -> attempt(write, (evicted || full == null) ? 0 : fruitlessRounds + 1));
 			}
 			this.admitted = this.admitted.plus(write.cost());
 		}
 		return send(write);
+	}
+
+	/**
+	 * Returns whether a round has evicted anything in time. After a timeout, the write
+	 * continues on another thread than the JDK's only one for timeouts.
+	 */
+	private static CompletableFuture<Boolean> waitFor(CompletableFuture<Boolean> round, long nanos) {
+		return round.copy()
+			.orTimeout(nanos, TimeUnit.NANOSECONDS)
+			.exceptionallyCompose((timeout) -> CompletableFuture.supplyAsync(() -> false, DaemonThreads.ASYNC));
 	}
 
 	/**

@@ -32,15 +32,18 @@ public final class Write {
 
 	private final WriteCost cost;
 
+	private final long budgetDeadlineNanos;
+
 	private final boolean usesReserve;
 
 	private Write(Transaction transaction, Delivery delivery, WriteEvidence evidence, @Nullable Budget budget,
-			WriteCost cost, boolean usesReserve) {
+			WriteCost cost, long budgetDeadlineNanos, boolean usesReserve) {
 		this.transaction = transaction;
 		this.delivery = delivery;
 		this.evidence = evidence;
 		this.budget = budget;
 		this.cost = cost;
+		this.budgetDeadlineNanos = budgetDeadlineNanos;
 		this.usesReserve = usesReserve;
 	}
 
@@ -72,16 +75,25 @@ public final class Write {
 	}
 
 	/**
-	 * Returns a write that waits for room in a budget, and fails with an
-	 * {@code OverBudgetException} if there is none.
+	 * Returns a write that waits for room in a budget for up to the request timeout, and
+	 * fails with an {@code OverBudgetException} if there is none.
 	 */
 	public Write within(Budget budget, WriteCost cost) {
-		return new Write(this.transaction, this.delivery, this.evidence, budget, cost, this.usesReserve);
+		return within(budget, cost, budget.newDeadline());
+	}
+
+	/**
+	 * The same for a request that has begun earlier, and may have waited already.
+	 * @param deadlineNanos what {@link Budget#newDeadline()} returned at its beginning
+	 */
+	public Write within(Budget budget, WriteCost cost, long deadlineNanos) {
+		return new Write(this.transaction, this.delivery, this.evidence, budget, cost, deadlineNanos, this.usesReserve);
 	}
 
 	/** Returns a write of a lock, which a full store admits to its reserve. */
 	public Write usingReserve() {
-		return new Write(this.transaction, this.delivery, this.evidence, this.budget, this.cost, true);
+		return new Write(this.transaction, this.delivery, this.evidence, this.budget, this.cost,
+				this.budgetDeadlineNanos, true);
 	}
 
 	List<Instant> deadlines() {
@@ -106,6 +118,10 @@ public final class Write {
 
 	WriteCost cost() {
 		return this.cost;
+	}
+
+	long budgetDeadlineNanos() {
+		return this.budgetDeadlineNanos;
 	}
 
 	boolean usesReserve() {
@@ -168,7 +184,7 @@ public final class Write {
 		}
 
 		private Write toWrite(Delivery delivery, WriteEvidence evidence) {
-			return new Write(this, delivery, evidence, null, WriteCost.NONE, false);
+			return new Write(this, delivery, evidence, null, WriteCost.NONE, 0, false);
 		}
 
 	}

@@ -67,7 +67,7 @@ public final class WriteExecutor implements StoreWriter {
 
 	private static CompletableFuture<TxnResponse> admit(Write write, Supplier<CompletableFuture<TxnResponse>> send) {
 		Budget budget = write.budget();
-		return (budget != null) ? budget.write(write.cost(), send) : send.get();
+		return (budget != null) ? budget.write(write.cost(), write.budgetDeadlineNanos(), send) : send.get();
 	}
 
 	private ExpiringLeases.Taken leasesOf(Write write) {

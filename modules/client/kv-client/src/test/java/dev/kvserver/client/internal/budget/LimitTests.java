@@ -125,6 +125,23 @@ class LimitTests {
 	}
 
 	@Test
+	void writeDoesNotWaitForTheEndOfASlowEviction() {
+		this.client.put("sessions/large", "x".repeat(MEGABYTE));
+		try (KvClient impatient = builder().requestTimeout(Duration.ofSeconds(1)).build()) {
+			Budgets own = ClientInternals.of(impatient).budgets();
+			own.setLimit(BudgetKind.SESSIONS, MEGABYTE);
+			Budget sessions = own.get(BudgetKind.SESSIONS, "sessions/");
+			sessions.setEvictor((shortage) -> new CompletableFuture<>());
+			await("a measurement").until(() -> sessions.figures() != null);
+
+			CompletableFuture<?> write = submit(sessions, 1, 100);
+
+			await("the end of the wait").until(write::isDone);
+			assertThat(this.client.getAll("sessions/")).hasSize(2);
+		}
+	}
+
+	@Test
 	void applicationDataCausesNoEvictionUnderAnExplicitLimit() {
 		this.budgets.setLimit(BudgetKind.SESSIONS, 3 * MEGABYTE);
 		Budget sessions = sessions();
@@ -173,9 +190,14 @@ class LimitTests {
 	}
 
 	private void write(Budget budget, int key, int bytes) {
+		Futures.await(submit(budget, key, bytes));
+	}
+
+	private CompletableFuture<?> submit(Budget budget, int key, int bytes) {
 		RequestOp put = Requests.putOp(Keys.of(budget.prefix() + key), ByteString.copyFrom(new byte[bytes]), 0);
-		Futures.await(budget.write(WriteCost.ofNewKey(bytes),
-				() -> this.client.txnAsync(TxnRequest.newBuilder().addSuccess(put).build())));
+		return ClientInternals.of(this.client)
+			.writer()
+			.submit(Write.of(put).idempotent().within(budget, WriteCost.ofNewKey(bytes)));
 	}
 
 }
