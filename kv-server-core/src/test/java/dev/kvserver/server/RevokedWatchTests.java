@@ -5,13 +5,16 @@ import java.time.Duration;
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.authpb.Permission;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
+import dev.kvserver.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserChangePasswordRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserDeleteRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserRevokeRoleRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.WatchCancelRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
+import dev.kvserver.proto.etcdserverpb.WatchProgressRequest;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
@@ -20,6 +23,7 @@ import dev.kvserver.server.Loopback;
 import dev.kvserver.server.internal.support.loop.ManualClock;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.Status;
 import org.junit.jupiter.api.AfterEach;
@@ -33,6 +37,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 class RevokedWatchTests {
 
 	private static final ByteString KEY = ByteString.copyFromUtf8("k");
+
+	private static final ByteString OTHER = ByteString.copyFromUtf8("other");
 
 	private final ManualClock clock = new ManualClock(0);
 
@@ -76,10 +82,74 @@ class RevokedWatchTests {
 	}
 
 	@Test
-	void watcherWithoutALoginEndsAfterAuthenticationIsEnabled() throws Exception {
+	void streamWithoutALoginEndsAfterAuthenticationIsEnabled() throws Exception {
 		TestCall<?, WatchResponse> watch = watch(this.auth.anonymous());
 		this.auth.enable();
+		assertContinues(watch, 9);
+		this.clock.advance(Duration.ofSeconds(1));
+		assertThat(watch.status().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+	}
+
+	/** Go's client can panic if a progress response overtakes its own cancellation. */
+	@Test
+	void otherWatchersContinueAndGetProgressOnceTheClientHasCancelled() throws Exception {
+		this.auth.grant("alice", Permission.Type.READ, "other", "");
+		this.auth.enable();
+		TestCall<WatchRequest, WatchResponse> watch = watch(this.auth.login("alice"));
+		long other = addWatcher(watch, OTHER);
+		revokePermission(KEY);
 		assertEndsAfterTenSeconds(watch);
+
+		WatchRequest progress = WatchRequest.newBuilder()
+			.setProgressRequest(WatchProgressRequest.getDefaultInstance())
+			.build();
+		watch.send(progress);
+		watch.send(WatchRequest.newBuilder().setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(0)).build());
+		watch.send(progress);
+		assertThat(watch.next().getCanceled()).isTrue();
+		assertThat(watch.next().getWatchId()).isEqualTo(-1);
+		put(KEY, 0);
+		put(OTHER, 0);
+		assertThat(watch.next().getWatchId()).isEqualTo(other);
+	}
+
+	@Test
+	void eachWatcherHasItsOwnGracePeriod() throws Exception {
+		this.auth.grant("alice", Permission.Type.READ, "other", "");
+		this.auth.enable();
+		TestCall<WatchRequest, WatchResponse> watch = watch(this.auth.login("alice"));
+		long other = addWatcher(watch, OTHER);
+		revokePermission(OTHER);
+		assertContinues(watch, 9);
+		revokePermission(KEY);
+		assertReceives(watch);
+		this.clock.advance(Duration.ofSeconds(1));
+		assertDenied(watch.next(), other);
+		assertContinues(watch, 8);
+		this.clock.advance(Duration.ofSeconds(1));
+		assertDenied(watch.next(), 0);
+	}
+
+	@Test
+	void clientThatDoesNotReadGetsNoEventFromAfterTheGracePeriod() throws Exception {
+		this.auth.enable();
+		TestCall<WatchRequest, WatchResponse> watch = new TestCall<>(
+				this.auth.login("alice").newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT));
+		watch.read(1);
+		addWatcher(watch, KEY);
+		await("a watcher that is behind").until(() -> {
+			put(KEY, 500_000);
+			return this.auth.server().status().watches().slowWatchers() > 0;
+		});
+		revokeAndPassTheGracePeriod();
+		long tooLate = put(KEY, 0);
+
+		watch.read(Integer.MAX_VALUE);
+		WatchResponse response = watch.next();
+		for (; !response.getCanceled(); response = watch.next()) {
+			assertThat(response.getEventsList()).allMatch((event) -> event.getKv().getModRevision() < tooLate);
+		}
+		assertDenied(response, 0);
 	}
 
 	@Test
@@ -120,6 +190,10 @@ class RevokedWatchTests {
 		root().userRevokeRole(AuthUserRevokeRoleRequest.newBuilder().setName("alice").setRole("alice").build());
 	}
 
+	private void revokePermission(ByteString key) {
+		root().roleRevokePermission(AuthRoleRevokePermissionRequest.newBuilder().setRole("alice").setKey(key).build());
+	}
+
 	private AuthGrpc.AuthBlockingStub root() {
 		return AuthGrpc.newBlockingStub(this.auth.login("root"));
 	}
@@ -127,7 +201,15 @@ class RevokedWatchTests {
 	private void assertEndsAfterTenSeconds(TestCall<?, WatchResponse> watch) throws InterruptedException {
 		assertContinues(watch, 9);
 		this.clock.advance(Duration.ofSeconds(1));
-		assertThat(watch.status().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+		assertDenied(watch.next(), 0);
+	}
+
+	private static void assertDenied(WatchResponse response, long watchId) {
+		assertThat(response.toBuilder().clearHeader().build()).isEqualTo(WatchResponse.newBuilder()
+			.setWatchId(watchId)
+			.setCanceled(true)
+			.setCancelReason("rpc error: code = PermissionDenied desc = etcdserver: permission denied")
+			.build());
 	}
 
 	private void assertContinues(TestCall<?, WatchResponse> watch, int seconds) throws InterruptedException {
@@ -141,20 +223,34 @@ class RevokedWatchTests {
 	 */
 	private void assertReceives(TestCall<?, WatchResponse> watch) throws InterruptedException {
 		for (int i = 0; i < 2; i++) {
-			this.auth.server().store().put(PutRequest.newBuilder().setKey(KEY).build()).join();
+			put(KEY, 0);
 			assertThat(watch.next().getEventsList()).hasSize(1);
 		}
 	}
 
-	private static TestCall<?, WatchResponse> watch(Channel caller) throws InterruptedException {
-		TestCall<?, WatchResponse> watch = open(caller);
+	private long put(ByteString key, int bytes) {
+		PutRequest put = PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFrom(new byte[bytes])).build();
+		return this.auth.server().store().put(put).join().getHeader().getRevision();
+	}
+
+	private static long addWatcher(TestCall<WatchRequest, WatchResponse> watch, ByteString key)
+			throws InterruptedException {
+		watch.send(create(key));
+		return watch.next().getWatchId();
+	}
+
+	private static TestCall<WatchRequest, WatchResponse> watch(Channel caller) throws InterruptedException {
+		TestCall<WatchRequest, WatchResponse> watch = open(caller);
 		assertThat(watch.next().getCanceled()).isFalse();
 		return watch;
 	}
 
-	private static TestCall<?, WatchResponse> open(Channel caller) {
-		return TestCall.open(caller, WatchGrpc.getWatchMethod(),
-				WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder().setKey(KEY)).build());
+	private static TestCall<WatchRequest, WatchResponse> open(Channel caller) {
+		return TestCall.open(caller, WatchGrpc.getWatchMethod(), create(KEY));
+	}
+
+	private static WatchRequest create(ByteString key) {
+		return WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder().setKey(key)).build();
 	}
 
 }

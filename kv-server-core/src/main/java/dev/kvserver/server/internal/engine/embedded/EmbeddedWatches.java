@@ -138,7 +138,7 @@ public final class EmbeddedWatches {
 		}
 
 		@Override
-		public void denied() {
+		public void loginRequired() {
 			this.endError = EtcdError.PERMISSION_DENIED;
 		}
 

@@ -21,7 +21,7 @@ import static java.util.Objects.requireNonNull;
  * of them at once, and finds the matching events once for each distinct range. It reads
  * no more than the stream can take for all of them, so that they advance together.
  * Watchers that reach the position of the loop are synced. Watchers that are below the
- * compact revision are cancelled.
+ * compact revision, or have lost their permission, are cancelled.
  */
 final class CatchUp {
 
@@ -166,6 +166,10 @@ final class CatchUp {
 			if (watcher.isEnded()) {
 				continue;
 			}
+			if (watcher.isDenied()) {
+				cancel(watcher, 0, WatchRequests.PERMISSION_DENIED);
+				continue;
+			}
 			if (watcher.cursor() < view.compactRevision()) {
 				this.loop.compacted().report(watcher, view.compactRevision());
 				cancel(watcher, view.compactRevision(), "");
@@ -186,10 +190,13 @@ final class CatchUp {
 	}
 
 	/**
-	 * Cancels a watcher that cannot get the revisions below a compact revision. Clients
-	 * read again after this. Without a compact revision, Go's client would close its
-	 * channel without an error. As in etcd, the ID remains in use until the client
-	 * cancels it.
+	 * Cancels a watcher. With a compact revision, clients report a compaction, and their
+	 * applications read again. With 0, they report the reason, except for Go's client,
+	 * which closes its channel without an error.
+	 * <p>
+	 * As in etcd, the ID remains in use until the client cancels it, and progress
+	 * requests get no response meanwhile. Go's client could otherwise pass that response
+	 * to a channel that it has just closed, and panic.
 	 */
 	private void cancel(Watcher watcher, long compactRevision, String reason) {
 		this.loop.remove(watcher);
@@ -258,7 +265,7 @@ final class CatchUp {
 	}
 
 	private void proceed(Watcher watcher) {
-		if (watcher.cursor() > this.loop.position()) {
+		if (watcher.cursor() > this.loop.position() && !watcher.isDenied()) {
 			this.loop.synced(watcher);
 		}
 		else {

@@ -74,7 +74,7 @@ public final class WatchLoop implements Agent, EventSink {
 
 	private final ProgressNotifier ticks;
 
-	private final DeniedStreams denied = new DeniedStreams();
+	private final DeniedWatchers denied = new DeniedWatchers(this::deny);
 
 	private final Set<WatchStream> streams = new LinkedHashSet<>();
 
@@ -459,6 +459,27 @@ public final class WatchLoop implements Agent, EventSink {
 		}
 		watcher.end();
 		this.group.remove(watcher);
+		this.denied.remove(watcher);
+	}
+
+	/**
+	 * Stops the events of a watcher that has lost its permission. {@link CatchUp} cancels
+	 * it when its stream is ready. A stream without a user was opened before
+	 * authentication was enabled. It ends as a whole, since a client can only present its
+	 * token on a new stream.
+	 */
+	private void deny(Watcher watcher) {
+		WatchStream stream = watcher.stream();
+		if (stream.authorizer().user().isEmpty()) {
+			stream.sink().loginRequired();
+			stream.close();
+			return;
+		}
+		watcher.deny();
+		if (watcher.isSynced()) {
+			fallBehind(watcher, this.position + 1);
+		}
+		this.catchUp.enqueue(stream);
 	}
 
 	/** Lets a watcher read the history from a revision on, when its stream is ready. */
@@ -492,7 +513,6 @@ public final class WatchLoop implements Agent, EventSink {
 			remove(watcher);
 		}
 		this.ticks.remove(stream);
-		this.denied.remove(stream);
 		stream.end();
 		stream.sink().ended();
 		// Removed last: if ending the stream fails, for example without memory, it is

@@ -32,7 +32,8 @@ public final class WatchRequests {
 		.setCreateRequest(WatchCreateRequest.newBuilder().setStartRevision(Long.MIN_VALUE).setWatchId(Long.MIN_VALUE))
 		.build();
 
-	private static final String PERMISSION_DENIED = "rpc error: code = PermissionDenied desc = "
+	/** The reason for refusing or cancelling a watcher that has no permission. */
+	static final String PERMISSION_DENIED = "rpc error: code = PermissionDenied desc = "
 			+ EtcdError.PERMISSION_DENIED.text();
 
 	/** The watch ID in responses that are not about a single watcher. */
@@ -166,7 +167,7 @@ public final class WatchRequests {
 		return this.loop.hasRoomFor(stream, range) ? null : NO_MEMORY;
 	}
 
-	/** An unknown ID gets no response, but one that a compaction has cancelled does. */
+	/** An unknown ID gets no response, but one that the server has cancelled does. */
 	private void cancel(WatchStream stream, long id) {
 		Watcher watcher = stream.remove(id);
 		if (watcher == null) {

@@ -54,8 +54,8 @@ public interface WatchSink {
 	 */
 	void handled(int requests);
 
-	/** Called before the stream ends because its user has lost a permission. */
-	default void denied() {
+	/** Called before the stream ends because authentication was enabled. */
+	default void loginRequired() {
 		// By default, the client gets the same error as when the server stops.
 	}
 

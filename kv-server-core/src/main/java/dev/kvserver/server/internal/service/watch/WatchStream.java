@@ -192,7 +192,7 @@ public final class WatchStream {
 		this.sink.keep(bytes);
 	}
 
-	/** The memory of the watchers, including those that a compaction has cancelled. */
+	/** The memory of the watchers, including those that the server has cancelled. */
 	long watchersBytes() {
 		return this.watchersBytes;
 	}

@@ -50,8 +50,11 @@ final class Watcher {
 	/** The next revision to deliver; undefined while synced. */
 	private long cursor;
 
-	/** Cancelled by the client or after a compaction. */
+	/** Cancelled by the client or by the server. */
 	private boolean ended;
+
+	/** Has lost its permission, and stays behind until it is cancelled. */
+	private boolean denied;
 
 	/**
 	 * Has no start revision, and has not caught up with the changes since its request.
@@ -177,6 +180,14 @@ final class Watcher {
 	/** The first revision to deliver live. Only valid while the watcher is synced. */
 	long liveFrom() {
 		return this.liveFrom;
+	}
+
+	boolean isDenied() {
+		return this.denied;
+	}
+
+	void deny() {
+		this.denied = true;
 	}
 
 	boolean isEnded() {

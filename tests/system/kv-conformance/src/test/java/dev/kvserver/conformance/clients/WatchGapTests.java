@@ -160,38 +160,6 @@ class WatchGapTests {
 		}
 	}
 
-	/** It would repeat a refused watcher forever, and leave a stream open each time. */
-	@Test
-	void jetcdGivesUpAWatcherAfterARevocation() throws Exception {
-		ByteSequence root = ByteSequence.from("root", UTF_8);
-		ByteSequence alice = ByteSequence.from("alice", UTF_8);
-		List<String> calls = new CopyOnWriteArrayList<>();
-		try (KvServer server = listen(KvServerOptions.builder(), 0)) {
-			String url = "http://127.0.0.1:" + server.port();
-			enableAuthentication(url, root, alice);
-			try (Client client = Client.builder().endpoints(url).user(alice).password(alice).build()) {
-				WatchOption option = WatchOption.builder().withCreateNotify(true).build();
-				client.getWatchClient()
-					.watch(alice, option, (response) -> calls.add("created"), (error) -> calls.add(error.getMessage()),
-							() -> calls.add("completed"));
-				await("the watcher").until(() -> calls.contains("created"));
-				client.getAuthClient().userRevokeRole(alice, root).get();
-				await("its end").until(() -> calls.contains("completed"));
-				assertThat(calls).startsWith("created", "etcdserver: permission denied", "completed");
-			}
-		}
-	}
-
-	private static void enableAuthentication(String url, ByteSequence root, ByteSequence admin) throws Exception {
-		try (Client client = Client.builder().endpoints(url).build()) {
-			for (ByteSequence user : List.of(root, admin)) {
-				client.getAuthClient().userAdd(user, user).get();
-				client.getAuthClient().userGrantRole(user, root).get();
-			}
-			client.getAuthClient().authEnable().get();
-		}
-	}
-
 	private static KvServer listen(KvServerOptions.Builder options, int port) {
 		List<InetSocketAddress> addresses = List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
 		options.port(PortOptions.builder().addresses(addresses).maxBufferedBytes(4 << 20).build());

@@ -109,6 +109,13 @@ public final class CommandLine {
 			this.lines = process.inputReader(UTF_8);
 		}
 
+		/** Writes a line to the standard input of the program. */
+		public void writeLine(String line) throws IOException {
+			OutputStream input = this.process.getOutputStream();
+			input.write((line + "\n").getBytes(UTF_8));
+			input.flush();
+		}
+
 		/** Blocks until the program has written a line. Returns all lines up to it. */
 		public List<String> readUntil(String last) {
 			return readUntil(last::equals);

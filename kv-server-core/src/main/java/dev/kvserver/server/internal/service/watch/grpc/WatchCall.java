@@ -43,11 +43,9 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 	 */
 	private static final int READY_BYTES = 1 << 20;
 
-	/**
-	 * Uses UNAVAILABLE, so that the client resumes the watchers that are still allowed.
-	 */
-	private static final Status DENIED = Status.UNAVAILABLE
-		.withDescription("kvserver: the permissions of this stream have changed");
+	/** Uses UNAVAILABLE, so that the client logs in and resumes its watchers. */
+	private static final Status LOGIN_REQUIRED = Status.UNAVAILABLE
+		.withDescription("kvserver: authentication was enabled after this stream was opened");
 
 	private final ServerCall<WatchRequest, InputStream> call;
 
@@ -193,9 +191,8 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 	}
 
 	@Override
-	public void denied() {
-		// jetcd has one watcher on each stream, and would repeat a refused one forever.
-		this.endStatus = this.jetcd ? EtcdError.PERMISSION_DENIED.status() : DENIED;
+	public void loginRequired() {
+		this.endStatus = LOGIN_REQUIRED;
 	}
 
 	@Override
