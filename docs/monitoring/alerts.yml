@@ -207,6 +207,17 @@ groups:
           summary: The store of {{ $labels.instance }} accepts writes slowly.
           description: One batch in a hundred takes {{ $value | humanizeDuration }} or longer.
 
+      - alert: KvQuotaHalfUsed
+        expr: (kv_store_live_ratio or kvserver_store_live_ratio) >= 0.5
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Live data takes {{ $value | humanizePercentage }} of the capacity of {{ $labels.instance }}.
+          description: >-
+            Sessions can be evicted from two thirds, and a compaction does not help. Delete data, or raise the limit
+            that is reached first: kv.server.store.quota, kv.server.store.jdbc.key-quota or the heap.
+
       - alert: KvQuotaAlmostUsed
         expr: kv_store_size_bytes / (kv_store_quota_bytes > 0) > 0.95
         for: 10m

@@ -312,6 +312,22 @@ tests:
         exp_samples:
           - { labels: '{alertname="KvAlarm", job="bad"}', value: 1 }
 
+  - name: live data takes half of the quota, not only its history, and not for a moment
+    interval: 1m
+    input_series:
+      - { series: 'kv_store_live_ratio{job="bad"}', values: '0.5x30' }
+      - { series: 'kvserver_store_live_ratio{job="command"}', values: '0.6x30' }
+      - { series: 'kv_store_live_ratio{job="good"}', values: '0.49x30' }
+      - { series: 'kv_store_size_bytes{job="good"}', values: '750x30' }
+      - { series: 'kv_store_quota_bytes{job="good"}', values: '1000x30' }
+      - { series: 'kv_store_live_ratio{job="burst"}', values: '0.1x15 0.6x5 0.1x10' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="KvQuotaHalfUsed", job="bad"}', value: 1 }
+          - { labels: '{alertname="KvQuotaHalfUsed", job="command"}', value: 1 }
+
   - name: the quota is almost used
     interval: 1m
     input_series:

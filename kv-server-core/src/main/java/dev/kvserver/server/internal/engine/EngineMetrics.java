@@ -178,6 +178,9 @@ public final class EngineMetrics {
 				"Total size of the underlying database physically allocated in bytes.", this.engine::sizeBytes);
 		this.registry.gauge("etcd_mvcc_db_total_size_in_use_in_bytes",
 				"Total size of the underlying database logically in use in bytes.", this.engine::sizeInUseBytes);
+		this.registry.add("kvserver_store_live_ratio", MetricType.GAUGE,
+				"Part of the capacity that the data takes without its history.",
+				(sink) -> sink.add(this.engine.quota().liveRatio(this.engine.store())));
 		this.registry.gauge("etcd_debugging_mvcc_keys_total", "Total number of keys.",
 				() -> this.engine.store().view().keyCount());
 		this.registry.gauge("etcd_debugging_mvcc_current_revision", "The current revision of store.",

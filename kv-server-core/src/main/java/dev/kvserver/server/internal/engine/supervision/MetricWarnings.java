@@ -189,6 +189,12 @@ public final class MetricWarnings implements Agent {
 			else if (quota > 0 && size + growth > quota) {
 				this.warnings.add("At its current growth, the store reaches its quota within four hours");
 			}
+			double live = samples("kvserver_store_live_ratio").stream().mapToDouble(MetricSample::value).sum();
+			if (live >= 0.5) {
+				this.warnings
+					.add("Live data takes %d%% of the store's capacity. Sessions can be evicted from two thirds"
+						.formatted((long) (100 * live)));
+			}
 			if (2 * used < size && (used >> 20) >= 100) {
 				this.warnings.add("Only %d%% of the store is live data. 'etcdctl defrag' frees the rest"
 					.formatted(100 * used / size));

@@ -4,6 +4,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.mvcc.index.Footprint;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.options.StoreOptions;
 
@@ -90,6 +92,27 @@ public final class SpaceQuota {
 	/** Returns the size that counts against the quota. */
 	public long sizeBytes() {
 		return this.sizeBytes.getAsLong();
+	}
+
+	/**
+	 * Returns the largest part that live data takes of the quota or a limit of the heap.
+	 */
+	public double liveRatio(MvccStore store) {
+		return this.memory.limits()
+			.stream()
+			.mapToDouble((limit) -> (double) liveHeapBytes(store, limit) / limit.bytesMax())
+			.reduce((double) store.historySize().liveBytes() / this.bytesMax, Math::max);
+	}
+
+	/** Returns the heap of the current keys, and of leases, users and watches. */
+	public long liveHeapBytes(MvccStore store, HeapQuota.Limit limit) {
+		Footprint before = store.footprint();
+		long all = this.memory.bytes(limit);
+		// Use the larger size, so that a concurrent commit or compaction is not mistaken
+		// for live data.
+		long storeBytes = Math.max(before.heapBytes(limit.holdsValues()),
+				store.footprint().heapBytes(limit.holdsValues()));
+		return before.liveHeapBytes(limit.holdsValues()) + Math.max(0, all - storeBytes);
 	}
 
 	/** Returns the limit of the heap. */

@@ -14,7 +14,6 @@ import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.browse.LargestPrefixes;
-import dev.kvserver.server.internal.store.mvcc.index.Footprint;
 import dev.kvserver.server.internal.store.mvcc.index.HistorySize;
 import dev.kvserver.server.internal.store.mvcc.index.KeyCost;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
@@ -74,7 +73,7 @@ final class SpaceReporter {
 				.setUsedBytes(
 						heap.bytes(limit) - (this.compactsEarly ? history.obsoleteHeapBytes(limit.holdsValues()) : 0))
 				.setRangeBytes(rangeBytes)
-				.setOtherBytes(Math.max(0, liveHeapBytes(limit) - rangeBytes))
+				.setOtherBytes(Math.max(0, this.quota.liveHeapBytes(this.store, limit) - rangeBytes))
 				.setBytesPerKey((int) cost.heapBytes())
 				.setHoldsValues(cost.storedInHeap());
 		}
@@ -113,17 +112,6 @@ final class SpaceReporter {
 			case QUOTA -> SpaceLimit.Resource.QUOTA;
 			case KEY_QUOTA -> SpaceLimit.Resource.KEY_QUOTA;
 		};
-	}
-
-	/** Returns the heap of the current keys, and of leases, users and watches. */
-	private long liveHeapBytes(HeapQuota.Limit limit) {
-		Footprint before = this.store.footprint();
-		long all = this.quota.heap().bytes(limit);
-		// Use the larger size, so that a concurrent commit or compaction is not mistaken
-		// for live data.
-		long storeBytes = Math.max(before.heapBytes(limit.holdsValues()),
-				this.store.footprint().heapBytes(limit.holdsValues()));
-		return before.liveHeapBytes(limit.holdsValues()) + Math.max(0, all - storeBytes);
 	}
 
 	/** Logs the largest prefixes on another thread, once in each minute. */

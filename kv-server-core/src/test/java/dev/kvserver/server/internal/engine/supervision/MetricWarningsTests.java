@@ -65,6 +65,14 @@ class MetricWarningsTests {
 	}
 
 	@Test
+	void liveDataReachesHalfOfTheCapacity() {
+		set("kvserver_store_live_ratio", 0.49);
+		assertThat(this.warnings.check()).isEmpty();
+		set("kvserver_store_live_ratio", 0.5);
+		assertThat(this.warnings.check()).singleElement().asString().startsWith("Live data takes 50%");
+	}
+
+	@Test
 	void resourcesRunOut() {
 		set("etcd_server_quota_backend_bytes", 1e9);
 		set("etcd_mvcc_db_total_size_in_bytes", 2e7);

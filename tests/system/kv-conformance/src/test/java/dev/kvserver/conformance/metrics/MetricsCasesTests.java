@@ -148,7 +148,8 @@ class MetricsCasesTests {
 		Set<String> added = new TreeSet<>(this.freshCandidate.families().keySet());
 		added.removeAll(this.freshReference.families().keySet());
 		assertThat(added).filteredOn((name) -> !name.startsWith("jvm_"))
-			.containsOnly("kvserver_build", "kvserver_format_level", "kvserver_watchers_compacted_total");
+			.containsOnly("kvserver_build", "kvserver_format_level", "kvserver_store_live_ratio",
+					"kvserver_watchers_compacted_total");
 	}
 
 	@Test

@@ -110,7 +110,9 @@ enum KvMeter {
 	// The store.
 	SIZE(GAUGE, "kv.store.size", "bytes", "etcd_mvcc_db_total_size_in_bytes", "Size of the data."),
 	SIZE_IN_USE(GAUGE, "kv.store.size.used", "bytes", "etcd_mvcc_db_total_size_in_use_in_bytes",
-			"Size of the live data."),
+			"Size of the data without what a defragmentation frees."),
+	LIVE_RATIO(GAUGE, "kv.store.live.ratio", "kvserver_store_live_ratio",
+			"Part of the capacity that the data takes without its history, from 0 to 1."),
 	QUOTA(GAUGE, "kv.store.quota", "bytes", "etcd_server_quota_backend_bytes", "Maximum size of the data."),
 	KEYS(GAUGE, "kv.store.keys", "etcd_debugging_mvcc_keys_total", "Number of keys."),
 	REVISION(GAUGE, "kv.store.revision", "etcd_debugging_mvcc_current_revision", "Current revision."),
