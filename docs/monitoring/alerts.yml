@@ -215,7 +215,7 @@ groups:
         annotations:
           summary: Live data takes {{ $value | humanizePercentage }} of the capacity of {{ $labels.instance }}.
           description: >-
-            Sessions can be evicted from two thirds, and a compaction does not help. Delete data, or raise the limit
+            Sessions can be evicted above two thirds, and a compaction does not help. Delete data, or raise the limit
             that is reached first: kv.server.store.quota, kv.server.store.jdbc.key-quota or the heap.
 
       - alert: KvQuotaAlmostUsed

@@ -17,7 +17,7 @@ services:
       SPRING_DATASOURCE_USERNAME: app
       SPRING_CONFIG_IMPORT: configtree:/run/secrets/
       JAVA_TOOL_OPTIONS: -XX:MaxRAMPercentage=50 # each instance has all data of the store in its heap
-      KV_SERVER_STORE_QUOTA: 90MB # about a sixth of the heap; lower it before you lower the memory
+      KV_SERVER_STORE_QUOTA: 90MB # about a sixth of the heap; change it together with the memory
     secrets: [spring.datasource.password, kv.encryption.secret]
     ports: ["127.0.0.1::8080"]
     restart: unless-stopped

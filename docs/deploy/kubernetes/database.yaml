@@ -58,7 +58,7 @@ spec:
             secretKeyRef: {name: app-database, key: encryption}
         - name: JAVA_TOOL_OPTIONS # each pod has all data of the store in its heap
           value: -XX:MaxRAMPercentage=50
-        - name: KV_SERVER_STORE_QUOTA # about a sixth of the heap; lower it before you lower the memory
+        - name: KV_SERVER_STORE_QUOTA # about a sixth of the heap; change it together with the memory
           value: 90MB
         # For 100,000 sessions, add kv-spring-boot-starter-rocksdb, and keep the values on the node's disk.
         # Add the volume "copy" below, and request "ephemeral-storage: 2Gi". See docs/operate/database-size.md.

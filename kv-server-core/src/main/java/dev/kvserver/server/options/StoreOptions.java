@@ -119,7 +119,8 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 	 * A {@link #database()} stores its quota, and 0 keeps the stored value. That is
 	 * initially 44 MiB, and at least 1 MiB. This quota counts the heap that the data and
 	 * its history take in memory. The lowest setting of the running servers applies, once
-	 * all of them can hold it.
+	 * all of them can hold it. A server does not start if it would lower the quota so far
+	 * that the live data takes more than two thirds of it.
 	 */
 	public long quotaBytes() {
 		return this.values.quotaBytes;
@@ -129,7 +130,8 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 	 * The part of the quota of a {@link #database()} that the data can use without its
 	 * values. A server with a {@link #copyDirectory()} only needs heap for this part. It
 	 * is stored and changed like the quota; 0, the default, adopts the stored one, which
-	 * is the whole quota at first.
+	 * is the whole quota at first. A server without a directory ignores this setting, and
+	 * the stored one only applies while a server has a directory.
 	 */
 	public long keyQuotaBytes() {
 		return this.values.keyQuotaBytes;

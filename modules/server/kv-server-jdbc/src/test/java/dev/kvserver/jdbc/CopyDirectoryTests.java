@@ -26,6 +26,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 /** Instances that keep the values in a directory, alone and beside others. */
@@ -83,6 +84,55 @@ class CopyDirectoryTests extends OnPostgres {
 		put(start(SMALL, (store) -> store.quotaBytes(23 << 20)), "still", "accepted");
 
 		assertThat(limits(next)).extracting(SpaceLimit::getCapacityBytes).containsExactly(23L << 20);
+	}
+
+	@Test
+	void directoryIsOnlyRemovedWithAQuotaThatHoldsTheData() {
+		KvServer old = withCopy("a");
+		fill(old, 6);
+
+		Throwable refusal = catchThrowable(() -> start(SMALL, (store) -> store.quotaBytes(5 << 20)));
+
+		assertThat(old.status().space().quota()).isEqualTo(160 << 20);
+		long advised = advisedMegabytes(refusal, "kv.server.store.quota");
+		KvServer next = start(SMALL, (store) -> store.quotaBytes(advised << 20));
+		old.close();
+		put(next, "still", "accepted");
+	}
+
+	@Test
+	void keyQuotaIsOnlyLoweredWhileTheKeysFitAndNeverPreventsARestart() {
+		try (KvServer first = withCopy("a")) {
+			addLargeKeys(first, 2);
+			long advised = advisedMegabytes(catchThrowable(() -> withKeyQuota("b", 1)), "key-quota");
+			assertThat(keyQuota(first).getCapacityBytes()).isEqualTo(23 << 20);
+			withKeyQuota("b", advised).close();
+			assertThat(keyQuota(first).getCapacityBytes()).isEqualTo(4 << 20);
+			assertThat(metric(first, "kvserver_store_live_ratio")).isBetween(0.5, 0.55);
+		}
+		try (KvServer last = withKeyQuota("a", 4)) {
+			assertThatThrownBy(() -> addLargeKeys(last, 5)).hasMessageContaining("database space exceeded");
+		}
+
+		withKeyQuota("a", 4);
+
+		assertThat(keyQuota(withKeyQuota("b", 4)).getCapacityBytes()).isEqualTo(4 << 20);
+	}
+
+	@Test
+	void keyQuotaIsIgnoredWithoutADirectoryAndOnlyReturnsIfTheKeysFit() {
+		KvServer old = withKeyQuota("a", 2);
+		KvServer next = start(LARGE, (store) -> store.keyQuotaBytes(2 << 20));
+		assertThat(limits(next)).hasSize(2);
+
+		old.close();
+
+		await().until(() -> limits(next).size() == 1);
+		addLargeKeys(next, 3);
+		long advised = advisedMegabytes(catchThrowable(() -> withKeyQuota("a", 2)), "key-quota");
+		assertThatThrownBy(() -> withKeyQuota("a", advised - 1)).hasMessageContaining("would lower the quota");
+		put(withKeyQuota("a", advised), "still", "accepted");
+		assertThat(keyQuota(next).getCapacityBytes()).isEqualTo(advised << 20);
 	}
 
 	@Test
@@ -272,6 +322,10 @@ class CopyDirectoryTests extends OnPostgres {
 		return start(SMALL, (store) -> copy(store, name));
 	}
 
+	private KvServer withKeyQuota(String name, long megabytes) {
+		return start(SMALL, (store) -> copy(store, name).keyQuotaBytes(megabytes << 20));
+	}
+
 	private StoreOptions.Builder copy(StoreOptions.Builder store, String name) {
 		return store.copyDirectory(this.directory.resolve(name)).quotaBytes(160 << 20).keyQuotaBytes(23 << 20);
 	}
@@ -293,6 +347,10 @@ class CopyDirectoryTests extends OnPostgres {
 
 	private static void fill(KvServer instance, int megabytes) {
 		IntStream.range(0, 4 * megabytes).forEach((i) -> put(instance, "key" + i, QUARTER_MEGABYTE));
+	}
+
+	private static void addLargeKeys(KvServer instance, int megabytes) {
+		IntStream.range(0, 4 * megabytes).forEach((i) -> put(instance, "large" + i + QUARTER_MEGABYTE, ""));
 	}
 
 	private static void addDeletedKeys(KvServer instance, int megabytes) {

@@ -211,6 +211,7 @@ class DifferentInstancesTests extends OnPostgres {
 					.store()
 					.toBuilder()
 					.quotaBytes(30 << 20)
+					.copyDirectory(work.resolve("writer"))
 					.keyQuotaBytes(20 << 20)
 					.restore(RestoreOptions.of(file))
 					.build()))) {
@@ -223,7 +224,8 @@ class DifferentInstancesTests extends OnPostgres {
 			startInstance().close();
 			this.database.execute("TRUNCATE kv_store, kv_log, kv_snapshot",
 					Files.readString(directory.resolve("rows.sql")));
-			try (KvServer reader = startInstance()) {
+			try (KvServer reader = startInstance((database, options) -> options
+				.store(options.build().store().toBuilder().copyDirectory(work.resolve("reader")).build()))) {
 				assertThat(value(reader, "in the snapshot")).isEqualTo("1");
 				assertThat(limits(reader)).extracting(SpaceLimit::getCapacityBytes)
 					.containsExactly(30L << 20, 20L << 20);

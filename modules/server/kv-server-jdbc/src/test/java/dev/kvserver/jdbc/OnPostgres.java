@@ -2,6 +2,8 @@ package dev.kvserver.jdbc;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterAll;
@@ -20,6 +22,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.testing.Postgres;
 
 import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** A database of its own for each test, on one server for each class. */
@@ -61,6 +64,14 @@ abstract class OnPostgres extends OnDatabase {
 			.setReportSpace(true)
 			.build();
 		return join(instance.store().range(request)).getSpaceReport().getLimitsList();
+	}
+
+	/** Returns the megabytes to which a refusal says to raise a property. */
+	static long advisedMegabytes(Throwable refusal, String property) {
+		Matcher advice = Pattern.compile(Pattern.quote(property) + "' \\(.*?\\) to at least (\\d+)MB")
+			.matcher(String.valueOf(refusal.getMessage()));
+		assertThat(advice.find()).as(refusal.getMessage()).isTrue();
+		return Long.parseLong(advice.group(1));
 	}
 
 	static void assertFails(CompletableFuture<?> call, EtcdError error) {

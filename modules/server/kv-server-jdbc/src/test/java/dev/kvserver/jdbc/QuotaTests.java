@@ -8,7 +8,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
@@ -17,6 +16,7 @@ import dev.kvserver.server.options.RestoreOptions;
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 /** The quota of a store whose instances have different heaps and settings. */
 class QuotaTests extends OnPostgres {
@@ -79,7 +79,7 @@ class QuotaTests extends OnPostgres {
 	}
 
 	@Test
-	void rolloutRaisesHeapAndQuotaAndIsRolledBackInTwoSteps() {
+	void rolloutRaisesHeapAndQuotaAndIsRolledBackOnceTheDataFits() {
 		KvServer old = start(SMALL, 20);
 		KvServer raised = start(LARGE, 80);
 		assertThat(quota(raised)).isEqualTo(20);
@@ -92,19 +92,103 @@ class QuotaTests extends OnPostgres {
 		assertThatThrownBy(() -> start(SMALL, NOT_SET)).hasMessageContaining("quota of 80 MB");
 		assertThat(quota(raised)).isEqualTo(80);
 
-		KvServer lowered = start(LARGE, 20);
+		assertThatThrownBy(() -> start(LARGE, 20)).hasMessageContaining("would lower the quota");
+		IntStream.range(52, 164).forEach((i) -> raised.store().delete("key" + i, TIMEOUT));
+		// The smaller heap cannot load the history, so the previous one comes first.
+		assertThatThrownBy(() -> start(SMALL, 20)).hasMessageContaining("keep its previous heap");
+		KvServer lowered = startCompacting(LARGE, 20);
 		raised.close();
-		assertFails(lowered.store().put(putOf("more", "")), EtcdError.NO_SPACE);
-		assertThat(lowered.status().keys()).isEqualTo(164);
-		// Too much remains for the deletions alone to cause a snapshot.
-		IntStream.range(72, 164).forEach((i) -> lowered.store().delete("key" + i, TIMEOUT));
-		compact(lowered);
+		await().until(() -> lowered.status().space().size() < 20 << 20);
 		awaitSnapshot();
 
 		KvServer back = start(SMALL, 20);
 		lowered.close();
 		put(back, "more", "");
-		assertThat(back.status().keys()).isEqualTo(73);
+		assertThat(back.status().keys()).isEqualTo(53);
+	}
+
+	@Test
+	void rollbackThatWouldTakeSpaceFromTheDataChangesNothingAndNamesTheSmallestQuota() {
+		KvServer raised = startCompacting(LARGE, 80);
+		fill(raised, 17);
+		long revision = raised.status().revision();
+
+		Throwable refusal = catchThrowable(() -> startCompacting(SMALL, 11));
+
+		assertThat(refusal).hasMessageContainingAll("to 11 MB", "live data takes 18 MB", "needs more heap");
+		put(raised, "still", "accepted");
+		assertThat(quota(raised)).isEqualTo(80);
+		assertThat(raised.status().members()).hasSize(1);
+		assertThat(raised.status().revision()).isEqualTo(revision + 1);
+		long advised = advisedMegabytes(refusal, "kv.server.store.quota");
+		long memory = Long
+			.parseLong(String.valueOf(refusal.getMessage()).replaceFirst(".*raise that to (\\d+)MB", "$1"));
+		assertThatThrownBy(() -> startCompacting(LARGE, advised - 1)).hasMessageContaining("would lower the quota")
+			.hasMessageNotContaining("heap");
+		put(startCompacting(memory, advised), "also", "accepted");
+		assertThat(quota(raised)).isEqualTo(advised);
+	}
+
+	@Test
+	void fullStoreIsRestartedAndRolledOutWithAnUnchangedOrHigherQuota() {
+		try (KvServer first = start(SMALL, 4)) {
+			assertThatThrownBy(() -> fill(first, 5)).hasMessageContaining("database space exceeded");
+		}
+		Throwable refusal = catchThrowable(() -> start(SMALL, 3));
+		assertThat(advisedMegabytes(refusal, "kv.server.store.quota")).isEqualTo(4);
+
+		start(SMALL, NOT_SET).close();
+		KvServer old = start(SMALL, 4);
+		KvServer raised = start(SMALL, 5);
+		start(SMALL, 4).close();
+		old.close();
+
+		await().until(() -> quota(raised) == 5);
+		put(raised, "accepted", "again");
+	}
+
+	@Test
+	void historyNeitherPreventsARollbackNorMakesItRefuseWrites() {
+		KvServer raised = startCompacting(LARGE, 80);
+		IntStream.range(0, 10).forEach((round) -> fill(raised, 2));
+		assertThat(raised.status().space().size()).isGreaterThan(20 << 20);
+		assertThat(metric(raised, "kvserver_store_live_ratio")).isBetween(2.0 / 80, 2.1 / 80);
+
+		KvServer back = startCompacting(USUAL, 4);
+
+		await().until(() -> {
+			put(raised, "accepted", "meanwhile");
+			put(back, "accepted", "meanwhile");
+			return quota(raised) == 4 && quota(back) == 4;
+		});
+		assertThat(metric(raised, "kvserver_store_live_ratio")).isBetween(0.5, 0.55);
+	}
+
+	@Test
+	void historyThatNobodyCompactsNeedsRoomAndBothRemediesWork() {
+		KvServer raised = start(LARGE, 80);
+		IntStream.range(0, 8).forEach((round) -> fill(raised, 1));
+
+		Throwable refusal = catchThrowable(() -> start(SMALL, 4));
+
+		assertThat(refusal).hasMessageContainingAll("history of 8 MB", "etcdctl compact");
+		put(start(SMALL, advisedMegabytes(refusal, "kv.server.store.quota")), "still", "accepted");
+		compact(raised);
+		put(start(SMALL, 4), "also", "accepted");
+	}
+
+	@Test
+	void removedInstanceDoesNotLowerTheQuotaBelowTheDataWhenItReturns() {
+		KvServer old = start(SMALL, 4);
+		this.database.network(old).redirect(1);
+		KvServer raised = start(SMALL, 20);
+		await("its removal").until(() -> quota(raised) == 20);
+		fill(raised, 5);
+
+		this.database.network(old).redirect(server.port());
+
+		await().until(() -> old.health().reason().contains("would lower the quota"));
+		assertThat(quota(raised)).isEqualTo(20);
 	}
 
 	@Test
@@ -163,7 +247,16 @@ class QuotaTests extends OnPostgres {
 	}
 
 	private KvServer start(long memoryMegabytes, long quotaMegabytes) {
+		return start(memoryMegabytes, quotaMegabytes, false);
+	}
+
+	private KvServer startCompacting(long memoryMegabytes, long quotaMegabytes) {
+		return start(memoryMegabytes, quotaMegabytes, true);
+	}
+
+	private KvServer start(long memoryMegabytes, long quotaMegabytes, boolean earlyCompaction) {
 		return startInstance((database, options) -> options.memoryBytes(memoryMegabytes << 20)
+			.earlyCompaction(earlyCompaction)
 			.store(options.build().store().toBuilder().quotaBytes(quotaMegabytes << 20).build()));
 	}
 

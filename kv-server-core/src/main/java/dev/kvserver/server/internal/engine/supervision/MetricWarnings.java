@@ -192,7 +192,7 @@ public final class MetricWarnings implements Agent {
 			double live = samples("kvserver_store_live_ratio").stream().mapToDouble(MetricSample::value).sum();
 			if (live >= 0.5) {
 				this.warnings
-					.add("Live data takes %d%% of the store's capacity. Sessions can be evicted from two thirds"
+					.add("Live data takes %d%% of the store's capacity. Sessions can be evicted above two thirds"
 						.formatted((long) (100 * live)));
 			}
 			if (2 * used < size && (used >> 20) >= 100) {

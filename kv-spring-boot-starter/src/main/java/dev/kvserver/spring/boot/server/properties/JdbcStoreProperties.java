@@ -58,7 +58,8 @@ public class JdbcStoreProperties {
 	/**
 	 * Part of 'kv.server.store.quota' that the data can take without its values. An
 	 * instance with 'kv.server.store.jdbc.copy-dir' only needs heap for this part. The
-	 * store keeps the last value, at first the whole quota.
+	 * store keeps the last value, at first the whole quota. Ignored without that
+	 * directory.
 	 */
 	private @Nullable DataSize keyQuota;
 

@@ -258,7 +258,7 @@ final class DatabaseLoop implements Agent {
 
 	private SharedLog.Page exchange(@Nullable Batch row) throws SQLException {
 		this.caughtUp = false;
-		return (row != null) ? append(this.follower.quota().admit(row)) : this.table.read(this.follower.position());
+		return (row != null) ? append(this.follower.admit(row)) : this.table.read(this.follower.position());
 	}
 
 	/** Whether the log still has the last row that was applied. */

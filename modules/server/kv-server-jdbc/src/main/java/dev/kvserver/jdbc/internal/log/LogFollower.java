@@ -212,6 +212,11 @@ final class LogFollower {
 		return true;
 	}
 
+	/** Returns a row of this instance, or fails if it must not join with it. */
+	synchronized Batch admit(Batch row) {
+		return this.quota.admit(row);
+	}
+
 	/** Removes some compacted revisions, and returns 0 if there were none. */
 	synchronized int compact() {
 		return this.parts.apply().doWork();

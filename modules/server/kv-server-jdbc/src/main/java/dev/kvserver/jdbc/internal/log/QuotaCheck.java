@@ -1,5 +1,7 @@
 package dev.kvserver.jdbc.internal.log;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongUnaryOperator;
 
 import dev.kvserver.proto.databasepb.Instance;
@@ -12,7 +14,7 @@ import dev.kvserver.server.internal.support.memory.HeapQuota.Source;
 import dev.kvserver.server.options.KvServerOptions;
 
 /**
- * Fails the start of an instance whose heap is too small, with a
+ * Fails the start of an instance whose heap or quota is too small, with a
  * {@link DatabaseStoreException} that names the remedies. Immutable.
  */
 public final class QuotaCheck {
@@ -28,10 +30,11 @@ public final class QuotaCheck {
 
 	/** Begins the description of an instance with its memory and its setting. */
 	static Instance.Builder describe(KvServerOptions options) {
+		boolean hasCopy = options.store().copyDirectory() != null;
 		return Instance.newBuilder()
 			.setCapacityBytes(capacityBytes(options))
-			.setHasCopy(options.store().copyDirectory() != null)
-			.setSetting(Quotas.of(options.store().quotaBytes(), options.store().keyQuotaBytes()));
+			.setHasCopy(hasCopy)
+			.setSetting(Quotas.of(options.store().quotaBytes(), hasCopy ? options.store().keyQuotaBytes() : 0));
 	}
 
 	private static long capacityBytes(KvServerOptions options) {
@@ -55,11 +58,55 @@ public final class QuotaCheck {
 		Quota quota = Quotas.with(stored, this.self.getSetting());
 		throw new DatabaseStoreException("""
 				The heap of this instance is too small for the store's quota of %s. Either set %s to at most %dMB \
-				(%d bytes), which applies to all instances, or %s. A job can instead use a running instance, with \
-				'kv.server.mode=external' and 'kv.client.endpoints'""".formatted(Quotas.describe(quota),
-				(this.self.getHasCopy() ? Source.KEY_QUOTA : Source.QUOTA).setting(),
+				(%d bytes), which applies to all instances and requires the data to fit, or %s. A job can instead use \
+				a running instance, with 'kv.server.mode=external' and 'kv.client.endpoints'""".formatted(
+				Quotas.describe(quota), (this.self.getHasCopy() ? Source.KEY_QUOTA : Source.QUOTA).setting(),
 				this.self.getCapacityBytes() >> 20, this.self.getCapacityBytes(),
 				adviseHeap(Quotas.heapBytes(quota, this.self.getHasCopy()))), null);
+	}
+
+	/**
+	 * Refuses a start that would take space that the data needs.
+	 * @param next the quota after this instance has joined
+	 * @param needed the smallest quota that does no harm
+	 * @param live the size of the live data
+	 * @param historyBytes the history that is included in {@code needed}, or 0
+	 */
+	void requireRoom(Quota next, Quota needed, Quota live, long historyBytes) {
+		List<String> settings = new ArrayList<>();
+		Quota.Builder working = next.toBuilder();
+		if (next.getBytes() < needed.getBytes()) {
+			working.setBytes(roundUp(needed.getBytes()));
+			settings.add(atLeast(Source.QUOTA, working.getBytes()));
+		}
+		if (this.self.getHasCopy() && next.getKeyBytes() < needed.getKeyBytes()) {
+			working.setKeyBytes(roundUp(needed.getKeyBytes()));
+			settings.add(atLeast(Source.KEY_QUOTA, working.getKeyBytes()));
+		}
+		if (settings.isEmpty()) {
+			return;
+		}
+		long heapBytes = Quotas.heapBytes(working.build(), this.self.getHasCopy());
+		String keys = this.self.getHasCopy() ? " (" + (roundUp(live.getKeyBytes()) >> 20) + " MB for the keys)" : "";
+		String heap = (heapBytes > this.self.getCapacityBytes())
+				? ". This instance then needs more heap, so " + adviseHeap(heapBytes) : "";
+		String history = (historyBytes > 0) ? """
+				. The history of %d MB counts, too, since this instance does not compact it when space runs short. \
+				After 'etcdctl compact', a lower quota is enough""".formatted(roundUp(historyBytes) >> 20) : "";
+		throw new DatabaseStoreException("""
+				This instance would lower the quota of all instances to %s, but the live data takes %d MB%s, so \
+				sessions could be evicted or writes refused. The store was not changed. Delete data, or set %s%s%s\
+				""".formatted(Quotas.describe(next), roundUp(live.getBytes()) >> 20, keys,
+				String.join(", and ", settings), heap, history), null);
+	}
+
+	private static String atLeast(Source source, long bytes) {
+		return "%s to at least %dMB (%d bytes)".formatted(source.setting(), bytes >> 20, bytes);
+	}
+
+	/** Rounds up to whole megabytes. */
+	private static long roundUp(long bytes) {
+		return (bytes + (1 << 20) - 1) >> 20 << 20;
 	}
 
 	/** Whether this instance can load data that takes so much of its heap. */

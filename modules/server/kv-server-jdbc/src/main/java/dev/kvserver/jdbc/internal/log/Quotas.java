@@ -14,7 +14,8 @@ import dev.kvserver.proto.databasepb.Quota;
  * the change. And if a refused rise failed the start, a dead instance would block it
  * while no leader runs to remove it. So settings are part of the list of instances, and
  * the rule is applied at each row of an instance whose setting differs from the quota. A
- * dead one therefore raises nothing. The data plays no part in it.
+ * dead one therefore raises nothing. The data plays no part in it: an instance checks for
+ * itself, before it joins, that the data fits the quota that would follow.
  */
 final class Quotas {
 
@@ -46,6 +47,11 @@ final class Quotas {
 	/** Returns the lower one of each of the two numbers. */
 	static Quota lower(Quota one, Quota other) {
 		return of(Math.min(one.getBytes(), other.getBytes()), Math.min(one.getKeyBytes(), other.getKeyBytes()));
+	}
+
+	/** Returns the quota without a limit for the keys, unless an instance needs it. */
+	static Quota inForce(Quota stored, Collection<Instance> listed) {
+		return listed.stream().anyMatch(Instance::getHasCopy) ? stored : of(stored.getBytes(), Long.MAX_VALUE);
 	}
 
 	/** Whether an instance may join. It then also holds the {@link #next} quota. */

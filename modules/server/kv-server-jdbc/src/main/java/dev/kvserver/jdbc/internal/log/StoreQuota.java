@@ -1,10 +1,14 @@
 package dev.kvserver.jdbc.internal.log;
 
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 
+import com.google.common.primitives.Longs;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.api.internal.BudgetBounds;
 import dev.kvserver.proto.databasepb.Batch;
 import dev.kvserver.proto.databasepb.Instance;
 import dev.kvserver.proto.databasepb.Quota;
@@ -16,7 +20,8 @@ import dev.kvserver.server.internal.support.memory.HeapQuota;
 /**
  * Keeps the engine within the quota that the log has determined by the rule in
  * {@link Quotas}. The quota counts the heap that the data takes with the values in
- * memory, also on an instance that has them in a directory.
+ * memory, also on an instance that has them in a directory. The quota for the keys only
+ * applies while there is such an instance.
  * <p>
  * Used by the thread of the log, or under the lock of the {@link LogFollower}.
  */
@@ -37,7 +42,14 @@ final class StoreQuota {
 
 	private final Instance self;
 
+	/** The quota in the log. */
+	private Quota stored;
+
+	/** The part of it that is in force. */
 	private volatile Quota quota;
+
+	/** The limits of the heap, which follow a lowered quota as the history shrinks. */
+	private Quota enforced;
 
 	private Quota logged = Quota.getDefaultInstance();
 
@@ -50,7 +62,9 @@ final class StoreQuota {
 		this.log = log;
 		this.check = new QuotaCheck(parts.options());
 		this.self = QuotaCheck.describe(parts.options()).build();
-		this.quota = log.quota();
+		this.stored = log.quota();
+		this.quota = Quotas.inForce(this.stored, instancesWithSelf());
+		this.enforced = this.quota;
 		if (this.self.getHasCopy()) {
 			this.heap.countPerLimit(
 					(limit) -> limit.holdsValues() ? STORED_LEASE_BYTES * parts.state().lessor().count() : 0);
@@ -63,12 +77,13 @@ final class StoreQuota {
 	}
 
 	boolean isCurrent() {
-		return this.quota.equals(this.log.quota());
+		return this.stored.equals(this.log.quota());
 	}
 
 	/** Takes over the quota after a row has changed it, or the list of instances. */
 	void update(long row) {
-		Quota next = this.log.quota();
+		this.stored = this.log.quota();
+		Quota next = Quotas.inForce(this.stored, instancesWithSelf());
 		if (!Quotas.lower(this.quota, next).equals(this.quota)) {
 			this.oversizedRow = row;
 			if (isListed() && !Quotas.with(this.quota, this.self.getSetting()).equals(next)) {
@@ -84,16 +99,37 @@ final class StoreQuota {
 		}
 	}
 
+	private List<Instance> instancesWithSelf() {
+		List<Instance> instances = new ArrayList<>(this.log.instances().values());
+		instances.add(this.self);
+		return instances;
+	}
+
 	private void limitHeap() {
-		HeapQuota.Limit all = new HeapQuota.Limit(this.quota.getBytes(), true, HeapQuota.Source.QUOTA);
-		HeapQuota.Limit keys = new HeapQuota.Limit(this.quota.getKeyBytes(), false, HeapQuota.Source.KEY_QUOTA);
+		this.enforced = Quotas.of(approach(this.enforced.getBytes(), this.quota.getBytes(), true),
+				approach(this.enforced.getKeyBytes(), this.quota.getKeyBytes(), false));
+		HeapQuota.Limit all = new HeapQuota.Limit(this.enforced.getBytes(), true, HeapQuota.Source.QUOTA);
+		HeapQuota.Limit keys = new HeapQuota.Limit(this.enforced.getKeyBytes(), false, HeapQuota.Source.KEY_QUOTA);
 		this.heap.limit((keys.bytesMax() < all.bytesMax()) ? List.of(all, keys) : List.of(all));
+	}
+
+	/**
+	 * Returns the next limit on the way to a quota. If only history exceeds a lowered
+	 * quota, the limit stays a little above the size of the store. That causes an early
+	 * compaction, and leaves room for writes until it has finished.
+	 */
+	private long approach(long limit, long target, boolean withValues) {
+		if (limit <= target || !this.parts.options().earlyCompaction() || neededBytes(withValues) > target) {
+			return target;
+		}
+		return Longs.constrainToRange(this.heap.replicatedBytes(withValues) + target / 8, target, limit);
 	}
 
 	private void report() {
 		Quota wanted = Quotas.with(this.quota, this.self.getSetting());
 		if (wanted.equals(this.quota)) {
 			logger.info("The quota of the store is {}", Quotas.describe(this.quota));
+			suggestQuota();
 			return;
 		}
 		List<String> others = this.log.instances()
@@ -106,10 +142,30 @@ final class StoreQuota {
 				+ "one or cannot hold it: {}", Quotas.describe(this.quota), Quotas.describe(wanted), others);
 	}
 
+	/**
+	 * Logs a setting that all instances can hold, if they could hold twice the default.
+	 */
+	private void suggestQuota() {
+		Collection<Instance> listed = this.log.instances().values();
+		long capacity = listed.stream().mapToLong(Instance::getCapacityBytes).min().orElse(0);
+		if (this.quota.getBytes() == Quotas.DEFAULT.getBytes() && capacity >= 2 * this.quota.getBytes()
+				&& listed.stream().allMatch((instance) -> instance.getSetting().getBytes() == 0)) {
+			// The rest allows for another garbage collector, and for watchers.
+			long megabytes = (capacity - capacity / 5) >> 20;
+			logger.warn("No quota is set, so the store is limited to {} MB, although the heap holds more. Sessions can "
+					+ "be evicted above two thirds of that. Add this line to the configuration of all instances: "
+					+ "kv.server.store.quota={}MB (the command: --quota-backend-bytes={})", this.quota.getBytes() >> 20,
+					megabytes, megabytes << 20);
+		}
+	}
+
 	/** Called after each page of the log, with its last row. */
 	void applied(long row) {
 		if (isOversized()) {
 			this.oversizedRow = row;
+		}
+		if (!this.enforced.equals(this.quota)) {
+			limitHeap();
 		}
 		// Only a listed instance keeps the quota from rising above its heap.
 		if (!isListed() && !this.check.canLoad(usedBytes())) {
@@ -126,6 +182,24 @@ final class StoreQuota {
 		return this.parts.state().store().footprint().heapBytes(withValues) + leasesAndUsersBytes();
 	}
 
+	/** Returns the part of the heap that no compaction frees, alike on all instances. */
+	private long liveBytes(boolean withValues) {
+		return this.parts.state().store().footprint().liveHeapBytes(withValues) + leasesAndUsersBytes()
+				+ (withValues ? STORED_LEASE_BYTES * this.parts.state().lessor().count() : 0);
+	}
+
+	/** Returns the smallest limit at which no session is evicted and no write refused. */
+	private long neededBytes(boolean withValues) {
+		return Math.max((long) (liveBytes(withValues) / BudgetBounds.EVICTION_FREE_SHARE),
+				neededWithHistoryBytes(withValues));
+	}
+
+	/** Returns 0 if the history is compacted when space runs short. */
+	private long neededWithHistoryBytes(boolean withValues) {
+		return this.parts.options().earlyCompaction() ? 0
+				: (long) (heapBytes(withValues) / BudgetBounds.BUDGETED_SHARE);
+	}
+
 	private long leasesAndUsersBytes() {
 		return this.parts.state().lessor().heapBytes() + this.parts.state().auth().heapBytes();
 	}
@@ -138,12 +212,43 @@ final class StoreQuota {
 		return this.log.instances().containsKey(this.parts.data().memberId());
 	}
 
-	/** Returns a row of this instance, or fails if the log would not let it join. */
+	/**
+	 * Returns a row of this instance. Fails if the log would not let it join, or if that
+	 * would take space that the data needs.
+	 */
 	Batch admit(Batch row) {
 		if (row.hasJoin() && !isListed()) {
 			this.check.requireQuota(this.quota);
+			requireRoom();
 		}
 		return row;
+	}
+
+	/** The present quota is always enough, so that a full store can be started again. */
+	private void requireRoom() {
+		Quota next = Quotas.inForce(Quotas.next(this.stored, instancesWithSelf()), List.of(this.self));
+		Quota present = hasOutgrownKeyQuota() ? Quotas.inForce(this.stored, List.of()) : this.stored;
+		if (Quotas.lower(present, next).equals(present)) {
+			return;
+		}
+		this.parts.apply().removeCompacted();
+		Quota needed = Quotas.of(neededBytes(true), neededBytes(false));
+		Quota live = Quotas.of(liveBytes(true), liveBytes(false));
+		boolean forHistory = needed.getBytes() == neededWithHistoryBytes(true)
+				|| (this.self.getHasCopy() && needed.getKeyBytes() == neededWithHistoryBytes(false));
+		this.check.requireRoom(next, Quotas.lower(present, needed), live,
+				forHistory ? heapBytes(true) - live.getBytes() : 0);
+	}
+
+	/**
+	 * Whether the keys have grown beyond their stored quota while it was ignored. If no
+	 * instance is listed, it may have been in force until the last one left.
+	 */
+	private boolean hasOutgrownKeyQuota() {
+		Collection<Instance> listed = this.log.instances().values();
+		long limit = this.stored.getKeyBytes();
+		return listed.isEmpty() ? Quotas.isFarAbove(liveBytes(false), limit)
+				: listed.stream().noneMatch(Instance::getHasCopy) && liveBytes(false) > limit;
 	}
 
 	/**

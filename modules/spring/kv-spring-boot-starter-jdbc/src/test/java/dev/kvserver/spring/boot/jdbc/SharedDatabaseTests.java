@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import dev.kvserver.client.KvClient;
@@ -22,6 +23,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.testing.DatabaseProxy;
 import dev.kvserver.testing.Postgres;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -39,6 +41,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.session.SessionRepository;
 import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.StringUtils;
@@ -172,6 +175,51 @@ class SharedDatabaseTests {
 
 		start("kv.server.store.jdbc.min-revision=4000");
 		assertThat(output).contains("'min-revision' 4000 has no effect");
+	}
+
+	@Test
+	void rollbackThatWouldEvictSessionsIsRefusedAndTheAdvisedQuotaEvictsNone(CapturedOutput output) {
+		String servlet = "spring.main.web-application-type=servlet";
+		ApplicationContext raised = start(servlet, "kv.server.store.quota=40MB");
+		SessionRepository<?> sessions = raised.getBean(SessionRepository.class);
+		List<String> guests = Stream.generate(() -> SmallJobTests.addGuest(sessions)).limit(300).toList();
+
+		assertThatException().isThrownBy(() -> start("kv.server.store.quota=4MB"));
+
+		assertThat(output).contains("APPLICATION FAILED TO START", "would lower the quota of all instances to 4 MB");
+		long advised = Long.parseLong(find(output, "to at least (\\d+)MB"));
+		assertThatException().isThrownBy(() -> start("kv.server.store.quota=" + (advised - 1) + "MB"));
+		start("kv.server.store.quota=" + advised + "MB");
+		MeterRegistry meters = raised.getBean(MeterRegistry.class);
+		Gauge limit = meters.get("kv.budget.limit").tag("feature", "sessions").gauge();
+		await("the lower budget").until(() -> limit.value() < advised << 20);
+		assertThat(meters.get("kv.budget.used").tag("feature", "sessions").gauge().value())
+			.as("eviction begins at nine tenths")
+			.isBetween(0.75 * limit.value(), 0.9 * limit.value());
+		SmallJobTests.addGuest(sessions);
+		assertThat(guests).allMatch((id) -> sessions.findById(id) != null);
+		assertThat(meters.get("kv.store.live.ratio").gauge().value()).isBetween(0.5, 0.675);
+	}
+
+	@Test
+	void largeHeapWithoutAQuotaLogsTheLineToAdd(CapturedOutput output) {
+		String large = "kv.server.memory=256MB";
+		try (ConfigurableApplicationContext small = start("kv.server.memory=128MB")) {
+			start(large).close();
+			assertThat(small.getBean(KvServer.class).status().space().quota()).isEqualTo(44 << 20);
+		}
+		start(large, "kv.server.store.quota=44MB").close();
+		assertThat(output).doesNotContain("No quota is set");
+
+		start(large).close();
+
+		String line = find(output, "No quota is set.*: (kv.server.store.quota=\\d+MB)");
+		assertThat(start(large, line).getBean(KvServer.class).status().space().quota()).isGreaterThan(80 << 20);
+		assertThat(output).containsOnlyOnce("No quota is set");
+	}
+
+	private static String find(CapturedOutput output, String pattern) {
+		return Pattern.compile(pattern).matcher(output).results().findFirst().orElseThrow().group(1);
 	}
 
 	@Test

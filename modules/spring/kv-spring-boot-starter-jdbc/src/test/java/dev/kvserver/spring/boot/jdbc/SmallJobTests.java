@@ -97,7 +97,7 @@ class SmallJobTests {
 			.toArray(String[]::new));
 	}
 
-	private static <S extends Session> String addGuest(SessionRepository<S> sessions) {
+	static <S extends Session> String addGuest(SessionRepository<S> sessions) {
 		byte[] cart = new byte[20_000];
 		ThreadLocalRandom.current().nextBytes(cart);
 		S session = sessions.createSession();
