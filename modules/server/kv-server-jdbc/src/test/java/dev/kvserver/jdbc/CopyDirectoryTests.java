@@ -136,6 +136,19 @@ class CopyDirectoryTests extends OnPostgres {
 	}
 
 	@Test
+	void keyQuotaDoesNotReturnIfItWouldEvictSessions() {
+		KvServer old = withKeyQuota("a", 4);
+		KvServer next = start(LARGE, (store) -> store);
+		old.close();
+		await().until(() -> limits(next).size() == 1);
+		addLargeKeys(next, 3);
+
+		assertThatThrownBy(() -> withKeyQuota("a", 4)).hasMessageContaining("would lower the quota");
+
+		assertThat(limits(next)).hasSize(1);
+	}
+
+	@Test
 	void quotaAboveTheHeapNeedsAQuotaForTheKeys() {
 		assertThatThrownBy(() -> start(SMALL, (store) -> store.copyDirectory(this.directory).quotaBytes(1 << 30)))
 			.hasMessageContainingAll("too small", "key-quota", "at most 23MB");

@@ -112,7 +112,7 @@ enum KvMeter {
 	SIZE_IN_USE(GAUGE, "kv.store.size.used", "bytes", "etcd_mvcc_db_total_size_in_use_in_bytes",
 			"Size of the data without what a defragmentation frees."),
 	LIVE_RATIO(GAUGE, "kv.store.live.ratio", "kvserver_store_live_ratio",
-			"Part of the capacity that the data takes without its history, from 0 to 1."),
+			"Part of the capacity that the data takes without its history; 1 is a full store."),
 	QUOTA(GAUGE, "kv.store.quota", "bytes", "etcd_server_quota_backend_bytes", "Maximum size of the data."),
 	KEYS(GAUGE, "kv.store.keys", "etcd_debugging_mvcc_keys_total", "Number of keys."),
 	REVISION(GAUGE, "kv.store.revision", "etcd_debugging_mvcc_current_revision", "Current revision."),

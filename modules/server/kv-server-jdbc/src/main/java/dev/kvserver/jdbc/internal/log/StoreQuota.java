@@ -227,7 +227,7 @@ final class StoreQuota {
 	/** The present quota is always enough, so that a full store can be started again. */
 	private void requireRoom() {
 		Quota next = Quotas.inForce(Quotas.next(this.stored, instancesWithSelf()), List.of(this.self));
-		Quota present = hasOutgrownKeyQuota() ? Quotas.inForce(this.stored, List.of()) : this.stored;
+		Quota present = isKeyQuotaIgnored() ? Quotas.inForce(this.stored, List.of()) : this.stored;
 		if (Quotas.lower(present, next).equals(present)) {
 			return;
 		}
@@ -241,14 +241,13 @@ final class StoreQuota {
 	}
 
 	/**
-	 * Whether the keys have grown beyond their stored quota while it was ignored. If no
-	 * instance is listed, it may have been in force until the last one left.
+	 * Whether the other instances ignore the stored quota for the keys. If none is
+	 * listed, only keys far beyond that quota show that the last one did.
 	 */
-	private boolean hasOutgrownKeyQuota() {
+	private boolean isKeyQuotaIgnored() {
 		Collection<Instance> listed = this.log.instances().values();
-		long limit = this.stored.getKeyBytes();
-		return listed.isEmpty() ? Quotas.isFarAbove(liveBytes(false), limit)
-				: listed.stream().noneMatch(Instance::getHasCopy) && liveBytes(false) > limit;
+		return listed.isEmpty() ? Quotas.isFarAbove(liveBytes(false), this.stored.getKeyBytes())
+				: listed.stream().noneMatch(Instance::getHasCopy);
 	}
 
 	/**
