@@ -229,7 +229,7 @@
 						</configuration>
 					</execution>
 					<execution>
-						<!-- Native libraries are next to the jars, so that they are not unpacked at each start. -->
+						<!-- Native libraries are next to the jars, so that no start unpacks them into a directory that may forbid execution. -->
 						<id>distribution</id>
 						<phase>package</phase>
 						<goals>
@@ -250,11 +250,21 @@
 									<patternset includes="**/*.so" />
 									<mapper type="flatten" />
 								</unzip>
+								<!-- Its files have the same name for all processors, so each is in a directory named like "uname -m". -->
+								<unzip src="${lib}/zstd-jni-${zstd.version}.jar" dest="${lib}/native">
+									<patternset includes="linux/amd64/*,linux/aarch64/*,darwin/*/*" />
+									<firstmatchmapper>
+										<globmapper from="linux/amd64/*" to="x86_64/*" />
+										<globmapper from="linux/aarch64/*" to="aarch64/*" />
+										<globmapper from="darwin/x86_64/*" to="x86_64/*" />
+										<globmapper from="darwin/aarch64/*" to="arm64/*" />
+									</firstmatchmapper>
+								</unzip>
 								<fail message="A native library for Linux or macOS is missing in ${lib}/native">
 									<condition>
-										<!-- For two processors each: RocksDB for glibc, musl and macOS, and epoll. -->
-										<resourcecount when="ne" count="8">
-											<fileset dir="${lib}/native" includes="*.so,*.jnilib" />
+										<!-- For two processors each: RocksDB for glibc, musl and macOS, epoll, and zstd for Linux and macOS. -->
+										<resourcecount when="ne" count="12">
+											<fileset dir="${lib}/native" includes="**/*.so,*.jnilib,*/*.dylib" />
 										</resourcecount>
 									</condition>
 								</fail>

@@ -18,6 +18,8 @@ public final class DefaultBackupDriver implements BackupDriver {
 	private final BackupOptions options;
 
 	private DefaultBackupDriver(BackupOptions options) {
+		// A server that can never make or restore a backup must not start.
+		Repository.loadZstandard();
 		this.options = options;
 	}
 

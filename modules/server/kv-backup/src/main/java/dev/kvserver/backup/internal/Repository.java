@@ -144,7 +144,8 @@ final class Repository implements AutoCloseable {
 		}
 	}
 
-	private static void loadZstandard() {
+	/** Loads the native library unless it is loaded. */
+	static void loadZstandard() {
 		try {
 			Native.load();
 		}

@@ -7,8 +7,12 @@ import java.time.Instant;
 
 import dev.kvserver.backup.BackupKeys;
 import dev.kvserver.backup.BackupLocation;
+import dev.kvserver.backup.BackupOptions;
+import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.backup.StorePosition;
 import dev.kvserver.server.internal.shared.backup.TimedPosition;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.StoreOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,22 +21,43 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** A JVM only loads a native library once, so each attempt has a process of its own. */
 class ZstandardLibraryTests {
 
+	private static final String REMEDY = "Zstandard's native library could not be loaded. "
+			+ "Set the system property ZstdTempFolder";
+
 	@Test
 	void libraryThatCannotBeUnpackedNamesARemedyThatWorks(@TempDir Path directory) throws Exception {
-		assertThat(packWithLibraryIn(directory.resolve("missing"), directory, 1))
-			.contains("Zstandard's native library could not be loaded. Set the system property ZstdTempFolder");
-		assertThat(packWithLibraryIn(directory, directory, 0)).doesNotContain("Exception");
+		assertThat(run(Packer.class, directory.resolve("missing"), directory, 1)).contains(REMEDY);
+		assertThat(run(Packer.class, directory, directory, 0)).doesNotContain("Exception");
 	}
 
-	private static String packWithLibraryIn(Path folder, Path directory, int exitCode) throws Exception {
+	@Test
+	void serverWithBackupsDoesNotStartWithoutTheLibrary(@TempDir Path directory) throws Exception {
+		assertThat(run(Server.class, directory.resolve("missing"), directory, 1)).contains(REMEDY);
+	}
+
+	private static String run(Class<?> main, Path folder, Path directory, int exitCode) throws Exception {
 		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-DZstdTempFolder=" + folder, "-cp", System.getProperty("java.class.path"), Packer.class.getName(),
-				directory.toString())
+				"-XX:TieredStopAtLevel=1", "-DZstdTempFolder=" + folder, "-cp", System.getProperty("java.class.path"),
+				main.getName(), directory.toString())
 			.redirectErrorStream(true)
 			.start();
 		String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 		assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
 		return output;
+	}
+
+	static final class Server {
+
+		private Server() {
+		}
+
+		public static void main(String[] args) {
+			BackupOptions backup = BackupOptions.builder(BackupLocation.of(Path.of(args[0]).toUri().toString()))
+				.build();
+			KvServer.open(KvServerOptions.builder().store(StoreOptions.builder().backup(backup).build()).build())
+				.close();
+		}
+
 	}
 
 	static final class Packer {

@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -27,11 +28,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -119,6 +122,34 @@ class DistributionIT {
 				each.destroyForcibly();
 				each.onExit().join();
 			}
+		}
+	}
+
+	/**
+	 * No library can be unpacked into a directory below a file, just as none can be
+	 * loaded from a directory that is mounted with {@code noexec}. The Unix socket needs
+	 * Netty's epoll, the data directory RocksDB, and the backup zstd.
+	 */
+	@Test
+	@EnabledOnOs(OS.LINUX)
+	@Timeout(value = 300, threadMode = ThreadMode.SEPARATE_THREAD)
+	void nativeLibrariesNeedNoTemporaryDirectory(@TempDir Path directory) throws Exception {
+		Path backups = Files.createDirectories(directory.resolve("backups/timelines")).getParent();
+		Map<String, String> variables = Map.of("ETCD_BACKUP_LOCATION", "file:" + backups);
+		Path log = directory.resolve("log");
+		ProcessBuilder launcher = launcher(DISTRIBUTION, "--listen-peer-urls=http://127.0.0.1:0",
+				"--listen-client-urls=unix://localhost:1", "--advertise-client-urls=unix://localhost:1",
+				"--backup-interval=50ms");
+		launcher.environment().putAll(variables);
+		launcher.environment().put("JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=/dev/null/tmp");
+		Process process = launcher.directory(directory.toFile()).redirectOutput(log.toFile()).start();
+		try {
+			await("a backup").until(() -> !process.isAlive() || (Files.exists(directory.resolve("localhost:1"))
+					&& Call.of(directory, variables, "backup", "verify").code() == 0));
+			assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
+		}
+		finally {
+			process.destroyForcibly().waitFor();
 		}
 	}
 
