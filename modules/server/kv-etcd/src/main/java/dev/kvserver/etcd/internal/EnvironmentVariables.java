@@ -60,6 +60,20 @@ final class EnvironmentVariables {
 		}
 	}
 
+	/**
+	 * Warns about the variables with which Bitnami's image enables authentication, since
+	 * whoever sets one expects a protected server.
+	 */
+	static void warnAboutRootPassword(Map<String, String> environment) {
+		for (String variable : List.of("ETCD_ROOT_PASSWORD", "ETCD_ROOT_PASSWORD_FILE")) {
+			if (!environment.getOrDefault(variable, "").isEmpty()) {
+				log("this variable of Bitnami's image is ignored: authentication is off, and the server is open to "
+						+ "everyone, unless you have run 'etcdctl user add root' and 'etcdctl auth enable'", NAME,
+						variable);
+			}
+		}
+	}
+
 	private static @Nullable EtcdFlag flag(String variable) {
 		return variable.startsWith(PREFIX)
 				? EtcdFlag.of(variable.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-')) : null;

@@ -160,6 +160,7 @@ final class EtcdCommand {
 			values = FileSettings.read(file);
 		}
 		LogOutputs.configure(values);
+		EnvironmentVariables.warnAboutRootPassword(this.environment);
 		for (EtcdFlag flag : values.given()) {
 			if (flag.deprecation() != null) {
 				logger.warn(flag.deprecation());

@@ -143,6 +143,23 @@ class EtcdCommandTests {
 			.withMessage("error converting YAML to JSON: yaml: " + error);
 	}
 
+	/** The invalid interval ends the command before it starts a server. */
+	@ParameterizedTest
+	@CsvSource({ "ETCD_ROOT_PASSWORD, false", "ETCD_ROOT_PASSWORD, true", "ETCD_ROOT_PASSWORD_FILE, false" })
+	void rootPasswordOfBitnamiWarnsThatAuthenticationIsOff(String variable, boolean configFile) throws IOException {
+		Path file = Files.writeString(this.directory.resolve("etcd.yml"),
+				"heartbeat-interval: 0\nlog-outputs: ['%s']".formatted(this.directory.resolve("call.log")));
+		Call call = Call.of(this.directory, Map.of(variable, "hunter2"),
+				configFile ? "--config-file=" + file : "--heartbeat-interval=0");
+		assertThat(call.log()).noneMatch((line) -> line.contains("PASSWORD=hunter2"))
+			.filteredOn((line) -> line.contains("authentication is off"))
+			.singleElement()
+			.asString()
+			.startsWith("{\"level\":\"warn\"")
+			.contains(variable, "'etcdctl auth enable'")
+			.doesNotContain("hunter2");
+	}
+
 	@Test
 	void unknownLogLevelCausesAPanic() throws IOException {
 		Call call = Call.of(this.directory, "--log-level=x");
