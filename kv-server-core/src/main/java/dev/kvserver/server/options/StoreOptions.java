@@ -9,6 +9,7 @@ import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Libraries;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,7 +138,10 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 		return this.values.keyQuotaBytes;
 	}
 
-	/** Memory of RocksDB's block cache. Default 64 MiB. */
+	/**
+	 * Memory of RocksDB's block cache, outside of the heap. The default is a sixteenth of
+	 * the maximum heap, up to 64 MiB.
+	 */
 	public long blockCacheBytes() {
 		return this.values.blockCacheBytes;
 	}
@@ -189,7 +193,7 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 
 		private long keyQuotaBytes;
 
-		private long blockCacheBytes = 64L * 1024 * 1024;
+		private long blockCacheBytes = MemoryPlan.blockCacheBytes();
 
 		private @Nullable KvBackup backup;
 

@@ -79,6 +79,21 @@ public final class MemoryPlan {
 	}
 
 	/**
+	 * Returns the default size of RocksDB's block cache. The cache is outside of the
+	 * heap, but a small heap indicates a small container.
+	 */
+	public static long blockCacheBytes() {
+		return Math.min(heapBytes() / 16, 64 * MEGABYTE);
+	}
+
+	/**
+	 * Returns the size of one of RocksDB's write buffers, which also follows the heap.
+	 */
+	public static long writeBufferBytes() {
+		return Math.min(heapBytes() / 64, 16 * MEGABYTE);
+	}
+
+	/**
 	 * Checks that the memory of a server fits into the heap, and its shares into that
 	 * memory.
 	 * @param options the options of the server

@@ -53,8 +53,6 @@ final class RocksFiles implements AutoCloseable {
 
 	private static final int WRITE_BUFFERS_MAX = 4;
 
-	private static final int META_WRITE_BUFFER_BYTES = 16 << 20;
-
 	/** Most of the time of a scan is spent for each block, whatever its size. */
 	private static final int BLOCK_BYTES = 16 << 10;
 
@@ -79,11 +77,10 @@ final class RocksFiles implements AutoCloseable {
 			Cache cache = this.closer.add(new LRUCache(options.blockCacheBytes()));
 			this.limiter = this.closer.add(new RateLimiter(RocksCompactionThrottle.UNLIMITED, REFILL_MICROS));
 			DBOptions dbOptions = this.closer.add(dbOptions(options)).setRateLimiter(this.limiter);
-			ColumnFamilyOptions keyOptions = this.closer.add(familyOptions(cache, options.writeBufferBytes()));
-			ColumnFamilyOptions metaOptions = this.closer.add(familyOptions(cache, META_WRITE_BUFFER_BYTES));
+			ColumnFamilyOptions familyOptions = this.closer.add(familyOptions(cache, options.writeBufferBytes()));
 			List<ColumnFamilyDescriptor> descriptors = List.of(
-					new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, keyOptions),
-					new ColumnFamilyDescriptor(META_FAMILY, metaOptions));
+					new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, familyOptions),
+					new ColumnFamilyDescriptor(META_FAMILY, familyOptions));
 			this.db = this.closer
 				.add(readOnly ? RocksDB.openReadOnly(dbOptions, directory.toString(), descriptors, this.families)
 						: RocksDB.open(dbOptions, directory.toString(), descriptors, this.families));

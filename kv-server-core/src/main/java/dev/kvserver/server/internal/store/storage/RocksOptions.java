@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.store.storage;
 
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.options.PortOptions;
 
 /**
@@ -17,8 +18,9 @@ public record RocksOptions(long writeBufferBytes, long blockCacheBytes, int open
 	/** A quarter of the files that the process can open, up to 8,192. */
 	private static final int FILES_MAX = Math.max(32, PortOptions.builder().build().maxConnections() / 2);
 
-	/** For a machine with a few cores and a store of up to 100 GB. */
-	public static final RocksOptions DEFAULTS = new RocksOptions(16L << 20, 64L << 20, FILES_MAX, 2);
+	/** For the heap of this JVM, a few cores and a store of up to 100 GB. */
+	public static final RocksOptions DEFAULTS = new RocksOptions(MemoryPlan.writeBufferBytes(),
+			MemoryPlan.blockCacheBytes(), FILES_MAX, 2);
 
 	/**
 	 * Returns the same options with another block cache.

@@ -80,9 +80,10 @@ public class StoreProperties {
 	private List<String> discardHistory = new ArrayList<>();
 
 	/**
-	 * Size of RocksDB's block cache, outside of the heap.
+	 * Size of RocksDB's block cache, outside of the heap. When not set, a sixteenth of
+	 * the maximum heap size, up to 64MB.
 	 */
-	private DataSize blockCacheSize = DataSize.ofMegabytes(64);
+	private @Nullable DataSize blockCacheSize;
 
 	/**
 	 * Maximum size of the data (etcd: --quota-backend-bytes). When it is exceeded, writes
@@ -175,11 +176,11 @@ public class StoreProperties {
 		this.discardHistory = discardHistory;
 	}
 
-	public DataSize getBlockCacheSize() {
+	public @Nullable DataSize getBlockCacheSize() {
 		return this.blockCacheSize;
 	}
 
-	public void setBlockCacheSize(DataSize blockCacheSize) {
+	public void setBlockCacheSize(@Nullable DataSize blockCacheSize) {
 		this.blockCacheSize = blockCacheSize;
 	}
 
