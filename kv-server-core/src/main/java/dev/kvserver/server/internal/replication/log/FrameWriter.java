@@ -10,14 +10,12 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 
 /**
- * Encodes frames into a reused buffer. Messages are encoded into an array, since protobuf
- * and the checksum are fastest with arrays, and then copied once into direct memory.
+ * Encodes frames into a reused array, since protobuf and the checksum are fastest with
+ * arrays. The array has a spare page for the zeros that can follow a frame.
  */
 final class FrameWriter {
 
 	private static final int PAGE = 4 << 10;
-
-	private static final byte[] ZEROS = new byte[PAGE];
 
 	private static final int CAPACITY_FIRST = 8 << 10;
 
@@ -26,11 +24,9 @@ final class FrameWriter {
 	 */
 	private static final int CAPACITY_KEPT_MAX = 16 << 20;
 
-	private byte[] array = new byte[CAPACITY_FIRST];
+	private byte[] array = new byte[CAPACITY_FIRST + PAGE];
 
 	private ByteBuffer heap = ByteBuffer.wrap(this.array);
-
-	private ByteBuffer direct = ByteBuffer.allocateDirect(CAPACITY_FIRST + PAGE);
 
 	private int unsynced;
 
@@ -125,29 +121,27 @@ final class FrameWriter {
 	}
 
 	/**
-	 * The bytes of the frame that was encoded last, in direct memory. If the frame begins
-	 * a page of the file, the zeros of the rest of that page follow. Otherwise the
-	 * operating system would first read the page from the disk, unless it is cached.
+	 * The bytes of the frame that was encoded last. If the frame begins a page of the
+	 * file, the zeros of the rest of that page follow. Otherwise the operating system
+	 * would first read the page from the disk, unless it is cached.
 	 * @param frame the frame
 	 * @param fileBytes the size of its file
 	 */
 	ByteBuffer bytes(Frame frame, long fileBytes) {
 		long lastPage = (frame.end() - 1) / PAGE * PAGE;
 		long end = (lastPage >= frame.position()) ? Math.min(lastPage + PAGE, fileBytes) : frame.end();
-		this.direct.clear();
-		this.direct.put(this.array, 0, (int) frame.length());
-		this.direct.put(ZEROS, 0, (int) (end - frame.end()));
-		return this.direct.flip();
+		int length = (int) (end - frame.position());
+		Arrays.fill(this.array, (int) frame.length(), length, (byte) 0);
+		return ByteBuffer.wrap(this.array, 0, length);
 	}
 
 	private void reserve(long length) {
-		boolean tooSmall = length > this.array.length;
-		boolean tooLarge = this.array.length > CAPACITY_KEPT_MAX && length <= CAPACITY_KEPT_MAX;
+		boolean tooSmall = length + PAGE > this.array.length;
+		boolean tooLarge = this.array.length > CAPACITY_KEPT_MAX + PAGE && length <= CAPACITY_KEPT_MAX;
 		if (tooSmall || tooLarge) {
 			int capacity = (int) Math.max(length, Math.min(2 * length, CAPACITY_KEPT_MAX));
-			this.array = new byte[capacity];
+			this.array = new byte[capacity + PAGE];
 			this.heap = ByteBuffer.wrap(this.array);
-			this.direct = ByteBuffer.allocateDirect(capacity + PAGE);
 		}
 	}
 

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** Reads parts of a file, and creates exceptions that name the file and the offset. */
 final class BoltFile implements AutoCloseable {
 
+	/** The JDK reads through a direct buffer of this size, which the thread keeps. */
+	private static final int MAX_READ_BYTES = 64 << 10;
+
 	private final Path path;
 
 	private final FileChannel channel;
@@ -43,7 +46,8 @@ final class BoltFile implements AutoCloseable {
 		}
 		ByteBuffer bytes = BoltFormat.allocate(length);
 		try {
-			while (bytes.hasRemaining()) {
+			while (bytes.position() < length) {
+				bytes.limit(bytes.position() + Math.min(length - bytes.position(), MAX_READ_BYTES));
 				if (this.channel.read(bytes, offset + bytes.position()) < 0) {
 					throw damaged(offset + bytes.position(), "it was truncated while it was read");
 				}

@@ -28,6 +28,7 @@ import dev.kvserver.server.internal.store.bolt.PageSink;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.mvcc.index.Revision;
 import dev.kvserver.server.internal.store.storage.Bucket;
+import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
@@ -48,7 +49,7 @@ import static java.util.Objects.requireNonNull;
  */
 public final class SnapshotMerge {
 
-	private static final int BUFFER_BYTES = 1 << 20;
+	private static final int BUFFER_BYTES = FileDisk.MAX_TRANSFER_BYTES;
 
 	private final Path snapshot;
 
@@ -190,7 +191,9 @@ public final class SnapshotMerge {
 
 	private static void write(ByteBuffer pages, OutputStream out) {
 		try {
-			out.write(pages.array(), pages.arrayOffset() + pages.position(), pages.remaining());
+			for (int at = pages.position(); at < pages.limit(); at += BUFFER_BYTES) {
+				out.write(pages.array(), pages.arrayOffset() + at, Math.min(pages.limit() - at, BUFFER_BYTES));
+			}
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

@@ -30,6 +30,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FileDisk implements Disk {
 
+	/**
+	 * The most that is read or written at once. The JDK copies the bytes through a direct
+	 * buffer of that size, which each thread keeps, and direct memory can be limited to a
+	 * few megabytes.
+	 */
+	public static final int MAX_TRANSFER_BYTES = 64 << 10;
+
 	@Override
 	public DiskFile open(Path file) {
 		return new OpenFile(file, channel(file, StandardOpenOption.READ, StandardOpenOption.WRITE));
@@ -187,7 +194,9 @@ public final class FileDisk implements Disk {
 			long at = position;
 			try {
 				while (source.hasRemaining()) {
-					at += this.channel.write(source, at);
+					int written = this.channel.write(nextPart(source, at), at);
+					source.position(source.position() + written);
+					at += written;
 				}
 			}
 			catch (IOException ex) {
@@ -201,9 +210,11 @@ public final class FileDisk implements Disk {
 			try {
 				while (target.hasRemaining()) {
 					long at = position + wanted - target.remaining();
-					if (this.channel.read(target, at) < 0) {
+					int read = this.channel.read(nextPart(target, at), at);
+					if (read < 0) {
 						break;
 					}
+					target.position(target.position() + read);
 				}
 				return wanted - target.remaining();
 			}
@@ -211,6 +222,15 @@ public final class FileDisk implements Disk {
 				throw failed("reading " + target.remaining() + " bytes at offset "
 						+ (position + wanted - target.remaining()) + " of " + this.file, ex);
 			}
+		}
+
+		/**
+		 * Parts end at page boundaries of the file, since the operating system reads a
+		 * page from the disk before it changes only a part of it.
+		 */
+		private static ByteBuffer nextPart(ByteBuffer bytes, long position) {
+			int maxLength = MAX_TRANSFER_BYTES - (int) (position % MAX_TRANSFER_BYTES);
+			return bytes.slice(bytes.position(), Math.min(bytes.remaining(), maxLength));
 		}
 
 		@Override

@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.transport.http;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -175,8 +176,11 @@ public final class ProfileRoutes {
 			Path file = Files.createTempFile("profile", ".jfr");
 			try {
 				recording.dump(file);
-				return new KvHttpResponse(200, Map.of("Content-Type", "application/octet-stream", "Content-Disposition",
-						"attachment; filename=\"profile.jfr\""), ByteString.copyFrom(Files.readAllBytes(file)));
+				try (InputStream content = Files.newInputStream(file)) {
+					return new KvHttpResponse(200, Map.of("Content-Type", "application/octet-stream",
+							"Content-Disposition", "attachment; filename=\"profile.jfr\""),
+							ByteString.readFrom(content));
+				}
 			}
 			finally {
 				Files.delete(file);

@@ -2,6 +2,7 @@ package dev.kvserver.backup.s3;
 
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -121,7 +122,8 @@ final class S3Store implements BackupStore {
 	@Override
 	public void put(String name, Path content) {
 		String key = this.root + name;
-		try (InputStream in = Files.newInputStream(content)) {
+		// A stream of a channel would read each part through direct memory of its size.
+		try (InputStream in = new FileInputStream(content.toFile())) {
 			long sizeBytes = Files.size(content);
 			if (sizeBytes > PART_BYTES) {
 				putParts(key, in, Math.toIntExact(Math.max(PART_BYTES, sizeBytes / PARTS_MAX + 1)));
