@@ -418,7 +418,7 @@ final class Http2Output {
 	}
 
 	private void write(byte[] written) {
-		ByteBuf bytes = this.context.alloc().directBuffer(this.length);
+		ByteBuf bytes = this.context.alloc().heapBuffer(this.length);
 		bytes.writeBytes(written, 0, this.length);
 		this.length = 0;
 		this.context.write(bytes, this.context.voidPromise());

@@ -17,7 +17,6 @@ import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -89,11 +88,11 @@ final class PortServer {
 		ServerBootstrap bootstrap = new ServerBootstrap().group(this.loops.acceptor(), this.loops.workers())
 			.channel(unix ? EpollServerDomainSocketChannel.class : this.loops.channelType())
 			.handler(this.connections.sockets())
-			.childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
 			.childHandler(new ChannelInitializer<>() {
 
 				@Override
 				protected void initChannel(Channel channel) {
+					SocketBuffers.addTo(channel);
 					channel.pipeline()
 						.addLast(new Sniffer(settings, plaintext, http, listenAddress.serves() == Serves.ALL));
 				}

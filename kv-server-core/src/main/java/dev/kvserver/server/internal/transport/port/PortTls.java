@@ -11,8 +11,6 @@ import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.support.tls.RejectedConnections;
 import dev.kvserver.server.internal.support.tls.TlsContext;
 import dev.kvserver.server.tls.TlsOptions;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
@@ -33,14 +31,6 @@ final class PortTls implements AutoCloseable {
 	private static final Logger logger = LoggerFactory.getLogger(PortTls.class);
 
 	private static final int IDLE_SECONDS = 10;
-
-	/**
-	 * The JDK's TLS needs buffers on the heap. With Netty's default, each thread would
-	 * keep 4 MB of them for ever. These chunks have 32 pages of 8 KB.
-	 */
-	private static final ByteBufAllocator BUFFERS = new PooledByteBufAllocator(true,
-			PooledByteBufAllocator.defaultNumHeapArena(), PooledByteBufAllocator.defaultNumDirectArena(), 8 << 10, 5,
-			PooledByteBufAllocator.defaultSmallCacheSize(), PooledByteBufAllocator.defaultNormalCacheSize(), false);
 
 	private volatile TlsOptions options;
 
@@ -94,7 +84,6 @@ final class PortTls implements AutoCloseable {
 	 */
 	void addAfter(ChannelHandlerContext before, TlsContext.Protocols protocols, TlsHandshakeHandler.Secured next) {
 		TlsContext current = this.context;
-		before.channel().config().setAllocator(BUFFERS);
 		Executor tasks = untilClosed(before.channel(), this.handshakes);
 		SslHandler handler = current.netty(protocols).newHandler(before.alloc(), tasks);
 		handler.setHandshakeTimeout(this.handshakeNanos, TimeUnit.NANOSECONDS);

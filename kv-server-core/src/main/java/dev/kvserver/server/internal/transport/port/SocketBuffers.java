@@ -1,0 +1,190 @@
+package dev.kvserver.server.internal.transport.port;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.WritableByteChannel;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.DefaultByteBufHolder;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.CoalescingBufferQueue;
+import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
+import io.netty.channel.FileRegion;
+
+/**
+ * Keeps the input and output of a connection on the heap, where they are counted. Direct
+ * memory can be limited to a few megabytes, so each event loop has one direct buffer,
+ * which only has content during a read or a write. A connection holds no direct memory,
+ * however slow its client is. Confined to the connection's event loop.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // the promises of the writes are completed
+final class SocketBuffers extends ChannelDuplexHandler {
+
+	/** With more than 32 processors, the buffers are smaller, and take 2 MB together. */
+	private static final int DIRECT_BYTES = Math.max(8 << 10,
+			(2 << 20) / Math.max(32, Runtime.getRuntime().availableProcessors()));
+
+	/** Netty's default for sockets. */
+	private static final int MAX_READS_PER_TURN = 16;
+
+	private static final ThreadLocal<ByteBuf> DIRECT = ThreadLocal.withInitial(
+			() -> Unpooled.unreleasableBuffer(Unpooled.wrappedBuffer(ByteBuffer.allocateDirect(DIRECT_BYTES))));
+
+	/**
+	 * With Netty's default, each thread would keep 4 MB of the heap for ever. These
+	 * chunks have 32 pages of 8 KB. Only OpenSSL asks for direct buffers.
+	 */
+	private static final ByteBufAllocator HEAP = new PooledByteBufAllocator(false,
+			PooledByteBufAllocator.defaultNumHeapArena(), PooledByteBufAllocator.defaultNumDirectArena(), 8 << 10, 5,
+			PooledByteBufAllocator.defaultSmallCacheSize(), PooledByteBufAllocator.defaultNormalCacheSize(), false);
+
+	/** The writes since the last flush, which are passed to the socket together. */
+	private final CoalescingBufferQueue unflushed;
+
+	private SocketBuffers(Channel channel) {
+		this.unflushed = new CoalescingBufferQueue(channel);
+	}
+
+	/** Adds the handler next to the socket of a connection that was not read yet. */
+	static void addTo(Channel channel) {
+		channel.config().setAllocator(HEAP).setRecvByteBufAllocator(new Input().maxMessagesPerRead(MAX_READS_PER_TURN));
+		channel.pipeline().addFirst(new SocketBuffers(channel));
+	}
+
+	@Override
+	public void channelRead(ChannelHandlerContext context, Object message) {
+		context.fireChannelRead(onHeap((ByteBuf) message));
+	}
+
+	@Override
+	public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+		this.unflushed.add(onHeap((ByteBuf) message), promise);
+	}
+
+	private static ByteBuf onHeap(ByteBuf bytes) {
+		if (!bytes.isDirect() || !bytes.isReadable()) {
+			return bytes;
+		}
+		try {
+			return HEAP.heapBuffer(bytes.readableBytes()).writeBytes(bytes);
+		}
+		finally {
+			bytes.release();
+		}
+	}
+
+	@Override
+	public void flush(ChannelHandlerContext context) {
+		if (!this.unflushed.isEmpty()) {
+			ChannelPromise written = context.newPromise();
+			context.write(new Output(this.unflushed.remove(this.unflushed.readableBytes(), written)), written);
+		}
+		context.flush();
+	}
+
+	@Override
+	public void handlerRemoved(ChannelHandlerContext context) {
+		if (!this.unflushed.isEmpty()) {
+			this.unflushed.releaseAndFailAll(new ClosedChannelException());
+		}
+	}
+
+	/** Lets the socket read into the buffer of the event loop. */
+	private static final class Input extends DefaultMaxMessagesRecvByteBufAllocator {
+
+		@Override
+		public ExtendedHandle newHandle() {
+			return new MaxMessageHandle() {
+
+				@Override
+				public ByteBuf allocate(ByteBufAllocator allocator) {
+					return DIRECT.get().clear();
+				}
+
+				@Override
+				public int guess() {
+					return DIRECT_BYTES;
+				}
+
+			};
+		}
+
+	}
+
+	/**
+	 * Bytes that wait for the socket. Netty would copy a plain buffer into direct memory
+	 * as a whole, but lets a region write itself whenever the socket has room. Since this
+	 * is also a holder of a buffer, its size counts for the writability of the channel.
+	 */
+	private static final class Output extends DefaultByteBufHolder implements FileRegion {
+
+		private final int count;
+
+		Output(ByteBuf bytes) {
+			super(bytes);
+			this.count = bytes.readableBytes();
+		}
+
+		@Override
+		public long transferTo(WritableByteChannel socket, long position) throws IOException {
+			ByteBuf bytes = content();
+			int length = Math.min(bytes.readableBytes(), DIRECT_BYTES);
+			ByteBuffer direct = DIRECT.get().internalNioBuffer(0, length);
+			bytes.getBytes(bytes.readerIndex(), direct);
+			int written = socket.write(direct.flip());
+			bytes.skipBytes(written);
+			return written;
+		}
+
+		@Override
+		public long position() {
+			return 0;
+		}
+
+		@Override
+		public long count() {
+			return this.count;
+		}
+
+		@Override
+		public long transferred() {
+			return this.count - content().readableBytes();
+		}
+
+		@Override
+		@Deprecated
+		public long transfered() {
+			return transferred();
+		}
+
+		@Override
+		public Output retain() {
+			return retain(1);
+		}
+
+		@Override
+		public Output retain(int increment) {
+			super.retain(increment);
+			return this;
+		}
+
+		@Override
+		public Output touch() {
+			return this;
+		}
+
+		@Override
+		public Output touch(Object hint) {
+			return this;
+		}
+
+	}
+
+}
