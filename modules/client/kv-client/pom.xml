@@ -35,6 +35,10 @@
 		</dependency>
 		<dependency>
 			<groupId>io.netty</groupId>
+			<artifactId>netty-buffer</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>io.netty</groupId>
 			<artifactId>netty-transport</artifactId>
 		</dependency>
 		<!-- gRPC would bring these three in an older version than the rest of Netty. -->

@@ -23,6 +23,7 @@ import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.endpoint.Endpoint;
 import dev.kvserver.client.internal.endpoint.EndpointsResolverProvider;
+import dev.kvserver.client.internal.endpoint.HeapBuffers;
 
 /** Builds a {@link GrpcKvStore}. Not thread-safe. */
 public final class GrpcKvStoreBuilder {
@@ -203,7 +204,7 @@ public final class GrpcKvStoreBuilder {
 			.keepAliveWithoutCalls(this.keepaliveWithoutCalls)
 			// The first interceptor is the one next to the transport.
 			.intercept(new WholeResponses());
-		this.customizer.accept(builder);
+		this.customizer.accept(HeapBuffers.configure(builder));
 		return builder.build();
 	}
 

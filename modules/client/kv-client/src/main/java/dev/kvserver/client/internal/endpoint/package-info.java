@@ -1,4 +1,6 @@
-/** Internal: the addresses of servers, and gRPC's name resolver for them. */
+/**
+ * Internal: the addresses of servers, and the settings of gRPC for connections to them.
+ */
 @NullMarked
 package dev.kvserver.client.internal.endpoint;
 

@@ -5,6 +5,7 @@ import java.net.URI;
 import java.time.Duration;
 
 import dev.kvserver.api.KvStore;
+import dev.kvserver.client.internal.endpoint.HeapBuffers;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.raft.internal.peer.PeerCredentials;
 import dev.kvserver.server.internal.service.watch.grpc.ResponseParts;
@@ -55,13 +56,14 @@ public final class ReplicaLink implements AutoCloseable {
 		URI uri = URI.create(url);
 		Metadata headers = new Metadata();
 		headers.put(ResponseParts.REPLICA_HEADER, "true");
-		this.store = GrpcKvStore.on(NettyChannelBuilder.forAddress(address, credentials(uri, tls))
-			.overrideAuthority(uri.getRawAuthority())
-			.maxInboundMessageSize(Integer.MAX_VALUE)
-			.flowControlWindow(WINDOW_BYTES)
-			.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
-			.intercept(new FailFast(), MetadataUtils.newAttachHeadersInterceptor(headers))
-			.build(), timeout);
+		this.store = GrpcKvStore
+			.on(HeapBuffers.configure(NettyChannelBuilder.forAddress(address, credentials(uri, tls)))
+				.overrideAuthority(uri.getRawAuthority())
+				.maxInboundMessageSize(Integer.MAX_VALUE)
+				.flowControlWindow(WINDOW_BYTES)
+				.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
+				.intercept(new FailFast(), MetadataUtils.newAttachHeadersInterceptor(headers))
+				.build(), timeout);
 	}
 
 	private static ChannelCredentials credentials(URI url, @Nullable TlsOptions tls) {
