@@ -52,8 +52,28 @@ jobs:
               stages="$(.ci/run --list | sed -n 's/^For each change: //p') database one-fault upgrade" ;;
             *) stages=$(cd .ci/stages && echo *) ;;
           esac
-          stages=$(jq -cR 'split(" ") - ["verify", "build", "tools", "more-tools"]' <<<"$stages")
+          stages=$(jq -cR 'split(" ") - ["verify", "build", "tools", "more-tools", "containers"]' <<<"$stages")
           echo "stages=$stages" >>"$GITHUB_OUTPUT"
+
+  # This stage runs outside of a container, so that it uses the runner's Docker engine with the real base images.
+  containers:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/run containers
+      - uses: actions/upload-artifact@v6
+        if: failure()
+        with:
+          name: logs-containers
+          path: target/ci/*.log
 
   stage:
     needs: select

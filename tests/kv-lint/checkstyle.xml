@@ -117,6 +117,11 @@
 		<property name="id" value="registryHost"/>
 		<property name="files" value="maven-wrapper\.properties$"/>
 	</module>
+	<!-- Debian's package of the Docker engine is named like a registry. -->
+	<module name="SuppressionSingleFilter">
+		<property name="id" value="registryHost"/>
+		<property name="files" value="[\\/]with-docker$"/>
+	</module>
 	<module name="SuppressionSingleFilter">
 		<property name="id" value="sleep"/>
 		<property name="files" value="[\\/]testing[\\/]Waiting\.java$"/>

@@ -1,5 +1,6 @@
 # Three members that run themselves. Build the image "etcd" as docs/operate/command.md says. Then, in this directory:
-#   openssl rand -base64 32 >secret && docker compose -f cluster.yaml up --wait
+#   test -s secret || openssl rand -base64 32 >secret
+#   docker compose -f cluster.yaml up --wait
 # Once the cluster runs, add ETCD_INITIAL_CLUSTER_STATE=existing to the file .env, so that it never forms again.
 # After the majority was lost, name the member that continues, and then run the command again without the variable:
 #   ETCD_FORCE_NEW_CLUSTER=etcd-0 docker compose -f cluster.yaml up --wait
@@ -24,7 +25,7 @@ x-member: &member
   mem_limit: 1g
   user: "10001:10001"
   read_only: true
-  tmpfs: ["/tmp:exec"] # backups unpack a native library there
+  tmpfs: [/tmp]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   healthcheck:

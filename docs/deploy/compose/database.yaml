@@ -1,6 +1,7 @@
 # Two instances of an application with kv-spring-boot-starter-jdbc, and their PostgreSQL. See docs/operate/deployment.md
-# Replace the image of the application. Then, in this directory:
-#   openssl rand -base64 32 >password && openssl rand -base64 32 >secret
+# Replace the image of the application. Then, in a directory with this file and dns.properties:
+#   test -s password || openssl rand -base64 32 >password
+#   test -s secret || openssl rand -base64 32 >secret
 #   docker compose -f database.yaml up --wait
 # "docker compose -f database.yaml ps" shows the port of each instance. "up --scale app=5" changes their number.
 name: app
@@ -16,10 +17,16 @@ services:
       SPRING_DATASOURCE_URL: jdbc:postgresql://database:5432/app
       SPRING_DATASOURCE_USERNAME: app
       SPRING_CONFIG_IMPORT: configtree:/run/secrets/
-      JAVA_TOOL_OPTIONS: -XX:MaxRAMPercentage=50 # each instance has all data of the store in its heap
+      # Each instance has all data of the store in its heap.
+      JAVA_TOOL_OPTIONS: -XX:MaxRAMPercentage=50 -Djava.security.properties=/etc/dns.properties
       KV_SERVER_STORE_QUOTA: 90MB # about a sixth of the heap; change it together with the memory
     secrets: [spring.datasource.password, kv.encryption.secret]
+    configs: [{source: dns, target: /etc/dns.properties}]
     ports: ["127.0.0.1::8080"]
+    healthcheck: # the port opens when the store is loaded. If your image has no bash, use a program that it has
+      test: [CMD, bash, -c, "exec 3<>/dev/tcp/127.0.0.1/8080"]
+      interval: 2s
+      start_period: 10m
     restart: unless-stopped
     stop_grace_period: 1m
     mem_limit: 1g
@@ -43,6 +50,10 @@ services:
 
 volumes:
   database:
+
+configs:
+  dns:
+    file: dns.properties
 
 secrets:
   spring.datasource.password:
