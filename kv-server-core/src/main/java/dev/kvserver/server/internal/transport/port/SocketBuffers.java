@@ -60,18 +60,21 @@ final class SocketBuffers extends ChannelDuplexHandler {
 
 	@Override
 	public void channelRead(ChannelHandlerContext context, Object message) {
-		context.fireChannelRead(onHeap((ByteBuf) message));
+		context.fireChannelRead(moveToHeap((ByteBuf) message));
 	}
 
+	/**
+	 * Only the content of a buffer is counted while it waits, so a buffer that is mostly
+	 * empty is replaced. TLS allocates 16 KB for even the smallest record.
+	 */
 	@Override
 	public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-		this.unflushed.add(onHeap((ByteBuf) message), promise);
+		ByteBuf bytes = (ByteBuf) message;
+		boolean mostlyEmpty = bytes.readableBytes() < bytes.capacity() / 2;
+		this.unflushed.add((bytes.isDirect() || mostlyEmpty) ? moveToHeap(bytes) : bytes, promise);
 	}
 
-	private static ByteBuf onHeap(ByteBuf bytes) {
-		if (!bytes.isDirect() || !bytes.isReadable()) {
-			return bytes;
-		}
+	private static ByteBuf moveToHeap(ByteBuf bytes) {
 		try {
 			return HEAP.heapBuffer(bytes.readableBytes()).writeBytes(bytes);
 		}
@@ -125,7 +128,7 @@ final class SocketBuffers extends ChannelDuplexHandler {
 	 */
 	private static final class Output extends DefaultByteBufHolder implements FileRegion {
 
-		private final int count;
+		private final long count;
 
 		Output(ByteBuf bytes) {
 			super(bytes);
@@ -160,6 +163,7 @@ final class SocketBuffers extends ChannelDuplexHandler {
 
 		@Override
 		@Deprecated
+		@SuppressWarnings("InlineMeSuggester") // only Netty calls this method
 		public long transfered() {
 			return transferred();
 		}
