@@ -1,5 +1,6 @@
 package dev.kvserver.api.internal;
 
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -12,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvStore.Watch;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.mvccpb.Event;
@@ -23,21 +25,25 @@ import dev.kvserver.proto.mvccpb.KeyValue;
  * Waits until fewer keys with a prefix are older than the caller's key than there are
  * permits; with one permit, until there is none. As many of the newest older keys as
  * there are permits are watched, since one of these has to go first. So the release of a
- * lock wakes up one waiter and not all of them. Thread-safe.
+ * lock wakes up one waiter and not all of them.
+ * <p>
+ * The caller's own key can expire during the wait. The transaction that reads the older
+ * keys therefore also checks that key, and a single read follows the release of a lock.
+ * Thread-safe.
  */
 public final class PredecessorWait {
 
-	private final Function<RangeRequest, CompletableFuture<RangeResponse>> ranges;
+	private final Function<TxnRequest, CompletableFuture<TxnResponse>> reads;
 
 	private final BiFunction<WatchCreateRequest, KvStore.WatchListener, KvStore.Watch> watches;
 
 	private final ByteString prefix;
 
-	private final long createRevision;
+	private final TxnRequest readOlder;
 
 	private final int permits;
 
-	private final CompletableFuture<Void> done = new CompletableFuture<>();
+	private final CompletableFuture<TxnResponse> done = new CompletableFuture<>();
 
 	private volatile @Nullable Deletion awaited;
 
@@ -45,37 +51,44 @@ public final class PredecessorWait {
 	 * Creates an instance for one permit without sending a request.
 	 * @param store the store
 	 * @param prefix the prefix of all keys of the queue
+	 * @param key the caller's key
 	 * @param createRevision the revision that created the caller's key
 	 */
-	public PredecessorWait(KvStore store, ByteString prefix, long createRevision) {
-		this(store::range, store::watch, prefix, createRevision, 1);
+	public PredecessorWait(KvStore store, ByteString prefix, ByteString key, long createRevision) {
+		this(store::txn, store::watch, prefix, key, createRevision, 1);
 	}
 
 	/**
 	 * Creates an instance without sending a request.
-	 * @param ranges reads from the store
+	 * @param reads runs a read-only transaction
 	 * @param watches watches the store
 	 * @param prefix the prefix of the keys to wait for
+	 * @param key the caller's key
 	 * @param createRevision the revision that created the caller's key
 	 * @param permits the number of holders at a time, above 0
 	 */
-	public PredecessorWait(Function<RangeRequest, CompletableFuture<RangeResponse>> ranges,
+	public PredecessorWait(Function<TxnRequest, CompletableFuture<TxnResponse>> reads,
 			BiFunction<WatchCreateRequest, KvStore.WatchListener, KvStore.Watch> watches, ByteString prefix,
-			long createRevision, int permits) {
+			ByteString key, long createRevision, int permits) {
 		this.permits = permits;
-		this.ranges = ranges;
+		this.reads = reads;
 		this.watches = watches;
 		this.prefix = prefix;
-		this.createRevision = createRevision;
+		RequestOp older = Requests.op(LockKeys.newestBefore(prefix, createRevision, permits));
+		this.readOlder = TxnRequest.newBuilder()
+			.addCompare(Requests.createdAt(key, createRevision))
+			.addSuccess(older)
+			.addFailure(older)
+			.build();
 	}
 
 	/**
-	 * Starts to wait; called once. The caller's key may have been deleted meanwhile,
-	 * which the caller has to check.
-	 * @return completes on a thread of the store; fails if a request fails, or with the
+	 * Starts to wait; called once.
+	 * @return the last transaction, which has only succeeded if the caller's key still
+	 * exists. Completes on a thread of the store; fails if a request fails, or with the
 	 * reason of {@link #abort}
 	 */
-	public CompletableFuture<Void> await() {
+	public CompletableFuture<TxnResponse> await() {
 		findOlder();
 		return this.done;
 	}
@@ -95,23 +108,23 @@ public final class PredecessorWait {
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	private void findOlder() {
 		if (!this.done.isDone()) {
-			this.ranges.apply(LockKeys.newestBefore(this.prefix, this.createRevision, this.permits))
-				.whenComplete(this::found);
+			this.reads.apply(this.readOlder).whenComplete(this::found);
 		}
 	}
 
-	private void found(@Nullable RangeResponse older, @Nullable Throwable failure) {
-		if (older == null) {
+	private void found(@Nullable TxnResponse read, @Nullable Throwable failure) {
+		if (read == null) {
 			this.done.completeExceptionally((failure != null) ? failure : EtcdError.STOPPED.exception());
+			return;
 		}
-		else if (older.getKvsCount() < this.permits) {
-			this.done.complete(null);
+		List<KeyValue> older = read.getResponses(0).getResponseRange().getKvsList();
+		if (older.size() < this.permits) {
+			this.done.complete(read);
 		}
 		else {
-			Deletion deletion = new Deletion(
-					older.getKvsList().stream().map(KeyValue::getKey).collect(Collectors.toSet()));
+			Deletion deletion = new Deletion(older.stream().map(KeyValue::getKey).collect(Collectors.toSet()));
 			this.awaited = deletion;
-			deletion.await(older.getHeader().getRevision());
+			deletion.await(read.getHeader().getRevision());
 			if (this.done.isDone()) {
 				deletion.end();
 			}

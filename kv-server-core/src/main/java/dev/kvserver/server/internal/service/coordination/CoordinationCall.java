@@ -10,6 +10,7 @@ import dev.kvserver.api.internal.PredecessorWait;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.server.internal.service.rpc.OpenCalls;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -76,15 +77,20 @@ abstract class CoordinationCall<T> {
 	 * lease
 	 */
 	final CompletableFuture<ResponseHeader> await(QueuePosition position, String lostMessage) {
-		PredecessorWait waiting = new PredecessorWait(this.store, position.prefix(), position.createRevision());
+		PredecessorWait waiting = new PredecessorWait(this.store, position.prefix(), position.key(),
+				position.createRevision());
 		this.turn = waiting;
-		CompletableFuture<Void> outcome = waiting.await();
+		CompletableFuture<TxnResponse> outcome = waiting.await();
 		if (this.cancelled) {
 			waiting.abort(cancellation());
 		}
 		this.calls.add(waiting, () -> waiting.abort(EtcdError.STOPPED.exception()));
-		return outcome.whenComplete((turn, failure) -> this.calls.remove(waiting))
-			.thenCompose((turn) -> position.verify(this.store, lostMessage));
+		return outcome.whenComplete((turn, failure) -> this.calls.remove(waiting)).thenApply((turn) -> {
+			if (!turn.getSucceeded()) {
+				throw new CoordinationException(lostMessage);
+			}
+			return turn.getHeader();
+		});
 	}
 
 	final void cancel() {

@@ -8,7 +8,6 @@ import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
-import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 
@@ -27,19 +26,6 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
  * @param enterRevision the revision at which this call wrote the key
  */
 record QueuePosition(ByteString prefix, ByteString key, long createRevision, long enterRevision) {
-
-	/**
-	 * Fails with a message if the key is gone. A key that was created again does not
-	 * count, since it is further back in the queue.
-	 */
-	CompletableFuture<ResponseHeader> verify(KvStore store, String message) {
-		return store.range(CoordinationCall.keysOnly(Requests.range(this.key))).thenApply((found) -> {
-			if (found.getKvsCount() == 0 || found.getKvs(0).getCreateRevision() != this.createRevision) {
-				throw new CoordinationException(message);
-			}
-			return found.getHeader();
-		});
-	}
 
 	/**
 	 * Deletes the key, unless a later call has entered, or an earlier one may have won.

@@ -433,8 +433,8 @@ final class Contender {
 
 	private void await(OwnedKey position) {
 		this.queued = position;
-		PredecessorWait next = new PredecessorWait((range) -> inSpan(() -> this.reader.rangeAsync(range)),
-				this.reader::stream, this.spec.awaitedPrefix(), position.token(), this.spec.permits());
+		PredecessorWait next = new PredecessorWait((read) -> inSpan(() -> this.reader.readAsync(read)),
+				this.reader::stream, this.spec.awaitedPrefix(), position.key(), position.token(), this.spec.permits());
 		boolean expired;
 		synchronized (this) {
 			this.failure = null;
@@ -449,42 +449,30 @@ final class Contender {
 		if (this.outcome.isDone()) {
 			next.abort(new CancellationException());
 		}
-		Futures.onDone(next.await(), (ignored, error) -> {
+		Futures.onDone(next.await(), (turn, error) -> {
 			synchronized (this) {
 				this.predecessors = null;
 			}
-			waited(position, error);
+			waited(position, turn, error);
 		});
 	}
 
-	private void waited(OwnedKey position, @Nullable Throwable error) {
+	private void waited(OwnedKey position, @Nullable TxnResponse turn, @Nullable Throwable error) {
 		if (this.outcome.isDone()) {
 			leave(position);
 		}
 		else if (!position.isHeld()) {
 			restart(position);
 		}
-		else if (error != null) {
+		else if (turn == null) {
 			retry(error, () -> await(position));
 		}
-		else {
-			verify(position);
+		else if (turn.getSucceeded()) {
+			grant(position);
 		}
-	}
-
-	/** The lease may have expired while waiting, and this contender's key with it. */
-	private void verify(OwnedKey position) {
-		Futures.onDone(inSpan(() -> this.reader.readAsync(position.check())), (found, error) -> {
-			if (found == null) {
-				retry(error, () -> await(position));
-			}
-			else if (found.getSucceeded()) {
-				grant(position);
-			}
-			else {
-				restart(position);
-			}
-		});
+		else {
+			restart(position);
+		}
 	}
 
 	private void grant(OwnedKey position) {

@@ -17,8 +17,6 @@ import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
@@ -137,7 +135,7 @@ class ContenderTests {
 	/** Holds back responses until the test lets them pass or fail. */
 	private static final class DelayingStore extends ForwardingStore {
 
-		/** The revision of the first transaction. */
+		/** The revision of the first write. */
 		private final CompletableFuture<Long> written = new CompletableFuture<>();
 
 		private final CompletableFuture<Void> writeResponses = new CompletableFuture<>();
@@ -155,14 +153,10 @@ class ContenderTests {
 		@Override
 		public CompletableFuture<TxnResponse> txn(TxnRequest request) {
 			return super.txn(request).thenCompose((response) -> {
-				this.written.complete(response.getHeader().getRevision());
-				return this.writeResponses.thenApply((passed) -> response);
-			});
-		}
-
-		@Override
-		public CompletableFuture<RangeResponse> range(RangeRequest request) {
-			return super.range(request).thenCompose((response) -> {
+				if (request.getSuccess(0).hasRequestPut()) {
+					this.written.complete(response.getHeader().getRevision());
+					return this.writeResponses.thenApply((passed) -> response);
+				}
 				this.read.complete(null);
 				return this.readResponses.thenApply((passed) -> response);
 			});

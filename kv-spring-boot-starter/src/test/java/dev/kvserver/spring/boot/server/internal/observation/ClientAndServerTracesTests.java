@@ -175,14 +175,14 @@ class ClientAndServerTracesTests {
 			KvOwnership held = new KvLocks(Traces.pollingClient(server), "locks/", Duration.ofMinutes(5)).acquire("a");
 			MutableSpan waiter = this.traces.trace(context, "waiter", () -> {
 				CompletableFuture<KvOwnership> lock = context.getBean(KvLocks.class).acquireAsync("a");
-				// The server's span and the client's: the waiter has found the holder.
-				this.traces.named("etcdserverpb.KV/Range", 2);
+				// The spans of both sides: the waiter has queued, and found the holder.
+				this.traces.named("etcdserverpb.KV/Txn", 4);
 				new Thread(held::close).start();
 				lock.get();
 			});
 			assertThat(this.traces.below(waiter)).containsExactly("acquire lock");
 			MutableSpan wait = this.traces.children(waiter).get(0);
-			assertThat(this.traces.below(wait)).containsExactly("LeaseGrant", "Txn", "Range", "Range", "Txn");
+			assertThat(this.traces.below(wait)).containsExactly("LeaseGrant", "Txn", "Txn", "Txn");
 			assertThat(this.traces.children(wait)).allMatch((call) -> this.traces.children(call).size() == 1);
 			assertThat(this.traces.roots()).containsExactly(waiter);
 		}));

@@ -132,14 +132,6 @@ public final class OwnedKey implements KvOwnership {
 		return Requests.createdAt(this.key, this.token);
 	}
 
-	/**
-	 * A transaction that succeeds as long as the key exists. It includes a read to be
-	 * linearizable; otherwise, a lagging member could answer it.
-	 */
-	public TxnRequest check() {
-		return Requests.txnIf(condition(), Requests.getOp(this.key));
-	}
-
 	@Override
 	public void onLost(Runnable action) {
 		synchronized (this) {
