@@ -126,6 +126,7 @@ public final class Engine implements AutoCloseable {
 		resources.heap().countLocal(this.watches::heapBytes);
 		this.watchThread = resources.scheduler().dedicated("kv-watch", this.watches);
 		this.watches.onWork(this.watchThread::wakeUp);
+		this.watches.onLockWaiters(consensus::setLockWaiters);
 		this.state.auth().onChange(this.watches::permissionsChanged);
 		this.watchThread.start();
 		this.space = SpaceLimits.of(options, this.data, opener.disk().segmentBytes(), this.state, consensus,

@@ -147,6 +147,7 @@ public final class PredecessorWait {
 		void await(long revision) {
 			WatchCreateRequest.Builder request = WatchCreateRequest.newBuilder()
 				.setStartRevision(revision)
+				.setAwaitsLock(true)
 				.addFilters(WatchCreateRequest.FilterType.NOPUT);
 			if (this.keys.size() == 1) {
 				request.setKey(this.keys.iterator().next());

@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -14,6 +15,8 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvOutageException;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.PredecessorWait;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
@@ -92,6 +95,26 @@ abstract class SharedStoreContract extends OnDatabase {
 		assertThat(all).extracting((each) -> each.status().clusterId()).containsOnly(all.get(0).status().clusterId());
 		assertThat(all.get(0).status().members()).extracting(Member::getName)
 			.containsExactlyInAnyOrderElementsOf(all.stream().map((each) -> each.options().name()).toList());
+	}
+
+	/** Each wait also sends a statement for its read, which is subtracted generously. */
+	@Test
+	void onlyAnInstanceThatWaitsForALockPollsMoreOften() {
+		KvServer holding = startInstance();
+		KvServer waiting = startInstance();
+		long held = put(holding, "lock/holder", "");
+		AtomicInteger waits = new AtomicInteger();
+
+		await().until(() -> {
+			PredecessorWait wait = new PredecessorWait(waiting.store(), Keys.of("lock/"), Keys.of("lock/waiter"),
+					held + 1);
+			var unused = wait.await();
+			return statements(waiting) - statements(holding) - 2 * waits.incrementAndGet() > 300;
+		});
+	}
+
+	private static double statements(KvServer instance) {
+		return metric(instance, "kvserver_database_statements_total");
 	}
 
 	private void inThread(Runnable task) {

@@ -53,6 +53,15 @@ public interface Consensus extends AutoCloseable {
 	}
 
 	/**
+	 * Sets how many watchers of this member wait for a lock. A log that has to poll for
+	 * the entries of other members does so sooner while there are any. Called by one
+	 * thread at a time.
+	 */
+	default void setLockWaiters(int count) {
+		// By default, entries arrive as soon as they are committed.
+	}
+
+	/**
 	 * Whether renewals of leases are entries of the log. Every member then counts the
 	 * time of the leases, and a new leader continues with its own count. Checkpoints of
 	 * leases are always written, for the members that start later.

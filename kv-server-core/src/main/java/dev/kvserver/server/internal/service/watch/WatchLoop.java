@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.Clock;
@@ -90,6 +91,8 @@ public final class WatchLoop implements Agent, EventSink {
 
 	private int behind;
 
+	private int lockWaiters;
+
 	/** The streams that were in a {@link LargeRevision} when they were last seen. */
 	private final Set<WatchStream> inLarge = new HashSet<>();
 
@@ -102,6 +105,9 @@ public final class WatchLoop implements Agent, EventSink {
 	private volatile boolean closed;
 
 	private volatile Runnable wakeUp = () -> {
+	};
+
+	private IntConsumer lockWaitersListener = (count) -> {
 	};
 
 	/**
@@ -140,6 +146,15 @@ public final class WatchLoop implements Agent, EventSink {
 	 */
 	public void onWork(Runnable wakeUp) {
 		this.wakeUp = wakeUp;
+	}
+
+	/**
+	 * Sets the listener for the number of watchers that wait for a lock. Must be called
+	 * before the loop starts.
+	 * @param listener called on the loop's thread after each change; must not block
+	 */
+	public void onLockWaiters(IntConsumer listener) {
+		this.lockWaitersListener = listener;
 	}
 
 	@Override
@@ -447,6 +462,9 @@ public final class WatchLoop implements Agent, EventSink {
 		if (watcher.wantsProgress()) {
 			this.ticks.add(stream, this.clock.nanoTime());
 		}
+		if (watcher.awaitsLock()) {
+			this.lockWaitersListener.accept(++this.lockWaiters);
+		}
 	}
 
 	/** Removes a watcher, unless it has ended before. */
@@ -460,6 +478,9 @@ public final class WatchLoop implements Agent, EventSink {
 		watcher.end();
 		this.group.remove(watcher);
 		this.denied.remove(watcher);
+		if (watcher.awaitsLock()) {
+			this.lockWaitersListener.accept(--this.lockWaiters);
+		}
 	}
 
 	/**

@@ -44,6 +44,8 @@ final class Watcher {
 
 	private final boolean progress;
 
+	private final boolean awaitsLock;
+
 	/** The first revision to deliver live; {@code NEVER} while the watcher is behind. */
 	private long liveFrom;
 
@@ -85,6 +87,7 @@ final class Watcher {
 				: UnusedValues.NONE;
 		this.fragment = request.getFragment();
 		this.progress = request.getProgressNotify();
+		this.awaitsLock = request.getAwaitsLock();
 	}
 
 	/** The approximate memory use of a watcher of this range. */
@@ -142,6 +145,10 @@ final class Watcher {
 
 	boolean wantsProgress() {
 		return this.progress;
+	}
+
+	boolean awaitsLock() {
+		return this.awaitsLock;
 	}
 
 	/** Whether its filters accept an event of its range. */

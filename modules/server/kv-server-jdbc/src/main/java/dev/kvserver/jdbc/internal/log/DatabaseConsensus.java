@@ -72,6 +72,8 @@ public final class DatabaseConsensus implements Consensus {
 
 	private final Presence presence;
 
+	private final PollSchedule polls;
+
 	private final DatabaseLoop loop;
 
 	private final SnapshotWriter snapshots;
@@ -90,8 +92,9 @@ public final class DatabaseConsensus implements Consensus {
 		this.follower = new LogFollower(parts, this.state, loaded, this.outbox.pending(), this.questions);
 		DatabaseContact contact = new DatabaseContact(nanoTime());
 		this.presence = new Presence(describe(parts), this.state, this.leadership, contact);
+		this.polls = new PollSchedule(nanoTime());
 		this.loop = new DatabaseLoop(log, this.follower, this.presence, contact, this.outbox, this.questions,
-				this.reads);
+				this.reads, this.polls);
 		this.snapshots = new SnapshotWriter(log, this.follower, this.leadership);
 		this.metrics = new ConsensusMetrics(this.outbox.pending().metrics(), this.loop.appends(),
 				new ClusterMetrics(log.memberId()));
@@ -194,6 +197,12 @@ public final class DatabaseConsensus implements Consensus {
 	@Override
 	public void readDurable(ReadBarrier.Reader reader) {
 		this.outbox.afterNextCommit(reader);
+	}
+
+	@Override
+	public void setLockWaiters(int count) {
+		this.polls.setLockWaiters(count, nanoTime());
+		wakeUp();
 	}
 
 	@Override

@@ -1,9 +1,7 @@
 package dev.kvserver.jdbc.internal.log;
 
 import java.sql.SQLException;
-import java.util.concurrent.TimeUnit;
 
-import com.google.common.primitives.Longs;
 import dev.kvserver.api.Clock;
 import dev.kvserver.jdbc.internal.sql.SharedLog;
 import dev.kvserver.proto.databasepb.Batch;
@@ -20,8 +18,7 @@ import org.slf4j.Logger;
  * them, and then runs the reads that waited before the round. What arrives meanwhile
  * forms the next round, so rows grow with the load.
  * <p>
- * Without calls, it polls: often while other instances write, and less so the longer
- * nothing changes.
+ * Without calls, the thread polls at the times of its {@link PollSchedule}.
  * <p>
  * A row can be visible without being durable: PostgreSQL keeps a commit whose wait for
  * the standby was cancelled. So after a failure, and on another database server, nothing
@@ -32,13 +29,6 @@ import org.slf4j.Logger;
 final class DatabaseLoop implements Agent {
 
 	private static final Logger logger = LimitedLogger.getLogger(DatabaseLoop.class);
-
-	private static final long POLL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
-
-	private static final long POLL_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(125);
-
-	/** The poll interval is the time since the last change, divided by this number. */
-	private static final int QUIET_SHARE = 32;
 
 	private final DatabaseLog log;
 
@@ -58,6 +48,8 @@ final class DatabaseLoop implements Agent {
 
 	private final WaitingReads reads;
 
+	private final PollSchedule polls;
+
 	private final FailoverWait failover;
 
 	private final RoundBackoff backoff = new RoundBackoff();
@@ -70,9 +62,8 @@ final class DatabaseLoop implements Agent {
 	/** Whether the next rows may be visible without being durable. */
 	private boolean inDoubt;
 
-	private long nextRoundNanos;
-
-	private long changedNanos;
+	/** When the round after a failure is due. */
+	private long retryNanos;
 
 	private long appendedNanos;
 
@@ -82,19 +73,18 @@ final class DatabaseLoop implements Agent {
 	private volatile boolean stopped;
 
 	DatabaseLoop(DatabaseLog log, LogFollower follower, Presence presence, DatabaseContact contact,
-			ProposalOutbox outbox, LeaseQuestions questions, WaitingReads reads) {
+			ProposalOutbox outbox, LeaseQuestions questions, WaitingReads reads, PollSchedule polls) {
 		this.log = log;
 		this.table = log.table();
 		this.clock = log.clock();
-		this.nextRoundNanos = this.clock.nanoTime();
-		this.changedNanos = this.nextRoundNanos;
-		this.appendedNanos = this.nextRoundNanos;
+		this.appendedNanos = this.clock.nanoTime();
 		this.follower = follower;
 		this.presence = presence;
 		this.contact = contact;
 		this.outbox = outbox;
 		this.questions = questions;
 		this.reads = reads;
+		this.polls = polls;
 		// Renewals have waited too, so the time of all leases has to start again.
 		this.failover = new FailoverWait(follower.log(), () -> follower.restartLeases(0));
 	}
@@ -161,7 +151,7 @@ final class DatabaseLoop implements Agent {
 		long nowNanos = this.clock.nanoTime();
 		boolean writing = (this.outbox.hasProposals() || this.questions.isUrgent()) && mayWrite();
 		boolean wanted = this.failure.isEmpty() && (writing || !this.caughtUp || !this.reads.isEmpty());
-		if (!wanted && nowNanos - this.nextRoundNanos < 0) {
+		if (!wanted && nowNanos - nextRoundNanos() < 0) {
 			return work;
 		}
 		try {
@@ -171,6 +161,10 @@ final class DatabaseLoop implements Agent {
 			failed(ex, nowNanos);
 		}
 		return 1;
+	}
+
+	private long nextRoundNanos() {
+		return this.failure.isEmpty() ? this.polls.nextNanos() : this.retryNanos;
 	}
 
 	private void round(boolean writing, long nowNanos) throws SQLException {
@@ -277,9 +271,7 @@ final class DatabaseLoop implements Agent {
 		long nowNanos = this.clock.nanoTime();
 		this.failover.update(this.table.server(), nowNanos);
 		this.caughtUp = page.outcome() == SharedLog.Outcome.COMPLETE;
-		this.changedNanos = changed ? nowNanos : this.changedNanos;
-		this.nextRoundNanos = nowNanos
-				+ Longs.constrainToRange((nowNanos - this.changedNanos) / QUIET_SHARE, POLL_NANOS_MIN, POLL_NANOS_MAX);
+		this.polls.polled(nowNanos, changed);
 		return true;
 	}
 
@@ -297,7 +289,7 @@ final class DatabaseLoop implements Agent {
 		this.inDoubt = true;
 		this.contact.failed();
 		long nowNanos = this.clock.nanoTime();
-		this.nextRoundNanos = nowNanos + this.backoff.pauseNanos(beginNanos, nowNanos);
+		this.retryNanos = nowNanos + this.backoff.pauseNanos(beginNanos, nowNanos);
 		if (!reason.equals(this.failure) && !this.stopped) {
 			logger.warn("The database {} cannot be used. This is tried again: {}", this.log.location(), reason);
 		}
@@ -307,7 +299,7 @@ final class DatabaseLoop implements Agent {
 	@Override
 	public long idleNanos() {
 		return this.stopped ? Long.MAX_VALUE
-				: Math.min(this.follower.idleNanos(), Math.max(1, this.nextRoundNanos - this.clock.nanoTime()));
+				: Math.min(this.follower.idleNanos(), Math.max(1, nextRoundNanos() - this.clock.nanoTime()));
 	}
 
 }

@@ -68,6 +68,39 @@ class DatabaseLoopTests {
 	}
 
 	@Test
+	void instanceWithALockWaiterSeesAWriteBeforeItsUsualPoll() {
+		for (int i = 0; i < 20; i++) {
+			setLockWaiters(1);
+			this.run.pass(i);
+			write(this.leader);
+			long revision = engineOf(this.leader).view().revision();
+			this.run.expect("the poll", 10, () -> engineOf(this.follower).view().revision() == revision,
+					() -> this.run.pass(1));
+			setLockWaiters(0);
+		}
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "10, 0", "5000, 1" })
+	void pollsSlowDownWhenAWaitHasEndedOrIsLong(int waitMillis, int remainingWaiters) {
+		this.run.pass(5_000);
+		int idle = statementsIn(2_000);
+		setLockWaiters(2);
+		this.run.pass(waitMillis);
+		setLockWaiters(remainingWaiters);
+		assertThat(statementsIn(2_000)).isLessThanOrEqualTo(idle + 2);
+	}
+
+	@Test
+	void lockWaiterDoesNotShortenThePausesDuringAnOutage() {
+		this.database.set(Condition.DOWN);
+		this.run.pass(5_000);
+		int usual = statementsIn(2_000);
+		setLockWaiters(1);
+		assertThat(statementsIn(2_000)).isLessThanOrEqualTo(usual + 2);
+	}
+
+	@Test
 	void readsWaitForNoPollAndOnlyTheFirstAfterAForeignWriteTakesACommit() {
 		// So no heartbeat is due.
 		write(this.follower);
@@ -218,6 +251,16 @@ class DatabaseLoopTests {
 					Completion.of(answer::complete, answer::completeExceptionally)));
 		this.run.expect("the answer", 300, answer::isDone);
 		return ((LeaseTimeToLiveResponse) answer.join()).getTTL();
+	}
+
+	private void setLockWaiters(int count) {
+		this.follower.call((engine) -> engine.consensus().setLockWaiters(count));
+	}
+
+	private int statementsIn(int millis) {
+		int before = this.database.statements();
+		this.run.pass(millis);
+		return this.database.statements() - before;
 	}
 
 	private void writePages(int pages) {
