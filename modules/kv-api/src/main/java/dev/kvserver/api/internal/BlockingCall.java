@@ -42,6 +42,14 @@ public final class BlockingCall {
 
 	/** Starts an operation, and has the outcome of {@link Futures#await} for it. */
 	public static <T extends @Nullable Object> T run(Supplier<CompletableFuture<T>> operation) {
+		return Futures.await(drive(operation));
+	}
+
+	/**
+	 * Starts an operation, and returns its future when that is done or the thread is
+	 * interrupted. The caller decides what an interrupt means.
+	 */
+	public static <T extends @Nullable Object> CompletableFuture<T> drive(Supplier<CompletableFuture<T>> operation) {
 		BlockingCall call = new BlockingCall();
 		try {
 			CompletableFuture<T> result = startFor(call, operation);
@@ -53,7 +61,7 @@ public final class BlockingCall {
 					return true;
 				});
 			}
-			return Futures.await(result);
+			return result;
 		}
 		finally {
 			call.startTimer();

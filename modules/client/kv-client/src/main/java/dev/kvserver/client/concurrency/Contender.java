@@ -252,15 +252,18 @@ final class Contender {
 		}
 	}
 
-	/**
-	 * Limits the wait, which then also ends if a request finds no majority.
-	 * @return cancels the timer
-	 */
-	Runnable expireAfter(Duration wait) {
+	/** Limits the wait, which then also ends if a request finds no majority. */
+	void expireAfter(Duration wait) {
 		synchronized (this) {
 			this.timed = true;
 		}
-		return this.scheduler.timer().schedule(this::expire, wait);
+		unlessDoneAfter(wait, this::expire);
+	}
+
+	/** Runs an action after a delay, unless the outcome is done by then. */
+	void unlessDoneAfter(Duration delay, Runnable action) {
+		Runnable cancel = this.scheduler.timer().schedule(action, delay);
+		Futures.onDone(this.outcome, (ownership, reason) -> cancel.run());
 	}
 
 	private void limitRequests() {

@@ -14,10 +14,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.KvClient;
@@ -250,50 +252,44 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	KvOwnership acquire(LockSpec spec) throws InterruptedException {
-		return requireNonNull(await(join(spec, Wait.UNLIMITED)));
+		return requireNonNull(await(contender(spec, Wait.UNLIMITED), this::join));
 	}
 
 	CompletableFuture<KvOwnership> acquireAsync(LockSpec spec) {
-		return join(spec, Wait.UNLIMITED).outcome();
+		return join(contender(spec, Wait.UNLIMITED));
 	}
 
 	@Nullable KvOwnership tryAcquire(LockSpec spec) {
-		return joined(join(spec, Wait.NONE));
+		return awaitUninterruptibly(contender(spec, Wait.NONE));
 	}
 
 	@Nullable KvOwnership tryAcquire(LockSpec spec, Duration wait) throws InterruptedException {
-		boolean waits = !wait.isNegative() && !wait.isZero();
-		Contender contender = join(spec, waits ? Wait.LIMITED : Wait.NONE);
-		Runnable cancel = waits ? contender.expireAfter(wait) : () -> {
-		};
-		try {
-			return await(contender);
+		if (wait.isNegative() || wait.isZero()) {
+			return await(contender(spec, Wait.NONE), this::join);
 		}
-		finally {
-			cancel.run();
-		}
+		return await(contender(spec, Wait.LIMITED), (contender) -> {
+			CompletableFuture<KvOwnership> outcome = join(contender);
+			contender.expireAfter(wait);
+			return outcome;
+		});
 	}
 
 	/** Returns {@code null} after the wait, even if the server has not responded. */
 	@Nullable KvOwnership acquireInTime(String name, Duration wait) throws InterruptedException {
-		Contender contender = join(lockOf(name), Wait.LIMITED);
-		KvTimer timer = this.scheduler.timer();
-		Runnable cancelWait = timer.schedule(contender::expire, wait);
-		Runnable cancelRequests = timer.schedule(
-				() -> contender.outcome().completeExceptionally(new TimeoutException()),
-				(wait.compareTo(RESPONSE_TIME) > 0) ? wait : RESPONSE_TIME);
 		try {
-			return await(contender);
+			return await(contender(lockOf(name), Wait.LIMITED), (contender) -> {
+				CompletableFuture<KvOwnership> outcome = join(contender);
+				contender.unlessDoneAfter(wait, contender::expire);
+				contender.unlessDoneAfter((wait.compareTo(RESPONSE_TIME) > 0) ? wait : RESPONSE_TIME,
+						() -> outcome.completeExceptionally(new TimeoutException()));
+				return outcome;
+			});
 		}
 		catch (RuntimeException ex) {
 			if (CallFailures.isUnavailable(ex)) {
 				return null;
 			}
 			throw ex;
-		}
-		finally {
-			cancelWait.run();
-			cancelRequests.run();
 		}
 	}
 
@@ -378,12 +374,18 @@ public final class KvLocks implements AutoCloseable {
 		}
 	}
 
-	private Contender join(LockSpec spec, Wait wait) {
+	private Contender contender(LockSpec spec, Wait wait) {
 		this.features.use((spec.kind() == LockSpec.Kind.PERMIT) ? "semaphores" : "locks");
 		Contender contender = new Contender(this.reader, this.writer, this.scheduler, this.tracing, this.sessions, spec,
 				wait, this::leave);
 		observe(contender);
-		Futures.onDone(contender.admitted(), (nothing, never) -> startNext(spec.name()));
+		Futures.onDone(contender.admitted(), (nothing, never) -> startNext(spec.name(), null));
+		return contender;
+	}
+
+	/** Adds a request to the queue of its lock, and returns its outcome. */
+	private CompletableFuture<KvOwnership> join(Contender contender) {
+		LockSpec spec = contender.spec();
 		boolean taken;
 		synchronized (this.queues) {
 			Deque<Contender> queue = this.queues.computeIfAbsent(spec.name(), (any) -> new ArrayDeque<>());
@@ -394,17 +396,18 @@ public final class KvLocks implements AutoCloseable {
 			contender.expire();
 		}
 		else {
-			startNext(spec.name());
+			startNext(spec.name(), contender);
 		}
-		return contender;
+		return contender.outcome();
 	}
 
 	/**
 	 * A request for a lock starts when all earlier ones have ended. The other kinds can
 	 * have several holders, so they start when no earlier request waits. They also let
 	 * earlier ones leave first, so that what was released is free for the next request.
+	 * @param own the request of the calling thread, which processes no other responses
 	 */
-	private void startNext(String name) {
+	private void startNext(String name, @Nullable Contender own) {
 		List<Contender> next = new ArrayList<>();
 		synchronized (this.queues) {
 			boolean first = true;
@@ -420,7 +423,17 @@ public final class KvLocks implements AutoCloseable {
 				waiting |= contender.waits() && !contender.admitted().isDone();
 			}
 		}
-		next.forEach(Contender::start);
+		for (Contender contender : next) {
+			if (contender.equals(own)) {
+				contender.start();
+			}
+			else {
+				BlockingCall.outside(() -> {
+					contender.start();
+					return true;
+				});
+			}
+		}
 	}
 
 	private void observe(Contender contender) {
@@ -455,26 +468,27 @@ public final class KvLocks implements AutoCloseable {
 			}
 		}
 		contender.left().complete(null);
-		startNext(name);
+		startNext(name, null);
 	}
 
 	/** Waits without reacting to interrupts. */
 	KvOwnership acquireUninterruptibly(String name) {
-		return requireNonNull(joined(join(lockOf(name), Wait.UNLIMITED)));
+		return requireNonNull(awaitUninterruptibly(contender(lockOf(name), Wait.UNLIMITED)));
 	}
 
-	private static @Nullable KvOwnership joined(Contender contender) {
+	private @Nullable KvOwnership awaitUninterruptibly(Contender contender) {
 		try {
-			return contender.outcome().join();
+			return BlockingCall.drive(() -> join(contender)).join();
 		}
 		catch (CompletionException ex) {
 			return nullIfTimedOut(ex);
 		}
 	}
 
-	private static @Nullable KvOwnership await(Contender contender) throws InterruptedException {
+	private static @Nullable KvOwnership await(Contender contender,
+			Function<Contender, CompletableFuture<KvOwnership>> join) throws InterruptedException {
 		try {
-			return contender.outcome().get();
+			return BlockingCall.drive(() -> join.apply(contender)).get();
 		}
 		catch (InterruptedException ex) {
 			contender.leave();

@@ -101,7 +101,7 @@ final class ThreadBoundLock implements ExpiringLock {
 		}
 		this.owners.remove(this.name);
 		boolean kept = held.keep();
-		if (!((OwnedKey) held.ownership()).release().join() || !kept) {
+		if (!((OwnedKey) held.ownership()).releaseAndWait() || !kept) {
 			throw new ConcurrentModificationException("The lock '" + this.name + "' was lost before it was released");
 		}
 	}

@@ -3,6 +3,7 @@ package dev.kvserver.client.concurrency;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -67,7 +68,8 @@ class ThreadBoundLockTests {
 		FutureTask<Boolean> call = new FutureTask<>(() -> this.lock.tryLock(millis, TimeUnit.MILLISECONDS));
 		Thread thread = new Thread(call);
 		thread.start();
-		await().until(() -> call.isDone() || (thread.getState() == Thread.State.WAITING && this.timer.waiting() > 0));
+		Set<Thread.State> waiting = Set.of(Thread.State.WAITING, Thread.State.TIMED_WAITING);
+		await().until(() -> call.isDone() || (waiting.contains(thread.getState()) && this.timer.waiting() > 0));
 		return call;
 	}
 

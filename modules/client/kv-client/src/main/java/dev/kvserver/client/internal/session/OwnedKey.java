@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.data.KvEntry;
@@ -179,6 +180,15 @@ public final class OwnedKey implements KvOwnership {
 	 * according to the server
 	 */
 	public CompletableFuture<Boolean> release() {
+		return Futures.detached(this::delete);
+	}
+
+	/** Like {@link #release()}, but blocks, and ignores interrupts. */
+	public boolean releaseAndWait() {
+		return Futures.detached(() -> BlockingCall.drive(this::delete)).join();
+	}
+
+	private CompletableFuture<Boolean> delete() {
 		boolean held = isHeld();
 		if (!end(State.CLOSED)) {
 			return CompletableFuture.completedFuture(false);
@@ -186,7 +196,7 @@ public final class OwnedKey implements KvOwnership {
 		this.watch.close();
 		DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(this.key).setPrevKv(true).build();
 		Write write = Write.of(Requests.op(delete)).revocable();
-		return Futures.detached(() -> this.writer.submit(write))
+		return this.writer.submit(write)
 			.thenApply((response) -> response.getResponses(0).getResponseDeleteRange())
 			.handle((deleted, failure) -> {
 				boolean own = deleted != null && deleted.getPrevKvsCount() > 0
