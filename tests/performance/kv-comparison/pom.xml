@@ -9,7 +9,7 @@
 	</parent>
 	<artifactId>kv-comparison</artifactId>
 	<name>KV Server comparison</name>
-	<description>One Spring application on KV Server, Redis, Hazelcast and PostgreSQL</description>
+	<description>One Spring application on KV Server, Redis, Hazelcast, PostgreSQL and etcd</description>
 
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>
@@ -100,6 +100,14 @@
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-starter-tomcat</artifactId>
 			<scope>runtime</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.integration</groupId>
+			<artifactId>spring-integration-jdbc</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.integration</groupId>
+			<artifactId>spring-integration-redis</artifactId>
 		</dependency>
 		<dependency>
 			<groupId>org.springframework.session</groupId>

@@ -1,6 +1,7 @@
 package dev.kvserver.comparison;
 
 import java.io.Serializable;
+import java.util.concurrent.locks.Lock;
 import java.util.function.UnaryOperator;
 
 import io.github.bucket4j.Bucket;
@@ -32,6 +33,17 @@ interface Backend {
 
 	/** Returns a rate limit that all instances share. */
 	Bucket bucket(String key, BucketConfiguration configuration);
+
+	/** Waits for a lock that all instances share, and returns what releases it. */
+	default Runnable acquire(String name) {
+		Lock lock = obtain(name);
+		lock.lock();
+		return lock::unlock;
+	}
+
+	default Lock obtain(String name) {
+		throw new UnsupportedOperationException("Locks are not compared with this product");
+	}
 
 	/** Whether the leader of the store is in this process. */
 	boolean isLeader();

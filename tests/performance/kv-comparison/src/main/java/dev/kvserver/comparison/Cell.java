@@ -36,7 +36,9 @@ final class Cell {
 	Cell(Column column, Row row, Duration time) {
 		this.column = column;
 		this.row = row;
-		this.time = time;
+		// A wait cannot be much longer than its run.
+		this.time = (row == Row.SHARED_LOCK) ? time.multipliedBy(3) : time;
+		this.warmedUp = row == Row.IDLE_LOCK || row == Row.SHARED_LOCK;
 	}
 
 	/** Whether the warm-up has not ended, or compilers were busy in the runs after it. */
@@ -78,15 +80,22 @@ final class Cell {
 		this.column.run("prepare " + this.row, Duration.ZERO);
 		this.compilerNanosBeforeRun = processes.compilerNanos();
 		long cpuBefore = processes.cpuNanos() - this.compilerNanosBeforeRun;
-		List<long[]> results = (this.row == Row.VISITOR)
-				? List.of(Instance.await(this.column.instances().get(0).send("run " + this.row, this.time)))
-				: this.column.run("run " + this.row, this.time);
+		List<long[]> results = switch (this.row) {
+			case VISITOR -> runOn(0);
+			// The instances take turns, since one of them may be the leader.
+			case IDLE_LOCK -> runOn((this.warmUps.size() + this.runs.size()) % this.column.instances().size());
+			default -> this.column.run("run " + this.row, this.time);
+		};
 		long cpuNanos = processes.cpuNanos() - processes.compilerNanos() - cpuBefore;
 		long operations = field(results, 0).getSum();
 		this.acknowledged += operations;
 		this.failures += field(results, 3).getSum();
 		return new Run(Math.round(operations * 1e9 / field(results, 1).getMax()), field(results, 2).getMax(),
-				cpuNanos / Math.max(1, operations), compilerPercent());
+				cpuNanos / Math.max(1, operations), compilerPercent(), field(results, 4).getMax());
+	}
+
+	private List<long[]> runOn(int instance) throws Exception {
+		return List.of(Instance.await(this.column.instances().get(instance).send("run " + this.row, this.time)));
 	}
 
 	/** A field of {@link Load.Result} in all instances. */
@@ -110,6 +119,9 @@ final class Cell {
 			writeRuns("p99_nanos", Run::p99Nanos);
 			writeRuns("cpu_nanos", Run::cpuNanos);
 			writeRuns("compiler_percent", Run::compilerPercent);
+			if (this.row == Row.SHARED_LOCK) {
+				writeRuns("wait_nanos", Run::waitNanos);
+			}
 			write("failures", this.failures);
 			write("warm", isCold() ? 0 : 1);
 		});
@@ -136,7 +148,7 @@ final class Cell {
 		this.column.attempt(this.row.name(), step);
 	}
 
-	private record Run(long rate, long p99Nanos, long cpuNanos, long compilerPercent) {
+	private record Run(long rate, long p99Nanos, long cpuNanos, long compilerPercent, long waitNanos) {
 	}
 
 }

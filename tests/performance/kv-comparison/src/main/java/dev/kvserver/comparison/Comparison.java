@@ -28,6 +28,8 @@ public final class Comparison {
 
 	private final List<Column> killed = new ArrayList<>();
 
+	private final List<Column> killedHolders = new ArrayList<>();
+
 	private Comparison(Duration runTime) {
 		this.runTime = runTime;
 	}
@@ -65,6 +67,9 @@ public final class Comparison {
 		if (rowName.equals("KILL")) {
 			this.killed.add(column);
 		}
+		else if (rowName.equals("KILL_HOLDER")) {
+			this.killedHolders.add(column);
+		}
 		else {
 			Row row = Row.valueOf(rowName);
 			this.rows.computeIfAbsent(row, (any) -> new ArrayList<>()).add(new Cell(column, row, this.runTime));
@@ -91,11 +96,15 @@ public final class Comparison {
 			column.attempt("KILL", () -> kill(column));
 			column.processes().close();
 		}
+		for (Column column : this.killedHolders) {
+			column.attempt("KILL_HOLDER", () -> killHolder(column));
+			column.processes().close();
+		}
 	}
 
 	/** Each round ends with a pause, in which the compilers of all JVMs catch up. */
 	private void warmUp(List<Cell> cells, long deadline) throws IOException {
-		List<Cell> cold = cells;
+		List<Cell> cold = cells.stream().filter(Cell::isCold).toList();
 		while (!cold.isEmpty() && System.nanoTime() - deadline < 0) {
 			for (Cell cell : cold) {
 				cell.warmUp();
@@ -162,6 +171,18 @@ public final class Comparison {
 		column.write("KILL", "stale_reads", writes[2]);
 		column.write("KILL", "outage_nanos", writes[3]);
 		column.write("KILL", "evicted_nanos", Instance.await(reader)[0]);
+	}
+
+	/** The holder is not the leader, whose failure {@link #kill} measures. */
+	private static void killHolder(Column column) throws Exception {
+		List<Instance> instances = column.instances();
+		int holder = (instances.get(0).ask("leads")[0] == 1) ? 1 : 0;
+		instances.get(holder).ask("hold");
+		Future<long[]> successor = instances.get(holder + 1).send("hold", Duration.ZERO);
+		long begin = System.nanoTime();
+		instances.get(holder).process().destroyForcibly();
+		Instance.await(successor);
+		column.write("KILL_HOLDER", "wait_nanos", System.nanoTime() - begin);
 	}
 
 }

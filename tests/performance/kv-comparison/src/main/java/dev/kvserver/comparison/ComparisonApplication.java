@@ -56,6 +56,10 @@ public final class ComparisonApplication {
 			case "run" -> workloads.run(Row.valueOf(words[1]), nanos).numbers();
 			case "visitors" -> List.of(context.getBean(Visitors.class).run(words[1]));
 			case "total" -> List.of(workloads.total(Row.valueOf(words[1])));
+			case "hold" -> {
+				context.getBean(Backend.class).acquire("held");
+				yield List.of();
+			}
 			case "observe" -> consistency.observe(nanos);
 			case "write-and-evict" -> {
 				Future<List<Long>> evictions = Load.start(() -> consistency.evict(nanos));

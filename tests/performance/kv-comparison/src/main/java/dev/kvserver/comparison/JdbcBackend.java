@@ -1,5 +1,7 @@
 package dev.kvserver.comparison;
 
+import java.util.concurrent.locks.Lock;
+
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -15,6 +17,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Profile;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.dao.support.DataAccessUtils;
+import org.springframework.integration.jdbc.lock.DefaultLockRepository;
+import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
@@ -26,8 +30,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static java.util.Objects.requireNonNull;
 
 /**
- * PostgreSQL without KV Server: Spring Session JDBC, and a row for each value. The pool
- * has Spring Boot's default of ten connections.
+ * PostgreSQL without KV Server: Spring Session JDBC, Spring Integration's locks, and a
+ * row for each value. The pool has Spring Boot's default of ten connections.
  */
 @Configuration(proxyBeanMethods = false)
 @Profile("jdbc")
@@ -37,19 +41,28 @@ class JdbcBackend implements Backend {
 
 	private final TransactionTemplate transactions;
 
+	private final JdbcLockRegistry registry;
+
 	JdbcBackend(@Value("${spring.datasource.url}") String url) {
 		HikariDataSource pool = new HikariDataSource();
 		pool.setJdbcUrl(url);
 		pool.setUsername(DatabaseServer.USER);
 		pool.setPassword(DatabaseServer.PASSWORD);
 		this.jdbc = new JdbcTemplate(pool);
-		this.transactions = new TransactionTemplate(new JdbcTransactionManager(pool));
+		JdbcTransactionManager manager = new JdbcTransactionManager(pool);
+		this.transactions = new TransactionTemplate(manager);
+		DefaultLockRepository locks = new DefaultLockRepository(pool);
+		locks.setTransactionManager(manager);
+		locks.afterPropertiesSet();
+		locks.afterSingletonsInstantiated();
+		this.registry = new JdbcLockRegistry(locks);
 	}
 
 	/** Runs in the driver, before the instances start. */
 	static void createTables(String url) {
 		DataSource database = new DriverManagerDataSource(url, DatabaseServer.USER, DatabaseServer.PASSWORD);
-		new ResourceDatabasePopulator(new ClassPathResource("org/springframework/session/jdbc/schema-postgresql.sql"))
+		new ResourceDatabasePopulator(new ClassPathResource("org/springframework/session/jdbc/schema-postgresql.sql"),
+				new ClassPathResource("org/springframework/integration/jdbc/schema-postgresql.sql"))
 			.execute(database);
 		new JdbcTemplate(database).execute("""
 				CREATE TABLE entry (name TEXT PRIMARY KEY, value TEXT NOT NULL);
@@ -103,6 +116,11 @@ class JdbcBackend implements Backend {
 	@Override
 	public Bucket bucket(String key, BucketConfiguration configuration) {
 		throw new UnsupportedOperationException("Rate limits are not measured with PostgreSQL");
+	}
+
+	@Override
+	public Lock obtain(String name) {
+		return this.registry.obtain(name);
 	}
 
 	@Override

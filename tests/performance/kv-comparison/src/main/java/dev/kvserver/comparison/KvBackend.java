@@ -1,7 +1,10 @@
 package dev.kvserver.comparison;
 
+import java.util.concurrent.locks.Lock;
+
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvCounters;
+import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
@@ -26,13 +29,17 @@ class KvBackend implements Backend {
 
 	private final KvCounters counters;
 
+	private final KvLocks locks;
+
 	private final ObjectProvider<KvServer> server;
 
 	private final ObjectProvider<ProxyManager<String>> buckets;
 
-	KvBackend(KvClient client, ObjectProvider<KvServer> server, ObjectProvider<ProxyManager<String>> buckets) {
+	KvBackend(KvClient client, KvLocks locks, ObjectProvider<KvServer> server,
+			ObjectProvider<ProxyManager<String>> buckets) {
 		this.values = KvValues.of(client, "values/", KvCodec.text());
 		this.counters = new KvCounters(client);
+		this.locks = locks;
 		this.server = server;
 		this.buckets = buckets;
 	}
@@ -70,6 +77,11 @@ class KvBackend implements Backend {
 	@Override
 	public Bucket bucket(String key, BucketConfiguration configuration) {
 		return this.buckets.getObject().getProxy(key, () -> configuration);
+	}
+
+	@Override
+	public Lock obtain(String name) {
+		return this.locks.lock(name);
 	}
 
 	@Override

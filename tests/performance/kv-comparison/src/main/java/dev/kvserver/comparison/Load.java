@@ -48,7 +48,7 @@ final class Load {
 			all.add(thread.get());
 		}
 		return new Result(all.getTotalCount() * batch, System.nanoTime() - begin, all.getValueAtPercentile(99),
-				failures.get());
+				failures.get(), 0);
 	}
 
 	private static Histogram repeat(int batch, long end, SplittableRandom random, Predicate<SplittableRandom> operation,
@@ -94,13 +94,13 @@ final class Load {
 	}
 
 	/**
-	 * The number of operations, the time of all, the 99th percentile of one, and the
-	 * failures.
+	 * The number of operations, the time of all, the 99th percentile of one, the
+	 * failures, and the longest wait for a shared lock.
 	 */
-	record Result(long operations, long nanos, long p99Nanos, long failures) {
+	record Result(long operations, long nanos, long p99Nanos, long failures, long waitNanos) {
 
 		List<Long> numbers() {
-			return List.of(this.operations, this.nanos, this.p99Nanos, this.failures);
+			return List.of(this.operations, this.nanos, this.p99Nanos, this.failures, this.waitNanos);
 		}
 
 	}

@@ -112,6 +112,17 @@ final class Processes implements AutoCloseable {
 		return port;
 	}
 
+	/** Starts a member of etcd. Does not wait. */
+	void etcd(String name, String clientUrl, String peerUrl, String cluster) throws IOException {
+		this.all.add(new ProcessBuilder("../../system/kv-conformance/etcd/bin/etcd", "--name=" + name,
+				"--data-dir=" + newDirectory(), "--listen-client-urls=" + clientUrl,
+				"--advertise-client-urls=" + clientUrl, "--listen-peer-urls=" + peerUrl,
+				"--initial-advertise-peer-urls=" + peerUrl, "--initial-cluster=" + cluster)
+			.redirectErrorStream(true)
+			.redirectOutput(this.directory.resolve("etcd-" + name + ".log").toFile())
+			.start());
+	}
+
 	/**
 	 * Starts PostgreSQL with its defaults, and returns the JDBC URL of an empty database.
 	 */

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
 
 import io.github.bucket4j.Bucket;
@@ -46,6 +47,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceClientConfigurat
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.data.redis.core.RedisTemplate;
 import org.springframework.data.redis.serializer.RedisSerializer;
+import org.springframework.integration.redis.util.RedisLockRegistry;
 import org.springframework.session.data.redis.RedisSessionRepository;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -80,6 +82,10 @@ class RedisBackend implements Backend {
 
 	private final RedisClient withoutReconnects;
 
+	private final LettuceConnectionFactory factory;
+
+	private final RedisLockRegistry registry;
+
 	private final Map<String, Object> locks = new ConcurrentHashMap<>();
 
 	/** The updates of each key that wait for their turn. */
@@ -97,15 +103,17 @@ class RedisBackend implements Backend {
 		this.majority = majority;
 		this.withoutReconnects = RedisClient.create(this.client.getResources(), this.uri);
 		this.withoutReconnects.setOptions(ClientOptions.builder().autoReconnect(false).build());
-	}
-
-	@Bean
-	LettuceConnectionFactory redisConnectionFactory() {
-		return new LettuceConnectionFactory(LettuceConnectionFactory.createRedisConfiguration(this.uri),
+		this.factory = new LettuceConnectionFactory(LettuceConnectionFactory.createRedisConfiguration(this.uri),
 				LettuceClientConfiguration.builder()
 					.clientResources(this.client.getResources())
 					.commandTimeout(TIMEOUT)
 					.build());
+		this.registry = new RedisLockRegistry(this.factory, "locks");
+	}
+
+	@Bean
+	LettuceConnectionFactory redisConnectionFactory() {
+		return this.factory;
 	}
 
 	/** By default, an eviction would return before Redis has received it. */
@@ -214,6 +222,11 @@ class RedisBackend implements Backend {
 			throw new RedisException("No majority has synced the write");
 		}
 		return true;
+	}
+
+	@Override
+	public Lock obtain(String name) {
+		return this.registry.obtain(name);
 	}
 
 	@Override

@@ -13,12 +13,15 @@ enum Row {
 	COUNT, LIMITS, LIMIT, COMBINED, UPDATE,
 
 	/** Cache hits. */
-	NEAR;
+	NEAR,
+
+	/** Locks. The first row warms up the others, which mostly wait. */
+	OWN_LOCKS, IDLE_LOCK, SHARED_LOCK;
 
 	/** Whether its sum is checked. */
 	boolean hasTotal() {
 		return switch (this) {
-			case COUNT, LIMITS, LIMIT, COMBINED, UPDATE -> true;
+			case COUNT, LIMITS, LIMIT, COMBINED, UPDATE, SHARED_LOCK -> true;
 			default -> false;
 		};
 	}

@@ -20,7 +20,7 @@ enum SetUp {
 	HAZELCAST,
 
 	/** Three instances of the application, and three nodes. */
-	THREE_KV, THREE_REDIS,
+	THREE_KV, THREE_REDIS, THREE_ETCD,
 
 	/** Three instances and PostgreSQL, with and without KV Server. */
 	DATABASE_KV, DATABASE_JDBC;
@@ -46,6 +46,7 @@ enum SetUp {
 				.of(processes.application("redis", "redis.uri=redis://" + HOST + ":" + processes.redis(false, SYNCED)));
 			case THREE_KV -> kvCluster(processes);
 			case THREE_REDIS -> redisCluster(processes);
+			case THREE_ETCD -> etcdCluster(processes);
 			case HAZELCAST -> List.of(processes.application("hazelcast", "hazelcast.port=" + Ports.reserve()));
 			case DATABASE_KV, DATABASE_JDBC -> withDatabase(processes);
 		};
@@ -75,6 +76,20 @@ enum SetUp {
 		for (int port : ports) {
 			instances.add(processes.application("kv", NO_PORT, SECRET, dataDirectory(processes),
 					"kv.server.name=m" + port, "kv.cluster.members=" + String.join(",", members)));
+		}
+		return instances;
+	}
+
+	/** Each instance calls a member of its own, as it does with KV Server. */
+	private static List<Instance> etcdCluster(Processes processes) throws IOException {
+		List<Integer> ports = List.of(Ports.reserve(), Ports.reserve(), Ports.reserve());
+		List<String> members = ports.stream().map((port) -> "m" + port + "=http://" + HOST + ":" + port).toList();
+		List<Instance> instances = new ArrayList<>();
+		for (int port : ports) {
+			String url = "http://" + HOST + ":" + Ports.reserve();
+			processes.etcd("m" + port, url, "http://" + HOST + ":" + port, String.join(",", members));
+			instances
+				.add(processes.application("kv,etcd", "kv.server.mode=external", SECRET, "kv.client.endpoints=" + url));
 		}
 		return instances;
 	}

@@ -63,6 +63,8 @@ class Workloads {
 
 	private final Backend backend;
 
+	private final Locks locks;
+
 	private final CacheManager caches;
 
 	private final SessionRepository<Session> sessions;
@@ -80,8 +82,9 @@ class Workloads {
 	private final Map<String, Bucket> buckets = new ConcurrentHashMap<>();
 
 	@SuppressWarnings("unchecked") // only saves the repository's own sessions
-	Workloads(Backend backend, CacheManager caches, SessionRepository<?> sessions) {
+	Workloads(Backend backend, Locks locks, CacheManager caches, SessionRepository<?> sessions) {
 		this.backend = backend;
+		this.locks = locks;
 		this.caches = caches;
 		this.sessions = (SessionRepository<Session>) sessions;
 	}
@@ -127,6 +130,9 @@ class Workloads {
 			case COUNT -> repeat(nanos, (random) -> this.backend.increment("counter"));
 			case LIMIT -> repeat(nanos, (random) -> take("limit"));
 			case LIMITS -> repeat(nanos, (random) -> take(CLIENTS[random.nextInt(CLIENTS.length)]));
+			case OWN_LOCKS -> this.locks.separate(8, nanos);
+			case IDLE_LOCK -> this.locks.separate(1, nanos);
+			case SHARED_LOCK -> this.locks.share(4, nanos);
 		};
 	}
 
@@ -139,6 +145,7 @@ class Workloads {
 			case COUNT -> total.set(this.backend.count("counter"));
 			case LIMIT -> total.set(taken("limit"));
 			case LIMITS -> forEach(CLIENTS.length, (i) -> total.addAndGet(taken(CLIENTS[i])));
+			case SHARED_LOCK -> total.set(this.locks.holds());
 			default -> throw new IllegalArgumentException(row + " has no total");
 		}
 		return total.get();
