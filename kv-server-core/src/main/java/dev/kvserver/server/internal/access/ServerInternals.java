@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
@@ -25,6 +26,7 @@ import dev.kvserver.server.internal.shared.report.MetricListener;
 import dev.kvserver.server.internal.shared.report.SlowWatcher;
 import dev.kvserver.server.internal.store.auth.TokenProvider;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
+import dev.kvserver.server.internal.support.loop.CallbackThreads;
 import dev.kvserver.server.internal.support.tls.TlsContext;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
@@ -51,6 +53,15 @@ public final class ServerInternals {
 	/** Returns the internals of a server. Does not block. */
 	public static ServerInternals of(KvServer server) {
 		return new ServerInternals(server.unwrap(ServerRuntime.class));
+	}
+
+	/**
+	 * Creates a pool for the short tasks of another gRPC server, which may also block.
+	 * Its threads end when they are idle. It is never closed, since that server's event
+	 * loop would then run the last events of its calls.
+	 */
+	public static Executor newCallThreads() {
+		return new CallbackThreads("kv-grpc", Integer.MAX_VALUE);
 	}
 
 	/**

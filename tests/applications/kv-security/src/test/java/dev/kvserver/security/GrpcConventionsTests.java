@@ -123,7 +123,7 @@ class GrpcConventionsTests {
 		assertThat(way.call(this.context, KVGrpc.getPutMethod(), put("a"), as("alice"))).isEqualTo("OK");
 		assertThat(this.recorder.calls).containsExactly("Put by alice");
 		assertThat(this.recorder.threads).hasSize(2)
-			.allMatch((name) -> name.startsWith("kv-extension") || name.startsWith("grpc-default-executor"));
+			.allMatch((name) -> name.startsWith("kv-extension") || name.startsWith("kv-grpc"));
 	}
 
 	@ParameterizedTest

@@ -5,6 +5,7 @@ import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
 import dev.kvserver.spring.boot.server.internal.grpc.ApplicationServer;
 import dev.kvserver.spring.boot.server.internal.grpc.BuiltInInterceptors;
 import dev.kvserver.spring.boot.server.internal.grpc.DevhGrpcServer;
+import dev.kvserver.spring.boot.server.internal.grpc.EtcdCallExecutor;
 import dev.kvserver.spring.boot.server.internal.grpc.EtcdServiceConfigurer;
 import dev.kvserver.spring.boot.server.internal.grpc.EtcdServices;
 import dev.kvserver.spring.boot.server.internal.grpc.ExposedServices;
@@ -12,6 +13,7 @@ import dev.kvserver.spring.boot.server.internal.grpc.ServletGrpcServer;
 import dev.kvserver.spring.boot.server.internal.grpc.SpringGrpcServer;
 import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
 import dev.kvserver.spring.boot.server.internal.ports.ServedAddresses;
+import io.grpc.ServerBuilder;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -21,6 +23,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.grpc.server.autoconfigure.GrpcServerExecutorProvider;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -80,6 +83,18 @@ public final class KvApplicationGrpcServerAutoConfiguration {
 		@ConditionalOnMissingBean(name = BuiltInInterceptors.LOGIN_LIMIT_BEAN)
 		@Nullable ServerInterceptor kvLoginLimitInterceptor(@Nullable KvLoginLimit logins) {
 			return (logins != null) ? BuiltInInterceptors.beginningOf(logins) : null;
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(GrpcServerExecutorProvider.class)
+	static class CallExecutorConfiguration {
+
+		@Bean
+		@ConditionalOnMissingBean
+		<T extends ServerBuilder<T>> EtcdCallExecutor<T> kvCallExecutor(ApplicationContext context) {
+			return new EtcdCallExecutor<>(context);
 		}
 
 	}

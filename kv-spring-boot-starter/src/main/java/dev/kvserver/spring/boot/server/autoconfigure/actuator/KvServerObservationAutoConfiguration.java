@@ -3,22 +3,27 @@ package dev.kvserver.spring.boot.server.autoconfigure.actuator;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.internal.grpc.BuiltInInterceptors;
+import dev.kvserver.spring.boot.server.internal.grpc.EtcdServices;
 import dev.kvserver.spring.boot.server.internal.observation.KvObservationInterceptor;
 import dev.kvserver.spring.boot.server.observation.KvServerObservationConvention;
+import io.micrometer.core.instrument.binder.grpc.GrpcServerObservationContext;
+import io.micrometer.observation.ObservationPredicate;
 import io.micrometer.observation.ObservationRegistry;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for observations of the calls on the
- * client port.
+ * {@link EnableAutoConfiguration Auto-configuration} for observations of the calls of
+ * etcd's services.
  */
 @AutoConfiguration(after = KvServerAutoConfiguration.class,
 		afterName = { "org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration",
@@ -33,6 +38,20 @@ public final class KvServerObservationAutoConfiguration {
 	KvObservationInterceptor kvObservationInterceptor(ObjectProvider<ObservationRegistry> registry,
 			ObjectProvider<KvServerObservationConvention> convention) {
 		return new KvObservationInterceptor(registry, convention);
+	}
+
+	/**
+	 * Lets the application's gRPC server only observe etcd's calls if the client port
+	 * does, as it does with tracing. The meters of the KV server count them in any case.
+	 */
+	@Bean
+	@ConditionalOnBooleanProperty(EtcdServices.EXPOSE)
+	@ConditionalOnClass(name = "io.micrometer.core.instrument.binder.grpc.GrpcServerObservationContext")
+	@ConditionalOnMissingBean(name = "kvGrpcObservationPredicate")
+	ObservationPredicate kvGrpcObservationPredicate(BeanFactory beans) {
+		boolean observed = beans.containsBean(BuiltInInterceptors.OBSERVATION_BEAN);
+		return (name, context) -> observed || !(context instanceof GrpcServerObservationContext call
+				&& EtcdServices.includes(call.getServiceName()));
 	}
 
 }

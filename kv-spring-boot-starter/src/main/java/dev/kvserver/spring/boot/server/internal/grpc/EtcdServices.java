@@ -23,6 +23,7 @@ import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.Assert;
@@ -72,6 +73,11 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 		this.withoutGlobalOnes = SingletonSupplier
 			.of(() -> create(chain.get().withoutGlobalOnes(), chain.get().suitsThreadsOfSpring()));
 		this.context = context;
+	}
+
+	/** Whether a service with that full name is one of etcd's. */
+	public static boolean includes(@Nullable String service) {
+		return service != null && NAMES.contains(service);
 	}
 
 	@Override

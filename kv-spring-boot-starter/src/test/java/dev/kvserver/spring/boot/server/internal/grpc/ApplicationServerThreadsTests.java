@@ -1,11 +1,15 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.server.extension.KvGuard;
@@ -13,11 +17,21 @@ import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
 import dev.kvserver.spring.boot.server.autoconfigure.KvApplicationGrpcServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import io.grpc.BindableService;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
+import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.services.HealthStatusManager;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,6 +44,7 @@ import org.springframework.boot.grpc.server.autoconfigure.GrpcServerExecutorProv
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.grpc.server.GlobalServerInterceptor;
+import org.springframework.grpc.server.ServerBuilderCustomizer;
 import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -45,18 +60,76 @@ class ApplicationServerThreadsTests {
 
 	private final ExecutorService executor = Executors.newSingleThreadExecutor((task) -> new Thread(task, CALLER));
 
-	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
+	private final ApplicationContextRunner defaults = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientPortAutoConfiguration.class,
 				KvApplicationGrpcServerAutoConfiguration.class, SslAutoConfiguration.class,
 				GrpcServerAutoConfiguration.class))
 		.withPropertyValues("kv.server.listen.enabled=false", "kv.server.grpc.expose-on-application-server=true",
 				"spring.grpc.server.address=127.0.0.1", "spring.grpc.server.port=0")
-		.withBean(GrpcServerExecutorProvider.class, () -> () -> this.executor)
 		.withBean(ResponseThreads.class);
+
+	private final ApplicationContextRunner contextRunner = this.defaults.withBean(GrpcServerExecutorProvider.class,
+			() -> () -> this.executor);
 
 	@AfterEach
 	void endExecutor() {
 		this.executor.shutdownNow();
+	}
+
+	@Test
+	void onlyEtcdsCallsLeaveTheDefaultExecutor() {
+		this.defaults.withBean(BindableService.class, () -> new HealthStatusManager().getHealthService())
+			.run((context) -> {
+				ManagedChannel channel = NettyChannelBuilder
+					.forAddress("127.0.0.1", context.getBean(GrpcServerLifecycle.class).getPort())
+					.usePlaintext()
+					.build();
+				try (GrpcClient client = new GrpcClient(channel)) {
+					client.get("a");
+					HealthGrpc.newBlockingStub(channel).check(HealthCheckRequest.getDefaultInstance());
+				}
+				assertThat(context.getBean(ResponseThreads.class).names).satisfiesExactly(
+						(get) -> assertThat(get).isEqualTo("kv-grpc"),
+						(check) -> assertThat(check).startsWith("grpc-default-executor"));
+			});
+	}
+
+	/** An event loop, or a pool with a thread for each processor, would not get there. */
+	@Test
+	void globalInterceptorThatBlocksHoldsUpNoOtherCall() {
+		this.defaults.withBean(Gathering.class).run((context) -> {
+			ExecutorService callers = Executors.newCachedThreadPool();
+			try (GrpcClient client = connect(context)) {
+				Callable<@Nullable String> get = () -> client.get("a");
+				for (Future<@Nullable String> value : callers.invokeAll(Collections.nCopies(Gathering.CALLS, get))) {
+					assertThat(value.get()).isNull();
+				}
+			}
+			finally {
+				callers.shutdownNow();
+			}
+		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void executorOfACustomizerWins(boolean forEachCall) {
+		ServerCallExecutorSupplier supplier = new ServerCallExecutorSupplier() {
+
+			@Override
+			public <Q, A> Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
+				return ApplicationServerThreadsTests.this.executor;
+			}
+
+		};
+		ServerBuilderCustomizer<NettyServerBuilder> customizer = forEachCall
+				? (builder) -> builder.callExecutor(supplier) : (builder) -> builder.executor(this.executor);
+		this.defaults.withBean(ServerBuilderCustomizer.class, () -> customizer).run((context) -> {
+			try (GrpcClient client = connect(context)) {
+				client.get("a");
+			}
+			assertThat(context.getBean(ResponseThreads.class).names).containsExactly(CALLER);
+		});
 	}
 
 	@ParameterizedTest
@@ -98,6 +171,35 @@ class ApplicationServerThreadsTests {
 
 	private static GrpcClient connect(ApplicationContext context) {
 		return new GrpcClient(context.getBean(GrpcServerLifecycle.class).getPort());
+	}
+
+	/** Blocks at the start and at the message of a call, until all calls are there. */
+	@GlobalServerInterceptor
+	static final class Gathering implements ServerInterceptor {
+
+		static final int CALLS = 2 * Runtime.getRuntime().availableProcessors() + 1;
+
+		private final CyclicBarrier all = new CyclicBarrier(CALLS);
+
+		@Override
+		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+				ServerCallHandler<Q, A> next) {
+			awaitAll();
+			return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+
+				@Override
+				public void onMessage(Q message) {
+					awaitAll();
+					super.onMessage(message);
+				}
+
+			};
+		}
+
+		private void awaitAll() {
+			assertThatNoException().isThrownBy(() -> this.all.await(1, TimeUnit.MINUTES));
+		}
+
 	}
 
 	/** Records the thread of each response. */
