@@ -17,7 +17,7 @@ from common import (COMMAND, GO, build_command, cpu_seconds, free_port, load, me
 from members import ENTRY, Member
 
 KILOBYTE = {'value': 1024}
-QUOTA = f'--quota-backend-bytes={2 << 30}'  # as in etcd, which takes a heap of 5 GB
+QUOTA = 2 << 30  # as in etcd, which takes a heap of 5 GB
 
 
 class Postgres:
@@ -64,9 +64,13 @@ class Postgres:
         server.process = self.clients.enter_context(running(command(f'http://{server.address}')))
         return server
 
-    def instance(self, *flags):
+    def instance(self, *flags, heap_megabytes=None):
+        """With a limit for the heap, the quota is a third of it, as docs/operate/command.md advises."""
+        limit = ['env', f'JAVA_OPTS=-Xmx{heap_megabytes}m'] if heap_megabytes else []
+        quota = (heap_megabytes // 3) << 20 if heap_megabytes else QUOTA
         server = self.serve(lambda url: [
-            COMMAND, f'--database-url=jdbc:postgresql://127.0.0.1:{self.port}/postgres', '--database-user=kv', QUOTA,
+            *limit, COMMAND, f'--database-url=jdbc:postgresql://127.0.0.1:{self.port}/postgres', '--database-user=kv',
+            f'--quota-backend-bytes={quota}',
             f'--listen-client-urls={url}', f'--advertise-client-urls={url}', '--log-level=error', *flags])
         server.await_read()
         return server

@@ -6,13 +6,14 @@ from contextlib import contextmanager, suppress
 from functools import cache
 from pathlib import Path
 
-from common import PUT, ROOT, TARGET, cpu_seconds, free_port, grpc, medians, output, post, print_lines
+from common import PUT, ROOT, TARGET, cpu_seconds, free_port, grpc, medians, megabytes, output, post, print_lines
 
 SOURCE = TARGET.parent / 'empty-app'
 BUILT = TARGET / 'empty-app'
 
 
 def maven(*arguments):
+    """Maven adds the arguments in the variable MAVEN_ARGS, which can name another local repository."""
     subprocess.run(['./mvnw', '-q', '-ntp', *arguments], cwd=ROOT, check=True)
 
 
@@ -25,9 +26,9 @@ def class_path(profile):
 
 @cache
 def build():
-    """Compiles the applications, and returns their class path with the starter."""
-    maven('-Dmaven.test.skip=true', '-pl', 'kv-spring-boot-starter', '-am', 'install')
-    path = class_path('starter')
+    """Compiles the applications, and returns their class path with the starter for a data directory."""
+    maven('-Dmaven.test.skip=true', '-pl', ':kv-spring-boot-starter-rocksdb', '-am', 'install')
+    path = class_path('rocksdb')
     output(['javac', '-proc:none', '-cp', path, '-d', BUILT, *SOURCE.glob('*Application.java')])
     return path
 
@@ -51,10 +52,10 @@ def cpu_without_compilers(process):
 
 
 @contextmanager
-def application(path, starts):
+def application(path, starts, *options):
     """Provides the process and the address of its KV server, and appends the figures of the start to a list."""
     address = f'127.0.0.1:{free_port()}'
-    command = ['java', '-cp', path, 'dev.kvserver.empty.EmptyApplication', '--server.port=0',
+    command = ['java', *options, '-cp', path, 'dev.kvserver.empty.EmptyApplication', '--server.port=0',
                f'--kv.server.listen.addresses={address}']
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
         try:
@@ -83,6 +84,21 @@ def put_with_json(_, address):
 PUTS = {'`KvTemplate`': put_with_template, 'gRPC': put_with_grpc, 'JSON': put_with_json}
 
 
+def resident_megabytes(path):
+    with application(path, [], '-Xmx256m') as (process, _):
+        return megabytes(process)
+
+
+def jar_megabytes(path):
+    return sum(Path(entry).stat().st_size for entry in path.split(':') if entry.endswith('.jar')) / 1e6
+
+
+def size_rows(paths, rounds):
+    resident = medians([resident_megabytes(path) for path in paths] for _ in range(rounds))
+    for name, (before, after) in ('Resident memory, heap of 256 MB', resident), ('Jars', map(jar_megabytes, paths)):
+        yield f'| {name} | {before:.0f} MB | {after:.0f} MB | {100 * (after / before - 1):.0f} % |'
+
+
 def table(plain_path, starter_path, rounds):
     """Yields the lines of the table. Each first put has a process of its own."""
     plain, starter, puts = [], [], {name: [] for name in PUTS}
@@ -98,6 +114,7 @@ def table(plain_path, starter_path, rounds):
     rows = ('CPU of the start', '{:.1f} s'), ('Classes', '{:,.0f}'), ('Bean definitions', '{:.0f}')
     for (name, cell), before, after in zip(rows, medians(plain), medians(starter)):
         yield f'| {name} | {cell.format(before)} | {cell.format(after)} | {100 * (after / before - 1):.0f} % |'
+    yield from size_rows((plain_path, starter_path), rounds)
     for name, seconds in puts.items():
         yield f'| CPU of the first put, {name} | | {statistics.median(seconds):.2f} s | |'
 
@@ -107,5 +124,5 @@ def add_options(options):
 
 
 def run(given):
-    starter = build()
-    print_lines(table(class_path('!starter'), starter, given.rounds))
+    build()
+    print_lines(table(class_path('!starter'), class_path('starter'), given.rounds))

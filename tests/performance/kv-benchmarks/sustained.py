@@ -26,7 +26,7 @@ def members(program, size, stack):
 
 def on_postgres(stack):
     database = stack.enter_context(closing(Postgres()))
-    instances = [database.instance(RETENTION) for _ in range(2)]
+    instances = [database.instance(RETENTION, heap_megabytes=512) for _ in range(2)]
     return lambda what: WithDatabase(what, instances, database)
 
 
@@ -46,8 +46,7 @@ SET_UPS = {
     'An application with `audit`': application('--kv.server.interceptors.audit=true'),
     'An application with an interceptor': application('--spring.profiles.active=interceptor'),
     SPRINGS: application(EXPOSE),
-    'The same, tuned': application(EXPOSE, '--spring.profiles.active=pool',
-                                   '--spring.grpc.server.observation.enabled=false'),
+    'The same, tuned': application(EXPOSE, '--spring.profiles.active=pool'),
     DATABASE: on_postgres,
     THREE: partial(members, COMMAND, 3),
 }

@@ -31,5 +31,14 @@
 				</dependency>
 			</dependencies>
 		</profile>
+		<profile>
+			<id>rocksdb</id>
+			<dependencies>
+				<dependency>
+					<groupId>dev.kvserver</groupId>
+					<artifactId>kv-spring-boot-starter-rocksdb</artifactId>
+				</dependency>
+			</dependencies>
+		</profile>
 	</profiles>
 </project>
