@@ -100,9 +100,14 @@ public final class MajorityMonitor implements Agent {
 			return CompletableFuture.failedFuture(new KvOutageException(evidence, false));
 		}
 		CompletableFuture<T> call = send.apply(store);
-		this.calls.put(call, !(request instanceof RangeRequest || request instanceof LeaseTimeToLiveRequest));
+		this.calls.put(call, !isReadOnly(request));
 		Futures.onDone(call, (response, failure) -> this.calls.remove(call));
 		return call;
+	}
+
+	private static boolean isReadOnly(Message request) {
+		return request instanceof RangeRequest || request instanceof LeaseTimeToLiveRequest
+				|| (request instanceof TxnRequest txn && TxnReader.isReadOnly(txn));
 	}
 
 	private static boolean isSerializable(Message request) {

@@ -21,6 +21,8 @@ import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.ServerCluster;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -36,6 +38,10 @@ class NoMajorityTests {
 
 	private static final ByteString KEY = ByteString.copyFromUtf8("key");
 
+	private static final RequestOp READ = RequestOp.newBuilder()
+		.setRequestRange(RangeRequest.newBuilder().setKey(KEY))
+		.build();
+
 	@Test
 	void oneOfTwoMembersFailsCallsUntilTheOtherReturns(@TempDir Path directory) {
 		try (ServerCluster cluster = new ServerCluster(directory, 2).startAll();
@@ -46,13 +52,14 @@ class NoMajorityTests {
 			// Writes follow each other, so some are in progress when the loss is
 			// detected.
 			List<CompletableFuture<?>> writes = new ArrayList<>();
+			List<CompletableFuture<?>> reads = new ArrayList<>();
 			await("a write that has waited").until(() -> {
+				reads.add(client.store().txn(TxnRequest.newBuilder().addSuccess(READ).build()));
 				writes.add(client.store().put(PutRequest.newBuilder().setKey(KEY).build()));
-				return writes.stream()
-					.anyMatch((write) -> write
-						.handle((response, failure) -> failure instanceof KvOutageException ex && ex.isOutcomeUnknown())
-						.getNow(false));
+				return writes.stream().anyMatch(NoMajorityTests::hasUnknownOutcome);
 			});
+			await("the end of the reads").until(() -> reads.stream().allMatch(CompletableFuture::isDone));
+			assertThat(reads).noneMatch(NoMajorityTests::hasUnknownOutcome);
 			cluster.stop(1);
 			awaitRefusal(client.store(), cluster.url(1));
 			assertThat(client.store().range(RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build()))
@@ -98,6 +105,11 @@ class NoMajorityTests {
 				stores.forEach(NoMajorityTests::awaitService);
 			}
 		}
+	}
+
+	private static boolean hasUnknownOutcome(CompletableFuture<?> call) {
+		return call.handle((response, failure) -> failure instanceof KvOutageException ex && ex.isOutcomeUnknown())
+			.getNow(false);
 	}
 
 	private static void awaitService(KvStore store) {
