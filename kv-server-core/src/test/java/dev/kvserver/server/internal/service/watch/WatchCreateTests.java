@@ -215,6 +215,19 @@ class WatchCreateTests {
 		late.stream.close();
 	}
 
+	@Test
+	void lockWaitersAreCountedUntilTheirWatchesEnd() {
+		List<Integer> counts = new ArrayList<>();
+		this.fixture.loop.onLockWaiters(counts::add);
+		this.client.create(watch("canceled").setAwaitsLock(true));
+		this.client.create(watch("closed").setAwaitsLock(true));
+		this.client.create(watch("ordinary"));
+		this.client.cancel(0);
+		this.client.stream.close();
+		this.fixture.run();
+		assertThat(counts).containsExactly(1, 2, 1, 0);
+	}
+
 	static WatchResponse created(long id, long revision) {
 		return WatchResponse.newBuilder()
 			.setHeader(WatchFixture.HEADER.toBuilder().setRevision(revision))
