@@ -48,17 +48,6 @@ public final class PredecessorWait {
 	private volatile @Nullable Deletion awaited;
 
 	/**
-	 * Creates an instance for one permit without sending a request.
-	 * @param store the store
-	 * @param prefix the prefix of all keys of the queue
-	 * @param key the caller's key
-	 * @param createRevision the revision that created the caller's key
-	 */
-	public PredecessorWait(KvStore store, ByteString prefix, ByteString key, long createRevision) {
-		this(store::txn, store::watch, prefix, key, createRevision, 1);
-	}
-
-	/**
 	 * Creates an instance without sending a request.
 	 * @param reads runs a read-only transaction
 	 * @param watches watches the store

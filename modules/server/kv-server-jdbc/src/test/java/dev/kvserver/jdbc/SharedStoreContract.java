@@ -106,8 +106,8 @@ abstract class SharedStoreContract extends OnDatabase {
 		AtomicInteger waits = new AtomicInteger();
 
 		await().until(() -> {
-			PredecessorWait wait = new PredecessorWait(waiting.store(), Keys.of("lock/"), Keys.of("lock/waiter"),
-					held + 1);
+			PredecessorWait wait = new PredecessorWait(waiting.store()::txn, waiting.store()::watch, Keys.of("lock/"),
+					Keys.of("lock/waiter"), held + 1, 1);
 			var unused = wait.await();
 			return statements(waiting) - statements(holding) - 2 * waits.incrementAndGet() > 300;
 		});

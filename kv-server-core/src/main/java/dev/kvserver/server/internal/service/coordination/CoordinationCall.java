@@ -77,8 +77,8 @@ abstract class CoordinationCall<T> {
 	 * lease
 	 */
 	final CompletableFuture<ResponseHeader> await(QueuePosition position, String lostMessage) {
-		PredecessorWait waiting = new PredecessorWait(this.store, position.prefix(), position.key(),
-				position.createRevision());
+		PredecessorWait waiting = new PredecessorWait(this.store::txn, this.store::watch, position.prefix(),
+				position.key(), position.createRevision(), 1);
 		this.turn = waiting;
 		CompletableFuture<TxnResponse> outcome = waiting.await();
 		if (this.cancelled) {
