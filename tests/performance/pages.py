@@ -9,7 +9,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 COLD = ' †'
-RATIO_MAX = 16
+MAX_RATIO = 16
 
 
 def digits(number, count=3):
@@ -90,7 +90,7 @@ def draw_group(plot, heading, rows):
         ahead = ratio >= 1
         plot.barh(y, ratio - 1, left=1, height=0.7, color='#1f6feb' if ahead else '#d1600a')
         plot.text(0.95 if ahead else 1.05, y, label, va='center', ha='right' if ahead else 'left')
-    plot.set(xscale='log', xlim=(1 / RATIO_MAX, RATIO_MAX), ylim=(len(rows) - 0.5, -0.5))
+    plot.set(xscale='log', xlim=(1 / MAX_RATIO, MAX_RATIO), ylim=(len(rows) - 0.5, -0.5))
     plot.set_title(heading, loc='left', fontsize=10, fontweight='bold')
     plot.set_xticks([0.1, 0.2, 0.5, 1, 2, 5, 10], ['0.1×', '0.2×', '0.5×', 'equal', '2×', '5×', '10×'])
     plot.set_yticks(range(len(rows)), rows)

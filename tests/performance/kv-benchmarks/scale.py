@@ -12,7 +12,7 @@ from contextlib import closing
 from common import ETCD, GO, TARGET, add_servers, load, megabytes, output, post, servers
 from members import Cluster
 
-ETCD_KEYS_MAX = 5_000_000  # about the 8 GB that etcd advises at most
+MAX_ETCD_KEYS = 5_000_000  # about the 8 GB that etcd advises at most
 WINDOW_SECONDS = 10
 # From the sizing guide in docs/operate/tuning.md.
 SHORT_PAUSES = '-XX:MaxGCPauseMillis=15 -XX:G1NewSizePercent=1 -XX:MaxTenuringThreshold=1 -XX:G1MixedGCCountTarget=96'
@@ -135,7 +135,7 @@ def run(given):
         sys.exit(f'{TARGET} needs {needed // 10 ** 9} GB of free space')
     os.environ.setdefault('JAVA_OPTS', f'-Xmx8g {SHORT_PAUSES}')
     for name, program in servers(given):
-        sizes = [keys for keys in given.keys if program != ETCD or keys <= ETCD_KEYS_MAX]
+        sizes = [keys for keys in given.keys if program != ETCD or keys <= MAX_ETCD_KEYS]
         with ThreadPoolExecutor(8) as pool, closing(Cluster(name, program, 1)) as cluster:
             cluster.flags, member = [f'--quota-backend-bytes={64 << 30}'], cluster.members[0]
             cluster.start()

@@ -6,7 +6,7 @@
 const TIMEOUT_MILLIS = 25_000; // the server sends all flags after each change, and every 10 seconds
 const RETRY_MILLIS = 2_000;
 const POLL_MILLIS = 1_000;
-const TEXT_MAX = 200;
+const MAX_TEXT = 200;
 
 const byId = (id) => document.getElementById(id);
 const rows = new Map(); // by the flag's name
@@ -51,7 +51,7 @@ function showValue(cell, { name, value }) {
 	if (isSwitch) {
 		control.ariaChecked = String(value === 'on');
 	}
-	(isSwitch ? control : cell).textContent = value.length > TEXT_MAX ? value.slice(0, TEXT_MAX) + '…' : value;
+	(isSwitch ? control : cell).textContent = value.length > MAX_TEXT ? value.slice(0, MAX_TEXT) + '…' : value;
 }
 
 function show(flag) {

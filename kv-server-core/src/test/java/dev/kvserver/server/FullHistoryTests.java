@@ -181,7 +181,7 @@ class FullHistoryTests {
 			}
 			assertThat(compactedWatchers(server)).isEqualTo(50);
 			assertThat(log.isPlain()).isTrue();
-			assertThat(log.messages()).hasSizeBetween(1, 2 * LogLimit.LINES_MAX)
+			assertThat(log.messages()).hasSizeBetween(1, 2 * LogLimit.MAX_LINES)
 				.first(STRING)
 				.contains("needs revision 2", "compacted at revision 4", "Client: this application", "[a/, a0)");
 		}

@@ -41,7 +41,7 @@ final class ServerSimulation {
 
 	private static final int STEPS = 250;
 
-	private static final int CALLS_BETWEEN_CRASHES_MAX = 60;
+	private static final int MAX_CALLS_BETWEEN_CRASHES = 60;
 
 	private static final long TTL_SECONDS = 5;
 
@@ -112,7 +112,7 @@ final class ServerSimulation {
 	}
 
 	private void start() {
-		this.disk.crashAt(this.disk.calls() + 1 + this.random.nextInt(CALLS_BETWEEN_CRASHES_MAX));
+		this.disk.crashAt(this.disk.calls() + 1 + this.random.nextInt(MAX_CALLS_BETWEEN_CRASHES));
 		try {
 			this.server = new SimulatedServer(this.disk, this.storage, !this.started, false, this.clock, OPTIONS,
 					this.checkpoints);

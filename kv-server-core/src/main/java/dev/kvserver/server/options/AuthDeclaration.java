@@ -35,7 +35,7 @@ public record AuthDeclaration(boolean enabled, Map<String, DeclaredUser> users, 
 	/** Disables the auth that an earlier declaration has enabled. */
 	public static final AuthDeclaration DISABLED = new AuthDeclaration(false, Map.of(), Map.of());
 
-	private static final int NAME_CHARS_MAX = 1_000;
+	private static final int MAX_NAME_CHARS = 1_000;
 
 	/**
 	 * Checks that the names are valid, and that all roles of the users exist.
@@ -44,7 +44,7 @@ public record AuthDeclaration(boolean enabled, Map<String, DeclaredUser> users, 
 		Checks.require(!enabled || users.containsKey(ROOT), "users", users.keySet(), "a user 'root'");
 		Checks.require(!roles.containsKey(ROOT), "role", ROOT, "another name, since this role is built in");
 		Stream.concat(users.keySet().stream(), roles.keySet().stream())
-			.forEach((name) -> Checks.require(!name.isEmpty() && name.length() <= NAME_CHARS_MAX, "name", name,
+			.forEach((name) -> Checks.require(!name.isEmpty() && name.length() <= MAX_NAME_CHARS, "name", name,
 					"1 to 1,000 characters"));
 		Set<String> known = new TreeSet<>(roles.keySet());
 		known.add(ROOT);

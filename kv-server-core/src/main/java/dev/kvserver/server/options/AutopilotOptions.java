@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class AutopilotOptions extends KvOptions<AutopilotOptions.Builder> {
 
 	/** The highest number of voting members that pods of a StatefulSet can have. */
-	public static final int SIZE_MAX = 9;
+	public static final int MAX_SIZE = 9;
 
 	private AutopilotOptions(Builder builder) {
 		super(builder);

@@ -24,7 +24,7 @@ public record DeclaredUser(@Nullable String password, @Nullable String passwordH
 	/** A user without a password and without roles. */
 	public static final DeclaredUser NO_PASSWORD = new DeclaredUser(null, null, Set.of());
 
-	private static final int PASSWORD_BYTES_MAX = 72;
+	private static final int MAX_PASSWORD_BYTES = 72;
 
 	private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(0[4-9]|[12]\\d|3[01])\\$[./A-Za-z0-9]{53}");
 
@@ -35,7 +35,7 @@ public record DeclaredUser(@Nullable String password, @Nullable String passwordH
 		if (password != null) {
 			Checks.require(passwordHash == null, "password", "set beside its hash", "only one of them");
 			Checks.require(!password.isBlank(), "password", "empty", "a password, or none at all for certificates");
-			Checks.require(password.getBytes(StandardCharsets.UTF_8).length <= PASSWORD_BYTES_MAX, "password",
+			Checks.require(password.getBytes(StandardCharsets.UTF_8).length <= MAX_PASSWORD_BYTES, "password",
 					"too long", "at most 72 bytes");
 			Checks.require(!BCRYPT.matcher(password).find(), "password", "a bcrypt hash",
 					"the password itself; set a hash as the password hash");

@@ -21,7 +21,7 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 
 	private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+\\.\\d+");
 
-	private static final Duration COMPACTION_PAUSE_MAX = Duration.ofHours(1);
+	private static final Duration MAX_COMPACTION_PAUSE = Duration.ofHours(1);
 
 	private KvServerOptions(Builder builder) {
 		super(builder);
@@ -56,7 +56,7 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 		Checks.require(logEntriesMax() >= 0, "entriesMax", logEntriesMax(), ">= 0");
 		Checks.require(logFilesMax() >= 0, "filesMax", logFilesMax(), ">= 0");
 		Checks.require(compactionBatchLimit() > 0, "compaction.batchLimit", compactionBatchLimit(), "above 0");
-		Checks.require(!compactionPause().isNegative() && compactionPause().compareTo(COMPACTION_PAUSE_MAX) <= 0,
+		Checks.require(!compactionPause().isNegative() && compactionPause().compareTo(MAX_COMPACTION_PAUSE) <= 0,
 				"compaction.pause", compactionPause(), "0 to an hour");
 		Checks.require(leaseCheckpoint() || !leaseCheckpointPersist(), "checkpointPersist", true,
 				"only together with checkpoint");

@@ -11,12 +11,12 @@ import com.sun.management.UnixOperatingSystemMXBean;
  */
 final class OpenFiles {
 
-	private static final int CONNECTIONS_MAX = 16_384;
+	private static final int MAX_CONNECTIONS = 16_384;
 
 	/** The limit for this process. */
 	static final int CONNECTIONS = (ManagementFactory
 		.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system)
-				? connections(system.getMaxFileDescriptorCount()) : CONNECTIONS_MAX;
+				? connections(system.getMaxFileDescriptorCount()) : MAX_CONNECTIONS;
 
 	private OpenFiles() {
 	}
@@ -26,7 +26,7 @@ final class OpenFiles {
 	 * files is unlimited.
 	 */
 	static int connections(long filesMax) {
-		return (filesMax > 0) ? (int) Math.min(CONNECTIONS_MAX, Math.max(1, filesMax / 2)) : CONNECTIONS_MAX;
+		return (filesMax > 0) ? (int) Math.min(MAX_CONNECTIONS, Math.max(1, filesMax / 2)) : MAX_CONNECTIONS;
 	}
 
 }

@@ -12,7 +12,7 @@ import dev.kvserver.api.internal.Checks;
 final class OptionValues {
 
 	/** Durations are converted to nanoseconds, which must not overflow. */
-	private static final Duration DURATION_MAX = Duration.ofDays(36_500);
+	private static final Duration MAX_DURATION = Duration.ofDays(36_500);
 
 	private OptionValues() {
 	}
@@ -25,11 +25,11 @@ final class OptionValues {
 	}
 
 	static void notNegative(Duration value, String option) {
-		Checks.require(!value.isNegative() && value.compareTo(DURATION_MAX) <= 0, option, value, "0 to 100 years");
+		Checks.require(!value.isNegative() && value.compareTo(MAX_DURATION) <= 0, option, value, "0 to 100 years");
 	}
 
 	static void positive(Duration value, String option) {
-		Checks.require(!value.isNegative() && !value.isZero() && value.compareTo(DURATION_MAX) <= 0, option, value,
+		Checks.require(!value.isNegative() && !value.isZero() && value.compareTo(MAX_DURATION) <= 0, option, value,
 				"above 0, at most 100 years");
 	}
 

@@ -15,18 +15,18 @@ import org.jspecify.annotations.Nullable;
 public final class PeerOptions extends KvOptions<PeerOptions.Builder> {
 
 	/** The election timeout must be at least this many heartbeat intervals. */
-	public static final int HEARTBEATS_PER_ELECTION_MIN = 5;
+	public static final int MIN_HEARTBEATS_PER_ELECTION = 5;
 
-	private static final Duration ELECTION_TIMEOUT_MAX = Duration.ofSeconds(50);
+	private static final Duration MAX_ELECTION_TIMEOUT = Duration.ofSeconds(50);
 
 	private PeerOptions(Builder builder) {
 		super(builder);
 		Checks.require(!initialMembers().isEmpty(), "initialMembers", initialMembers(), "at least this member");
-		Checks.require(electionTimeout().compareTo(ELECTION_TIMEOUT_MAX) <= 0, "electionTimeout", electionTimeout(),
+		Checks.require(electionTimeout().compareTo(MAX_ELECTION_TIMEOUT) <= 0, "electionTimeout", electionTimeout(),
 				"at most 50 s");
 		Checks.require(!heartbeatInterval().isNegative() && !heartbeatInterval().isZero(), "heartbeatInterval",
 				heartbeatInterval(), "above 0");
-		Checks.require(electionTimeout().compareTo(heartbeatInterval().multipliedBy(HEARTBEATS_PER_ELECTION_MIN)) >= 0,
+		Checks.require(electionTimeout().compareTo(heartbeatInterval().multipliedBy(MIN_HEARTBEATS_PER_ELECTION)) >= 0,
 				"electionTimeout", electionTimeout(), "at least 5 heartbeat intervals");
 		Checks.require(!corruptCheckInterval().isNegative(), "corruptCheckInterval", corruptCheckInterval(),
 				"at least 0");

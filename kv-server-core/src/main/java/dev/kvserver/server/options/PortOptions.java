@@ -25,7 +25,7 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 	public static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
 
 	/** HTTP/2's default window, 64 KiB - 1. A smaller window would delay puts. */
-	private static final int WINDOW_BYTES_MIN = 65_535;
+	private static final int MIN_WINDOW_BYTES = 65_535;
 
 	private PortOptions(Builder builder) {
 		super(builder);
@@ -39,7 +39,7 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 		Checks.notNegative(maxConnections(), "maxConnections");
 		Checks.notNegative(maxResets(), "maxResets");
 		Checks.notNegative(maxBufferedBytes(), "maxBufferedBytes");
-		Checks.require(windowBytes() >= WINDOW_BYTES_MIN, "windowBytes", windowBytes(), WINDOW_BYTES_MIN + " or more");
+		Checks.require(windowBytes() >= MIN_WINDOW_BYTES, "windowBytes", windowBytes(), MIN_WINDOW_BYTES + " or more");
 		Checks.notNegative(eventLoopThreads(), "eventLoopThreads");
 	}
 

@@ -30,13 +30,13 @@ public sealed interface SyncPolicy {
 	 */
 	record Interval(Duration interval, int writesMax) implements SyncPolicy {
 
-		private static final Duration INTERVAL_MAX = Duration.ofHours(1);
+		private static final Duration MAX_INTERVAL = Duration.ofHours(1);
 
 		/**
 		 * Checks the values.
 		 */
 		public Interval {
-			Checks.require(!interval.isNegative() && !interval.isZero() && interval.compareTo(INTERVAL_MAX) <= 0,
+			Checks.require(!interval.isNegative() && !interval.isZero() && interval.compareTo(MAX_INTERVAL) <= 0,
 					"interval", interval, "above 0, at most an hour");
 			Checks.require(writesMax > 0, "writesMax", writesMax, "above 0");
 		}

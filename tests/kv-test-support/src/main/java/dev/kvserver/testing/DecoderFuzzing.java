@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 public abstract class DecoderFuzzing {
 
 	/** The default limit of a request. */
-	protected static final int VALUE_BYTES_MAX = 1_500_000;
+	protected static final int MAX_VALUE_BYTES = 1_500_000;
 
 	private static final int CASES = 2_200;
 
@@ -56,7 +56,7 @@ public abstract class DecoderFuzzing {
 	 * @return by default that of a request
 	 */
 	protected int largeBytes() {
-		return VALUE_BYTES_MAX;
+		return MAX_VALUE_BYTES;
 	}
 
 	/**

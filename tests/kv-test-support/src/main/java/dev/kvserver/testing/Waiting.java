@@ -15,7 +15,7 @@ public final class Waiting {
 	/** Only a failing test waits this long, so it allows for a busy machine. */
 	private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-	private static final int POLL_MILLIS_MAX = 20;
+	private static final int MAX_POLL_MILLIS = 20;
 
 	private Waiting() {
 	}
@@ -30,7 +30,7 @@ public final class Waiting {
 		return Awaitility.await()
 			.atMost(TIMEOUT)
 			.pollDelay(Duration.ZERO)
-			.pollInterval((polls, previous) -> Duration.ofMillis(Math.min(polls, POLL_MILLIS_MAX)))
+			.pollInterval((polls, previous) -> Duration.ofMillis(Math.min(polls, MAX_POLL_MILLIS)))
 			.pollInSameThread()
 			.dontCatchUncaughtExceptions();
 	}

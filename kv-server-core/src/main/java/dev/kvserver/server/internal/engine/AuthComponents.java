@@ -36,7 +36,7 @@ public final class AuthComponents {
 
 	private static final int SECRET_BYTES = 32;
 
-	private static final int LOGINS_WAITING_MAX = 1_000;
+	private static final int MAX_LOGINS_WAITING = 1_000;
 
 	private static final String OPEN_PEER_PORT = "anyone who can connect to the peer port, even locally, "
 			+ "can read and change all data without a login. Give all members a secret ('kv.cluster.secret'; "
@@ -68,7 +68,7 @@ public final class AuthComponents {
 		byte[] secret = new byte[SECRET_BYTES];
 		this.random.nextBytes(secret);
 		this.passwords = new Passwords(options.bcryptCost(), secret);
-		this.pool = closer.add(new WorkerPool("kv-login", 1, LOGINS_WAITING_MAX));
+		this.pool = closer.add(new WorkerPool("kv-login", 1, MAX_LOGINS_WAITING));
 		this.allowed = cluster.authAllowed();
 		if (cluster.peers() != null && cluster.port().acceptsClientsWithoutCertificate()) {
 			store.onChange(this::warnOfPeerPort);

@@ -52,7 +52,7 @@ final class StateLoader {
 	private MvccStore openStore() {
 		Closer closer = this.resources.closer();
 		EngineFailure failure = this.resources.failure();
-		Executor background = closer.add(new WorkerPool("kv-background", 1, Workers.JOBS_WAITING_MAX)).executor();
+		Executor background = closer.add(new WorkerPool("kv-background", 1, Workers.MAX_JOBS_WAITING)).executor();
 		MvccOptions limits = new MvccOptions(this.resources.heap().bytesMax(), this.options.compactionBatchLimit());
 		CheckpointFile checkpoint = (this.data instanceof OpenedData.OnDisk files) ? files.checkpoint() : null;
 		MvccStore store = MvccStore.open(this.data.storage(), limits, background, checkpoint);

@@ -17,7 +17,7 @@ import dev.kvserver.server.internal.transport.gateway.GatewayJobs;
  */
 public final class Workers implements AutoCloseable {
 
-	static final int JOBS_WAITING_MAX = 16;
+	static final int MAX_JOBS_WAITING = 16;
 
 	private static final int THREADS = 2;
 
@@ -27,23 +27,23 @@ public final class Workers implements AutoCloseable {
 	/** The estimated memory of a queued read and its gRPC call. */
 	private static final int READ_BYTES = 1_536;
 
-	private static final int SCRAPES_WAITING_MAX = 64;
+	private static final int MAX_SCRAPES_WAITING = 64;
 
-	private static final int INSPECTIONS_WAITING_MAX = 256;
+	private static final int MAX_INSPECTIONS_WAITING = 256;
 
 	private final WorkerPool readers;
 
-	private final WorkerPool gateway = new WorkerPool("kv-gateway", THREADS, GatewayJobs.WAITING_MAX);
+	private final WorkerPool gateway = new WorkerPool("kv-gateway", THREADS, GatewayJobs.MAX_WAITING);
 
-	private final WorkerPool maintenance = new WorkerPool("kv-maintenance", 1, JOBS_WAITING_MAX);
+	private final WorkerPool maintenance = new WorkerPool("kv-maintenance", 1, MAX_JOBS_WAITING);
 
-	private final WorkerPool snapshots = new WorkerPool("kv-snapshot", 1, SnapshotStreams.CALLS_MAX);
+	private final WorkerPool snapshots = new WorkerPool("kv-snapshot", 1, SnapshotStreams.MAX_CALLS);
 
-	private final WorkerPool inspection = new WorkerPool("kv-inspect", THREADS, INSPECTIONS_WAITING_MAX);
+	private final WorkerPool inspection = new WorkerPool("kv-inspect", THREADS, MAX_INSPECTIONS_WAITING);
 
-	private final WorkerPool overviews = new WorkerPool("kv-overview", 1, INSPECTIONS_WAITING_MAX);
+	private final WorkerPool overviews = new WorkerPool("kv-overview", 1, MAX_INSPECTIONS_WAITING);
 
-	private final WorkerPool scrapes = new WorkerPool("kv-scrape", 1, SCRAPES_WAITING_MAX);
+	private final WorkerPool scrapes = new WorkerPool("kv-scrape", 1, MAX_SCRAPES_WAITING);
 
 	private final ExtensionThreads extensions = new ExtensionThreads();
 

@@ -39,7 +39,7 @@ public final class KvClientBuilder {
 		Accessor.TIMER.define(KvClientBuilder.class, (builder) -> (timer) -> builder.timer = timer);
 	}
 
-	private static final long LIMIT_BYTES_MIN = 1 << 20;
+	private static final long MIN_LIMIT_BYTES = 1 << 20;
 
 	private final KvStore store;
 
@@ -140,7 +140,7 @@ public final class KvClientBuilder {
 	}
 
 	private KvClientBuilder limit(BudgetKind kind, long bytes) {
-		Checks.require(bytes >= LIMIT_BYTES_MIN, "bytes", bytes, "at least 1MB");
+		Checks.require(bytes >= MIN_LIMIT_BYTES, "bytes", bytes, "at least 1MB");
 		this.limits.put(kind, bytes);
 		return this;
 	}

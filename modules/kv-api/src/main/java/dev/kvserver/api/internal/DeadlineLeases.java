@@ -33,7 +33,7 @@ public final class DeadlineLeases {
 	private static final long FACTOR = 0x9e3779b97f4a7c15L;
 
 	/** Small ids, which people choose, never have a deadline. */
-	private static final long SECONDS_MIN = 1L << 30;
+	private static final long MIN_SECONDS = 1L << 30;
 
 	private DeadlineLeases() {
 	}
@@ -49,7 +49,7 @@ public final class DeadlineLeases {
 	 */
 	public static long id(Instant deadline, int number) {
 		long seconds = deadline.getEpochSecond();
-		if (seconds < SECONDS_MIN || seconds >= SECONDS_END) {
+		if (seconds < MIN_SECONDS || seconds >= SECONDS_END) {
 			throw new IllegalArgumentException("deadline: " + deadline + " (expected: between 2005 and 2240)");
 		}
 		long content = seconds * NUMBERS + number;
@@ -64,7 +64,7 @@ public final class DeadlineLeases {
 	public static @Nullable Instant deadline(long id) {
 		long content = id >> CHECKSUM_BITS;
 		long seconds = content / NUMBERS;
-		boolean valid = seconds >= SECONDS_MIN && id == ((content << CHECKSUM_BITS) | checksum(content));
+		boolean valid = seconds >= MIN_SECONDS && id == ((content << CHECKSUM_BITS) | checksum(content));
 		return valid ? Instant.ofEpochSecond(seconds) : null;
 	}
 

@@ -8,7 +8,7 @@ public final class Keys {
 	/** The end of a range without a limit. */
 	public static final ByteString OPEN_END = ByteString.copyFrom(new byte[] { 0 });
 
-	private static final int BYTE_MAX = 0xff;
+	private static final int MAX_BYTE = 0xff;
 
 	private Keys() {
 	}
@@ -26,7 +26,7 @@ public final class Keys {
 	/** The exclusive end of the range of all keys with a prefix. */
 	public static ByteString prefixEnd(ByteString prefix) {
 		int last = prefix.size() - 1;
-		while (last >= 0 && (prefix.byteAt(last) & BYTE_MAX) == BYTE_MAX) {
+		while (last >= 0 && (prefix.byteAt(last) & MAX_BYTE) == MAX_BYTE) {
 			last--;
 		}
 		if (last < 0) {

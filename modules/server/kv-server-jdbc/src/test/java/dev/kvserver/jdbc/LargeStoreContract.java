@@ -37,7 +37,7 @@ abstract class LargeStoreContract extends OnDatabase {
 
 	private static final long BYTES = (long) MEGABYTES << 20;
 
-	private static final long IDLE_BYTES_MAX = 512 << 10;
+	private static final long MAX_IDLE_BYTES = 512 << 10;
 
 	/** The databases keep a small value within its row, and a large one outside. */
 	private static final String SMALL = "s".repeat(4 << 10);
@@ -94,7 +94,7 @@ abstract class LargeStoreContract extends OnDatabase {
 		// The log is longest when it has just outgrown the snapshot.
 		write(leader, MEGABYTES + 4);
 
-		expect("An idle statement", idleBytes(leader), IDLE_BYTES_MAX);
+		expect("An idle statement", idleBytes(leader), MAX_IDLE_BYTES);
 		expect("A start", startBytes(directory.resolve("second")), 8 * BYTES);
 		awaitNextSnapshot();
 		// The databases visit a page about ten times until it is free.
@@ -145,7 +145,7 @@ abstract class LargeStoreContract extends OnDatabase {
 	 */
 	private long idleBytes(KvServer leader) {
 		long average = Long.MAX_VALUE;
-		for (int i = 0; i < 12 && average > IDLE_BYTES_MAX; i++) {
+		for (int i = 0; i < 12 && average > MAX_IDLE_BYTES; i++) {
 			long bytes = readBytes();
 			long statements = statements(leader);
 			awaitAbove(LAST_ROW, this.database.number(LAST_ROW) + 5);

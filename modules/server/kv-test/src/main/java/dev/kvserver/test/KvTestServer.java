@@ -185,7 +185,7 @@ public final class KvTestServer implements AutoCloseable {
 	/** The settings of a server. It can start several servers. Not thread-safe. */
 	public static final class Builder {
 
-		private static final int PORT_MAX = 65_535;
+		private static final int MAX_PORT = 65_535;
 
 		private final List<TestServerSettings.User> users = new ArrayList<>();
 
@@ -207,7 +207,7 @@ public final class KvTestServer implements AutoCloseable {
 		 * @throws IllegalArgumentException if it is no port
 		 */
 		public Builder port(int value) {
-			if (value < 0 || value > PORT_MAX) {
+			if (value < 0 || value > MAX_PORT) {
 				throw new IllegalArgumentException("port: " + value + " (expected: 0 to 65535)");
 			}
 			this.port = value;

@@ -12,7 +12,7 @@ final class Cell {
 
 	static final int RUNS = 3;
 
-	private static final int COMPILER_PERCENT_MAX = 10;
+	private static final int MAX_COMPILER_PERCENT = 10;
 
 	private final Column column;
 
@@ -44,7 +44,7 @@ final class Cell {
 	/** Whether the warm-up has not ended, or compilers were busy in the runs after it. */
 	boolean isCold() {
 		double compilerPercent = this.runs.stream().mapToLong(Run::compilerPercent).average().orElse(0);
-		return !this.column.hasFailed() && (!this.warmedUp || compilerPercent > COMPILER_PERCENT_MAX);
+		return !this.column.hasFailed() && (!this.warmedUp || compilerPercent > MAX_COMPILER_PERCENT);
 	}
 
 	void warmUp() throws IOException {
@@ -62,7 +62,7 @@ final class Cell {
 			long best = this.warmUps.stream().limit(last).mapToLong(Run::rate).max().orElse(-1);
 			long rate = this.warmUps.get(last).rate();
 			long compilerPercent = compilerPercent();
-			this.warmedUp = rate <= 1.1 * best && compilerPercent <= COMPILER_PERCENT_MAX;
+			this.warmedUp = rate <= 1.1 * best && compilerPercent <= MAX_COMPILER_PERCENT;
 			System.err.printf("%s/%s, warm-up %d: %d/s, compilers %d %%%n", this.column.setUp(), this.row.name(),
 					last + 1, rate, compilerPercent);
 		});

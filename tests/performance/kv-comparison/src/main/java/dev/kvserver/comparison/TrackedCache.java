@@ -25,7 +25,7 @@ import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
 final class TrackedCache extends TransactionAwareCacheDecorator {
 
 	private final AsyncCache<Object, Object> copy = Caffeine.newBuilder()
-		.maximumSize(Workloads.CACHE_ENTRIES_MAX)
+		.maximumSize(Workloads.MAX_CACHE_ENTRIES)
 		.expireAfterWrite(Workloads.TIME_TO_LIVE)
 		.buildAsync();
 

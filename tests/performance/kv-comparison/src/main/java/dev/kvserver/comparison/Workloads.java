@@ -33,7 +33,7 @@ class Workloads {
 
 	static final Duration TIME_TO_LIVE = Duration.ofMinutes(10);
 
-	static final int CACHE_ENTRIES_MAX = 10_000;
+	static final int MAX_CACHE_ENTRIES = 10_000;
 
 	static final String VALUE = "v".repeat(1_000);
 

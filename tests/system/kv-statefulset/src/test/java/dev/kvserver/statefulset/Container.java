@@ -23,9 +23,9 @@ final class Container implements WebService.Endpoint {
 
 	private static final Duration INTERVAL = Duration.ofMillis(300);
 
-	private static final int PROBE_MILLIS_MAX = 10_000;
+	private static final int MAX_PROBE_MILLIS = 10_000;
 
-	private static final int REQUEST_MILLIS_MAX = 120_000;
+	private static final int MAX_REQUEST_MILLIS = 120_000;
 
 	private final String name;
 
@@ -83,8 +83,8 @@ final class Container implements WebService.Endpoint {
 			}
 			URI uri = URI.create("http://" + this.address.getHostAddress() + ":" + PodSpec.PROBE_PORT + "/readyz");
 			HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
-			connection.setConnectTimeout(PROBE_MILLIS_MAX);
-			connection.setReadTimeout(PROBE_MILLIS_MAX);
+			connection.setConnectTimeout(MAX_PROBE_MILLIS);
+			connection.setReadTimeout(MAX_PROBE_MILLIS);
 			try {
 				return connection.getResponseCode() == HttpURLConnection.HTTP_OK;
 			}
@@ -136,8 +136,8 @@ final class Container implements WebService.Endpoint {
 	 */
 	List<String> ask(String request) throws IOException {
 		try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-			socket.connect(new InetSocketAddress(this.address, PodApplication.PORT), REQUEST_MILLIS_MAX);
-			socket.setSoTimeout(REQUEST_MILLIS_MAX);
+			socket.connect(new InetSocketAddress(this.address, PodApplication.PORT), MAX_REQUEST_MILLIS);
+			socket.setSoTimeout(MAX_REQUEST_MILLIS);
 			socket.getOutputStream().write((request + "\n").getBytes(UTF_8));
 			List<String> lines = new String(socket.getInputStream().readAllBytes(), UTF_8).lines().toList();
 			if (lines.isEmpty() || !lines.get(lines.size() - 1).equals(PodApplication.DONE)) {

@@ -54,7 +54,7 @@ import static java.util.Objects.requireNonNull;
  */
 public final class ClientPort implements AutoCloseable {
 
-	private static final int GATEWAY_BODY_BYTES_MIN = 512 << 10;
+	private static final int MIN_GATEWAY_BODY_BYTES = 512 << 10;
 
 	private final KvServerOptions options;
 
@@ -206,7 +206,7 @@ public final class ClientPort implements AutoCloseable {
 	 */
 	private int bodyBytesMax(long factor) {
 		return (int) Math.min(Integer.MAX_VALUE,
-				GATEWAY_BODY_BYTES_MIN + factor * this.options.port().maxRequestBytes());
+				MIN_GATEWAY_BODY_BYTES + factor * this.options.port().maxRequestBytes());
 	}
 
 	/** Opens the port. If this fails, everything is closed again. */

@@ -50,7 +50,7 @@ final class OtherServerInterceptor implements ServerInterceptor {
 	static final Attributes.Key<Boolean> CERTIFIED = Attributes.Key.create("certified");
 
 	/** What a stream may buffer without being counted. */
-	private static final int READY_BYTES_MAX = 128 << 10;
+	private static final int MAX_READY_BYTES = 128 << 10;
 
 	private static final Status UNREAD = Status.UNAVAILABLE
 		.withDescription("kvserver: the response was dropped, since clients have not read earlier ones");
@@ -133,7 +133,7 @@ final class OtherServerInterceptor implements ServerInterceptor {
 
 		@Override
 		public void setOnReadyThreshold(int bytes) {
-			super.setOnReadyThreshold(Math.min(bytes, READY_BYTES_MAX));
+			super.setOnReadyThreshold(Math.min(bytes, MAX_READY_BYTES));
 		}
 
 		@Override

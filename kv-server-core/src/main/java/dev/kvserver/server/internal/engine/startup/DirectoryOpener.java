@@ -181,7 +181,7 @@ public class DirectoryOpener {
 
 	private Opened open(DataDirectory directory, Storage storage, boolean withoutLog) {
 		FormatLevel format = new FormatLevel(storage, this.build, directory::raiseLevel);
-		CheckpointFile index = new CheckpointFile(this.disk, directory.indexFile(), CheckpointFile.CHANGES_MIN_DEFAULT);
+		CheckpointFile index = new CheckpointFile(this.disk, directory.indexFile(), CheckpointFile.DEFAULT_MIN_CHANGES);
 		OpenedData data = new OpenedData.OnDisk(storage, directory.identity(), format, index, directory.freeSpace());
 		return new Opened(directory, data, withoutLog);
 	}

@@ -24,7 +24,7 @@ final class CallbackWatch implements Watch, WatchListener {
 
 	private static final Logger logger = LoggerFactory.getLogger(CallbackWatch.class);
 
-	private static final int WAITING_BYTES_MAX = 64 << 10;
+	private static final int MAX_WAITING_BYTES = 64 << 10;
 
 	private final WatchListener listener;
 
@@ -54,7 +54,7 @@ final class CallbackWatch implements Watch, WatchListener {
 
 	@Override
 	public boolean isReady() {
-		return this.waitingBytes.get() < WAITING_BYTES_MAX;
+		return this.waitingBytes.get() < MAX_WAITING_BYTES;
 	}
 
 	@Override
@@ -90,7 +90,7 @@ final class CallbackWatch implements Watch, WatchListener {
 		for (WatchResponse next = this.waiting.peek(); next != null && !this.source.isClosed()
 				&& (all || next.getCreated() || this.listener.isReady()); next = this.waiting.peek()) {
 			this.waiting.remove();
-			boolean full = this.waitingBytes.getAndAdd(-next.getSerializedSize()) >= WAITING_BYTES_MAX;
+			boolean full = this.waitingBytes.getAndAdd(-next.getSerializedSize()) >= MAX_WAITING_BYTES;
 			if (full && isReady()) {
 				this.source.ready();
 			}

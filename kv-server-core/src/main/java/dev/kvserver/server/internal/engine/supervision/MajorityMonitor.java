@@ -33,7 +33,7 @@ public final class MajorityMonitor implements Agent {
 	private static final Duration INTERVAL = Duration.ofMillis(100);
 
 	/** Lost connections are restored once a second, whatever the election timeout is. */
-	private static final Duration GRACE_MIN = Duration.ofSeconds(2);
+	private static final Duration MIN_GRACE = Duration.ofSeconds(2);
 
 	/** Added until the first leader is seen, since the others may still be starting. */
 	private static final Duration START_GRACE = Duration.ofSeconds(10);
@@ -66,7 +66,7 @@ public final class MajorityMonitor implements Agent {
 	public MajorityMonitor(BooleanSupplier hasLeader, Supplier<String> evidence, Duration electionTimeout) {
 		this.hasLeader = hasLeader;
 		this.evidence = evidence;
-		this.graceNanos = Math.max(GRACE_MIN.toNanos(), 2 * electionTimeout.toNanos());
+		this.graceNanos = Math.max(MIN_GRACE.toNanos(), 2 * electionTimeout.toNanos());
 	}
 
 	/** Returns a store whose calls fail while the majority is lost. */

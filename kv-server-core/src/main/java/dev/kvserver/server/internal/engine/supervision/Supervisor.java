@@ -29,9 +29,9 @@ public final class Supervisor implements Agent {
 
 	private static final Logger logger = LoggerFactory.getLogger(Supervisor.class);
 
-	private static final long PAUSE_MIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+	private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-	private static final long PAUSE_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
+	private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
 	private static final int EXIT_CODE = 1;
 
@@ -63,7 +63,7 @@ public final class Supervisor implements Agent {
 
 	private long openedNanos;
 
-	private long idleNanos = PAUSE_MIN_NANOS;
+	private long idleNanos = MIN_PAUSE_NANOS;
 
 	private volatile String reason = "";
 
@@ -101,7 +101,7 @@ public final class Supervisor implements Agent {
 	 * caller has to mend or pass to {@link #handle}; {@code null} if there is none
 	 */
 	public @Nullable Throwable check() {
-		this.idleNanos = PAUSE_MIN_NANOS;
+		this.idleNanos = MIN_PAUSE_NANOS;
 		if (this.supervised.isClosed()) {
 			return null;
 		}
@@ -138,7 +138,7 @@ public final class Supervisor implements Agent {
 
 	/** Takes the place of a check while the server is meant to have no engine. */
 	public void rest() {
-		this.idleNanos = PAUSE_MIN_NANOS;
+		this.idleNanos = MIN_PAUSE_NANOS;
 		this.down = false;
 		this.liveness.up();
 	}
@@ -182,7 +182,7 @@ public final class Supervisor implements Agent {
 			logger.error("The disk of this member is full. It returns when there is space", failure.cause());
 			this.planned = true;
 			engine.shutDown();
-			this.dueNanos = this.clock.nanoTime() + PAUSE_MIN_NANOS;
+			this.dueNanos = this.clock.nanoTime() + MIN_PAUSE_NANOS;
 			return;
 		}
 		this.permanent = failure.cause() instanceof MembershipException
@@ -198,7 +198,7 @@ public final class Supervisor implements Agent {
 					failure.isBroken() ? "calls" : "writes", failure.cause());
 		}
 		long nowNanos = this.clock.nanoTime();
-		if (nowNanos - this.openedNanos > PAUSE_MAX_NANOS) {
+		if (nowNanos - this.openedNanos > MAX_PAUSE_NANOS) {
 			this.pauseNanos = 0;
 		}
 		this.dueNanos = nowNanos + this.pauseNanos;
@@ -269,9 +269,9 @@ public final class Supervisor implements Agent {
 	}
 
 	private void delayNextAttempt() {
-		this.idleNanos = PAUSE_MIN_NANOS;
+		this.idleNanos = MIN_PAUSE_NANOS;
 		this.openedNanos = this.clock.nanoTime();
-		this.pauseNanos = Math.min(PAUSE_MAX_NANOS, Math.max(PAUSE_MIN_NANOS, 2 * this.pauseNanos));
+		this.pauseNanos = Math.min(MAX_PAUSE_NANOS, Math.max(MIN_PAUSE_NANOS, 2 * this.pauseNanos));
 		this.dueNanos = this.openedNanos + this.pauseNanos;
 	}
 

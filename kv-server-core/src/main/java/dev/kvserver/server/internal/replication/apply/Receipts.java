@@ -15,7 +15,7 @@ import dev.kvserver.proto.extensionpb.Receipt;
 public final class Receipts {
 
 	/** Takes 384 KB. Clients ask right after a failover, during which nobody writes. */
-	static final int COUNT_MAX = 1 << 14;
+	static final int MAX_COUNT = 1 << 14;
 
 	private final Clock clock;
 
@@ -49,9 +49,9 @@ public final class Receipts {
 	/** Notes a success, before its revision is published. The id is not 0. */
 	synchronized void add(long id, long revision) {
 		if (this.ids.length == 0) {
-			this.ids = new long[COUNT_MAX];
-			this.revisions = new long[COUNT_MAX];
-			this.appliedNanos = new long[COUNT_MAX];
+			this.ids = new long[MAX_COUNT];
+			this.revisions = new long[MAX_COUNT];
+			this.appliedNanos = new long[MAX_COUNT];
 		}
 		if (this.ids[this.next] != 0) {
 			this.completeSinceNanos = this.appliedNanos[this.next];
@@ -59,7 +59,7 @@ public final class Receipts {
 		this.ids[this.next] = id;
 		this.revisions[this.next] = revision;
 		this.appliedNanos[this.next] = this.clock.nanoTime();
-		this.next = (this.next + 1) % COUNT_MAX;
+		this.next = (this.next + 1) % MAX_COUNT;
 	}
 
 	/** Looks up an id other than 0. That takes some microseconds. */

@@ -20,7 +20,7 @@ import dev.kvserver.server.options.StoreOptions;
 public final class SpaceQuota {
 
 	/** The most that one request can store in the reserve. */
-	private static final long RESERVED_REQUEST_BYTES_MAX = 4 << 10;
+	private static final long MAX_RESERVED_REQUEST_BYTES = 4 << 10;
 
 	/** The last ordinary write can have exceeded a limit by its size. */
 	private static final long OVERSHOOT_BYTES = 2 << 20;
@@ -205,7 +205,7 @@ public final class SpaceQuota {
 	 * @param bytes what the request stores
 	 */
 	public boolean hasReserveFor(long bytes) {
-		return bytes <= RESERVED_REQUEST_BYTES_MAX && this.diskHasReserve
+		return bytes <= MAX_RESERVED_REQUEST_BYTES && this.diskHasReserve
 				&& this.memory.limits()
 					.stream()
 					.allMatch((limit) -> isWithinReserve(this.memory.bytes(limit), limit.bytesMax()))

@@ -38,7 +38,7 @@ public final class AutoCompactor implements Agent {
 
 	private static final Logger logger = LoggerFactory.getLogger(AutoCompactor.class);
 
-	private static final Duration INTERVAL_MAX = Duration.ofHours(1);
+	private static final Duration MAX_INTERVAL = Duration.ofHours(1);
 
 	private static final Duration REVISIONS_INTERVAL = Duration.ofMinutes(5);
 
@@ -103,7 +103,7 @@ public final class AutoCompactor implements Agent {
 	}
 
 	private static Duration interval(CompactionPolicy.Periodic periodic) {
-		return (periodic.retention().compareTo(INTERVAL_MAX) < 0) ? periodic.retention() : INTERVAL_MAX;
+		return (periodic.retention().compareTo(MAX_INTERVAL) < 0) ? periodic.retention() : MAX_INTERVAL;
 	}
 
 	@Override

@@ -35,7 +35,7 @@ public final class EarlyCompactor implements Agent {
 	private static final Logger logger = LoggerFactory.getLogger(EarlyCompactor.class);
 
 	/** History can always use a 32nd of a limit, so that each compaction is worth it. */
-	private static final int SHARE_MIN = 32;
+	private static final int MIN_SHARE = 32;
 
 	/** Members with equal limits leave the compaction to the leader. */
 	private static final double FOLLOWER_PRESSURE = 1.25;
@@ -137,7 +137,7 @@ public final class EarlyCompactor implements Agent {
 	}
 
 	private static double pressure(long history, long free, long limit) {
-		return (double) history / Math.max(free, limit / SHARE_MIN + 1);
+		return (double) history / Math.max(free, limit / MIN_SHARE + 1);
 	}
 
 	@Override

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RevisionTimes implements Agent {
 
-	static final int ROWS_MAX = 4096;
+	static final int MAX_ROWS = 4096;
 
 	/** The numbers of a {@link Row} in the file. */
 	static final int COLUMNS = 4;
@@ -38,7 +38,7 @@ public final class RevisionTimes implements Agent {
 	 * How much of the time between the last saved row and a start counts. Only the time
 	 * of day tells it, and that can be far ahead.
 	 */
-	private static final long PAUSE_MILLIS_MAX = TimeUnit.HOURS.toMillis(1);
+	private static final long MAX_PAUSE_MILLIS = TimeUnit.HOURS.toMillis(1);
 
 	private final Clock clock;
 
@@ -73,7 +73,7 @@ public final class RevisionTimes implements Agent {
 		long nowNanos = clock.nanoTime();
 		this.extendUntilNanos = nowNanos;
 		this.nextSaveNanos = nowNanos;
-		long trustedMillis = (saved.length > 0) ? Math.min(nowMillis, saved[saved.length - 1] + PAUSE_MILLIS_MAX) : 0;
+		long trustedMillis = (saved.length > 0) ? Math.min(nowMillis, saved[saved.length - 1] + MAX_PAUSE_MILLIS) : 0;
 		for (int at = 0; at < saved.length && saved[at] <= revision; at += COLUMNS) {
 			long ageNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, trustedMillis - saved[at + 3]));
 			this.rows.add(new Row(saved[at], saved[at + 1], saved[at + 2], nowNanos - ageNanos));
@@ -159,7 +159,7 @@ public final class RevisionTimes implements Agent {
 	}
 
 	private void add(long revision, long nowNanos) {
-		if (this.rows.size() >= ROWS_MAX) {
+		if (this.rows.size() >= MAX_ROWS) {
 			mergeNearest(nowNanos);
 		}
 		long nowMillis = this.clock.now().toEpochMilli();

@@ -18,7 +18,7 @@ public final class TimesFile {
 
 	private static final Logger logger = LimitedLogger.getLogger(TimesFile.class);
 
-	private static final int BYTES_MAX = 1 << 20;
+	private static final int MAX_BYTES = 1 << 20;
 
 	private final Disk disk;
 
@@ -48,7 +48,7 @@ public final class TimesFile {
 	private long[] read(Path file) {
 		ByteBuffer content;
 		try (DiskFile open = this.disk.open(file)) {
-			content = ByteBuffer.allocate((int) Math.min(open.size(), BYTES_MAX));
+			content = ByteBuffer.allocate((int) Math.min(open.size(), MAX_BYTES));
 			open.read(content, 0);
 		}
 		int end = content.capacity() - Integer.BYTES;

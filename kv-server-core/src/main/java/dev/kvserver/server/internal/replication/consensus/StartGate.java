@@ -28,7 +28,7 @@ public final class StartGate {
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(StartGate.class));
 
 	/** Bounds the newly arriving calls that the thread opening the gate has to run. */
-	private static final int LATER_CALLS_MAX = 100;
+	private static final int MAX_LATER_CALLS = 100;
 
 	private final Leadership leadership;
 
@@ -135,7 +135,7 @@ public final class StartGate {
 				return;
 			}
 			this.opening = true;
-			this.ordered = this.waiting.size() + LATER_CALLS_MAX;
+			this.ordered = this.waiting.size() + MAX_LATER_CALLS;
 		}
 		runAll(Reader::ready);
 	}

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class BackupJournal implements CommitListener {
 
 	/** The maximum total size of the journal entries in the storage. */
-	private static final long BYTES_MAX = 32 << 20;
+	private static final long MAX_BYTES = 32 << 20;
 
 	/** The space of an entry besides its value. */
 	private static final int ENTRY_BYTES = 116;
@@ -90,7 +90,7 @@ public final class BackupJournal implements CommitListener {
 		this.released = this.floor;
 		MemoryPlan plan = MemoryPlan.of(options);
 		long quotaBytes = options.store().quotaBytes();
-		long storedBytes = Math.min(BYTES_MAX, plan.bytes(MemoryShare.DATA) / 4);
+		long storedBytes = Math.min(MAX_BYTES, plan.bytes(MemoryShare.DATA) / 4);
 		this.bytesMax = (quotaBytes > 0) ? Math.min(storedBytes, quotaBytes / 16) : storedBytes;
 		this.copiesBytesMax = plan.bytes(MemoryShare.BACKUP);
 		this.timedPositions = new PositionTimes(options.clock(), positionOf(view));

@@ -17,7 +17,7 @@ import dev.kvserver.server.internal.shared.backup.TimedPosition;
  */
 final class PositionTimes {
 
-	private static final int ROWS_MAX = 16_384;
+	private static final int MAX_ROWS = 16_384;
 
 	private static final long ROW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -48,7 +48,7 @@ final class PositionTimes {
 					new Row(position, bytes, last().begin, nowNanos - this.rowNanos, last().exact));
 			return;
 		}
-		if (this.rows.size() >= ROWS_MAX) {
+		if (this.rows.size() >= MAX_ROWS) {
 			downsample();
 		}
 		this.rows.add(new Row(position, bytes, this.clock.now(), 0, live));
@@ -60,9 +60,9 @@ final class PositionTimes {
 		List<Row> kept = new ArrayList<>();
 		for (int i = 0; i < this.rows.size(); i++) {
 			// Keep the second row, which has the time of the oldest unarchived change.
-			if (i < 2 || i % 2 == 1 || i >= ROWS_MAX / 2) {
+			if (i < 2 || i % 2 == 1 || i >= MAX_ROWS / 2) {
 				Row row = this.rows.get(i);
-				kept.add((i < 2 || i >= ROWS_MAX / 2) ? row
+				kept.add((i < 2 || i >= MAX_ROWS / 2) ? row
 						: new Row(row.position, row.bytes, row.begin, row.nanos, false));
 			}
 		}

@@ -22,7 +22,7 @@ final class FrameWriter {
 	/**
 	 * Buffers grown beyond this by one large batch are dropped with the next small one.
 	 */
-	private static final int CAPACITY_KEPT_MAX = 16 << 20;
+	private static final int MAX_CAPACITY_KEPT = 16 << 20;
 
 	private byte[] array = new byte[CAPACITY_FIRST + PAGE];
 
@@ -137,9 +137,9 @@ final class FrameWriter {
 
 	private void reserve(long length) {
 		boolean tooSmall = length + PAGE > this.array.length;
-		boolean tooLarge = this.array.length > CAPACITY_KEPT_MAX + PAGE && length <= CAPACITY_KEPT_MAX;
+		boolean tooLarge = this.array.length > MAX_CAPACITY_KEPT + PAGE && length <= MAX_CAPACITY_KEPT;
 		if (tooSmall || tooLarge) {
-			int capacity = (int) Math.max(length, Math.min(2 * length, CAPACITY_KEPT_MAX));
+			int capacity = (int) Math.max(length, Math.min(2 * length, MAX_CAPACITY_KEPT));
 			this.array = new byte[capacity + PAGE];
 			this.heap = ByteBuffer.wrap(this.array);
 		}

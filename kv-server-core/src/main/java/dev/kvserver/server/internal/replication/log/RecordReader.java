@@ -25,7 +25,7 @@ import static java.util.Objects.requireNonNull;
  */
 public final class RecordReader<M extends MessageLite> implements AutoCloseable {
 
-	private static final int CURSORS_MAX = 8;
+	private static final int MAX_CURSORS = 8;
 
 	private final SegmentLog log;
 
@@ -66,7 +66,7 @@ public final class RecordReader<M extends MessageLite> implements AutoCloseable 
 
 	private void keep(Cursor cursor) {
 		this.cursors.addFirst(cursor);
-		if (this.cursors.size() > CURSORS_MAX) {
+		if (this.cursors.size() > MAX_CURSORS) {
 			this.cursors.removeLast().close();
 		}
 	}

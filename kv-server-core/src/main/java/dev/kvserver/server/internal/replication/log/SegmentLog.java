@@ -40,9 +40,9 @@ public final class SegmentLog implements Log {
 	/** The default of the size that segments grow to, in bytes. */
 	public static final long SEGMENT_BYTES_DEFAULT = 64L << 20;
 
-	private static final long SEGMENT_BYTES_MIN = 4L << 10;
+	private static final long MIN_SEGMENT_BYTES = 4L << 10;
 
-	private static final long FIRST_SEGMENT_BYTES_MAX = 512L << 10;
+	private static final long MAX_FIRST_SEGMENT_BYTES = 512L << 10;
 
 	/**
 	 * The factor by which segments grow. The next one is prepared when this fraction of
@@ -109,7 +109,7 @@ public final class SegmentLog implements Log {
 			this.term = FIRST_TERM;
 			this.firstIndex = FIRST_INDEX;
 			this.lastIndex = FIRST_INDEX - 1;
-			this.active = new Segment(1, FIRST_INDEX, FIRST_TERM, Math.min(FIRST_SEGMENT_BYTES_MAX, segmentBytes), 0);
+			this.active = new Segment(1, FIRST_INDEX, FIRST_TERM, Math.min(MAX_FIRST_SEGMENT_BYTES, segmentBytes), 0);
 			this.file = spare.activateAs(this.active, directory);
 			this.position = Frame.SECTOR;
 		}
@@ -161,9 +161,9 @@ public final class SegmentLog implements Log {
 	 */
 	public static SegmentLog open(Disk disk, Path directory, long segmentBytes, boolean fresh, boolean syncedLater,
 			long storedIndex) {
-		if (segmentBytes < SEGMENT_BYTES_MIN) {
+		if (segmentBytes < MIN_SEGMENT_BYTES) {
 			throw new IllegalArgumentException(
-					"segmentBytes: %d (expected: >= %d)".formatted(segmentBytes, SEGMENT_BYTES_MIN));
+					"segmentBytes: %d (expected: >= %d)".formatted(segmentBytes, MIN_SEGMENT_BYTES));
 		}
 		RecoveredLog recovered = new LogRecovery(disk, directory).recover();
 		if (recovered == null && !fresh) {

@@ -148,7 +148,7 @@ final class SegmentReader implements AutoCloseable {
 	CodedInputStream body(Frame frame) {
 		int at = load(frame.position(), (int) frame.length());
 		CodedInputStream in = CodedInputStream.newInstance(this.window.array(), at + Frame.HEAD, frame.bodyLength());
-		in.setRecursionLimit(NestingLimit.LEVELS_MAX + NestingLimit.LEVELS_OF_LOG);
+		in.setRecursionLimit(NestingLimit.MAX_LEVELS + NestingLimit.LEVELS_OF_LOG);
 		return in;
 	}
 

@@ -39,7 +39,7 @@ public final class LeaderInterceptor implements ServerInterceptor, Agent {
 	 * Short elections are tolerated, since a reconnect costs clients more than a failed
 	 * call.
 	 */
-	private static final int ELECTIONS_MAX = 3;
+	private static final int MAX_ELECTIONS = 3;
 
 	private static final String SNAPSHOT = MaintenanceGrpc.getSnapshotMethod().getFullMethodName();
 
@@ -69,7 +69,7 @@ public final class LeaderInterceptor implements ServerInterceptor, Agent {
 		this.leadership = leadership;
 		this.membership = membership;
 		this.clock = clock;
-		this.timeoutNanos = ELECTIONS_MAX * electionNanos;
+		this.timeoutNanos = MAX_ELECTIONS * electionNanos;
 	}
 
 	@Override

@@ -52,7 +52,7 @@ public final class CallAudit implements KvServerInterceptor, KvBuiltInIntercepto
 	private static final Logger logger = LoggerFactory.getLogger(CATEGORY);
 
 	/** Further keys continue in another line, since collectors cut long ones. */
-	private static final int KEYS_LENGTH_MAX = 4_096;
+	private static final int MAX_KEYS_LENGTH = 4_096;
 
 	private static final String ANONYMOUS = "-";
 
@@ -241,7 +241,7 @@ public final class CallAudit implements KvServerInterceptor, KvBuiltInIntercepto
 			do {
 				StringBuilder text = new StringBuilder();
 				List<String> keys = new ArrayList<>();
-				while (next < count && text.length() < KEYS_LENGTH_MAX) {
+				while (next < count && text.length() < MAX_KEYS_LENGTH) {
 					boolean isPut = next < put.size();
 					String key = quote(isPut ? put.get(next) : deleted.get(next - put.size()));
 					text.append(isPut ? " put=" : " delete=").append(key);

@@ -27,7 +27,7 @@ final class CallEffects {
 	private static final ByteString SUCCESSOR = ByteString.copyFrom(new byte[1]);
 
 	/** A transaction can name many leases. Beyond this, they count as all keys. */
-	private static final int LEASED_RANGES_MAX = 10_000;
+	private static final int MAX_LEASED_RANGES = 10_000;
 
 	private final @Nullable CallerIdentity caller = CallerIdentity.CURRENT.get();
 
@@ -120,7 +120,7 @@ final class CallEffects {
 			}
 			for (Effect.LeaseAccess access : this.effect.leases()) {
 				if (access.operation() == operation) {
-					if (found.size() > LEASED_RANGES_MAX) {
+					if (found.size() > MAX_LEASED_RANGES) {
 						return List.of(KvKeyRange.ofPrefix(ByteString.EMPTY));
 					}
 					found.addAll(keysOf(access));

@@ -53,11 +53,11 @@ public final class ExtensionThreads implements AutoCloseable {
 	private static final Context.Key<@Nullable Events<?>> EVENTS = Context.key("kv-extension-events");
 
 	/** Clients decide how many calls there are, so the threads need a limit. */
-	private static final int THREADS_MAX = 200;
+	private static final int MAX_THREADS = 200;
 
-	private static final int WAITING_MAX = 10_000;
+	private static final int MAX_WAITING = 10_000;
 
-	private final CallbackThreads threads = new CallbackThreads("kv-extension", THREADS_MAX);
+	private final CallbackThreads threads = new CallbackThreads("kv-extension", MAX_THREADS);
 
 	/** Runs code of the application for a request that was admitted. */
 	public Executor executor() {
@@ -66,7 +66,7 @@ public final class ExtensionThreads implements AutoCloseable {
 
 	/** Whether so many tasks are waiting that further requests must be refused. */
 	public boolean isOverloaded() {
-		return this.threads.waiting() >= WAITING_MAX;
+		return this.threads.waiting() >= MAX_WAITING;
 	}
 
 	/**
@@ -340,7 +340,7 @@ public final class ExtensionThreads implements AutoCloseable {
 	/** A call that is not ready while its messages wait for the application. */
 	private static final class Responses<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
-		private static final int MESSAGES_MAX = 2;
+		private static final int MAX_MESSAGES = 2;
 
 		private final Events<?> events;
 
@@ -388,7 +388,7 @@ public final class ExtensionThreads implements AutoCloseable {
 			try {
 				perform(() -> {
 					super.sendMessage(message);
-					if (this.messages.getAndDecrement() == MESSAGES_MAX) {
+					if (this.messages.getAndDecrement() == MAX_MESSAGES) {
 						this.events.onReady();
 					}
 				});
@@ -443,7 +443,7 @@ public final class ExtensionThreads implements AutoCloseable {
 
 		@Override
 		public boolean isReady() {
-			return this.messages.get() < MESSAGES_MAX && super.isReady();
+			return this.messages.get() < MAX_MESSAGES && super.isReady();
 		}
 
 	}

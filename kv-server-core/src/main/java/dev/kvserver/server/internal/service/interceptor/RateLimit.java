@@ -26,7 +26,7 @@ import io.grpc.Status;
 public final class RateLimit implements KvServerInterceptor, KvBuiltInInterceptor {
 
 	/** Above this number, the least recently seen callers are evicted. */
-	private static final int CALLERS_MAX = 20_000;
+	private static final int MAX_CALLERS = 20_000;
 
 	private static final String RENEWAL = LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName();
 
@@ -104,7 +104,7 @@ public final class RateLimit implements KvServerInterceptor, KvBuiltInIntercepto
 				return false;
 			}
 			this.refilledAt.put(caller, now + usedNanos);
-			if (this.refilledAt.size() > CALLERS_MAX) {
+			if (this.refilledAt.size() > MAX_CALLERS) {
 				this.refilledAt.remove(this.refilledAt.keySet().iterator().next());
 			}
 			return true;

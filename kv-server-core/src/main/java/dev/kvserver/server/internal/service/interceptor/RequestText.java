@@ -20,9 +20,9 @@ import dev.kvserver.server.internal.store.key.Bytes;
  */
 public final class RequestText {
 
-	private static final int LENGTH_MAX = 4_096;
+	private static final int MAX_LENGTH = 4_096;
 
-	private static final int QUOTED_BYTES_MAX = 256;
+	private static final int MAX_QUOTED_BYTES = 256;
 
 	private static final int HASH_DIGITS = 16;
 
@@ -60,7 +60,7 @@ public final class RequestText {
 	 */
 	public static String quote(ByteString bytes) {
 		StringBuilder quoted = new StringBuilder().append('"');
-		for (int i = 0; i < Math.min(bytes.size(), QUOTED_BYTES_MAX); i++) {
+		for (int i = 0; i < Math.min(bytes.size(), MAX_QUOTED_BYTES); i++) {
 			int octet = bytes.byteAt(i) & 0xff;
 			if (octet < ' ' || octet > '~' || octet == '"' || octet == '\\') {
 				quoted.append("\\x").append(HexFormat.of().toHexDigits((byte) octet));
@@ -70,7 +70,7 @@ public final class RequestText {
 			}
 		}
 		quoted.append('"');
-		if (bytes.size() > QUOTED_BYTES_MAX) {
+		if (bytes.size() > MAX_QUOTED_BYTES) {
 			String hash = Hashing.sha256().hashBytes(Bytes.of(bytes)).toString();
 			quoted.append("(bytes=").append(bytes.size()).append(",sha256=").append(hash, 0, HASH_DIGITS).append(')');
 		}
@@ -88,7 +88,7 @@ public final class RequestText {
 	}
 
 	private boolean isFull() {
-		return this.text.length() > LENGTH_MAX;
+		return this.text.length() > MAX_LENGTH;
 	}
 
 	private void value(Object value) {

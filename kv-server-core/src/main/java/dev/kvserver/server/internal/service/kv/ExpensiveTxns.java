@@ -22,15 +22,15 @@ import dev.kvserver.server.internal.service.rpc.RequestStep;
 final class ExpensiveTxns {
 
 	/** The steps that take about as long as a write, and may run on an event loop. */
-	static final long CHEAP_STEPS_MAX = 10_000;
+	static final long MAX_CHEAP_STEPS = 10_000;
 
 	/** The limit grows with the number of operations that a transaction may have. */
 	private static final long STEPS_PER_OP = 80_000;
 
-	private static final int OPS_MIN = 128;
+	private static final int MIN_OPS = 128;
 
 	/** The same as etcd's limit for committed entries that are not applied yet. */
-	private static final int WAITING_MAX = 5_000;
+	private static final int MAX_WAITING = 5_000;
 
 	private final Executor readers;
 
@@ -44,7 +44,7 @@ final class ExpensiveTxns {
 
 	ExpensiveTxns(Executor readers, int maxTxnOps) {
 		this.readers = readers;
-		this.stepsMax = STEPS_PER_OP * Math.max(OPS_MIN, maxTxnOps);
+		this.stepsMax = STEPS_PER_OP * Math.max(MIN_OPS, maxTxnOps);
 	}
 
 	/** The steps above which a transaction is refused. */
@@ -60,7 +60,7 @@ final class ExpensiveTxns {
 	void add(Completion completion, Consumer<Completion> propose) {
 		Waiting waiting = new Waiting(completion, propose);
 		synchronized (this.queue) {
-			if (this.queue.size() >= WAITING_MAX) {
+			if (this.queue.size() >= MAX_WAITING) {
 				throw EtcdError.TOO_MANY_REQUESTS.exception();
 			}
 			this.queue.add(waiting);

@@ -53,9 +53,9 @@ import dev.kvserver.server.options.KvServerOptions;
 public final class KvRequests {
 
 	/** Reads with more keys or larger responses are not executed on an event loop. */
-	private static final long KEYS_INLINE_MAX = 5_000;
+	private static final long MAX_KEYS_INLINE = 5_000;
 
-	private static final long BYTES_INLINE_MAX = 1 << 20;
+	private static final long MAX_BYTES_INLINE = 1 << 20;
 
 	private final MvccStore store;
 
@@ -221,7 +221,7 @@ public final class KvRequests {
 	}
 
 	private static boolean isSmall(long keys, long bytes) {
-		return keys <= KEYS_INLINE_MAX && bytes <= BYTES_INLINE_MAX;
+		return keys <= MAX_KEYS_INLINE && bytes <= MAX_BYTES_INLINE;
 	}
 
 	private RangeResponse.@Nullable Builder readInMemory(RangeRequest request) {
@@ -253,7 +253,7 @@ public final class KvRequests {
 	}
 
 	private ResponseMemory inline() {
-		return ResponseMemory.uncounted(this.large.isMemoryShort() ? ResponseMemory.FREE_BYTES : BYTES_INLINE_MAX);
+		return ResponseMemory.uncounted(this.large.isMemoryShort() ? ResponseMemory.FREE_BYTES : MAX_BYTES_INLINE);
 	}
 
 	private void readFromDisk(RangeRequest request, AuthInfo info, long begin, Completion completion) {
@@ -334,11 +334,11 @@ public final class KvRequests {
 	private void read(TxnRequest request, long begin, Completion completion) {
 		this.barrier.requireOpen();
 		Effect effect = KvWrites.effect(this.store, InternalRaftRequest.newBuilder().setTxn(request),
-				ExpensiveTxns.CHEAP_STEPS_MAX);
+				ExpensiveTxns.MAX_CHEAP_STEPS);
 		AuthInfo info = this.authorizer.check(this.credentials, effect);
 		RequestCost cost = effect.cost();
 		boolean small = isSmall(cost.responseKeys(), cost.responseBytes());
-		TxnResponse.Builder found = (small && cost.steps() <= ExpensiveTxns.CHEAP_STEPS_MAX)
+		TxnResponse.Builder found = (small && cost.steps() <= ExpensiveTxns.MAX_CHEAP_STEPS)
 				? timed(begin, () -> inMemory((txn) -> TxnReader.read(txn, request, inline()))) : null;
 		if (found != null) {
 			completeTxn(found, info, begin, completion);

@@ -99,7 +99,7 @@ final class KvWrites {
 		RequestStep.ifPermitted(this.barrier, completion, () -> this.authorizer.checkWrite(caller, effect), (user) -> {
 			RequestCost cost = effect.cost();
 			if (request.hasTxn() || cost.copies() > 0 || cost.responseKeys() > 0) {
-				cost = effect(this.store, request, ExpensiveTxns.CHEAP_STEPS_MAX).cost();
+				cost = effect(this.store, request, ExpensiveTxns.MAX_CHEAP_STEPS).cost();
 			}
 			cost.checkCopies(copiedBytesMax());
 			if (!user.isAnonymous()) {
@@ -124,7 +124,7 @@ final class KvWrites {
 	}
 
 	private void awaitTurn(InternalRaftRequest request, RequestCost cost, Completion completion) {
-		if (cost.steps() <= ExpensiveTxns.CHEAP_STEPS_MAX) {
+		if (cost.steps() <= ExpensiveTxns.MAX_CHEAP_STEPS) {
 			awaitMemory(request, cost, completion);
 			return;
 		}

@@ -36,7 +36,7 @@ import static java.util.Objects.requireNonNull;
  */
 final class RangeStream implements ReadBarrier.Reader {
 
-	private static final long CHUNK_KEYS_MAX = 1 << 30;
+	private static final long MAX_CHUNK_KEYS = 1 << 30;
 
 	private static final int FIRST_CHUNK_KEYS = 10;
 
@@ -220,7 +220,7 @@ final class RangeStream implements ReadBarrier.Reader {
 		}
 		else if (size < this.shared.chunkBytes() / 2) {
 			// The size of a chunk is also limited by values that are not sent.
-			this.chunkKeys = Math.min(2 * this.chunkKeys, CHUNK_KEYS_MAX);
+			this.chunkKeys = Math.min(2 * this.chunkKeys, MAX_CHUNK_KEYS);
 		}
 		else if (size > 2 * this.shared.chunkBytes()) {
 			this.chunkKeys = Math.max(1, this.chunkKeys / 2);

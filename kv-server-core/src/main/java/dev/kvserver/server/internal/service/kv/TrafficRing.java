@@ -13,15 +13,15 @@ import java.util.concurrent.TimeUnit;
 final class TrafficRing {
 
 	/** Enough for ten seconds, with a reserve for a load that rises. */
-	static final int SAMPLES_MAX = 8_192;
+	static final int MAX_SAMPLES = 8_192;
 
 	private static final int SAMPLES_PER_SECOND = 500;
 
-	private static final int WEIGHT_MAX = 100_000;
+	private static final int MAX_WEIGHT = 100_000;
 
 	private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-	private final Deque<TrafficSample> samples = new ArrayDeque<>(SAMPLES_MAX);
+	private final Deque<TrafficSample> samples = new ArrayDeque<>(MAX_SAMPLES);
 
 	private volatile int weight = 1;
 
@@ -47,7 +47,7 @@ final class TrafficRing {
 	}
 
 	synchronized void add(TrafficSample sample) {
-		if (this.samples.size() == SAMPLES_MAX) {
+		if (this.samples.size() == MAX_SAMPLES) {
 			this.completeNanos = this.samples.remove().timeNanos();
 		}
 		this.samples.add(sample);
@@ -70,7 +70,7 @@ final class TrafficRing {
 		long elapsed = nowNanos - this.adaptedNanos;
 		if (this.newSamples >= SAMPLES_PER_SECOND || elapsed >= SECOND_NANOS) {
 			double rate = (double) this.newRequests * SECOND_NANOS / Math.max(1, elapsed);
-			this.weight = (int) Math.max(1, Math.min(WEIGHT_MAX, Math.ceil(rate / SAMPLES_PER_SECOND)));
+			this.weight = (int) Math.max(1, Math.min(MAX_WEIGHT, Math.ceil(rate / SAMPLES_PER_SECOND)));
 			this.adaptedNanos = nowNanos;
 			this.newSamples = 0;
 			this.newRequests = 0;

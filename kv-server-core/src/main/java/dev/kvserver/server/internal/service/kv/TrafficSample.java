@@ -29,7 +29,7 @@ import dev.kvserver.server.internal.store.key.Bytes;
 record TrafficSample(long timeNanos, long durationNanos, int weight, boolean write, long bytes,
 		@Nullable Operation operation) {
 
-	private static final int KEY_BYTES_MAX = 256;
+	private static final int MAX_KEY_BYTES = 256;
 
 	/** Takes a range, a put, a deletion or a txn, and no response if it has failed. */
 	static TrafficSample of(Message request, @Nullable Message response, int weight, long timeNanos,
@@ -87,7 +87,7 @@ record TrafficSample(long timeNanos, long durationNanos, int weight, boolean wri
 
 		/** Copies the key, which can share its memory with a large request. */
 		static Operation of(ByteString key, boolean write, long count) {
-			return new Operation(Bytes.wrap(key.substring(0, Math.min(key.size(), KEY_BYTES_MAX)).toByteArray()), write,
+			return new Operation(Bytes.wrap(key.substring(0, Math.min(key.size(), MAX_KEY_BYTES)).toByteArray()), write,
 					count);
 		}
 

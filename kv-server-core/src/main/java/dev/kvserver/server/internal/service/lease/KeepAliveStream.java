@@ -95,7 +95,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 			return;
 		}
 		Lease lease = this.lessor.find(request.getID());
-		if (lease != null && lease.keyCount() > LeaseService.SMALL_RESPONSE_MAX && this.authorizer.state().enabled()) {
+		if (lease != null && lease.keyCount() > LeaseService.MAX_SMALL_RESPONSE && this.authorizer.state().enabled()) {
 			try {
 				this.readers.execute(() -> renew(lease, lateResponse));
 			}

@@ -46,13 +46,13 @@ import dev.kvserver.server.internal.support.memory.MemoryBudget;
 public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
 	/** Responses with more leases or keys are not built on the event loop. */
-	static final int SMALL_RESPONSE_MAX = 1000;
+	static final int MAX_SMALL_RESPONSE = 1000;
 
 	/** The memory for a key or a lease in a response, without the bytes of the key. */
 	private static final long ELEMENT_BYTES = 64;
 
 	/** Larger responses wait for memory. */
-	private static final long SMALL_RESPONSE_BYTES_MAX = 128 << 10;
+	private static final long MAX_SMALL_RESPONSE_BYTES = 128 << 10;
 
 	private final Lessor lessor;
 
@@ -197,7 +197,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 		run(size, completion, () -> {
 			this.authorizer.checkLeases(credentials, this.lessor.leases());
 			long bytes = this.lessor.count() * ELEMENT_BYTES;
-			if (bytes <= SMALL_RESPONSE_BYTES_MAX) {
+			if (bytes <= MAX_SMALL_RESPONSE_BYTES) {
 				completion.done(leases());
 			}
 			else {
@@ -216,7 +216,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 		List<byte[]> keys = source.get();
 		this.authorizer.checkKeys(credentials, keys);
 		long bytes = memoryBytes(keys);
-		if (bytes <= SMALL_RESPONSE_BYTES_MAX) {
+		if (bytes <= MAX_SMALL_RESPONSE_BYTES) {
 			completion.done(withKeys(time, keys));
 			return;
 		}
@@ -254,7 +254,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	}
 
 	private void run(int size, Completion completion, Runnable step) {
-		if (size <= SMALL_RESPONSE_MAX) {
+		if (size <= MAX_SMALL_RESPONSE) {
 			RequestStep.now(completion, step);
 		}
 		else {

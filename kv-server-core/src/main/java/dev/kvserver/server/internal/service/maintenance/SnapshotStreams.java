@@ -23,7 +23,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 public final class SnapshotStreams {
 
 	/** The maximum number of concurrent calls. */
-	public static final int CALLS_MAX = 8;
+	public static final int MAX_CALLS = 8;
 
 	/** A call is aborted if its client does not read for this time. */
 	private static final int TIMEOUT_SECONDS = 60;
@@ -33,7 +33,7 @@ public final class SnapshotStreams {
 	/** Describes this member, called for each call. */
 	private final Supplier<SnapshotMember> member;
 
-	/** Reads the storage; accepts at least {@link #CALLS_MAX} tasks. */
+	/** Reads the storage; accepts at least {@link #MAX_CALLS} tasks. */
 	private final Executor executor;
 
 	private final Executor afterTimeout;
@@ -41,7 +41,7 @@ public final class SnapshotStreams {
 	/** Counts the calls. */
 	private final MaintenanceMetrics metrics;
 
-	private final Semaphore calls = new Semaphore(CALLS_MAX);
+	private final Semaphore calls = new Semaphore(MAX_CALLS);
 
 	public SnapshotStreams(Storage storage, Supplier<SnapshotMember> member, Executor executor,
 			MaintenanceMetrics metrics) {

@@ -19,7 +19,7 @@ import dev.kvserver.server.internal.support.memory.ResponseMemory;
 public final class LargeResponses {
 
 	/** The allowance for heap regions that a single large value leaves partly unused. */
-	private static final long UNUSED_BYTES_MAX = 2 << 20;
+	private static final long MAX_UNUSED_BYTES = 2 << 20;
 
 	/** Provides the memory. */
 	private final MemoryBudget budget;
@@ -45,7 +45,7 @@ public final class LargeResponses {
 			step.accept(new CountedCompletion(completion, ResponseMemory.of(this.budget, 0)));
 			return;
 		}
-		long reserved = Math.min(Math.min(MemoryAccount.arrayBytes(bytes), bytes + UNUSED_BYTES_MAX),
+		long reserved = Math.min(Math.min(MemoryAccount.arrayBytes(bytes), bytes + MAX_UNUSED_BYTES),
 				this.budget.bytesMax());
 		MemoryBudget.Waiter waiter = this.budget.whenFree(reserved, () -> {
 			Completion counted = new CountedCompletion(completion, ResponseMemory.of(this.budget, reserved));

@@ -23,7 +23,7 @@ public final class WatchThrottle {
 	public static final Attributes.Key<WatchThrottle> KEY = Attributes.Key
 		.create("dev.kvserver.server.internal.service.rpc.WatchThrottle");
 
-	private static final int WAIT_SECONDS_MAX = 10;
+	private static final int MAX_WAIT_SECONDS = 10;
 
 	private final MemoryBudget budget;
 
@@ -56,7 +56,7 @@ public final class WatchThrottle {
 		CompletableFuture<Void> begun = new CompletableFuture<>();
 		CompletableFuture<Void> current = this.shortage.compareAndExchange(null, begun);
 		if (current == null) {
-			current = begun.completeOnTimeout(null, WAIT_SECONDS_MAX, TimeUnit.SECONDS);
+			current = begun.completeOnTimeout(null, MAX_WAIT_SECONDS, TimeUnit.SECONDS);
 			this.budget.whenFree(1, () -> {
 				this.budget.release(1);
 				this.shortage.set(null);

@@ -67,7 +67,7 @@ final class LargeRevision {
 			return sendFragment(view);
 		}
 		PartSink sink = this.watcher.stream().sink().parts();
-		if (sink == null || this.responseBytes > ResponseWriter.MESSAGE_BYTES_MAX) {
+		if (sink == null || this.responseBytes > ResponseWriter.MAX_MESSAGE_BYTES) {
 			return Outcome.TOO_LARGE;
 		}
 		return (this.head.length == 0) ? measure(view) : sendPart(sink, view);

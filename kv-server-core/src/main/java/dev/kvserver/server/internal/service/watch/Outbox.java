@@ -15,7 +15,7 @@ import dev.kvserver.server.internal.support.metrics.WatchMetrics;
 final class Outbox {
 
 	/** The maximum number of streams with an open batch. Then all batches are sent. */
-	private static final int OPEN_MAX = 256;
+	private static final int MAX_OPEN = 256;
 
 	private final int batchBytesMax;
 
@@ -62,7 +62,7 @@ final class Outbox {
 		if (batch != null) {
 			return batch;
 		}
-		if (this.open.size() >= OPEN_MAX) {
+		if (this.open.size() >= MAX_OPEN) {
 			sendAll();
 		}
 		ResponseBatch taken = this.spare.poll();
@@ -94,7 +94,7 @@ final class Outbox {
 			this.metrics.control().observe(share, (long) batch.count() - batch.withEvents() - batch.untimed());
 		}
 		batch.clear();
-		if (this.spare.size() < OPEN_MAX) {
+		if (this.spare.size() < MAX_OPEN) {
 			this.spare.add(batch);
 		}
 	}

@@ -21,7 +21,7 @@ public final class ResponseBatch {
 	private static final int INITIAL_BYTES = 4 << 10;
 
 	/** Larger buffers are not reused, since there can be hundreds of them. */
-	private static final int KEPT_BYTES_MAX = 64 << 10;
+	private static final int MAX_KEPT_BYTES = 64 << 10;
 
 	private byte[] bytes = new byte[INITIAL_BYTES];
 
@@ -79,7 +79,7 @@ public final class ResponseBatch {
 		int start = Math.addExact(this.length, PREFIX_BYTES);
 		int end = Math.addExact(start, messageBytes);
 		if (end > this.bytes.length) {
-			this.bytes = Arrays.copyOf(this.bytes, end + Math.min(end, KEPT_BYTES_MAX));
+			this.bytes = Arrays.copyOf(this.bytes, end + Math.min(end, MAX_KEPT_BYTES));
 		}
 		if (this.count == this.ends.length) {
 			this.ends = Arrays.copyOf(this.ends, 2 * this.count);
@@ -129,7 +129,7 @@ public final class ResponseBatch {
 		this.withEvents = 0;
 		this.eventCount = 0;
 		this.untimed = 0;
-		if (this.bytes.length > KEPT_BYTES_MAX) {
+		if (this.bytes.length > MAX_KEPT_BYTES) {
 			this.bytes = new byte[INITIAL_BYTES];
 		}
 	}

@@ -27,7 +27,7 @@ final class ResponseWriter {
 	private static final int FRAGMENT_BYTES = 2;
 
 	/** Larger responses are never sent, since clients cannot receive them. */
-	static final int MESSAGE_BYTES_MAX = 1 << 30;
+	static final int MAX_MESSAGE_BYTES = 1 << 30;
 
 	private final Supplier<ResponseHeader> prototype;
 

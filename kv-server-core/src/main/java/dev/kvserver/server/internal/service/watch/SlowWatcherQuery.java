@@ -24,7 +24,7 @@ final class SlowWatcherQuery<T> {
 
 	private static final ByteString NO_END = ByteString.copyFrom(new byte[1]);
 
-	private static final int KEY_BYTES_MAX = 256;
+	private static final int MAX_KEY_BYTES = 256;
 
 	private final int max;
 
@@ -127,7 +127,7 @@ final class SlowWatcherQuery<T> {
 	}
 
 	private static ByteString cut(ByteString key) {
-		return key.substring(0, Math.min(key.size(), KEY_BYTES_MAX));
+		return key.substring(0, Math.min(key.size(), MAX_KEY_BYTES));
 	}
 
 }

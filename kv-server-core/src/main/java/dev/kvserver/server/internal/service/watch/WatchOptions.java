@@ -41,11 +41,11 @@ public record WatchOptions(int queueRevisionsMax, long queueBytesMax, int histor
 	/** The default limit of grpc-java's clients; grpc-go's have none. */
 	private static final int GRPC_MESSAGE_BYTES = 4 << 20;
 
-	private static final long PROGRESS_INTERVAL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
+	private static final long MIN_PROGRESS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
 	/** Raises the interval to its minimum. */
 	public WatchOptions {
-		progressIntervalNanos = Math.max(progressIntervalNanos, PROGRESS_INTERVAL_NANOS_MIN);
+		progressIntervalNanos = Math.max(progressIntervalNanos, MIN_PROGRESS_INTERVAL_NANOS);
 	}
 
 	/**
@@ -58,14 +58,14 @@ public record WatchOptions(int queueRevisionsMax, long queueBytesMax, int histor
 		long eventsBytes = plan.bytes(MemoryShare.EVENTS) / 3;
 		return new WatchOptions(8_192, eventsBytes, 10_000, eventsBytes, 1_000, (int) eventsBytes / 2,
 				GRPC_MESSAGE_BYTES, 64 << 10, 1536 * 1024 + GRPC_OVERHEAD_BYTES, TimeUnit.MINUTES.toNanos(10),
-				plan.bytes(MemoryShare.OPEN) / 3 * 2, (int) Math.min(ResponseWriter.MESSAGE_BYTES_MAX,
+				plan.bytes(MemoryShare.OPEN) / 3 * 2, (int) Math.min(ResponseWriter.MAX_MESSAGE_BYTES,
 						Math.max(GRPC_MESSAGE_BYTES, plan.bytes(MemoryShare.RESPONSES) / 5)));
 	}
 
 	/** Changes the maximum request size, on which the size of fragments depends. */
 	public WatchOptions withRequestBytesMax(int requestBytesMax) {
 		// The revision of one put is never split.
-		int wholeBytes = (int) Math.min(ResponseWriter.MESSAGE_BYTES_MAX,
+		int wholeBytes = (int) Math.min(ResponseWriter.MAX_MESSAGE_BYTES,
 				Math.max(this.wholeBytesMax, 2L * requestBytesMax + GRPC_OVERHEAD_BYTES));
 		return new WatchOptions(this.queueRevisionsMax, this.queueBytesMax, this.historyEventsMax, this.historyBytesMax,
 				this.chunkRevisionsMax, this.chunkBytesMax, this.responseBytesMax, this.batchBytesMax,

@@ -50,7 +50,7 @@ public record EpochHistory(Epochs epochs) {
 
 	private static final Pattern DESCRIPTION = Pattern.compile("\\(revision [^)]*\\)");
 
-	private static final int EPOCHS_MAX = 500;
+	private static final int MAX_EPOCHS = 500;
 
 	private static final Epoch BEGINNING = Epoch.newBuilder().setRevision(1).build();
 
@@ -114,7 +114,7 @@ public record EpochHistory(Epochs epochs) {
 
 	/** Whether another copy of this history is older than all epochs that are kept. */
 	public boolean hasForgotten(EpochHistory other) {
-		if (this.epochs.getOwnCount() < EPOCHS_MAX || other.isBlank() || other.id() != id()) {
+		if (this.epochs.getOwnCount() < MAX_EPOCHS || other.isBlank() || other.id() != id()) {
 			return false;
 		}
 		Epoch oldest = this.epochs.getOwn(0);
@@ -275,7 +275,7 @@ public record EpochHistory(Epochs epochs) {
 		if (!isBlank() && last().getId() == epoch.getId()) {
 			next.setOwn(next.getOwnCount() - 1, epoch);
 		}
-		else if (next.addOwn(epoch).getOwnCount() > EPOCHS_MAX) {
+		else if (next.addOwn(epoch).getOwnCount() > MAX_EPOCHS) {
 			next.removeOwn(0);
 		}
 		return new EpochHistory(next.build());
@@ -292,7 +292,7 @@ public record EpochHistory(Epochs epochs) {
 		}
 		return new EpochHistory(this.epochs.toBuilder()
 			.clearReplaced()
-			.addAllReplaced(replaced.subList(Math.max(0, replaced.size() - EPOCHS_MAX), replaced.size()))
+			.addAllReplaced(replaced.subList(Math.max(0, replaced.size() - MAX_EPOCHS), replaced.size()))
 			.build());
 	}
 

@@ -37,7 +37,7 @@ public final class RestoreRule {
 	private static final ByteString SLASH = ByteString.copyFromUtf8("/");
 
 	/** The v2 API has no deeper directories, even with the slashes of its prefix. */
-	private static final int DIRECTORIES_MAX = 100;
+	private static final int MAX_DIRECTORIES = 100;
 
 	private final State earlier;
 
@@ -136,7 +136,7 @@ public final class RestoreRule {
 	/** Keys in a v2 directory expire with it, but are not attached to its lease. */
 	private boolean isInExpiredDirectory(ByteString key, Instant now) {
 		int depth = 0;
-		for (int end = 1; end < key.size() && depth < DIRECTORIES_MAX; end++) {
+		for (int end = 1; end < key.size() && depth < MAX_DIRECTORIES; end++) {
 			if (key.byteAt(end - 1) == '/') {
 				depth++;
 				ByteString directory = key.substring(0, end);

@@ -26,10 +26,10 @@ public final class MemoryPlan {
 	/** For classes, threads and tables of a fixed size, which belong to no share. */
 	private static final long IDLE_BYTES = 12 * MEGABYTE;
 
-	private static final long DATA_BYTES_MIN = 2 * MEGABYTE;
+	private static final long MIN_DATA_BYTES = 2 * MEGABYTE;
 
 	/** A 1.5 MB put with ignore_value and prev_kv is counted at seven times its size. */
-	private static final long RESPONSE_BYTES_MIN = 11 * MEGABYTE;
+	private static final long MIN_RESPONSE_BYTES = 11 * MEGABYTE;
 
 	private final long totalBytes;
 
@@ -144,7 +144,7 @@ public final class MemoryPlan {
 				.mapToLong(this::bytes)
 				.sum();
 			case RESPONSES -> (this.responseBytes > 0) ? this.responseBytes
-					: percent(20, Math.max(RESPONSE_BYTES_MIN, 2 * request + MEGABYTE), 2_048);
+					: percent(20, Math.max(MIN_RESPONSE_BYTES, 2 * request + MEGABYTE), 2_048);
 			case REQUESTS -> percent(3, request, 512);
 			case OPEN -> percent(13, 6 * MEGABYTE, 2_048);
 			case HTTP_APIS -> percent(2, 0, 32);
@@ -187,7 +187,7 @@ public final class MemoryPlan {
 	}
 
 	private long lackingBytes() {
-		return DATA_BYTES_MIN - bytes(MemoryShare.DATA);
+		return MIN_DATA_BYTES - bytes(MemoryShare.DATA);
 	}
 
 	private static String size(long bytes) {

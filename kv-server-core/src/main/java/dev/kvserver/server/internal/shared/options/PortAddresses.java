@@ -15,7 +15,7 @@ import dev.kvserver.server.options.PortAddress.Serves;
 /** Turns the URLs of flags and properties into the addresses of a port. */
 public final class PortAddresses {
 
-	private static final int PORT_MAX = 0xffff;
+	private static final int MAX_PORT = 0xffff;
 
 	private PortAddresses() {
 	}
@@ -61,7 +61,7 @@ public final class PortAddresses {
 		if (name.isEmpty()) {
 			return 0;
 		}
-		if (!name.matches("\\d{1,5}") || Integer.parseInt(name) > PORT_MAX) {
+		if (!name.matches("\\d{1,5}") || Integer.parseInt(name) > MAX_PORT) {
 			throw new IllegalArgumentException("listen tcp: address " + name + ": invalid port");
 		}
 		return Integer.parseInt(name);

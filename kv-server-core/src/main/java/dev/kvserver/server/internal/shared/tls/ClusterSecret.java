@@ -50,9 +50,9 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterSecret implements TlsSource {
 
 	/** The minimum number of characters of a secret. */
-	public static final int LENGTH_MIN = 32;
+	public static final int MIN_LENGTH = 32;
 
-	private static final int DIFFERENT_CHARACTERS_MIN = 8;
+	private static final int MIN_DIFFERENT_CHARACTERS = 8;
 
 	/** Fixed, as members only share the secret. Salt and iterations must not change. */
 	private static final byte[] SALT = "dev.kvserver cluster secret 1".getBytes(StandardCharsets.US_ASCII);
@@ -80,7 +80,7 @@ public final class ClusterSecret implements TlsSource {
 
 	/**
 	 * Creates a source for one secret. Nothing is generated yet.
-	 * @param secret at least {@link #LENGTH_MIN} random characters; white space around
+	 * @param secret at least {@link #MIN_LENGTH} random characters; white space around
 	 * them is ignored
 	 * @return the source
 	 * @throws IllegalArgumentException if the secret is too weak; the message does not
@@ -101,12 +101,12 @@ public final class ClusterSecret implements TlsSource {
 	}
 
 	private static String requireStrong(String secret) {
-		if (secret.length() < LENGTH_MIN) {
-			throw new IllegalArgumentException("it has fewer than " + LENGTH_MIN + " characters");
+		if (secret.length() < MIN_LENGTH) {
+			throw new IllegalArgumentException("it has fewer than " + MIN_LENGTH + " characters");
 		}
-		if (secret.chars().distinct().count() < DIFFERENT_CHARACTERS_MIN) {
+		if (secret.chars().distinct().count() < MIN_DIFFERENT_CHARACTERS) {
 			throw new IllegalArgumentException(
-					"it has fewer than " + DIFFERENT_CHARACTERS_MIN + " different characters");
+					"it has fewer than " + MIN_DIFFERENT_CHARACTERS + " different characters");
 		}
 		return secret;
 	}

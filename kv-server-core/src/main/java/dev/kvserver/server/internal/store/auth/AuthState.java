@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AuthState {
 
-	private static final int NAME_BYTES_MAX = 32_768;
+	private static final int MAX_NAME_BYTES = 32_768;
 
 	/** The memory for a user, a role, a grant or a permission, without names and keys. */
 	private static final long ELEMENT_BYTES = 320;
@@ -387,7 +387,7 @@ public final class AuthState {
 	 * database.
 	 */
 	static void requireStorable(String name) {
-		if (ByteString.copyFromUtf8(name).size() > NAME_BYTES_MAX) {
+		if (ByteString.copyFromUtf8(name).size() > MAX_NAME_BYTES) {
 			throw EtcdError.REQUEST_TOO_LARGE.exception();
 		}
 	}

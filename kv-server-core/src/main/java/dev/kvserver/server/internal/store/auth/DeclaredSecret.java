@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class DeclaredSecret {
 
 	/** The size of the cache, which exceeds the number of members of any cluster. */
-	private static final int CHECKED_MAX = 100;
+	private static final int MAX_CHECKED = 100;
 
 	private final String text;
 
@@ -38,7 +38,7 @@ final class DeclaredSecret {
 
 	/** Whether a stored value is a hash of the text, with any salt and cost. */
 	boolean matches(ByteString stored) {
-		if (this.checked.size() > CHECKED_MAX) {
+		if (this.checked.size() > MAX_CHECKED) {
 			this.checked.clear();
 		}
 		return stored.equals(this.hash) || this.checked.computeIfAbsent(stored, this::verify);

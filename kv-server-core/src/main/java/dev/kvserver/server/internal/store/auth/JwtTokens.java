@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class JwtTokens implements TokenProvider {
 
 	/** Longer tokens are rejected before the signature is verified. */
-	private static final int LENGTH_MAX = 8 << 10;
+	private static final int MAX_LENGTH = 8 << 10;
 
 	private static final String PASSWORD_ID = "kvserver_password_id";
 
@@ -40,7 +40,7 @@ public final class JwtTokens implements TokenProvider {
 
 	@Override
 	public @Nullable AuthInfo find(String token, AuthState state) {
-		if (token.length() > LENGTH_MAX) {
+		if (token.length() > MAX_LENGTH) {
 			return null;
 		}
 		try {

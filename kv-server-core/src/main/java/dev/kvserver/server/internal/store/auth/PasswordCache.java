@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PasswordCache {
 
-	static final int ENTRIES_MAX = 1_000;
+	static final int MAX_ENTRIES = 1_000;
 
 	private final HashFunction hmac;
 
@@ -34,7 +34,7 @@ final class PasswordCache {
 	 * One segment, so that the entry that was not used for the longest time is evicted.
 	 */
 	private static Cache<HashCode, Boolean> newCache() {
-		return CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(ENTRIES_MAX).build();
+		return CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(MAX_ENTRIES).build();
 	}
 
 	@Nullable Boolean find(ByteString hash, byte[] password) {

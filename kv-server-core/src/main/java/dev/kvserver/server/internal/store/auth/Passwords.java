@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Passwords {
 
-	private static final int BYTES_MAX = 72;
+	private static final int MAX_BYTES = 72;
 
 	private static final BCrypt.Version VERSION = BCrypt.Version.VERSION_2A;
 
@@ -50,7 +50,7 @@ public final class Passwords {
 	 * @throws dev.kvserver.api.EtcdException {@code PASSWORD_TOO_LONG}
 	 */
 	public static void checkLength(String password) {
-		if (bytes(password).length > BYTES_MAX) {
+		if (bytes(password).length > MAX_BYTES) {
 			throw EtcdError.PASSWORD_TOO_LONG.exception();
 		}
 	}
@@ -111,7 +111,7 @@ public final class Passwords {
 	static boolean verify(ByteString hash, String password) {
 		byte[] given = bytes(password);
 		return BCrypt.verifyer(VERSION, LongPasswordStrategies.truncate(VERSION))
-			.verify(Arrays.copyOf(given, Math.min(given.length, BYTES_MAX)), hash.toByteArray()).verified;
+			.verify(Arrays.copyOf(given, Math.min(given.length, MAX_BYTES)), hash.toByteArray()).verified;
 	}
 
 	private static byte[] bytes(String password) {

@@ -53,7 +53,7 @@ final class BoltFormat {
 	static final long NO_FREE_LIST = -1;
 
 	/** bbolt's limit. */
-	static final int KEY_BYTES_MAX = 32_768;
+	static final int MAX_KEY_BYTES = 32_768;
 
 	static final int FIRST_PAGE = 2;
 

@@ -14,16 +14,16 @@ import org.jspecify.annotations.Nullable;
  */
 record BoltMeta(int pageBytes, long root, long pages, long transaction) {
 
-	private static final int PAGE_BYTES_MIN = 1 << 10;
+	private static final int MIN_PAGE_BYTES = 1 << 10;
 
-	private static final int PAGE_BYTES_MAX = 16 << 20;
+	private static final int MAX_PAGE_BYTES = 16 << 20;
 
 	/** Reads the newer of the valid meta pages. */
 	static BoltMeta read(BoltFile file) {
 		BoltMeta first = readAt(file, 0);
 		BoltMeta newest = (first != null) ? newer(first, readAt(file, first.pageBytes)) : null;
 		// Only the first page contains the page size, so the second one is searched.
-		for (int size = PAGE_BYTES_MIN; newest == null && size <= PAGE_BYTES_MAX; size *= 2) {
+		for (int size = MIN_PAGE_BYTES; newest == null && size <= MAX_PAGE_BYTES; size *= 2) {
 			newest = readAt(file, size);
 		}
 		if (newest == null) {
@@ -59,7 +59,7 @@ record BoltMeta(int pageBytes, long root, long pages, long transaction) {
 	}
 
 	private BoltMeta checked(BoltFile file) {
-		if (this.pageBytes < PAGE_BYTES_MIN || this.pageBytes > PAGE_BYTES_MAX
+		if (this.pageBytes < MIN_PAGE_BYTES || this.pageBytes > MAX_PAGE_BYTES
 				|| Integer.bitCount(this.pageBytes) != 1) {
 			throw file.damaged(BoltFormat.PAGE_HEADER_BYTES, "invalid page size of " + this.pageBytes + " bytes");
 		}

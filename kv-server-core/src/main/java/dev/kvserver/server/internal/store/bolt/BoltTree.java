@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class BoltTree {
 
 	/** Branches with a single element would add levels without end. */
-	private static final int BRANCH_ELEMENTS_MIN = 2;
+	private static final int MIN_BRANCH_ELEMENTS = 2;
 
 	private final BoltWriter writer;
 
@@ -40,7 +40,7 @@ final class BoltTree {
 	void put(byte[] key, ByteBuffer value) {
 		if (!BoltWriter.isKey(key)) {
 			throw new IllegalArgumentException(
-					"key: " + key.length + " bytes (expected: 1 to " + BoltFormat.KEY_BYTES_MAX + ")");
+					"key: " + key.length + " bytes (expected: 1 to " + BoltFormat.MAX_KEY_BYTES + ")");
 		}
 		if (this.lastKey != null && Arrays.compareUnsigned(this.lastKey, key) >= 0) {
 			throw new IllegalArgumentException(
@@ -63,7 +63,7 @@ final class BoltTree {
 			this.levels.add(BoltNode.branch());
 		}
 		BoltNode parent = this.levels.get(level + 1);
-		if (parent.count() >= BRANCH_ELEMENTS_MIN && !parent.fits(firstKey, 0)) {
+		if (parent.count() >= MIN_BRANCH_ELEMENTS && !parent.fits(firstKey, 0)) {
 			flush(level + 1);
 		}
 		parent.add(firstKey, page);

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class BoltWalk {
 
 	/** More than any real tree has: a branch of 4 KiB has about a hundred elements. */
-	private static final int DEPTH_MAX = 32;
+	private static final int MAX_DEPTH = 32;
 
 	/** The limit for a page with its overflow pages. Values of etcd are much smaller. */
-	private static final int PAGE_BYTES_MAX = 128 << 20;
+	private static final int MAX_PAGE_BYTES = 128 << 20;
 
 	private final BoltFile file;
 
@@ -61,8 +61,8 @@ final class BoltWalk {
 				visitor.accept(page, i);
 			}
 			else {
-				if (depth == DEPTH_MAX) {
-					throw page.damaged(i, "a tree of more than " + DEPTH_MAX + " levels");
+				if (depth == MAX_DEPTH) {
+					throw page.damaged(i, "a tree of more than " + MAX_DEPTH + " levels");
 				}
 				child(page, i, end, depth, visitor);
 			}
@@ -91,7 +91,7 @@ final class BoltWalk {
 		}
 		long overflow = first.getInt(12) & 0xffffffffL;
 		long length = (overflow + 1) * this.meta.pageBytes();
-		if (id + overflow >= this.meta.pages() || length > PAGE_BYTES_MAX) {
+		if (id + overflow >= this.meta.pages() || length > MAX_PAGE_BYTES) {
 			throw this.file.damaged(offset + 12, "invalid length of a page: " + length + " bytes");
 		}
 		int from = (int) id;

@@ -113,7 +113,7 @@ public final class BoltWriter {
 	 * @return {@code false} if it is empty or too long
 	 */
 	public static boolean isKey(byte[] key) {
-		return key.length > 0 && key.length <= BoltFormat.KEY_BYTES_MAX;
+		return key.length > 0 && key.length <= BoltFormat.MAX_KEY_BYTES;
 	}
 
 	/** Ends the current bucket. */

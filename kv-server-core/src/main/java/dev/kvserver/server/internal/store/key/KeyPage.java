@@ -9,9 +9,9 @@ import java.util.function.ToIntFunction;
  */
 public final class KeyPage {
 
-	private static final int ENTRIES_MAX = 1000;
+	private static final int MAX_ENTRIES = 1000;
 
-	private static final int BYTES_MAX = 1 << 20;
+	private static final int MAX_BYTES = 1 << 20;
 
 	private final int limit;
 
@@ -24,7 +24,7 @@ public final class KeyPage {
 	 * @param limit the number of entries; 0 and numbers above 1,000 mean 1,000
 	 */
 	public KeyPage(int limit) {
-		this.limit = (limit > 0) ? Math.min(limit, ENTRIES_MAX) : ENTRIES_MAX;
+		this.limit = (limit > 0) ? Math.min(limit, MAX_ENTRIES) : MAX_ENTRIES;
 	}
 
 	/** Returns the first of some entries, as far as they fit on a page of their own. */
@@ -49,7 +49,7 @@ public final class KeyPage {
 
 	/** Whether further entries belong on the next page. */
 	public boolean isFull() {
-		return this.entries >= this.limit || this.bytes > BYTES_MAX;
+		return this.entries >= this.limit || this.bytes > MAX_BYTES;
 	}
 
 }

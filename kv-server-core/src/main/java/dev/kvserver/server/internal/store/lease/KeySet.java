@@ -28,11 +28,11 @@ final class KeySet {
 
 	static final KeySet EMPTY = new KeySet(new byte[0][][], 0);
 
-	private static final int CHUNK_MAX = 128;
+	private static final int MAX_CHUNK = 128;
 
-	private static final int LISTED_KEYS_MAX = 1_000;
+	private static final int MAX_LISTED_KEYS = 1_000;
 
-	private static final int LISTED_BYTES_MAX = 128 << 10;
+	private static final int MAX_LISTED_BYTES = 128 << 10;
 
 	private static final Comparator<byte[]> ORDER = Arrays::compareUnsigned;
 
@@ -61,7 +61,7 @@ final class KeySet {
 			return this;
 		}
 		byte[][] grown = insert(chunk, -found - 1, key);
-		return new KeySet((grown.length <= CHUNK_MAX) ? replace(at, grown) : split(at, grown), this.size + 1);
+		return new KeySet((grown.length <= MAX_CHUNK) ? replace(at, grown) : split(at, grown), this.size + 1);
 	}
 
 	/** Returns the set without a key; this set if it does not contain the key. */
@@ -95,11 +95,11 @@ final class KeySet {
 	LeaseKeys describe() {
 		LeaseKeys.Builder listed = LeaseKeys.newBuilder();
 		long bytes = 0;
-		for (byte[] key : (this.size <= LISTED_KEYS_MAX) ? toList() : List.<byte[]>of()) {
+		for (byte[] key : (this.size <= MAX_LISTED_KEYS) ? toList() : List.<byte[]>of()) {
 			listed.addKeys(Bytes.wrap(key));
 			bytes += key.length;
 		}
-		if (this.size > LISTED_KEYS_MAX || (this.size > 2 && bytes > LISTED_BYTES_MAX)) {
+		if (this.size > MAX_LISTED_KEYS || (this.size > 2 && bytes > MAX_LISTED_BYTES)) {
 			byte[][] last = this.chunks[this.chunks.length - 1];
 			listed.clearKeys()
 				.addKeys(Bytes.wrap(this.chunks[0][0]))

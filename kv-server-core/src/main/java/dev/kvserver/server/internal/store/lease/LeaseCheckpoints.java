@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeaseCheckpoints implements Agent {
 
 	/** The maximum number of leases per entry. */
-	static final int BATCH_MAX = 1_000;
+	static final int MAX_BATCH = 1_000;
 
 	/** The default interval. Leases with a TTL up to it are short. */
 	public static final long INTERVAL_SECONDS = 300;
@@ -135,7 +135,7 @@ public final class LeaseCheckpoints implements Agent {
 	private int resetCheckpoints() {
 		List<PendingRenewal> renewals = new ArrayList<>();
 		PendingRenewal renewal;
-		while (renewals.size() < BATCH_MAX && (renewal = this.lessor.pendingRenewals().poll()) != null) {
+		while (renewals.size() < MAX_BATCH && (renewal = this.lessor.pendingRenewals().poll()) != null) {
 			renewals.add(renewal);
 		}
 		if (!renewals.isEmpty()) {
@@ -166,9 +166,9 @@ public final class LeaseCheckpoints implements Agent {
 			remaining = this.lessor.leases().iterator();
 		}
 		List<Lease> leases = new ArrayList<>();
-		long[] remainingSeconds = new long[BATCH_MAX];
+		long[] remainingSeconds = new long[MAX_BATCH];
 		int checked = 0;
-		while (remaining.hasNext() && leases.size() < BATCH_MAX && checked < CHECKED_PER_TURN) {
+		while (remaining.hasNext() && leases.size() < MAX_BATCH && checked < CHECKED_PER_TURN) {
 			Lease lease = remaining.next();
 			boolean due = this.coversShortLeases || lease.ttlSeconds() > this.intervalSeconds
 					|| DeadlineLeases.deadline(lease.id()) != null;

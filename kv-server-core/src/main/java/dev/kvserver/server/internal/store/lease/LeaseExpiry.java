@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 public final class LeaseExpiry implements Agent {
 
 	/** The default of the maximum number of leases that one entry revokes. */
-	public static final int BATCH_MAX = 500;
+	public static final int MAX_BATCH = 500;
 
 	/** The default of the maximum number of pending entries. */
-	public static final int BATCHES_IN_FLIGHT_MAX = 4;
+	public static final int MAX_BATCHES_IN_FLIGHT = 4;
 
 	private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -59,7 +59,7 @@ public final class LeaseExpiry implements Agent {
 	 * @param revoker proposes revocations
 	 */
 	public LeaseExpiry(Lessor lessor, Clock clock, LeaseRevoker revoker) {
-		this(lessor, clock, revoker, BATCH_MAX, BATCHES_IN_FLIGHT_MAX);
+		this(lessor, clock, revoker, MAX_BATCH, MAX_BATCHES_IN_FLIGHT);
 	}
 
 	/**

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class Lessor {
 
 	/** The longest time a lease may be granted for, in seconds. */
-	public static final long TTL_MAX_SECONDS = 9_000_000_000L;
+	public static final long MAX_TTL_SECONDS = 9_000_000_000L;
 
 	/** The result of {@link #renew} if the renewal completes later. */
 	public static final long LATER = -1;
@@ -132,7 +132,7 @@ public final class Lessor {
 	 * {@code LEASE_EXISTS}, in this order
 	 */
 	public Lease grant(long id, long ttlSeconds, WriteBatch batch) {
-		if (ttlSeconds > TTL_MAX_SECONDS) {
+		if (ttlSeconds > MAX_TTL_SECONDS) {
 			throw EtcdError.LEASE_TTL_TOO_LARGE.exception();
 		}
 		if (exists(id)) {
@@ -420,7 +420,7 @@ public final class Lessor {
 		try {
 			var stored = dev.kvserver.proto.leasepb.Lease.parseFrom(value);
 			if (Arrays.equals(key, storedKey(stored.getID()))) {
-				long ttl = Math.max(1, Math.min(stored.getTTL(), TTL_MAX_SECONDS));
+				long ttl = Math.max(1, Math.min(stored.getTTL(), MAX_TTL_SECONDS));
 				return new Lease(stored.getID(), ttl, withinTtl(stored.getRemainingTTL(), ttl));
 			}
 			throw new StorageException("lease bucket: the entry of another id contains lease " + stored.getID(), null);

@@ -62,9 +62,9 @@ import dev.kvserver.server.internal.support.metrics.StoreMetrics;
 public final class MvccStore implements AutoCloseable {
 
 	/** Above these limits, a batch keeps neither further events nor copied values. */
-	private static final int KEPT_CHANGES_MAX = 32_768;
+	private static final int MAX_KEPT_CHANGES = 32_768;
 
-	private static final int KEPT_BYTES_MAX = 3 << 20;
+	private static final int MAX_KEPT_BYTES = 3 << 20;
 
 	private final Storage storage;
 
@@ -559,7 +559,7 @@ public final class MvccStore implements AutoCloseable {
 
 	/** Whether a single entry has taken the batch far beyond its usual size. */
 	boolean isBatchLarge() {
-		return this.stagedChanges >= KEPT_CHANGES_MAX || this.staged.sizeBytes() >= KEPT_BYTES_MAX;
+		return this.stagedChanges >= MAX_KEPT_CHANGES || this.staged.sizeBytes() >= MAX_KEPT_BYTES;
 	}
 
 	/**

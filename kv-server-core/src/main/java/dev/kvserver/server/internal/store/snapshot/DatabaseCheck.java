@@ -29,7 +29,7 @@ final class DatabaseCheck {
 	private static final int REVISION_BYTES = 17;
 
 	/** The minor version of the newest supported format. */
-	private static final int MINOR_MAX = 7;
+	private static final int MAX_MINOR = 7;
 
 	private final Path file;
 
@@ -200,9 +200,9 @@ final class DatabaseCheck {
 	}
 
 	private void requireSupported(String version) {
-		if (!version.matches("3\\.[0-" + MINOR_MAX + "]\\.\\d+")) {
+		if (!version.matches("3\\.[0-" + MAX_MINOR + "]\\.\\d+")) {
 			throw refusal(this.file, "it has the format of etcd %s, but only those up to 3.%d are supported"
-				.formatted(version, MINOR_MAX));
+				.formatted(version, MAX_MINOR));
 		}
 	}
 

@@ -69,7 +69,7 @@ public final class DatabaseImport implements AutoCloseable {
 
 	private static final int PROGRESS_LINES = 10;
 
-	private static final int PROGRESS_ENTRIES_MIN = 10_000;
+	private static final int MIN_PROGRESS_ENTRIES = 10_000;
 
 	/** Fields that are no operation, and reads that etcd sends through its log. */
 	private static final Set<String> READ_FIELDS = Set.of("header", "ID", "v2", "range", "auth_status", "auth_user_get",
@@ -374,7 +374,7 @@ public final class DatabaseImport implements AutoCloseable {
 	}
 
 	private void logProgress() {
-		long line = Math.max(PROGRESS_ENTRIES_MIN, this.check.entries() / PROGRESS_LINES);
+		long line = Math.max(MIN_PROGRESS_ENTRIES, this.check.entries() / PROGRESS_LINES);
 		if (this.written % line == 0 || this.written == this.check.entries()) {
 			logger.info("Restored {} of {} entries", this.written, this.check.entries());
 		}

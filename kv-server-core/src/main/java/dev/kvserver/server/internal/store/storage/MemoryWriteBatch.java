@@ -13,7 +13,7 @@ final class MemoryWriteBatch implements WriteBatch {
 	private static final int CAPACITY_FIRST = 64;
 
 	/** Arrays grown beyond this by one large batch are dropped when it is cleared. */
-	private static final int CAPACITY_KEPT_MAX = 1 << 16;
+	private static final int MAX_CAPACITY_KEPT = 1 << 16;
 
 	private Bucket[] buckets = new Bucket[CAPACITY_FIRST];
 
@@ -74,7 +74,7 @@ final class MemoryWriteBatch implements WriteBatch {
 
 	@Override
 	public void clear() {
-		if (this.buckets.length > CAPACITY_KEPT_MAX) {
+		if (this.buckets.length > MAX_CAPACITY_KEPT) {
 			this.buckets = new Bucket[CAPACITY_FIRST];
 			this.keys = new byte[CAPACITY_FIRST][];
 			this.values = new byte[CAPACITY_FIRST][];

@@ -36,7 +36,7 @@ final class MetaFile {
 
 	private static final int CHECK_LINE = "crc32c 00000000\n".length();
 
-	private static final int SIZE_MAX = 64 << 10;
+	private static final int MAX_SIZE = 64 << 10;
 
 	private MetaFile() {
 	}
@@ -109,7 +109,7 @@ final class MetaFile {
 
 	private static String content(Disk disk, Path file) {
 		try (DiskFile source = disk.open(file)) {
-			ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(source.size(), SIZE_MAX));
+			ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(source.size(), MAX_SIZE));
 			source.read(bytes, 0);
 			return StandardCharsets.ISO_8859_1.decode(bytes.flip()).toString();
 		}

@@ -20,10 +20,10 @@ final class RocksCompactionThrottle {
 	static final long UNLIMITED = 1L << 36;
 
 	/** What may be written in a period at the low rate. */
-	static final long THROTTLED_BYTES_MAX = 8 << 20;
+	static final long MAX_THROTTLED_BYTES = 8 << 20;
 
 	/** RocksDB begins to merge at 4 files in level 0, and slows down writes at 20. */
-	static final int NEW_FILES_MAX = 8;
+	static final int MAX_NEW_FILES = 8;
 
 	private static final long PERIOD_NANOS = 1_000_000_000;
 
@@ -52,9 +52,9 @@ final class RocksCompactionThrottle {
 	synchronized void writes(long size) {
 		this.bytes += size;
 		long now = this.clock.nanoTime();
-		boolean busy = this.bytes > THROTTLED_BYTES_MAX;
+		boolean busy = this.bytes > MAX_THROTTLED_BYTES;
 		if (busy || now - this.begin >= PERIOD_NANOS) {
-			limit((busy || this.defragmentations > 0 || this.newFiles.getAsLong() > NEW_FILES_MAX) ? UNLIMITED : SLOW);
+			limit((busy || this.defragmentations > 0 || this.newFiles.getAsLong() > MAX_NEW_FILES) ? UNLIMITED : SLOW);
 			this.begin = now;
 			this.bytes = 0;
 		}

@@ -51,7 +51,7 @@ final class RocksFiles implements AutoCloseable {
 	private static final Pattern DAMAGE = Pattern
 		.compile("checksum mismatch|size mismatch|No such file|Bad table magic number|CURRENT file|entry in MANIFEST");
 
-	private static final int WRITE_BUFFERS_MAX = 4;
+	private static final int MAX_WRITE_BUFFERS = 4;
 
 	/** Most of the time of a scan is spent for each block, whatever its size. */
 	private static final int BLOCK_BYTES = 16 << 10;
@@ -62,7 +62,7 @@ final class RocksFiles implements AutoCloseable {
 	/** Limits for RocksDB's own text log. */
 	private static final int INFO_LOG_FILES = 2;
 
-	private static final int INFO_LOG_BYTES_MAX = 1 << 20;
+	private static final int MAX_INFO_LOG_BYTES = 1 << 20;
 
 	private final Closer closer = new Closer();
 
@@ -163,7 +163,7 @@ final class RocksFiles implements AutoCloseable {
 			.setAdviseRandomOnOpen(false)
 			.setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
 			.setKeepLogFileNum(INFO_LOG_FILES)
-			.setMaxLogFileSize(INFO_LOG_BYTES_MAX)
+			.setMaxLogFileSize(MAX_INFO_LOG_BYTES)
 			.setStatsDumpPeriodSec(0)
 			.setStatsPersistPeriodSec(0);
 	}
@@ -174,7 +174,7 @@ final class RocksFiles implements AutoCloseable {
 	 */
 	private ColumnFamilyOptions familyOptions(Cache cache, long writeBufferBytes) {
 		return new ColumnFamilyOptions().setWriteBufferSize(writeBufferBytes)
-			.setMaxWriteBufferNumber(WRITE_BUFFERS_MAX)
+			.setMaxWriteBufferNumber(MAX_WRITE_BUFFERS)
 			.setCompressionType(CompressionType.NO_COMPRESSION)
 			.setBottommostCompressionType(CompressionType.NO_COMPRESSION)
 			.setEnableBlobFiles(false)

@@ -16,11 +16,11 @@ import dev.kvserver.server.options.PortOptions;
 public record RocksOptions(long writeBufferBytes, long blockCacheBytes, int openFilesMax, int backgroundJobsMax) {
 
 	/** A quarter of the files that the process can open, up to 8,192. */
-	private static final int FILES_MAX = Math.max(32, PortOptions.builder().build().maxConnections() / 2);
+	private static final int MAX_FILES = Math.max(32, PortOptions.builder().build().maxConnections() / 2);
 
 	/** For the heap of this JVM, a few cores and a store of up to 100 GB. */
 	public static final RocksOptions DEFAULTS = new RocksOptions(MemoryPlan.writeBufferBytes(),
-			MemoryPlan.blockCacheBytes(), FILES_MAX, 2);
+			MemoryPlan.blockCacheBytes(), MAX_FILES, 2);
 
 	/**
 	 * Returns the same options with another block cache.

@@ -28,13 +28,13 @@ final class RocksWriteBatch implements WriteBatch {
 
 	private static final int CAPACITY_FIRST = 16 << 10;
 
-	private static final int CAPACITY_MAX = 384 << 10;
+	private static final int MAX_CAPACITY = 384 << 10;
 
 	/**
 	 * The maximum size of a change without key and value: tag, family, bucket, two
 	 * lengths.
 	 */
-	private static final int HEAD_MAX = 1 + 5 + 5 + 1 + 5;
+	private static final int MAX_HEAD = 1 + 5 + 5 + 1 + 5;
 
 	private static final byte DELETE = 0x0;
 
@@ -75,13 +75,13 @@ final class RocksWriteBatch implements WriteBatch {
 
 	private void add(Bucket bucket, byte[] key, byte @Nullable [] value) {
 		long bytes = key.length + ((value != null) ? value.length : 0L);
-		long end = this.position + bytes + HEAD_MAX;
-		if (this.nativeBatch != null || end > CAPACITY_MAX) {
+		long end = this.position + bytes + MAX_HEAD;
+		if (this.nativeBatch != null || end > MAX_CAPACITY) {
 			this.storage.addNative(this, bucket, key, value);
 		}
 		else {
 			if (end > this.buffer.length) {
-				this.buffer = Arrays.copyOf(this.buffer, (int) Math.min(2 * end, CAPACITY_MAX));
+				this.buffer = Arrays.copyOf(this.buffer, (int) Math.min(2 * end, MAX_CAPACITY));
 			}
 			appendHead((value != null) ? PUT : DELETE, bucket, key);
 			if (value != null) {

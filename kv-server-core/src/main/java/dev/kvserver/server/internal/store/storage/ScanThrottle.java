@@ -19,7 +19,7 @@ final class ScanThrottle {
 	static final int STEP_BYTES = 256 << 10;
 
 	/** Caps the pause, since a step can include time spent waiting for a client. */
-	static final long PAUSE_NANOS_MAX = 10_000_000;
+	static final long MAX_PAUSE_NANOS = 10_000_000;
 
 	private final LongSupplier writes;
 
@@ -47,7 +47,7 @@ final class ScanThrottle {
 		if (this.remainingBytes <= 0) {
 			long written = this.writes.getAsLong();
 			if (written != this.writesBefore) {
-				this.pause.accept(Math.min(this.clock.nanoTime() - this.begin, PAUSE_NANOS_MAX));
+				this.pause.accept(Math.min(this.clock.nanoTime() - this.begin, MAX_PAUSE_NANOS));
 			}
 			this.remainingBytes = STEP_BYTES;
 			this.writesBefore = written;

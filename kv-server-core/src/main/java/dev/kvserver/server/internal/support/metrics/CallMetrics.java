@@ -19,10 +19,10 @@ public final class CallMetrics {
 	 * The maximum number of versions that are counted separately, among them the unknown
 	 * and the common one.
 	 */
-	private static final int VERSIONS_MAX = 64;
+	private static final int MAX_VERSIONS = 64;
 
 	/** Longer versions count as others, since each scrape repeats them. */
-	private static final int VERSION_BYTES_MAX = 64;
+	private static final int MAX_VERSION_BYTES = 64;
 
 	private static final byte[] UNKNOWN = "unknown".getBytes(StandardCharsets.US_ASCII);
 
@@ -110,7 +110,7 @@ public final class CallMetrics {
 				return each;
 			}
 		}
-		return (known.length >= VERSIONS_MAX || version.length > VERSION_BYTES_MAX) ? known[1] : null;
+		return (known.length >= MAX_VERSIONS || version.length > MAX_VERSION_BYTES) ? known[1] : null;
 	}
 
 	private synchronized ClientVersion add(byte[] version) {

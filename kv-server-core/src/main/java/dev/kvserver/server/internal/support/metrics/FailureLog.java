@@ -27,7 +27,7 @@ public final class FailureLog {
 
 	FailureLog(Logger logger, LongSupplier nanos) {
 		this.logger = logger;
-		this.lines = new LogLimit(LogLimit.LINES_MAX, nanos);
+		this.lines = new LogLimit(LogLimit.MAX_LINES, nanos);
 		this.traces = new LogLimit(1, nanos);
 	}
 

@@ -8,7 +8,7 @@ import java.math.BigDecimal;
  */
 final class GoNumbers {
 
-	private static final int PLAIN_EXPONENT_MIN = -4;
+	private static final int MIN_PLAIN_EXPONENT = -4;
 
 	private static final int PLAIN_EXPONENT_END = 6;
 
@@ -32,7 +32,7 @@ final class GoNumbers {
 		String digits = exact.unscaledValue().toString();
 		int exponent = digits.length() - 1 - exact.scale();
 		String sign = (value < 0) ? "-" : "";
-		if (exponent >= PLAIN_EXPONENT_MIN && exponent < PLAIN_EXPONENT_END) {
+		if (exponent >= MIN_PLAIN_EXPONENT && exponent < PLAIN_EXPONENT_END) {
 			return sign + exact.toPlainString();
 		}
 		String fraction = (digits.length() > 1) ? '.' + digits.substring(1) : "";

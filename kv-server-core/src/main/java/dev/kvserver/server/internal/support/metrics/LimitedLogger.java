@@ -15,7 +15,7 @@ import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * A logger for messages that whoever can connect to a port can cause. Each message is
- * logged at most {@link LogLimit#LINES_MAX} times a minute, whatever its arguments, as
+ * logged at most {@link LogLimit#MAX_LINES} times a minute, whatever its arguments, as
  * one line of limited length. Levels below INFO and the fluent API have no limits.
  * Thread-safe.
  */
@@ -24,9 +24,9 @@ public final class LimitedLogger extends LegacyAbstractLogger {
 	private static final long serialVersionUID = 1L;
 
 	/** The number of distinct messages with their own rate limit. The rest share one. */
-	private static final int MESSAGES_MAX = 256;
+	private static final int MAX_MESSAGES = 256;
 
-	private static final int CHARS_MAX = 1_000;
+	private static final int MAX_CHARS = 1_000;
 
 	private final transient Logger target;
 
@@ -94,13 +94,13 @@ public final class LimitedLogger extends LegacyAbstractLogger {
 	}
 
 	private LogLimit limit(String pattern) {
-		boolean own = pattern.length() <= CHARS_MAX
-				&& (this.limits.size() < MESSAGES_MAX || this.limits.containsKey(pattern));
-		return this.limits.computeIfAbsent(own ? pattern : "", (any) -> new LogLimit(LogLimit.LINES_MAX, this.nanos));
+		boolean own = pattern.length() <= MAX_CHARS
+				&& (this.limits.size() < MAX_MESSAGES || this.limits.containsKey(pattern));
+		return this.limits.computeIfAbsent(own ? pattern : "", (any) -> new LogLimit(LogLimit.MAX_LINES, this.nanos));
 	}
 
 	private static String line(String text) {
-		String shortened = (text.length() > CHARS_MAX) ? text.substring(0, CHARS_MAX) + "..." : text;
+		String shortened = (text.length() > MAX_CHARS) ? text.substring(0, MAX_CHARS) + "..." : text;
 		return shortened.replaceAll("\\p{Cntrl}+", " ");
 	}
 

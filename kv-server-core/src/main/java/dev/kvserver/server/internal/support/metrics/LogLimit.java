@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 public final class LogLimit {
 
 	/** The usual number of lines in a period. */
-	public static final int LINES_MAX = 10;
+	public static final int MAX_LINES = 10;
 
 	/** The length of a period. */
 	public static final long PERIOD_NANOS = 60_000_000_000L;

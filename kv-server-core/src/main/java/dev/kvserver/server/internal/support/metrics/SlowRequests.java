@@ -24,7 +24,7 @@ public final class SlowRequests {
 	/** The duration above which a request is slow for etcd. */
 	private static final long LIMIT_NANOS_DEFAULT = TimeUnit.MILLISECONDS.toNanos(100);
 
-	private static final int KEPT_MAX = 50;
+	private static final int MAX_KEPT = 50;
 
 	private final String title;
 
@@ -96,7 +96,7 @@ public final class SlowRequests {
 
 	private void keep(Logged request) {
 		synchronized (this.latest) {
-			if (this.latest.size() == KEPT_MAX) {
+			if (this.latest.size() == MAX_KEPT) {
 				this.latest.removeLast();
 			}
 			this.latest.addFirst(request);

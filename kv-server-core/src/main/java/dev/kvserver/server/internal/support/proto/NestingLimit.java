@@ -13,7 +13,7 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 public final class NestingLimit {
 
 	/** The maximum number of levels below a request, as in protobuf. */
-	public static final int LEVELS_MAX = 100;
+	public static final int MAX_LEVELS = 100;
 
 	/** The additional levels in the log, where a request is a field of an entry. */
 	public static final int LEVELS_OF_LOG = 2;
@@ -25,7 +25,7 @@ public final class NestingLimit {
 	 * Whether a transaction can be logged. Must be checked before any recursion into it.
 	 */
 	public static boolean fits(TxnRequest request) {
-		return fits(request, LEVELS_MAX);
+		return fits(request, MAX_LEVELS);
 	}
 
 	/** An operation and its request are two levels. */

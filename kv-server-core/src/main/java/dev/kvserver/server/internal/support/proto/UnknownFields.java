@@ -43,7 +43,7 @@ public final class UnknownFields {
 	public static <T extends Message> T without(T message) {
 		Message.Builder changed = null;
 		if (!hasNone(message)) {
-			checkNesting(message.getUnknownFields(), NestingLimit.LEVELS_MAX);
+			checkNesting(message.getUnknownFields(), NestingLimit.MAX_LEVELS);
 			changed = message.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance());
 		}
 		for (FieldDescriptor field : message.getDescriptorForType().getFields()) {

@@ -21,9 +21,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class RejectedConnections {
 
-	private static final int REASON_CHARS_MAX = 200;
+	private static final int MAX_REASON_CHARS = 200;
 
-	private static final int CAUSES_MAX = 20;
+	private static final int MAX_CAUSES = 20;
 
 	private final String endpoint;
 
@@ -56,7 +56,7 @@ public final class RejectedConnections {
 		String first = "";
 		String last = "";
 		Throwable cause = failure;
-		for (int i = 0; cause != null && i < CAUSES_MAX; i++) {
+		for (int i = 0; cause != null && i < MAX_CAUSES; i++) {
 			String known = known(cause);
 			if (known != null) {
 				return known;
@@ -89,7 +89,7 @@ public final class RejectedConnections {
 
 	private static String line(String text) {
 		String line = text.replaceAll("\\p{Cntrl}+", " ");
-		return (line.length() > REASON_CHARS_MAX) ? line.substring(0, REASON_CHARS_MAX) + "..." : line;
+		return (line.length() > MAX_REASON_CHARS) ? line.substring(0, MAX_REASON_CHARS) + "..." : line;
 	}
 
 }

@@ -31,10 +31,10 @@ public final class ApiRoutes implements HttpTree, AutoCloseable {
 	 * The limit for concurrent requests, each of which occupies a thread. Further
 	 * requests wait in the budget's queue, where a burst does not delay later requests.
 	 */
-	private static final int REQUESTS_MAX = 512;
+	private static final int MAX_REQUESTS = 512;
 
 	/** The extra threads send bodies, which frees the memory that requests wait for. */
-	private static final int THREADS_MAX = REQUESTS_MAX + 16;
+	private static final int MAX_THREADS = MAX_REQUESTS + 16;
 
 	private static final int REQUEST_BYTES = 16 << 10;
 
@@ -49,7 +49,7 @@ public final class ApiRoutes implements HttpTree, AutoCloseable {
 
 	private final Map<String, GatewayMethod<?, ?>> methods = new HashMap<>();
 
-	private final CallbackThreads threads = new CallbackThreads("kv-http-api", THREADS_MAX);
+	private final CallbackThreads threads = new CallbackThreads("kv-http-api", MAX_THREADS);
 
 	private final MemoryBudget responses;
 
@@ -99,7 +99,7 @@ public final class ApiRoutes implements HttpTree, AutoCloseable {
 		ApiCalls calls = new ApiCalls(this.methods, request, this.responses, this.threads);
 		long bytesMax = this.requests.bytesMax();
 		long bytes = Longs.constrainToRange(REQUEST_BYTES + COPIES * Exchange.sizeBytes(request),
-				bytesMax / REQUESTS_MAX, bytesMax);
+				bytesMax / MAX_REQUESTS, bytesMax);
 		AtomicReference<Runnable> cancel = new AtomicReference<>(calls::cancel);
 		PendingReply reply = new PendingReply(() -> requireNonNull(cancel.get()).run(), true);
 		MemoryBudget.Waiter waiter = this.requests.whenFree(bytes, () -> this.threads.execute(() -> {

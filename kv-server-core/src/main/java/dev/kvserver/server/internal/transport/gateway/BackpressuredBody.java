@@ -31,7 +31,7 @@ final class BackpressuredBody implements HttpStream {
 	private static final int CHUNK_CHARS = 32 << 10;
 
 	/** What a client has to read in a second while others wait for memory. */
-	private static final int PROGRESS_BYTES_MIN = 64 << 10;
+	private static final int MIN_PROGRESS_BYTES = 64 << 10;
 
 	private final Executor executor;
 
@@ -136,7 +136,7 @@ final class BackpressuredBody implements HttpStream {
 
 	private void checkLater(int stalledSeconds) {
 		this.checking = true;
-		long expected = this.sentBytes + PROGRESS_BYTES_MIN;
+		long expected = this.sentBytes + MIN_PROGRESS_BYTES;
 		CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, this.executor).execute(() -> {
 			int stalled = (this.sentBytes < expected) ? stalledSeconds + 1 : 0;
 			if (this.sources.isEmpty()) {

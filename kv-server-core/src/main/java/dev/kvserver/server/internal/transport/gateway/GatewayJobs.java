@@ -19,23 +19,23 @@ import org.jspecify.annotations.Nullable;
 public final class GatewayJobs {
 
 	/** Includes streams that have ended and still wait for their last job. */
-	private static final int STREAMS_MAX = 20_000;
+	private static final int MAX_STREAMS = 20_000;
 
 	private static final int STREAM_BYTES = 4 << 10;
 
 	/** The services with their own budget for abandoned requests. The rest share one. */
 	private static final List<String> OWN_BUDGETS = List.of("KV", "Auth");
 
-	private static final int LARGE_MAX = 1_000;
+	private static final int MAX_LARGE = 1_000;
 
 	/**
 	 * The required capacity of the executor's queue. Streams that have ended can still
 	 * have a job in it.
 	 */
-	public static final int WAITING_MAX = 2 * STREAMS_MAX + LARGE_MAX;
+	public static final int MAX_WAITING = 2 * MAX_STREAMS + MAX_LARGE;
 
 	/**
-	 * Runs the jobs; must accept at least {@link #WAITING_MAX} of them until it is shut
+	 * Runs the jobs; must accept at least {@link #MAX_WAITING} of them until it is shut
 	 * down.
 	 */
 	private final Executor executor;
@@ -49,7 +49,7 @@ public final class GatewayJobs {
 
 	private final MemoryBudget retained;
 
-	private final Semaphore large = new Semaphore(LARGE_MAX);
+	private final Semaphore large = new Semaphore(MAX_LARGE);
 
 	/**
 	 * Allows {@code openBytes} of memory for open calls, and {@code abandonedBytes} for
@@ -60,7 +60,7 @@ public final class GatewayJobs {
 		this.executor = executor;
 		this.memory = memory;
 		this.retained = new MemoryBudget(Math.max(1, memory.bytesMax() / 4));
-		this.streams = new Semaphore((int) Math.min(STREAMS_MAX, openBytes / STREAM_BYTES));
+		this.streams = new Semaphore((int) Math.min(MAX_STREAMS, openBytes / STREAM_BYTES));
 		this.abandoned = Stream.generate(() -> new MemoryBudget(abandonedBytes / budgets)).limit(budgets).toList();
 	}
 

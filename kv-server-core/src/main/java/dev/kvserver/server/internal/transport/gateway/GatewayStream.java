@@ -33,7 +33,7 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 	/**
 	 * The call is not ready while more bytes than this wait for the conversion to JSON.
 	 */
-	private static final int WAITING_BYTES_MAX = 64 << 10;
+	private static final int MAX_WAITING_BYTES = 64 << 10;
 
 	/* What is cut from the JSON of parts, so that their events form one array. */
 
@@ -81,7 +81,7 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 	@Override
 	public boolean isReady() {
 		HttpSink current = this.sink;
-		return this.waitingBytes.get() < WAITING_BYTES_MAX && (current == null || current.isWritable()) && hasMemory();
+		return this.waitingBytes.get() < MAX_WAITING_BYTES && (current == null || current.isWritable()) && hasMemory();
 	}
 
 	/** Applies backpressure, since many streams can get a large message at once. */
@@ -128,7 +128,7 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 			}
 		}
 		int before = this.waitingBytes.getAndAdd(-bytes);
-		if (before >= WAITING_BYTES_MAX && before - bytes < WAITING_BYTES_MAX) {
+		if (before >= MAX_WAITING_BYTES && before - bytes < MAX_WAITING_BYTES) {
 			ready();
 		}
 	}

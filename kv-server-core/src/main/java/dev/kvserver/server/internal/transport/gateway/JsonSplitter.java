@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class JsonSplitter {
 
 	/** A parsed object takes some hundred bytes for each value. */
-	private static final int VALUES_MAX = 100_000;
+	private static final int MAX_VALUES = 100_000;
 
 	/** The maximum size of an object. */
 	private final int maxBytes;
@@ -107,7 +107,7 @@ final class JsonSplitter {
 		if (next == '{' || next == '[') {
 			this.depth++;
 		}
-		if ((next == '{' || next == '[' || next == ',') && ++this.values > VALUES_MAX) {
+		if ((next == '{' || next == '[' || next == ',') && ++this.values > MAX_VALUES) {
 			this.tooLarge = true;
 			this.failed = true;
 		}

@@ -29,7 +29,7 @@ final class JsonText implements Appendable {
 	private static final Pattern ESCAPE = Pattern.compile("\\\\(?:u(002[67]|003[c-e]|202[89])|.)");
 
 	/** The writer copies what it gets into an array of twice the size. */
-	private static final int CHARS_MAX = 8 << 10;
+	private static final int MAX_CHARS = 8 << 10;
 
 	/** A growing buffer would need several times the size of a large response. */
 	private static final int PIECE_BYTES = 128 << 10;
@@ -62,8 +62,8 @@ final class JsonText implements Appendable {
 	public Appendable append(CharSequence text) throws IOException {
 		String json = text.toString();
 		String plain = json.contains("\\u") ? ESCAPE.matcher(json).replaceAll(JsonText::plain) : json;
-		for (int at = 0; at < plain.length(); at += CHARS_MAX) {
-			this.writer.write(plain, at, Math.min(CHARS_MAX, plain.length() - at));
+		for (int at = 0; at < plain.length(); at += MAX_CHARS) {
+			this.writer.write(plain, at, Math.min(MAX_CHARS, plain.length() - at));
 			if (this.piece.size() >= PIECE_BYTES) {
 				this.earlier = bytes();
 				this.piece.reset();

@@ -19,10 +19,10 @@ import dev.kvserver.server.internal.support.memory.RequestMemory;
 final class BodyAdmission {
 
 	/** After this wait, the body is read without a reservation to avoid starvation. */
-	private static final int WAIT_SECONDS_MAX = 20;
+	private static final int MAX_WAIT_SECONDS = 20;
 
 	/** A client that sends fewer bytes per second counts as stalled. */
-	private static final int PROGRESS_BYTES_MIN = 64 << 10;
+	private static final int MIN_PROGRESS_BYTES = 64 << 10;
 
 	private final ScheduledExecutorService loop;
 
@@ -54,7 +54,7 @@ final class BodyAdmission {
 		schedule(() -> {
 			this.reservation.release();
 			admit();
-		}, WAIT_SECONDS_MAX);
+		}, MAX_WAIT_SECONDS);
 	}
 
 	boolean isWaiting() {
@@ -82,7 +82,7 @@ final class BodyAdmission {
 	}
 
 	private void checkProgress() {
-		if (this.progressBytes < PROGRESS_BYTES_MIN) {
+		if (this.progressBytes < MIN_PROGRESS_BYTES) {
 			release();
 		}
 		else {

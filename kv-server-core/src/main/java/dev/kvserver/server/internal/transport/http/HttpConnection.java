@@ -64,7 +64,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	 * More messages than two reads can have. They only arrive when a client closes its
 	 * output (see {@link InputTurns}), and would later be processed without a pause.
 	 */
-	private static final int QUEUED_MAX = 25_000;
+	private static final int MAX_QUEUED = 25_000;
 
 	private final HttpRoutes routes;
 
@@ -148,7 +148,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	public void channelRead(ChannelHandlerContext context, Object message) {
 		this.queue.add((HttpObject) message);
 		this.queuedBytes += heapBytes((HttpObject) message);
-		if (this.queue.size() > QUEUED_MAX) {
+		if (this.queue.size() > MAX_QUEUED) {
 			end(context, false);
 		}
 		else {

@@ -18,7 +18,7 @@ import dev.kvserver.server.extension.KvHttpResponse;
  */
 public final class LogLevelRoute {
 
-	private static final int BODY_BYTES_MAX = 4 << 10;
+	private static final int MAX_BODY_BYTES = 4 << 10;
 
 	private static final Map<String, String> LEVELS = Map.ofEntries(Map.entry("CRITICAL", "ERROR"),
 			Map.entry("C", "ERROR"), Map.entry("ERROR", "ERROR"), Map.entry("E", "ERROR"), Map.entry("WARNING", "WARN"),
@@ -35,7 +35,7 @@ public final class LogLevelRoute {
 	 * @return the route
 	 */
 	public static HttpRoute of(Consumer<String> levels) {
-		return new HttpRoute("PUT", "/config/local/log", BODY_BYTES_MAX,
+		return new HttpRoute("PUT", "/config/local/log", MAX_BODY_BYTES,
 				(query) -> CompletableFuture.completedFuture(respond(levels, query.body())));
 	}
 

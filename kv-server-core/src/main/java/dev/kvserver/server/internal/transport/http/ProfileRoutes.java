@@ -40,10 +40,10 @@ public final class ProfileRoutes {
 
 	private static final int SECONDS_DEFAULT = 30;
 
-	private static final int SECONDS_MAX = 300;
+	private static final int MAX_SECONDS = 300;
 
 	/** Only the newest part of a recording is kept, since the response is in memory. */
-	private static final long RECORDING_BYTES_MAX = 64L << 20;
+	private static final long MAX_RECORDING_BYTES = 64L << 20;
 
 	/**
 	 * Events that expose environment variables and the command lines of processes.
@@ -114,7 +114,7 @@ public final class ProfileRoutes {
 		int seconds = seconds(request.parameter("seconds"));
 		if (seconds < 0) {
 			return completedFuture(
-					KvHttpResponse.error(400, "seconds: a number from 1 to " + SECONDS_MAX + " is expected"));
+					KvHttpResponse.error(400, "seconds: a number from 1 to " + MAX_SECONDS + " is expected"));
 		}
 		return exclusively(() -> recordFor(seconds));
 	}
@@ -139,7 +139,7 @@ public final class ProfileRoutes {
 		if (text.isEmpty()) {
 			return SECONDS_DEFAULT;
 		}
-		boolean valid = text.matches("[1-9]\\d{0,2}") && Integer.parseInt(text) <= SECONDS_MAX;
+		boolean valid = text.matches("[1-9]\\d{0,2}") && Integer.parseInt(text) <= MAX_SECONDS;
 		return valid ? Integer.parseInt(text) : -1;
 	}
 
@@ -160,7 +160,7 @@ public final class ProfileRoutes {
 	private static Recording startRecording() {
 		try {
 			Recording recording = new Recording(Configuration.getConfiguration("profile"));
-			recording.setMaxSize(RECORDING_BYTES_MAX);
+			recording.setMaxSize(MAX_RECORDING_BYTES);
 			EVENTS_WITH_SECRETS.forEach(recording::disable);
 			recording.start();
 			return recording;

@@ -24,7 +24,7 @@ final class RequestDecoder extends HttpRequestDecoder {
 	private static final int MAX_LINE_BYTES = 8 * 1024;
 
 	/** Limits the header count: a 3-byte header takes about 100 bytes of heap. */
-	private static final int HEADERS_MAX = 500;
+	private static final int MAX_HEADERS = 500;
 
 	private static final int HEADER_BYTES = 128;
 
@@ -59,8 +59,8 @@ final class RequestDecoder extends HttpRequestDecoder {
 
 	@Override
 	protected AsciiString splitHeaderName(byte[] line, int start, int length) {
-		if (++this.headers > HEADERS_MAX) {
-			throw new TooLongHttpHeaderException("More than " + HEADERS_MAX + " headers");
+		if (++this.headers > MAX_HEADERS) {
+			throw new TooLongHttpHeaderException("More than " + MAX_HEADERS + " headers");
 		}
 		return super.splitHeaderName(line, start, length);
 	}

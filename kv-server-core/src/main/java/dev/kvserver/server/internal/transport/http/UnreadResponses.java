@@ -29,10 +29,10 @@ final class UnreadResponses extends ChannelOutboundHandlerAdapter {
 	private static final int PIECE_BYTES = 256;
 
 	/** A larger piece has waited for the budget before it was created. */
-	private static final int EXCESS_BYTES_MAX = 4 << 20;
+	private static final int MAX_EXCESS_BYTES = 4 << 20;
 
 	/** A client that reads fewer bytes per second counts as stalled. */
-	private static final int PROGRESS_BYTES_MIN = 1024;
+	private static final int MIN_PROGRESS_BYTES = 1024;
 
 	private final MemoryBudget memory;
 
@@ -56,7 +56,7 @@ final class UnreadResponses extends ChannelOutboundHandlerAdapter {
 		this.offeredBytes += bytes;
 		int counted = (bytes > SMALL_BYTES) ? bytes : 0;
 		// Bytes outside the budget count toward the connection's eviction limit.
-		int kept = PIECE_BYTES + ((counted == 0 || this.memory.isOverdrawn()) ? Math.min(bytes, EXCESS_BYTES_MAX) : 0);
+		int kept = PIECE_BYTES + ((counted == 0 || this.memory.isOverdrawn()) ? Math.min(bytes, MAX_EXCESS_BYTES) : 0);
 		count(counted, kept);
 		context.write(message, promise.unvoid().addListener((written) -> count(-counted, -kept)));
 		if (counted > 0 && !this.checking) {
@@ -88,7 +88,7 @@ final class UnreadResponses extends ChannelOutboundHandlerAdapter {
 			return;
 		}
 		long now = this.offeredBytes - queue.totalPendingWriteBytes() + queue.currentProgress();
-		int stalled = (now - readBytes < PROGRESS_BYTES_MIN) ? stalledSeconds + 1 : 0;
+		int stalled = (now - readBytes < MIN_PROGRESS_BYTES) ? stalledSeconds + 1 : 0;
 		if (this.memory.givesUpAfter(stalled)) {
 			logger.warn("Connection {} is closed: it does not read responses, and others need the memory",
 					context.channel());

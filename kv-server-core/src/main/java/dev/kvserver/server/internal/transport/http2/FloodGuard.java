@@ -12,10 +12,10 @@ final class FloodGuard {
 
 	private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-	private static final int USELESS_MAX = 10_000;
+	private static final int MAX_USELESS = 10_000;
 
 	/** Changing the windows of this many streams takes less than a tenth of a second. */
-	private static final int CHANGED_WINDOWS_MAX = 2_000_000;
+	private static final int MAX_CHANGED_WINDOWS = 2_000_000;
 
 	private final Http2Connection connection;
 
@@ -72,7 +72,7 @@ final class FloodGuard {
 	 * Allows for the frames that a client sends for a stream that the server has ended.
 	 */
 	void evicted() {
-		this.useless = Math.max(-USELESS_MAX * 100, this.useless - 2);
+		this.useless = Math.max(-MAX_USELESS * 100, this.useless - 2);
 	}
 
 	/**
@@ -86,7 +86,7 @@ final class FloodGuard {
 			this.changedWindows = 0;
 		}
 		this.changedWindows += streams;
-		if (this.changedWindows > CHANGED_WINDOWS_MAX) {
+		if (this.changedWindows > MAX_CHANGED_WINDOWS) {
 			throw new ConnectionError(Http2Error.ENHANCE_YOUR_CALM, "too many changes of the initial window");
 		}
 	}
@@ -96,7 +96,7 @@ final class FloodGuard {
 	}
 
 	void useless() {
-		if (++this.useless > USELESS_MAX) {
+		if (++this.useless > MAX_USELESS) {
 			this.connection.fail(new ConnectionError(Http2Error.ENHANCE_YOUR_CALM, "too many frames without effect"));
 		}
 	}

@@ -22,10 +22,10 @@ final class FrameReader {
 	 * The time is always checked after larger frames, since they can contain messages
 	 * that become much larger when they are decompressed.
 	 */
-	private static final int UNTIMED_BYTES_MAX = 256;
+	private static final int MAX_UNTIMED_BYTES = 256;
 
 	/** How many more frames a header block may have than its size requires. */
-	private static final int EXTRA_FRAMES_MAX = 16;
+	private static final int MAX_EXTRA_FRAMES = 16;
 
 	private final Http2Connection connection;
 
@@ -92,7 +92,7 @@ final class FrameReader {
 		}
 		while (to - at >= Frames.HEAD_BYTES) {
 			int length = ((in[at] & 0xff) << 16) | ((in[at + 1] & 0xff) << 8) | (in[at + 2] & 0xff);
-			if (length > Frames.PAYLOAD_BYTES_MAX) {
+			if (length > Frames.MAX_PAYLOAD_BYTES) {
 				throw new ConnectionError(Http2Error.FRAME_SIZE_ERROR, "frame too large");
 			}
 			if (to - at - Frames.HEAD_BYTES < length) {
@@ -101,7 +101,7 @@ final class FrameReader {
 			frame(in, at, length);
 			at += Frames.HEAD_BYTES + length;
 			this.connection.account().evictIfNeeded();
-			if (this.connection.isOver() || ((length >= UNTIMED_BYTES_MAX || ++this.frames % FRAMES_UNTIMED == 0)
+			if (this.connection.isOver() || ((length >= MAX_UNTIMED_BYTES || ++this.frames % FRAMES_UNTIMED == 0)
 					&& this.connection.isTurnOver())) {
 				break;
 			}
@@ -198,7 +198,7 @@ final class FrameReader {
 		int total = this.blockLength + length;
 		this.blockFrames++;
 		if (total / 2 > this.headerBytesMax
-				|| this.blockFrames > EXTRA_FRAMES_MAX + this.headerBytesMax / Frames.PAYLOAD_BYTES_MAX) {
+				|| this.blockFrames > MAX_EXTRA_FRAMES + this.headerBytesMax / Frames.MAX_PAYLOAD_BYTES) {
 			throw new ConnectionError(Http2Error.ENHANCE_YOUR_CALM, "header block too large");
 		}
 		byte[] all = (total > before.length) ? Arrays.copyOf(before, Math.max(total, 2 * before.length)) : before;

@@ -7,7 +7,7 @@ final class Frames {
 	static final int HEAD_BYTES = 9;
 
 	/** The largest payload that every endpoint must accept. */
-	static final int PAYLOAD_BYTES_MAX = 16_384;
+	static final int MAX_PAYLOAD_BYTES = 16_384;
 
 	/** The initial flow-control window of connections and streams. */
 	static final int FIRST_WINDOW = 65_535;

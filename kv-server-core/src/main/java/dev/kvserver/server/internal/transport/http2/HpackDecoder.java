@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 final class HpackDecoder {
 
 	/** The default of HTTP/2, which this server does not change. */
-	private static final int TABLE_BYTES_MAX = 4096;
+	private static final int MAX_TABLE_BYTES = 4096;
 
 	private static final HeaderField[] NONE = {};
 
@@ -25,7 +25,7 @@ final class HpackDecoder {
 
 	private int tableBytes;
 
-	private int tableBytesMax = TABLE_BYTES_MAX;
+	private int tableBytesMax = MAX_TABLE_BYTES;
 
 	private final RecentBlocks recent = new RecentBlocks();
 
@@ -172,7 +172,7 @@ final class HpackDecoder {
 	}
 
 	private void resize(int bytesMax) {
-		if (bytesMax > TABLE_BYTES_MAX) {
+		if (bytesMax > MAX_TABLE_BYTES) {
 			throw malformed("table size exceeds the limit");
 		}
 		this.tableBytesMax = bytesMax;

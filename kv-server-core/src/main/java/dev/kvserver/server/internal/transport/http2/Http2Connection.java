@@ -48,7 +48,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	 * More input only waits for a turn if the client has closed its output, since epoll
 	 * then reads all that the socket has. Each of these reads would copy the rest again.
 	 */
-	private static final int REST_BYTES_MAX = 512 << 10;
+	private static final int MAX_REST_BYTES = 512 << 10;
 
 	private static final int LINGER_MILLIS = 500;
 
@@ -280,7 +280,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
 	private void read(ByteBuf bytes) {
 		int before = this.rest.length;
-		if (before > REST_BYTES_MAX) {
+		if (before > MAX_REST_BYTES) {
 			fail(new ConnectionError(Http2Error.ENHANCE_YOUR_CALM, "too much unprocessed input"));
 			return;
 		}
@@ -396,7 +396,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 			case 1 -> output().fields().setTableBytesMax(value);
 			case 2 -> require(value <= 1, Http2Error.PROTOCOL_ERROR);
 			case Frames.INITIAL_WINDOW_SIZE -> require(value <= Integer.MAX_VALUE, Http2Error.FLOW_CONTROL_ERROR);
-			case 5 -> require(value >= Frames.PAYLOAD_BYTES_MAX && value < 1 << 24, Http2Error.PROTOCOL_ERROR);
+			case 5 -> require(value >= Frames.MAX_PAYLOAD_BYTES && value < 1 << 24, Http2Error.PROTOCOL_ERROR);
 			default -> {
 				// Does not concern servers.
 			}

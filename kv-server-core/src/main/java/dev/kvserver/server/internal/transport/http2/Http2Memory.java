@@ -22,7 +22,7 @@ import dev.kvserver.server.internal.support.memory.MemoryBudget;
 public record Http2Memory(MemoryBudget budget, MemoryBudget requests, MemoryBudget messages,
 		MemoryBudget unauthenticatedRequests, long objectBytesMax) {
 
-	private static final long OBJECT_BYTES_MAX = 128 << 20;
+	private static final long MAX_OBJECT_BYTES = 128 << 20;
 
 	/**
 	 * Creates memory with one budget for requests and messages.
@@ -61,7 +61,7 @@ public record Http2Memory(MemoryBudget budget, MemoryBudget requests, MemoryBudg
 	}
 
 	private static long objectLimit(MemoryPlan plan) {
-		return Math.min(plan.bytes(MemoryShare.PROPOSALS), OBJECT_BYTES_MAX);
+		return Math.min(plan.bytes(MemoryShare.PROPOSALS), MAX_OBJECT_BYTES);
 	}
 
 	private static MemoryBudget limit(long bytes) {

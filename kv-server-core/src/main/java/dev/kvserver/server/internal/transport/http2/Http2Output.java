@@ -152,7 +152,7 @@ final class Http2Output {
 		int total = this.fields.length();
 		int from = 0;
 		do {
-			int bytes = Math.min(total - from, Frames.PAYLOAD_BYTES_MAX);
+			int bytes = Math.min(total - from, Frames.MAX_PAYLOAD_BYTES);
 			boolean complete = from + bytes == total;
 			int at = frame(type, complete ? flags | Http2Flags.END_HEADERS : flags, id, bytes);
 			System.arraycopy(this.fields.block(), from, buffer(), at, bytes);
@@ -168,7 +168,7 @@ final class Http2Output {
 
 	int beginData(Http2Stream stream, int bytes) {
 		boolean room = this.first == null && stream.firstPayload == null && bytes <= this.window
-				&& bytes <= stream.sendWindow && bytes <= Frames.PAYLOAD_BYTES_MAX && isWritable();
+				&& bytes <= stream.sendWindow && bytes <= Frames.MAX_PAYLOAD_BYTES && isWritable();
 		return room ? data(stream, bytes) : -1;
 	}
 
@@ -273,7 +273,7 @@ final class Http2Output {
 	}
 
 	private int sendFrame(Http2Stream stream) {
-		int max = Math.min(Frames.PAYLOAD_BYTES_MAX, Math.min(this.window, stream.sendWindow));
+		int max = Math.min(Frames.MAX_PAYLOAD_BYTES, Math.min(this.window, stream.sendWindow));
 		int bytes = 0;
 		for (Payload each = stream.firstPayload; each != null && bytes < max; each = each.next) {
 			bytes = (int) Math.min(max, (long) bytes + each.remaining());

@@ -18,7 +18,7 @@ public abstract class Http2Stream extends EventLoopTask implements MemoryAccount
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(Http2Stream.class));
 
 	/** A larger part of a body has waited for the budget before it was created. */
-	private static final int EXCESS_BYTES_MAX = 4 << 20;
+	private static final int MAX_EXCESS_BYTES = 4 << 20;
 
 	private final Http2Connection connection;
 
@@ -361,7 +361,7 @@ public abstract class Http2Stream extends EventLoopTask implements MemoryAccount
 			excess = Math.max(bytes, -this.excessBytes);
 		}
 		else if (!isBackpressured() && this.connection.budget().isOverdrawn()) {
-			excess = Math.min(bytes, EXCESS_BYTES_MAX);
+			excess = Math.min(bytes, MAX_EXCESS_BYTES);
 		}
 		this.excessBytes += excess;
 		this.account.keep(excess);

@@ -17,7 +17,7 @@ final class Http2Streams {
 	 * The limit for a client that has not acknowledged the settings; it may assume at
 	 * least this many.
 	 */
-	private static final int UNACKNOWLEDGED_MAX = 100;
+	private static final int MAX_UNACKNOWLEDGED = 100;
 
 	/**
 	 * How many streams are remembered that were reset by the server and may still receive
@@ -26,7 +26,7 @@ final class Http2Streams {
 	private static final int ABANDONED_KEPT = 32;
 
 	/** How many requests may be incomplete after their response was sent. */
-	private static final int RESPONDED_MAX = 100;
+	private static final int MAX_RESPONDED = 100;
 
 	/** The objects of a stream, its interceptors and its service, without its head. */
 	private static final int STREAM_BYTES = 1536;
@@ -124,7 +124,7 @@ final class Http2Streams {
 	private void begin(int id, HeaderList fields, boolean end) {
 		int max = this.limits.streamsMax();
 		boolean tooMany = (max > 0 && count() >= max)
-				|| (!this.connection.isAcknowledged() && count() >= UNACKNOWLEDGED_MAX);
+				|| (!this.connection.isAcknowledged() && count() >= MAX_UNACKNOWLEDGED);
 		if (tooMany) {
 			refuse(id, Http2Error.REFUSED_STREAM, end);
 			return;
@@ -377,7 +377,7 @@ final class Http2Streams {
 		if (stream.isClientFault()) {
 			this.connection.guard().reset();
 		}
-		if (stream.isClientFault() || this.responded >= RESPONDED_MAX) {
+		if (stream.isClientFault() || this.responded >= MAX_RESPONDED) {
 			this.connection.output().frame(Http2FrameTypes.RST_STREAM, stream.id(), Http2Error.NO_ERROR.code());
 			abandon(stream.id());
 			stream.account().close();

@@ -22,12 +22,12 @@ public final class Http2Worker {
 	/** The size of an output buffer, in which every frame fits. */
 	static final int CHUNK_BYTES = 64 << 10;
 
-	private static final int INPUT_BYTES_MIN = 64 << 10;
+	private static final int MIN_INPUT_BYTES = 64 << 10;
 
 	private static final int CHUNKS_KEPT = 8;
 
 	/** Limits the connections with unflushed output, since each holds a buffer. */
-	private static final int UNSENT_MAX = 32;
+	private static final int MAX_UNSENT = 32;
 
 	/** Smaller tasks are not counted in the memory budget. */
 	private static final int FREE_BYTES = 16 << 10;
@@ -141,7 +141,7 @@ public final class Http2Worker {
 			EventLoopTask next = task.next;
 			task.next = null;
 			run(task);
-			if (this.unsentCount >= UNSENT_MAX) {
+			if (this.unsentCount >= MAX_UNSENT) {
 				sendAll();
 			}
 			task = next;
@@ -221,11 +221,11 @@ public final class Http2Worker {
 	byte[] takeInput(int bytes) {
 		byte[] lent = this.input;
 		this.input = null;
-		return (lent != null && lent.length >= bytes) ? lent : new byte[Math.max(INPUT_BYTES_MIN, bytes)];
+		return (lent != null && lent.length >= bytes) ? lent : new byte[Math.max(MIN_INPUT_BYTES, bytes)];
 	}
 
 	void returnInput(byte[] lent) {
-		if (lent.length <= 4 * INPUT_BYTES_MIN) {
+		if (lent.length <= 4 * MIN_INPUT_BYTES) {
 			this.input = lent;
 		}
 	}

@@ -16,9 +16,9 @@ import java.nio.charset.StandardCharsets;
  */
 final class Huffman {
 
-	private static final int LENGTH_MIN = 5;
+	private static final int MIN_LENGTH = 5;
 
-	private static final int LENGTH_MAX = 30;
+	private static final int MAX_LENGTH = 30;
 
 	private static final int END = 256;
 
@@ -38,15 +38,15 @@ final class Huffman {
 	private static final short[] SYMBOLS = new short[LENGTHS.length];
 
 	/** The first longer code as 30 bits, by length. */
-	private static final int[] LIMITS = new int[LENGTH_MAX + 1];
+	private static final int[] LIMITS = new int[MAX_LENGTH + 1];
 
 	/** The difference between a code and its index in {@link #SYMBOLS}, by length. */
-	private static final int[] OFFSETS = new int[LENGTH_MAX + 1];
+	private static final int[] OFFSETS = new int[MAX_LENGTH + 1];
 
 	static {
 		int count = 0;
 		int code = 0;
-		for (int length = LENGTH_MIN; length <= LENGTH_MAX; length++) {
+		for (int length = MIN_LENGTH; length <= MAX_LENGTH; length++) {
 			code <<= 1;
 			OFFSETS[length] = count - code;
 			for (short symbol = 0; symbol < LENGTHS.length; symbol++) {
@@ -55,7 +55,7 @@ final class Huffman {
 					code++;
 				}
 			}
-			LIMITS[length] = code << (LENGTH_MAX - length);
+			LIMITS[length] = code << (MAX_LENGTH - length);
 		}
 	}
 
@@ -71,7 +71,7 @@ final class Huffman {
 	 * @throws ConnectionError if it is malformed
 	 */
 	static String decode(byte[] in, int from, int to) {
-		byte[] out = new byte[(to - from) * 8 / LENGTH_MIN];
+		byte[] out = new byte[(to - from) * 8 / MIN_LENGTH];
 		int count = 0;
 		int at = from;
 		long bits = 0;
@@ -81,15 +81,15 @@ final class Huffman {
 				bits = (bits << Byte.SIZE) | (in[at++] & 0xff);
 			}
 			int window = window(bits, have);
-			int length = LENGTH_MIN;
-			while (window >= LIMITS[length] && length < LENGTH_MAX) {
+			int length = MIN_LENGTH;
+			while (window >= LIMITS[length] && length < MAX_LENGTH) {
 				length++;
 			}
 			if (length > have) {
 				requirePadding(window, have);
 				return new String(out, 0, count, StandardCharsets.ISO_8859_1);
 			}
-			int symbol = SYMBOLS[OFFSETS[length] + (window >>> (LENGTH_MAX - length))];
+			int symbol = SYMBOLS[OFFSETS[length] + (window >>> (MAX_LENGTH - length))];
 			if (symbol == END) {
 				throw malformed();
 			}
@@ -100,13 +100,13 @@ final class Huffman {
 
 	/** The next 30 bits, padded with ones at the end. */
 	private static int window(long bits, int have) {
-		int missing = LENGTH_MAX - have;
+		int missing = MAX_LENGTH - have;
 		long window = (missing <= 0) ? bits >>> -missing : (bits << missing) | ((1L << missing) - 1);
-		return (int) window & ((1 << LENGTH_MAX) - 1);
+		return (int) window & ((1 << MAX_LENGTH) - 1);
 	}
 
 	private static void requirePadding(int window, int have) {
-		if (have >= Byte.SIZE || window != (1 << LENGTH_MAX) - 1) {
+		if (have >= Byte.SIZE || window != (1 << MAX_LENGTH) - 1) {
 			throw malformed();
 		}
 	}

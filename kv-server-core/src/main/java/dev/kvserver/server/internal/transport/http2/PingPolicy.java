@@ -9,10 +9,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class PingPolicy {
 
-	private static final int STRIKES_MAX = 2;
+	private static final int MAX_STRIKES = 2;
 
 	/** The minimum time between two pings while no stream is open. */
-	private static final long IDLE_NANOS_MIN = TimeUnit.HOURS.toNanos(2);
+	private static final long MIN_IDLE_NANOS = TimeUnit.HOURS.toNanos(2);
 
 	private final Http2Limits limits;
 
@@ -41,7 +41,7 @@ final class PingPolicy {
 	 */
 	boolean exceedsLimit(long nowNanos, boolean hasStreams) {
 		boolean idle = !hasStreams && !this.limits.pingsWithoutStream();
-		long min = idle ? IDLE_NANOS_MIN : this.limits.pingNanosMin();
+		long min = idle ? MIN_IDLE_NANOS : this.limits.pingNanosMin();
 		if (this.cleared) {
 			this.cleared = false;
 			this.strikes = 0;
@@ -51,7 +51,7 @@ final class PingPolicy {
 		}
 		this.pinged = true;
 		this.lastNanos = nowNanos;
-		return this.strikes > STRIKES_MAX;
+		return this.strikes > MAX_STRIKES;
 	}
 
 }

@@ -14,7 +14,7 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
  */
 final class ReceiveWindow {
 
-	private static final int UNREAD_BYTES_MAX = 1 << 20;
+	private static final int MAX_UNREAD_BYTES = 1 << 20;
 
 	private static final int NARROW_BYTES = 1 << 10;
 
@@ -45,7 +45,7 @@ final class ReceiveWindow {
 
 	/** Narrows or restores the initial window of streams. Called between frames. */
 	void adjust() {
-		boolean narrow = this.unreadBytes > (isNarrow() ? 0 : UNREAD_BYTES_MAX);
+		boolean narrow = this.unreadBytes > (isNarrow() ? 0 : MAX_UNREAD_BYTES);
 		if (narrow == isNarrow()) {
 			return;
 		}

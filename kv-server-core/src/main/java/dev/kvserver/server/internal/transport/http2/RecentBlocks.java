@@ -15,9 +15,9 @@ final class RecentBlocks {
 	/** Most clients call few methods. */
 	private static final int KEPT = 4;
 
-	private static final int KEPT_BYTES_MAX = 256;
+	private static final int MAX_KEPT_BYTES = 256;
 
-	private static final int KEPT_FIELDS_MAX = 16;
+	private static final int MAX_KEPT_FIELDS = 16;
 
 	private static final int FIELD_BYTES = 128;
 
@@ -53,8 +53,8 @@ final class RecentBlocks {
 
 	/** Stores the fields of a block that has not changed the table. */
 	void decoded(byte[] in, int from, int to, HeaderList fields) {
-		if (to - from > KEPT_BYTES_MAX || fields.perRequest() != null || fields.isTooLarge()
-				|| fields.count() > KEPT_FIELDS_MAX) {
+		if (to - from > MAX_KEPT_BYTES || fields.perRequest() != null || fields.isTooLarge()
+				|| fields.count() > MAX_KEPT_FIELDS) {
 			return;
 		}
 		int hash = 1;
@@ -75,7 +75,7 @@ final class RecentBlocks {
 
 	/** The memory of the blocks, at most. */
 	int heapBytes() {
-		return this.empty ? 0 : KEPT * KEPT_FIELDS_MAX * FIELD_BYTES;
+		return this.empty ? 0 : KEPT * MAX_KEPT_FIELDS * FIELD_BYTES;
 	}
 
 	/** Called when the header table has changed. */

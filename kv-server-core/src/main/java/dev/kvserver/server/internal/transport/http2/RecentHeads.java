@@ -11,7 +11,7 @@ final class RecentHeads {
 	private static final int KEPT = 8;
 
 	/** Larger heads are not stored, to limit the memory of many connections. */
-	private static final int KEPT_BYTES_MAX = 4096;
+	private static final int MAX_KEPT_BYTES = 4096;
 
 	private @Nullable Http2Head @Nullable [] heads;
 
@@ -34,7 +34,7 @@ final class RecentHeads {
 			}
 		}
 		Http2Head made = Http2Head.of(fields);
-		if (made != null && fields.sizeBytes() <= KEPT_BYTES_MAX) {
+		if (made != null && fields.sizeBytes() <= MAX_KEPT_BYTES) {
 			keep(made);
 		}
 		return made;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamMap {
 
-	private static final int CAPACITY_MIN = 8;
+	private static final int MIN_CAPACITY = 8;
 
 	private @Nullable Http2Stream[] places = {};
 
@@ -43,7 +43,7 @@ final class StreamMap {
 	/** Adds a stream with a new id. */
 	void add(Http2Stream stream) {
 		if (2 * (this.size + 1) > this.places.length) {
-			resize(Math.max(CAPACITY_MIN, 2 * this.places.length));
+			resize(Math.max(MIN_CAPACITY, 2 * this.places.length));
 		}
 		put(stream);
 		this.size++;
@@ -86,7 +86,7 @@ final class StreamMap {
 		}
 		this.places[gap] = null;
 		this.size--;
-		if (this.places.length > 16 * Math.max(CAPACITY_MIN, this.size)) {
+		if (this.places.length > 16 * Math.max(MIN_CAPACITY, this.size)) {
 			resize(this.places.length / 4);
 		}
 		return true;

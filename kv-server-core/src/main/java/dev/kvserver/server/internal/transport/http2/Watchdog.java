@@ -26,15 +26,15 @@ final class Watchdog {
 	private static final LogLimit WARNINGS = new LogLimit(1, System::nanoTime);
 
 	/** How long a request may be incomplete while others wait for its memory. */
-	private static final int INCOMPLETE_SECONDS_MAX = 5;
+	private static final int MAX_INCOMPLETE_SECONDS = 5;
 
 	/** A client that reads fewer bytes per second counts as stalled. */
-	private static final int PROGRESS_BYTES_MIN = 1024;
+	private static final int MIN_PROGRESS_BYTES = 1024;
 
 	/**
 	 * Each second, a client must also read 1/64 of its buffered bytes, up to a cap.
 	 */
-	private static final int PROGRESS_PART_MIN = 64;
+	private static final int MIN_PROGRESS_PART = 64;
 
 	private static final int PROGRESS_BYTES_ENOUGH = 64 << 10;
 
@@ -157,7 +157,7 @@ final class Watchdog {
 			MemoryBudget budget = stream.isOver() ? null : stream.reservedIn();
 			if (budget != null) {
 				any = true;
-				boolean slow = ++stream.incompleteSeconds > INCOMPLETE_SECONDS_MAX || !stream.hasReceived;
+				boolean slow = ++stream.incompleteSeconds > MAX_INCOMPLETE_SECONDS || !stream.hasReceived;
 				if (slow && budget.givesUpAfter(stream.incompleteSeconds)) {
 					stream.evict();
 				}
@@ -188,7 +188,7 @@ final class Watchdog {
 	}
 
 	private static long expected(long heldBytes) {
-		return Math.max(PROGRESS_BYTES_MIN, Math.min(PROGRESS_BYTES_ENOUGH, heldBytes / PROGRESS_PART_MIN));
+		return Math.max(MIN_PROGRESS_BYTES, Math.min(PROGRESS_BYTES_ENOUGH, heldBytes / MIN_PROGRESS_PART));
 	}
 
 	void close() {

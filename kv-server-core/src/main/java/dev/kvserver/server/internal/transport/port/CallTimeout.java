@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallTimeout {
 
-	private static final int CHARACTERS_MAX = 9;
+	private static final int MAX_CHARACTERS = 9;
 
 	private static final String UNITS = "HMSmun";
 
@@ -29,7 +29,7 @@ final class CallTimeout {
 		if (digits < 1) {
 			return malformed("transport: timeout string is too short: ", timeout, "");
 		}
-		if (digits >= CHARACTERS_MAX) {
+		if (digits >= MAX_CHARACTERS) {
 			return malformed("transport: timeout string is too long: ", timeout, "");
 		}
 		if (UNITS.indexOf(timeout.charAt(digits)) < 0) {

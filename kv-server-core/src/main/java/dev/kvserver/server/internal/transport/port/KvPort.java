@@ -46,7 +46,7 @@ public final class KvPort implements AutoCloseable {
 	/** How long closing waits until services know that their calls were cancelled. */
 	private static final int CLOSE_WAIT_MILLIS = 500;
 
-	private static final int PEER_CONNECTIONS_MIN = 128;
+	private static final int MIN_PEER_CONNECTIONS = 128;
 
 	private final PortRole use;
 
@@ -107,7 +107,7 @@ public final class KvPort implements AutoCloseable {
 	public static KvPort forPeers(PortOptions options, HttpRoutes routes, MemoryPlan plan) {
 		int connections = options.maxConnections();
 		// Both ports together must leave enough file descriptors for the store.
-		int connectionsMax = (connections > 0) ? Math.max(PEER_CONNECTIONS_MIN, connections / 4) : 0;
+		int connectionsMax = (connections > 0) ? Math.max(MIN_PEER_CONNECTIONS, connections / 4) : 0;
 		return new KvPort(PortRole.PEERS, options, routes, List.of(), new CallMetrics(false), Http2Memory.ofPeers(plan),
 				new ClientMemoryLimiter(plan.bytes(MemoryShare.PEER_OPEN), connectionsMax, () -> true));
 	}

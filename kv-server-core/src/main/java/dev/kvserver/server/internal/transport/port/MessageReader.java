@@ -27,7 +27,7 @@ final class MessageReader {
 
 	private static final int GZIP_HEAD_BYTES = 10;
 
-	private static final int GZIP_FACTOR_MAX = 1032;
+	private static final int MAX_GZIP_FACTOR = 1032;
 
 	private static final byte[] NONE = {};
 
@@ -141,7 +141,7 @@ final class MessageReader {
 			return 0;
 		}
 		if (this.bytes[this.from] != 0) {
-			return MemoryAccount.arrayBytes(Math.min(this.bytesMax, GZIP_FACTOR_MAX * size));
+			return MemoryAccount.arrayBytes(Math.min(this.bytesMax, MAX_GZIP_FACTOR * size));
 		}
 		int first = this.from + PREFIX_BYTES;
 		return MemoryAccount.arrayBytes(size)

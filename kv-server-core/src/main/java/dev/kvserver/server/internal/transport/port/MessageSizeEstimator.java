@@ -28,7 +28,7 @@ final class MessageSizeEstimator {
 	private static final int ELEMENT_BYTES = 8;
 
 	/** Protobuf rejects messages and groups that are nested more deeply. */
-	private static final int DEPTH_MAX = 101;
+	private static final int MAX_DEPTH = 101;
 
 	/** Fields with higher numbers count as unknown. */
 	private static final int NUMBERS = 128;
@@ -84,7 +84,7 @@ final class MessageSizeEstimator {
 		long bytes = MESSAGE_BYTES;
 		int groups = 0;
 		int at = from;
-		while (at < to && groups >= 0 && depth + groups < DEPTH_MAX) {
+		while (at < to && groups >= 0 && depth + groups < MAX_DEPTH) {
 			int tag = varint(in, at, to);
 			at = afterVarint(in, at, to);
 			int number = tag >>> 3;

@@ -17,7 +17,7 @@ import dev.kvserver.server.internal.transport.http2.Payload;
  */
 final class RangePayload extends Payload {
 
-	private static final int PART_BYTES_MIN = 16 << 10;
+	private static final int MIN_PART_BYTES = 16 << 10;
 
 	private final RangeResponse response;
 
@@ -85,7 +85,7 @@ final class RangePayload extends Payload {
 
 	private boolean isLarge(int key) {
 		return key >= 0 && key < this.response.getKvsCount()
-				&& this.response.getKvs(key).getValue().size() > PART_BYTES_MIN;
+				&& this.response.getKvs(key).getValue().size() > MIN_PART_BYTES;
 	}
 
 	/** Encodes what precedes the bytes of the value. */
@@ -134,7 +134,7 @@ final class RangePayload extends Payload {
 		int last = this.nextKey;
 		int bytes = 0;
 		int keys = this.response.getKvsCount();
-		while (last < keys && bytes < PART_BYTES_MIN && !isLarge(last)) {
+		while (last < keys && bytes < MIN_PART_BYTES && !isLarge(last)) {
 			bytes += size(last++);
 		}
 		boolean end = last == keys;

@@ -32,7 +32,7 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Call
 	private static final ResponseMemory RELEASED = ResponseMemory.uncounted(0);
 
 	/** Several times the longest host name. */
-	private static final int AUTHORITY_LENGTH_MAX = 1024;
+	private static final int MAX_AUTHORITY_LENGTH = 1024;
 
 	private final ServiceStream<Q, S> stream;
 
@@ -61,7 +61,7 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Call
 		this.connection = connection;
 		this.encoder = new MessageEncoder(stream.head());
 		String sent = stream.head().authority();
-		this.authority = sent.substring(0, Math.min(sent.length(), AUTHORITY_LENGTH_MAX));
+		this.authority = sent.substring(0, Math.min(sent.length(), MAX_AUTHORITY_LENGTH));
 	}
 
 	final ServiceStream<Q, S> stream() {

@@ -20,7 +20,7 @@ class ReceiptsTests {
 		this.clock.advance(Duration.ofNanos(10));
 		this.receipts.add(-1, 7);
 		this.clock.advance(Duration.ofNanos(5));
-		for (int id = 1; id < Receipts.COUNT_MAX; id++) {
+		for (int id = 1; id < Receipts.MAX_COUNT; id++) {
 			this.receipts.add(id, 7 + id);
 		}
 		assertThat(this.receipts.find(-1)).isEqualTo(receipt(7, 15));

@@ -124,14 +124,14 @@ class RevisionTimesTests implements Clock {
 
 	@Test
 	void fullTableLosesPrecisionOnlyInOldRowsThatAreClose() {
-		int last = 2 * RevisionTimes.ROWS_MAX;
+		int last = 2 * RevisionTimes.MAX_ROWS;
 		RevisionTimes before = open(1);
 		apply(before, 2, 500_000);
 		for (int revision = 3; revision <= last; revision++) {
 			apply(before, revision, 1_000_000 + revision * 1000L);
 		}
 		before.onClose();
-		assertThat(this.file.read()).hasSize(RevisionTimes.COLUMNS * RevisionTimes.ROWS_MAX);
+		assertThat(this.file.read()).hasSize(RevisionTimes.COLUMNS * RevisionTimes.MAX_ROWS);
 		RevisionTimes times = open(last);
 		assertThat(periods(times, 2)).containsExactly("500000-500000");
 		for (int revision = 3; revision <= last; revision++) {

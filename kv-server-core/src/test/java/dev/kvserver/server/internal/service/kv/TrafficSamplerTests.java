@@ -57,7 +57,7 @@ class TrafficSamplerTests {
 	void ratesOfAFullRingAreThoseOfItsTime() {
 		TrafficRing ring = new TrafficRing(0);
 		long millis = 0;
-		while (millis < TrafficRing.SAMPLES_MAX + 1_000) {
+		while (millis < TrafficRing.MAX_SAMPLES + 1_000) {
 			millis++;
 			ring.add(TrafficSample.of(PUT, null, 1, millis * 1_000_000, 0));
 		}

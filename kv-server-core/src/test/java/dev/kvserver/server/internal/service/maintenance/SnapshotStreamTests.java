@@ -121,7 +121,7 @@ class SnapshotStreamTests {
 	@Tag("integration")
 	void tooManyCallsAreRejected() throws Exception {
 		try (LocalServer server = open()) {
-			Call[] calls = new Call[SnapshotStreams.CALLS_MAX];
+			Call[] calls = new Call[SnapshotStreams.MAX_CALLS];
 			for (int i = 0; i < calls.length; i++) {
 				calls[i] = new Call(server);
 				calls[i].read(1);
@@ -146,14 +146,14 @@ class SnapshotStreamTests {
 	@Tag("integration")
 	void callsOfClientsThatDoNotReadAreAborted() throws Exception {
 		try (LocalServer server = open()) {
-			Call[] calls = new Call[SnapshotStreams.CALLS_MAX];
+			Call[] calls = new Call[SnapshotStreams.MAX_CALLS];
 			for (int i = 0; i < calls.length; i++) {
 				calls[i] = new Call(server);
 				calls[i].read(1);
 				assertThat(calls[i].next()).isNotNull();
 			}
 			runChecks();
-			assertThat(this.storage.pinned.get()).isEqualTo(SnapshotStreams.CALLS_MAX);
+			assertThat(this.storage.pinned.get()).isEqualTo(SnapshotStreams.MAX_CALLS);
 			// Data that is still on its way to the client counts as progress.
 			while (this.storage.pinned.get() > 1) {
 				readUntilTheServerSendsMore(calls[0]);

@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 final class ModelClient {
 
 	/** Less than two of the large values. */
-	static final int WHOLE_BYTES_MAX = 1_000;
+	static final int MAX_WHOLE_BYTES = 1_000;
 
 	final WatchFixture.Client client;
 

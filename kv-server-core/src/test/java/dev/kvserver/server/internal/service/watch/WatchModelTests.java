@@ -68,7 +68,7 @@ class WatchModelTests {
 		Run(long seed) {
 			this.random = new SplittableRandom(seed);
 			this.fixture = new WatchFixture(this.random.nextInt(4) == 0 ? Fixtures.WATCH_OPTIONS
-					: WatchFixture.smallBounds(ModelClient.WHOLE_BYTES_MAX));
+					: WatchFixture.smallBounds(ModelClient.MAX_WHOLE_BYTES));
 			this.history = new ModelHistory(this.fixture, this.random);
 		}
 

@@ -48,7 +48,7 @@ class PasswordsTests {
 		ByteString hash = hash("secret");
 		PasswordCache checked = new PasswordCache(new byte[] { 1 });
 		checked.add(hash, bytes("secret"), true);
-		for (int i = 0; i < 2 * PasswordCache.ENTRIES_MAX; i++) {
+		for (int i = 0; i < 2 * PasswordCache.MAX_ENTRIES; i++) {
 			checked.add(hash, bytes("guess" + i), false);
 		}
 		assertThat(checked.find(hash, bytes("secret"))).isTrue();

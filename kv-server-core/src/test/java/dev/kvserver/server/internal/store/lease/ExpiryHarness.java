@@ -20,9 +20,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 final class ExpiryHarness {
 
-	static final int BATCH_MAX = 100;
+	static final int MAX_BATCH = 100;
 
-	static final int UNDER_WAY_MAX = 3;
+	static final int MAX_UNDER_WAY = 3;
 
 	final MemoryStorage storage = new MemoryStorage();
 
@@ -43,7 +43,7 @@ final class ExpiryHarness {
 
 	ExpiryHarness(long originNanos) {
 		this.clock = new ManualClock(originNanos);
-		this.expiry = new LeaseExpiry(this.lessor, this.clock, this::propose, BATCH_MAX, UNDER_WAY_MAX);
+		this.expiry = new LeaseExpiry(this.lessor, this.clock, this::propose, MAX_BATCH, MAX_UNDER_WAY);
 	}
 
 	private boolean propose(long[] ids) {

@@ -249,13 +249,13 @@ class LeaseExpiryTests {
 		this.harness.turn();
 		this.harness.advance(Duration.ofSeconds(10).plus(TICK));
 		this.harness.turn();
-		assertThat(this.harness.proposed).hasSize(ExpiryHarness.UNDER_WAY_MAX)
-			.allMatch((ids) -> ids.length == ExpiryHarness.BATCH_MAX);
+		assertThat(this.harness.proposed).hasSize(ExpiryHarness.MAX_UNDER_WAY)
+			.allMatch((ids) -> ids.length == ExpiryHarness.MAX_BATCH);
 		// The thread waits for an outcome, and does not spin because of the other leases.
 		assertThat(this.harness.expiry.idleNanos()).isEqualTo(Duration.ofSeconds(3).toNanos());
 		this.harness.applyOne();
 		this.harness.turn();
-		assertThat(this.harness.proposed).hasSize(ExpiryHarness.UNDER_WAY_MAX);
+		assertThat(this.harness.proposed).hasSize(ExpiryHarness.MAX_UNDER_WAY);
 	}
 
 	@Test
@@ -269,14 +269,14 @@ class LeaseExpiryTests {
 		this.harness.advance(Duration.ofSeconds(60).plus(TICK));
 		int turns = this.harness.turn();
 		while (!this.harness.proposed.isEmpty()) {
-			assertThat(this.harness.proposed.size()).isLessThanOrEqualTo(ExpiryHarness.UNDER_WAY_MAX);
+			assertThat(this.harness.proposed.size()).isLessThanOrEqualTo(ExpiryHarness.MAX_UNDER_WAY);
 			this.harness.applyOne();
 			turns += this.harness.turn();
 		}
 		assertThat(this.harness.lessor.count()).isZero();
 		assertThat(this.harness.expiredAtNanos).hasSize(leases);
-		assertThat(this.harness.proposals).isEqualTo(leases / ExpiryHarness.BATCH_MAX);
-		assertThat(turns).isLessThanOrEqualTo(4 * leases / ExpiryHarness.BATCH_MAX);
+		assertThat(this.harness.proposals).isEqualTo(leases / ExpiryHarness.MAX_BATCH);
+		assertThat(turns).isLessThanOrEqualTo(4 * leases / ExpiryHarness.MAX_BATCH);
 	}
 
 	@Test
@@ -292,7 +292,7 @@ class LeaseExpiryTests {
 		this.harness.settle();
 		assertThat(this.harness.lessor.count()).isEqualTo(20_000);
 		assertThat(this.harness.expiredAtNanos.keySet()).allMatch((id) -> id % 2 == 1);
-		assertThat(this.harness.proposals).isEqualTo(20_000 / ExpiryHarness.BATCH_MAX);
+		assertThat(this.harness.proposals).isEqualTo(20_000 / ExpiryHarness.MAX_BATCH);
 		this.harness.advance(Duration.ofSeconds(60).minus(TICK).minus(MILLI));
 		this.harness.settle();
 		assertThat(this.harness.lessor.count()).isEqualTo(20_000);

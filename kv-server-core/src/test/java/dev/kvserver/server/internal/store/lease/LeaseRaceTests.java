@@ -31,7 +31,7 @@ class LeaseRaceTests {
 	private static final int THREADS = 3;
 
 	/** So that the leases expire at last, however slow the test's own thread is. */
-	private static final int RENEWALS_MAX = 20_000;
+	private static final int MAX_RENEWALS = 20_000;
 
 	private static final long SEED = 77;
 
@@ -81,7 +81,7 @@ class LeaseRaceTests {
 	private void renew(ExpiryHarness harness, int slot) {
 		SplittableRandom random = new SplittableRandom(SEED + slot);
 		int renewals = 0;
-		while (harness.lessor.count() > 0 && renewals < RENEWALS_MAX) {
+		while (harness.lessor.count() > 0 && renewals < MAX_RENEWALS) {
 			int lease = random.nextInt(LEASES);
 			long now = harness.clock.nanoTime();
 			// Shortly before it expires, so that renewal and expiry meet.

@@ -236,7 +236,7 @@ class LessorTests {
 		Lease lease = requireNonNull(reloaded().find(1));
 		lease.start(1);
 		assertThat(lease.expire(1)).isFalse();
-		assertThat(lease.ttlSeconds()).isEqualTo(Lessor.TTL_MAX_SECONDS);
+		assertThat(lease.ttlSeconds()).isEqualTo(Lessor.MAX_TTL_SECONDS);
 	}
 
 	@Test

@@ -29,7 +29,7 @@ class RocksCompactionThrottleTests {
 
 	@Test
 	void burstEndsTheLimitAtOnce() {
-		this.throttle.writes(RocksCompactionThrottle.THROTTLED_BYTES_MAX);
+		this.throttle.writes(RocksCompactionThrottle.MAX_THROTTLED_BYTES);
 		assertThat(this.rate).hasValue(RocksCompactionThrottle.SLOW);
 		this.throttle.writes(1);
 		assertThat(this.rate).hasValue(RocksCompactionThrottle.UNLIMITED);
@@ -38,7 +38,7 @@ class RocksCompactionThrottleTests {
 
 	@Test
 	void backlogEndsTheLimit() {
-		this.newFiles.set(RocksCompactionThrottle.NEW_FILES_MAX + 1);
+		this.newFiles.set(RocksCompactionThrottle.MAX_NEW_FILES + 1);
 		assertThat(rateAfterACalmSecond()).isEqualTo(RocksCompactionThrottle.UNLIMITED);
 	}
 

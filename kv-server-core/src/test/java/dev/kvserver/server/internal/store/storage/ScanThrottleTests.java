@@ -37,7 +37,7 @@ class ScanThrottleTests {
 		step(ScanThrottle.STEP_BYTES, 300, 9);
 		step(ScanThrottle.STEP_BYTES, 400, 0);
 		step(ScanThrottle.STEP_BYTES, 60_000_000_000L, 1);
-		assertThat(this.pauses).containsExactly(200L, 300L, ScanThrottle.PAUSE_NANOS_MAX);
+		assertThat(this.pauses).containsExactly(200L, 300L, ScanThrottle.MAX_PAUSE_NANOS);
 	}
 
 	private void step(int bytes, long nanos, int written) {

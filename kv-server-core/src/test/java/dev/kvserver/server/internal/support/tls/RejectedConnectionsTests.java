@@ -28,17 +28,17 @@ class RejectedConnectionsTests {
 			for (int i = 0; i < 1_000; i++) {
 				rejected.report(REMOTE, new ClosedChannelException());
 			}
-			assertThat(log.messages()).hasSize(LogLimit.LINES_MAX);
+			assertThat(log.messages()).hasSize(LogLimit.MAX_LINES);
 			now.set(LogLimit.PERIOD_NANOS - 1);
 			rejected.report(REMOTE, new ClosedChannelException());
-			assertThat(log.messages()).hasSize(LogLimit.LINES_MAX);
+			assertThat(log.messages()).hasSize(LogLimit.MAX_LINES);
 			now.set(LogLimit.PERIOD_NANOS);
 			rejected.report(REMOTE, new ClosedChannelException());
-			assertThat(log.messages().get(LogLimit.LINES_MAX))
+			assertThat(log.messages().get(LogLimit.MAX_LINES))
 				.isEqualTo("rejected connection on client endpoint: remote-addr localhost/127.0.0.1:1, "
 						+ "error: connection closed during the TLS handshake; 991 more were not reported");
 			rejected.report(REMOTE, new ClosedChannelException());
-			assertThat(log.messages().get(LogLimit.LINES_MAX + 1)).endsWith("TLS handshake");
+			assertThat(log.messages().get(LogLimit.MAX_LINES + 1)).endsWith("TLS handshake");
 		}
 	}
 

@@ -371,7 +371,7 @@ public class KvClusterProperties implements KvPropertyGroup {
 		return OptionsMapper.of("kv.cluster", PeerOptions.builder(initialMembers))
 			.set("heartbeat-interval", this.heartbeatInterval,
 					(options, interval) -> options.heartbeatInterval(interval)
-						.electionTimeout(interval.multipliedBy(PeerOptions.HEARTBEATS_PER_ELECTION_MIN)))
+						.electionTimeout(interval.multipliedBy(PeerOptions.MIN_HEARTBEATS_PER_ELECTION)))
 			.set("election-timeout", this.electionTimeout, PeerOptions.Builder::electionTimeout)
 			.set("state", this.state, (options, value) -> options.existing(value == ClusterState.EXISTING))
 			.set("start-with-majority", this.startWithMajority, PeerOptions.Builder::startWithMajority)

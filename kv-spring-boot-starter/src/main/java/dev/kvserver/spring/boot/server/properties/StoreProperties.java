@@ -25,7 +25,7 @@ import org.springframework.util.unit.DataSize;
 public class StoreProperties {
 
 	/** The default of etcd's --backend-batch-limit. */
-	private static final int UNSYNCED_WRITES_MAX = 10_000;
+	private static final int MAX_UNSYNCED_WRITES = 10_000;
 
 	/**
 	 * Type of the store. Defaults to 'jdbc' with 'kv-spring-boot-starter-jdbc', and to
@@ -251,7 +251,7 @@ public class StoreProperties {
 	/** Interval and limit are checked even if they are not used. */
 	SyncPolicy syncPolicy() {
 		SyncPolicy batches = OptionsMapper.convert("kv.server.store.fsync-interval", this.fsyncInterval,
-				() -> new SyncPolicy.Interval(this.fsyncInterval, UNSYNCED_WRITES_MAX));
+				() -> new SyncPolicy.Interval(this.fsyncInterval, MAX_UNSYNCED_WRITES));
 		return switch (this.fsync) {
 			case ALWAYS -> SyncPolicy.ALWAYS;
 			case INTERVAL -> batches;

@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class StartCostTests {
 
 	/** About a tenth above what is needed. */
-	private static final int OWN_CLASSES_MAX = 2_350;
+	private static final int MAX_OWN_CLASSES = 2_350;
 
 	@Test
 	void startLoadsNothingThatOnlyCallsNeed(@TempDir Path directory) throws Exception {
@@ -29,7 +29,7 @@ class StartCostTests {
 		assertThat(classes.stream().filter((name) -> name.startsWith("dev.kvserver.")).count())
 			.as("our classes and lambdas")
 			.isPositive()
-			.isLessThan(OWN_CLASSES_MAX);
+			.isLessThan(MAX_OWN_CLASSES);
 	}
 
 	private static List<String> loadedClasses(Path directory) throws Exception {

@@ -403,7 +403,7 @@ final class Contender {
 		if (error != null && Futures.failedWith(error, EtcdError.LEASE_NOT_FOUND)) {
 			attempt();
 		}
-		else if (error != null && CallFailures.isConnectionLost(error) && ++this.losses <= CallFailures.LOSSES_MAX) {
+		else if (error != null && CallFailures.isConnectionLost(error) && ++this.losses <= CallFailures.MAX_LOSSES) {
 			Futures.onDone(revoked, (ended, never) -> attempt());
 		}
 		else {

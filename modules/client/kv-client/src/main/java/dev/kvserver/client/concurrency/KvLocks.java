@@ -76,7 +76,7 @@ import static java.util.Objects.requireNonNull;
  */
 public final class KvLocks implements AutoCloseable {
 
-	private static final int IDLE_LEASES_MAX = 8;
+	private static final int MAX_IDLE_LEASES = 8;
 
 	/** The time that the server has to grant a free lock, however short the wait is. */
 	private static final Duration RESPONSE_TIME = Duration.ofSeconds(1);
@@ -168,7 +168,7 @@ public final class KvLocks implements AutoCloseable {
 		this.features = parts.features();
 		this.prefix = prefix;
 		this.sessions = new SessionPool(this.writer, parts.leases(), parts.watcher(), this.scheduler, timeToLive,
-				IDLE_LEASES_MAX);
+				MAX_IDLE_LEASES);
 		this.owners = new LockOwners(this.scheduler.timer());
 		this.lifecycle.closeActions().add(this.closeAction);
 		this.lifecycle.resettables().add(this.reset);

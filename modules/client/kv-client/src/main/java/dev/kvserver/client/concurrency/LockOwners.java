@@ -25,7 +25,7 @@ final class LockOwners {
 	static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
 	/** How many expired locks are kept, so that a late unlock can report the loss. */
-	private static final int EXPIRED_MAX = 1_000;
+	private static final int MAX_EXPIRED = 1_000;
 
 	private static final Logger logger = LoggerFactory.getLogger(LockOwners.class);
 
@@ -108,7 +108,7 @@ final class LockOwners {
 			if (lock == null) {
 				continue;
 			}
-			if (ended || (lock.hasExpired() && ++expired > EXPIRED_MAX)) {
+			if (ended || (lock.hasExpired() && ++expired > MAX_EXPIRED)) {
 				this.locks.remove(owner, lock);
 			}
 			if (ended && lock.expiry() == null) {

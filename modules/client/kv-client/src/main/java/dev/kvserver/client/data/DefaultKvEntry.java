@@ -7,7 +7,7 @@ import com.google.protobuf.TextFormat;
 record DefaultKvEntry(ByteString key, ByteString value, long createRevision, long modRevision, long version,
 		long lease) implements KvEntry {
 
-	private static final int PRINTED_BYTES_MAX = 100;
+	private static final int MAX_PRINTED_BYTES = 100;
 
 	/**
 	 * For logs: key and value as text, truncated after 100 bytes. Bytes that are not
@@ -21,7 +21,7 @@ record DefaultKvEntry(ByteString key, ByteString value, long createRevision, lon
 	}
 
 	private static String printable(ByteString bytes) {
-		int end = Math.min(bytes.size(), PRINTED_BYTES_MAX);
+		int end = Math.min(bytes.size(), MAX_PRINTED_BYTES);
 		while (end > 0 && end < bytes.size() && (bytes.byteAt(end) & 0xc0) == 0x80) {
 			// Do not split a character.
 			end--;

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class InstanceJson {
 
 	/** A value of two bytes takes a hundred in the tree of the parser. */
-	private static final int TOKENS_MAX = 10_000;
+	private static final int MAX_TOKENS = 10_000;
 
-	private static final int DEPTH_MAX = 50;
+	private static final int MAX_DEPTH = 50;
 
 	private InstanceJson() {
 	}
@@ -70,7 +70,7 @@ final class InstanceJson {
 		try (JsonReader reader = new JsonReader(new StringReader(json))) {
 			reader.setLenient(true);
 			int depth = 0;
-			for (int tokens = 0; tokens < TOKENS_MAX && depth <= DEPTH_MAX; tokens++) {
+			for (int tokens = 0; tokens < MAX_TOKENS && depth <= MAX_DEPTH; tokens++) {
 				depth += skipToken(reader);
 				if (depth == 0) {
 					return true;

@@ -18,10 +18,10 @@ import dev.kvserver.api.KvUnavailableException;
  */
 final class OutageDetector {
 
-	private static final Duration GRACE_MIN = Duration.ofSeconds(4);
+	private static final Duration MIN_GRACE = Duration.ofSeconds(4);
 
 	/** After so long without a refusal, the next one may belong to another election. */
-	private static final Duration REFUSAL_GAP_MAX = Duration.ofSeconds(30);
+	private static final Duration MAX_REFUSAL_GAP = Duration.ofSeconds(30);
 
 	private final ManagedChannel channel;
 
@@ -41,7 +41,7 @@ final class OutageDetector {
 
 	OutageDetector(ManagedChannel channel, Duration requestTimeout) {
 		this.channel = channel;
-		this.graceNanos = Math.max(GRACE_MIN.toNanos(), requestTimeout.toNanos() / 5 * 4);
+		this.graceNanos = Math.max(MIN_GRACE.toNanos(), requestTimeout.toNanos() / 5 * 4);
 	}
 
 	/** Called for a response of a member that has a leader. */
@@ -53,7 +53,7 @@ final class OutageDetector {
 
 	/** Called for the error "no leader". Returns whether the majority counts as lost. */
 	synchronized boolean refused(long nowNanos) {
-		if (!this.leaderless || nowNanos - this.lastRefusalNanos > REFUSAL_GAP_MAX.toNanos()) {
+		if (!this.leaderless || nowNanos - this.lastRefusalNanos > MAX_REFUSAL_GAP.toNanos()) {
 			this.leaderless = true;
 			this.firstRefusalNanos = nowNanos;
 		}

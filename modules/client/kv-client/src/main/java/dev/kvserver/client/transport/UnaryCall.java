@@ -36,7 +36,7 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 	private static final Executor RETRY_THREADS = DaemonThreads.cachedPool("kv-client-retry");
 
 	/** The name of one endpoint can stand for all members. */
-	private static final int MEMBERS_MIN = 3;
+	private static final int MIN_MEMBERS = 3;
 
 	private final CompletableFuture<R> future = new CompletableFuture<>();
 
@@ -164,7 +164,7 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 	/** The other members are asked first, since this one may be isolated. */
 	private void refused(Retries policy, RuntimeException failure) {
 		boolean lost = policy.outages.refused(System.nanoTime());
-		if (++this.refusals < Math.max(MEMBERS_MIN, policy.endpoints)) {
+		if (++this.refusals < Math.max(MIN_MEMBERS, policy.endpoints)) {
 			retry(Duration.ZERO, failure);
 		}
 		else if (lost) {

@@ -71,7 +71,7 @@ public final class KvStm {
 	private static final Duration MAX_BACKOFF = Duration.ofMillis(50);
 
 	/** Larger values are read one by one, since the size of a response is limited. */
-	private static final long RETURNED_BYTES_MAX = 1 << 20;
+	private static final long MAX_RETURNED_BYTES = 1 << 20;
 
 	private final KvClient client;
 
@@ -380,7 +380,7 @@ public final class KvStm {
 		}
 		this.writes.keySet().forEach(this.nestedWrites::checkWrite);
 		long bytes = this.live.values().stream().mapToLong((entry) -> entry.value().size()).sum();
-		if (this.returned.isEmpty() && bytes <= RETURNED_BYTES_MAX) {
+		if (this.returned.isEmpty() && bytes <= MAX_RETURNED_BYTES) {
 			this.requested = List.copyOf(this.stored.keySet());
 		}
 		List<Instant> deadlines = BufferedWrite.deadlines(this.writes.values(), this.scheduler.timer().now());

@@ -23,7 +23,7 @@ class InstanceJsonFuzzTests extends DecoderFuzzing {
 
 	@Override
 	protected Stream<ByteString> attacks() {
-		return Stream.of(withMetadata("[" + "{},".repeat(VALUE_BYTES_MAX / 3) + "0]"),
+		return Stream.of(withMetadata("[" + "{},".repeat(MAX_VALUE_BYTES / 3) + "0]"),
 				withMetadata("{\"a\":" + "[".repeat(100_000) + "]".repeat(100_000) + "}"));
 	}
 

@@ -152,10 +152,10 @@ class KvValuesTests {
 
 	@Test
 	void valuesWithTheSameDeadlineShareLeasesOfLimitedSize() {
-		IntStream.rangeClosed(0, Expiry.KEYS_PER_LEASE_MAX).forEach((i) -> this.numbers.put("k" + i, i, HOUR));
+		IntStream.rangeClosed(0, Expiry.MAX_KEYS_PER_LEASE).forEach((i) -> this.numbers.put("k" + i, i, HOUR));
 		assertThat(this.numbers.list()
 			.collect(Collectors.groupingBy((each) -> each.entry().lease(), Collectors.counting()))
-			.values()).containsExactlyInAnyOrder(1L, (long) Expiry.KEYS_PER_LEASE_MAX);
+			.values()).containsExactlyInAnyOrder(1L, (long) Expiry.MAX_KEYS_PER_LEASE);
 	}
 
 	@Test

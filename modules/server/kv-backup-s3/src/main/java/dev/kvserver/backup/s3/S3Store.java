@@ -56,7 +56,7 @@ final class S3Store implements BackupStore {
 	/** The HTTP client of the JDK keeps each request in memory. */
 	private static final int PART_BYTES = 5 << 20;
 
-	private static final int PARTS_MAX = 10_000;
+	private static final int MAX_PARTS = 10_000;
 
 	private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -126,7 +126,7 @@ final class S3Store implements BackupStore {
 		try (InputStream in = new FileInputStream(content.toFile())) {
 			long sizeBytes = Files.size(content);
 			if (sizeBytes > PART_BYTES) {
-				putParts(key, in, Math.toIntExact(Math.max(PART_BYTES, sizeBytes / PARTS_MAX + 1)));
+				putParts(key, in, Math.toIntExact(Math.max(PART_BYTES, sizeBytes / MAX_PARTS + 1)));
 				return;
 			}
 			byte[] bytes = in.readAllBytes();

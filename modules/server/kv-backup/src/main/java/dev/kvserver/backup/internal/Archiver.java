@@ -45,7 +45,7 @@ final class Archiver {
 
 	private static final Logger logger = LoggerFactory.getLogger(Archiver.class);
 
-	private static final long SEGMENT_BYTES_MAX = 64 << 20;
+	private static final long MAX_SEGMENT_BYTES = 64 << 20;
 
 	/**
 	 * The number of rounds after which the manifests of other timelines are read again.
@@ -393,7 +393,7 @@ final class Archiver {
 
 	private Repository.@Nullable Packed pack(Manifest manifest, Workspace workspace) throws IOException {
 		StorePosition after = manifest.head().position();
-		try (BackupSource.Changes changes = this.source.changes(after, SEGMENT_BYTES_MAX)) {
+		try (BackupSource.Changes changes = this.source.changes(after, MAX_SEGMENT_BYTES)) {
 			if (changes == null) {
 				return null;
 			}

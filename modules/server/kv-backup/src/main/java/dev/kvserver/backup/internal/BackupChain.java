@@ -39,7 +39,7 @@ final class BackupChain {
 	private static final Logger logger = LoggerFactory.getLogger(BackupChain.class);
 
 	/** By how much the times of two members may differ. */
-	private static final Duration CLOCK_DIFFERENCE_MAX = Duration.ofSeconds(1);
+	private static final Duration MAX_CLOCK_DIFFERENCE = Duration.ofSeconds(1);
 
 	private final Repository repository;
 
@@ -245,7 +245,7 @@ final class BackupChain {
 	}
 
 	private static boolean isLater(Instant time, Instant other) {
-		return time.isAfter(other.plus(CLOCK_DIFFERENCE_MAX));
+		return time.isAfter(other.plus(MAX_CLOCK_DIFFERENCE));
 	}
 
 	private static boolean isFuture(Instant time) {

@@ -32,12 +32,12 @@ final class BackupMaintenance {
 	 * Segments trigger a snapshot once their total size reaches both this value and twice
 	 * the size of the last snapshot.
 	 */
-	private static final long SEGMENT_BYTES_MIN = 512 << 20;
+	private static final long MIN_SEGMENT_BYTES = 512 << 20;
 
 	/** How often a verification without any change is written to the manifest. */
 	private static final Duration IDLE_NOTE = Duration.ofDays(1);
 
-	private static final Duration CLOCK_DIFFERENCE_MAX = Duration.ofMinutes(1);
+	private static final Duration MAX_CLOCK_DIFFERENCE = Duration.ofMinutes(1);
 
 	private final BackupOptions options;
 
@@ -130,7 +130,7 @@ final class BackupMaintenance {
 			.stream()
 			.map((snapshot) -> snapshot.end().time())
 			.reduce(manifest.head().end().time(), Comparators::max);
-		String found = !latest.isAfter(now().plus(CLOCK_DIFFERENCE_MAX)) ? ""
+		String found = !latest.isAfter(now().plus(MAX_CLOCK_DIFFERENCE)) ? ""
 				: ("The backups at %s have the time %s, which is in the future. Check the clocks of all members. "
 						+ "Backups continue, but a restore may need --revision instead of --time")
 					.formatted(this.repository.location(), latest);
@@ -153,7 +153,7 @@ final class BackupMaintenance {
 		this.archiver.update(timeline, UnaryOperator.identity());
 		int level = this.source.formatLevel();
 		Repository.Packed snapshot = uploadSnapshot(timeline);
-		long bytesUntilNext = Math.max(SEGMENT_BYTES_MIN, 2 * snapshot.sizeBytes());
+		long bytesUntilNext = Math.max(MIN_SEGMENT_BYTES, 2 * snapshot.sizeBytes());
 		Manifest next = this.archiver.update(timeline,
 				(manifest) -> manifest
 					.with(Stream.concat(manifest.snapshots().stream(), Stream.of(snapshot.object())).toList())

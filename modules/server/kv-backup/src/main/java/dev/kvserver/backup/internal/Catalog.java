@@ -38,7 +38,7 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 	/** Assumes a million revisions per second since the last archived change. */
 	private static final long BUMP_PER_MILLI = 1_000;
 
-	private static final int DESCRIBED_MAX = 10;
+	private static final int MAX_DESCRIBED = 10;
 
 	/**
 	 * Reads the manifests and lists the objects. Blocks.
@@ -238,8 +238,8 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 		}
 		return BackupException.invalid(lines.isEmpty() ? reason
 				: reason + ". The backups have "
-						+ String.join("; ", lines.subList(0, Math.min(DESCRIBED_MAX, lines.size())))
-						+ ((lines.size() > DESCRIBED_MAX) ? "; and older ones" : ""));
+						+ String.join("; ", lines.subList(0, Math.min(MAX_DESCRIBED, lines.size())))
+						+ ((lines.size() > MAX_DESCRIBED) ? "; and older ones" : ""));
 	}
 
 }

@@ -43,7 +43,7 @@ final class PrefixRestore {
 
 	private static final int PAGE_KEYS = 64;
 
-	private static final int WRITES_PENDING_MAX = 64;
+	private static final int MAX_WRITES_PENDING = 64;
 
 	private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -187,7 +187,7 @@ final class PrefixRestore {
 		if (step instanceof RestoreRule.Write write) {
 			this.pending.add(new Pending(key, this.options.contains(PrefixOption.DRY_RUN)
 					? CompletableFuture.completedFuture(true) : send(key, operation, write)));
-			awaitUntil(WRITES_PENDING_MAX);
+			awaitUntil(MAX_WRITES_PENDING);
 		}
 		else if (step instanceof RestoreRule.Skip skip) {
 			this.skipped.put(key, skip.reason());

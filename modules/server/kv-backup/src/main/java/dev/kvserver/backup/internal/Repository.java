@@ -40,7 +40,7 @@ final class Repository implements AutoCloseable {
 
 	private static final int BUFFER_BYTES = 128 << 10;
 
-	private static final int MANIFEST_BYTES_MAX = 16 << 20;
+	private static final int MAX_MANIFEST_BYTES = 16 << 20;
 
 	private static final String PROBE = "probe";
 
@@ -193,7 +193,7 @@ final class Repository implements AutoCloseable {
 
 	/** Like {@link #read}, but throws an {@link UnsupportedFormatException}. */
 	@Nullable Manifest readSupported(String timeline) {
-		String text = readText(Manifest.FOLDER + timeline, MANIFEST_BYTES_MAX);
+		String text = readText(Manifest.FOLDER + timeline, MAX_MANIFEST_BYTES);
 		return (text != null) ? Manifest.parse(timeline, text) : null;
 	}
 

@@ -35,7 +35,7 @@ record RetentionPlan(List<Manifest> timelines, List<BackupObject> snapshots) {
 	static final Duration DAY = Duration.ofDays(1);
 
 	/** The limit for the timelines and snapshots of a pass together. */
-	private static final int DELETED_MAX = 2;
+	private static final int MAX_DELETED = 2;
 
 	/**
 	 * Decides about a timeline and its ancestors, which are given oldest first.
@@ -54,12 +54,12 @@ record RetentionPlan(List<Manifest> timelines, List<BackupObject> snapshots) {
 		// A timeline is needed for the time up to the first snapshot of a later one.
 		List<Manifest> ended = ancestors.stream()
 			.takeWhile((each) -> expired.stream().anyMatch((later) -> later.timeline().compareTo(each.name()) > 0))
-			.limit(DELETED_MAX)
+			.limit(MAX_DELETED)
 			.toList();
 		List<BackupObject> daily = olderThan(DAY, own.snapshots(), now, stepMax);
 		return new RetentionPlan(ended,
 				unneeded(own.snapshots(), verified, expired, daily, now).stream()
-					.limit(DELETED_MAX - ended.size())
+					.limit(MAX_DELETED - ended.size())
 					.toList());
 	}
 

@@ -29,13 +29,13 @@ final class RunningBackups implements BackupDriver.Running {
 	/** A backlog of this size is archived at once, before compaction can remove it. */
 	private static final long URGENT_BYTES = 8 << 20;
 
-	private static final Duration TICK_MAX = Duration.ofMillis(250);
+	private static final Duration MAX_TICK = Duration.ofMillis(250);
 
 	private static final Duration LAST_UPLOAD = Duration.ofSeconds(3);
 
 	private static final String STOPPING = "The member is stopping";
 
-	private static final Duration PROBE_INTERVAL_MAX = Duration.ofSeconds(5);
+	private static final Duration MAX_PROBE_INTERVAL = Duration.ofSeconds(5);
 
 	private final BackupOptions options;
 
@@ -70,7 +70,7 @@ final class RunningBackups implements BackupDriver.Running {
 
 	private RunningBackups(BackupOptions options, BackupSource source) {
 		Duration interval = options.interval();
-		Duration tick = Comparators.min(TICK_MAX, interval.dividedBy(4));
+		Duration tick = Comparators.min(MAX_TICK, interval.dividedBy(4));
 		this.options = options;
 		this.source = source;
 		this.started = source.owner().clock().now();
@@ -133,7 +133,7 @@ final class RunningBackups implements BackupDriver.Running {
 	}
 
 	private Duration probeInterval() {
-		return Comparators.min(PROBE_INTERVAL_MAX, this.options.interval());
+		return Comparators.min(MAX_PROBE_INTERVAL, this.options.interval());
 	}
 
 	private Parts open() {
@@ -144,7 +144,7 @@ final class RunningBackups implements BackupDriver.Running {
 			}
 			Repository repository = new Repository(this.options.location(), this.options.keys());
 			Archiver archiver = new Archiver(repository, this.source,
-					probeInterval().multipliedBy(3).plus(PROBE_INTERVAL_MAX));
+					probeInterval().multipliedBy(3).plus(MAX_PROBE_INTERVAL));
 			open = new Parts(repository, archiver,
 					new BackupMaintenance(this.options, repository, this.source, archiver));
 			this.parts = open;

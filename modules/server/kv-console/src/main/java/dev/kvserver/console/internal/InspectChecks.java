@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Each method returns what is wrong with a request, {@code null} if it is valid. */
 final class InspectChecks {
 
-	private static final int TEXT_BYTES_MAX = 256;
+	private static final int MAX_TEXT_BYTES = 256;
 
 	private static final String NO_KEY = "exact needs a key";
 
@@ -20,18 +20,18 @@ final class InspectChecks {
 	}
 
 	static @Nullable String fault(ChildrenRequest request) {
-		if (request.getSeparator().size() > TEXT_BYTES_MAX) {
+		if (request.getSeparator().size() > MAX_TEXT_BYTES) {
 			return LONG_SEPARATOR;
 		}
 		return (request.getRevision() < 0) ? "the revision is negative" : ofLimit(request.getLimit());
 	}
 
 	static @Nullable String fault(LoadRequest request) {
-		return (request.getSeparator().size() > TEXT_BYTES_MAX) ? LONG_SEPARATOR : null;
+		return (request.getSeparator().size() > MAX_TEXT_BYTES) ? LONG_SEPARATOR : null;
 	}
 
 	static @Nullable String fault(SearchRequest request) {
-		if (request.getText().size() > TEXT_BYTES_MAX) {
+		if (request.getText().size() > MAX_TEXT_BYTES) {
 			return "the text is longer than 256 bytes";
 		}
 		return (request.getAmong() == SearchRequest.Among.UNRECOGNIZED) ? "among is unknown"

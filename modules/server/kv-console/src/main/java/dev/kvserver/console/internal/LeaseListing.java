@@ -18,7 +18,7 @@ import dev.kvserver.server.internal.store.lease.Lessor;
 /** Lists leases. Visits all of them, but only keeps those of one page. */
 final class LeaseListing {
 
-	private static final int KEYS_MAX = 20;
+	private static final int MAX_KEYS = 20;
 
 	private LeaseListing() {
 	}
@@ -59,7 +59,7 @@ final class LeaseListing {
 			.setId(lease.id())
 			.setGrantedSeconds(lease.ttlSeconds())
 			.setKeyCount(keys.size());
-		KeyPage.first(KEYS_MAX, keys, (key) -> key.length).forEach((key) -> state.addKeys(Bytes.wrap(key)));
+		KeyPage.first(MAX_KEYS, keys, (key) -> key.length).forEach((key) -> state.addKeys(Bytes.wrap(key)));
 		return state.build();
 	}
 

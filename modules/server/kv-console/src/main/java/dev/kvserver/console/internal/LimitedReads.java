@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class LimitedReads {
 
 	/** While auth is disabled, all callers are one user. */
-	private static final int READS_PER_USER_MAX = 16;
+	private static final int MAX_READS_PER_USER = 16;
 
 	private final Authorizer authorizer;
 
@@ -77,7 +77,7 @@ public final class LimitedReads {
 	}
 
 	private synchronized Completion admit(String user, Completion call) {
-		if (this.unfinished.getOrDefault(user, 0) >= READS_PER_USER_MAX) {
+		if (this.unfinished.getOrDefault(user, 0) >= MAX_READS_PER_USER) {
 			throw EtcdError.TOO_MANY_REQUESTS.exception();
 		}
 		this.unfinished.merge(user, 1, Integer::sum);

@@ -46,11 +46,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberInspection {
 
-	private static final int BUSY_MAX = 50;
+	private static final int MAX_BUSY = 50;
 
-	private static final int SLOW_MAX = 50;
+	private static final int MAX_SLOW = 50;
 
-	private static final int WATCHERS_MAX = 200;
+	private static final int MAX_WATCHERS = 200;
 
 	private final KvServerOptions options;
 
@@ -191,7 +191,7 @@ final class MemberInspection {
 
 	/** Waits for the watch thread. */
 	LoadResponse load(LoadRequest request) {
-		List<WatcherState> watchers = this.engine.watches().watchers(WATCHERS_MAX).join();
+		List<WatcherState> watchers = this.engine.watches().watchers(MAX_WATCHERS).join();
 		TrafficReport traffic = this.engine.requests().traffic().sampleAndReport();
 		List<SlowRequest> slow = Stream
 			.of(slow(this.engine.metrics().slowCalls().requests(), "A call: "),
@@ -199,10 +199,10 @@ final class MemberInspection {
 					slow(this.engine.store().metrics().slowReads(), "A read of kind "))
 			.flatMap(Function.identity())
 			.sorted(Comparator.comparingLong(SlowRequest::getTimeMillis).reversed())
-			.limit(SLOW_MAX)
+			.limit(MAX_SLOW)
 			.toList();
 		return LoadResponse.newBuilder()
-			.addAllBusy(traffic.busy(request.getPrefix(), request.getSeparator(), BUSY_MAX))
+			.addAllBusy(traffic.busy(request.getPrefix(), request.getSeparator(), MAX_BUSY))
 			.addAllSlow(slow)
 			.addAllWatchers(watchers)
 			.setWatcherCount(Math.max(watchers.size(), this.engine.watches().stats().watchers()))

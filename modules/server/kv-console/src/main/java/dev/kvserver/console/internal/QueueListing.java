@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueListing {
 
-	private static final int CONTENDERS_MAX = 100;
+	private static final int MAX_CONTENDERS = 100;
 
 	private static final ByteString SLASH = ByteString.copyFromUtf8("/");
 
@@ -111,13 +111,13 @@ final class QueueListing {
 		void add(KeyIndex key) {
 			this.count++;
 			this.kept.add(key);
-			if (this.kept.size() > CONTENDERS_MAX) {
+			if (this.kept.size() > MAX_CONTENDERS) {
 				this.kept.remove();
 			}
 		}
 
 		List<KeyIndex> oldest() {
-			return KeyPage.first(CONTENDERS_MAX, this.kept.stream().sorted(OLDEST_FIRST).toList(),
+			return KeyPage.first(MAX_CONTENDERS, this.kept.stream().sorted(OLDEST_FIRST).toList(),
 					(key) -> key.key().length);
 		}
 

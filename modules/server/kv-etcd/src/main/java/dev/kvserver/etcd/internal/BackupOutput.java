@@ -22,7 +22,7 @@ final class BackupOutput {
 
 	private static final List<String> UNITS = List.of("kB", "MB", "GB", "TB");
 
-	private static final int LISTED_KEYS_MAX = 200;
+	private static final int MAX_LISTED_KEYS = 200;
 
 	private BackupOutput() {
 	}
@@ -96,10 +96,10 @@ final class BackupOutput {
 		groups.forEach((reason, keys) -> {
 			text.append(row("Left alone", keys.size() + " (" + reason.text() + ")"));
 			keys.stream()
-				.limit(LISTED_KEYS_MAX)
+				.limit(MAX_LISTED_KEYS)
 				.forEach((key) -> text.append("    " + GoText.quote(key.toStringUtf8()) + "\n"));
-			if (keys.size() > LISTED_KEYS_MAX) {
-				text.append("    and " + (keys.size() - LISTED_KEYS_MAX) + " more\n");
+			if (keys.size() > MAX_LISTED_KEYS) {
+				text.append("    and " + (keys.size() - MAX_LISTED_KEYS) + " more\n");
 			}
 		});
 		return text.toString();

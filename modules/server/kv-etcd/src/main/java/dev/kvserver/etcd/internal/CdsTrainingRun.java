@@ -39,7 +39,7 @@ public final class CdsTrainingRun {
 
 	private static final String URL = "http://127.0.0.1:0";
 
-	private static final long SECONDS_MAX = 180;
+	private static final long MAX_SECONDS = 180;
 
 	/** In the gateway's JSON; keys and values are Base64. */
 	private static final List<String> REQUESTS = List.of("kv/put {\"key\":\"YQ==\",\"value\":\"YQ==\"}",
@@ -63,7 +63,7 @@ public final class CdsTrainingRun {
 				return true;
 			});
 			new Thread(training, "training").start();
-			training.get(SECONDS_MAX, TimeUnit.SECONDS);
+			training.get(MAX_SECONDS, TimeUnit.SECONDS);
 			code = 0;
 		}
 		catch (Exception ex) {

@@ -22,7 +22,7 @@ final class FlagChecks {
 
 	private static final Logger logger = LoggerFactory.getLogger(FlagChecks.class);
 
-	private static final long ELECTION_MILLIS_MAX = 50_000;
+	private static final long MAX_ELECTION_MILLIS = 50_000;
 
 	private final FlagValues values;
 
@@ -129,9 +129,9 @@ final class FlagChecks {
 			throw new FlagException("--election-timeout[" + election
 					+ "ms] should be at least as 5 times as --heartbeat-interval[" + heartbeat + "ms]");
 		}
-		if (election > ELECTION_MILLIS_MAX) {
+		if (election > MAX_ELECTION_MILLIS) {
 			throw new FlagException("--election-timeout[" + election + "ms] is too long, and should be set less than "
-					+ ELECTION_MILLIS_MAX + "ms");
+					+ MAX_ELECTION_MILLIS + "ms");
 		}
 	}
 

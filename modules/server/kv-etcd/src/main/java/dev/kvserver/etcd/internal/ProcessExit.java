@@ -14,7 +14,7 @@ final class ProcessExit {
 	/** The end of the name of the JDK's thread that handles a signal. */
 	private static final String HANDLER = " handler";
 
-	private static final int SECONDS_MAX = 5;
+	private static final int MAX_SECONDS = 5;
 
 	private ProcessExit() {
 	}
@@ -48,7 +48,7 @@ final class ProcessExit {
 		try {
 			restore(signal);
 			new ProcessBuilder("/bin/sh", "-c", "kill -" + signal + " " + pid).start()
-				.waitFor(SECONDS_MAX, TimeUnit.SECONDS);
+				.waitFor(MAX_SECONDS, TimeUnit.SECONDS);
 		}
 		catch (IOException | ReflectiveOperationException ex) {
 			// The JVM ends with its exit code.

@@ -51,9 +51,9 @@ final class ServerOptions {
 	private static final Logger logger = LoggerFactory.getLogger(ServerOptions.class);
 
 	/** More streams than any connection can have. */
-	private static final long STREAMS_MAX = Integer.MAX_VALUE;
+	private static final long MAX_STREAMS = Integer.MAX_VALUE;
 
-	private static final Duration PROGRESS_MIN = Duration.ofMillis(100);
+	private static final Duration MIN_PROGRESS = Duration.ofMillis(100);
 
 	/** The pause of etcd if the flag is 0, which is its default. */
 	private static final Duration COMPACTION_PAUSE_DEFAULT = Duration.ofMillis(10);
@@ -242,7 +242,7 @@ final class ServerOptions {
 	}
 
 	private Duration progress() {
-		return Comparators.max(notZero(EtcdFlag.WATCH_PROGRESS_NOTIFY_INTERVAL), PROGRESS_MIN);
+		return Comparators.max(notZero(EtcdFlag.WATCH_PROGRESS_NOTIFY_INTERVAL), MIN_PROGRESS);
 	}
 
 	/** Zero is the default. */
@@ -305,7 +305,7 @@ final class ServerOptions {
 			.reusePort(this.values.bool(EtcdFlag.SOCKET_REUSE_PORT))
 			.maxRequestBytes((int) Math.min(Integer.MAX_VALUE - PortOptions.MESSAGE_OVERHEAD_BYTES,
 					this.values.number(EtcdFlag.MAX_REQUEST_BYTES)))
-			.maxConcurrentStreams((streams > STREAMS_MAX) ? 0 : (int) streams)
+			.maxConcurrentStreams((streams > MAX_STREAMS) ? 0 : (int) streams)
 			.keepalive(KeepaliveOptions.builder()
 				.permitTime(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_MIN_TIME))
 				.time(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_INTERVAL))

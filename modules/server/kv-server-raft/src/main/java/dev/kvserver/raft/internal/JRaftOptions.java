@@ -24,7 +24,7 @@ final class JRaftOptions {
 	static final int BATCH_BYTES = 1 << 20;
 
 	/** The maximum size of a request. */
-	static final int REQUEST_BYTES_MAX = PeerService.MESSAGE_BYTES_MAX - BATCH_BYTES;
+	static final int MAX_REQUEST_BYTES = PeerService.MAX_MESSAGE_BYTES - BATCH_BYTES;
 
 	private static final int MESSAGE_ENTRIES = 4_096;
 
@@ -48,8 +48,8 @@ final class JRaftOptions {
 	 * replication for ever.
 	 */
 	static void requireRequestsFit(int requestBytesMax) {
-		Checks.require(requestBytesMax <= REQUEST_BYTES_MAX, "maxRequestBytes", requestBytesMax,
-				"at most " + REQUEST_BYTES_MAX + " in a cluster");
+		Checks.require(requestBytesMax <= MAX_REQUEST_BYTES, "maxRequestBytes", requestBytesMax,
+				"at most " + MAX_REQUEST_BYTES + " in a cluster");
 	}
 
 	static PeerNodeOptions of(PeerOptions options, Peers peers, StateMachine state, List<PeerId> voters) {

@@ -25,10 +25,10 @@ final class LoggedRequest {
 	private static final int HEAD_BYTES = 2 * Long.BYTES;
 
 	/** The largest request, with room for the head and the header of the request. */
-	private static final int BYTES_MAX = JRaftOptions.REQUEST_BYTES_MAX + 1_024;
+	private static final int MAX_BYTES = JRaftOptions.MAX_REQUEST_BYTES + 1_024;
 
 	/** The size that an entry has at most if it raises the format level. */
-	private static final int RISE_BYTES_MAX = 40;
+	private static final int MAX_RISE_BYTES = 40;
 
 	private LoggedRequest() {
 	}
@@ -51,7 +51,7 @@ final class LoggedRequest {
 	static int raisedLevel(ByteBuffer entry) {
 		try {
 			int size = entry.remaining();
-			return (size > HEAD_BYTES && size <= RISE_BYTES_MAX) ? request(entry).getFormatLevel() : 0;
+			return (size > HEAD_BYTES && size <= MAX_RISE_BYTES) ? request(entry).getFormatLevel() : 0;
 		}
 		catch (InvalidProtocolBufferException ex) {
 			// This is reported when the entry is applied.
@@ -81,7 +81,7 @@ final class LoggedRequest {
 	 * members must be able to apply the log.
 	 */
 	static InternalRaftRequest requireReadable(ByteBuffer entry) {
-		if (entry.remaining() > BYTES_MAX) {
+		if (entry.remaining() > MAX_BYTES) {
 			throw new IllegalArgumentException("the proposal is too large");
 		}
 		try {
@@ -109,7 +109,7 @@ final class LoggedRequest {
 	static InternalRaftRequest request(ByteBuffer entry) throws InvalidProtocolBufferException {
 		CodedInputStream in = CodedInputStream
 			.newInstance(entry.slice(entry.position() + HEAD_BYTES, entry.remaining() - HEAD_BYTES));
-		in.setRecursionLimit(NestingLimit.LEVELS_MAX + NestingLimit.LEVELS_OF_LOG);
+		in.setRecursionLimit(NestingLimit.MAX_LEVELS + NestingLimit.LEVELS_OF_LOG);
 		return InternalRaftRequest.parser().parseFrom(in);
 	}
 

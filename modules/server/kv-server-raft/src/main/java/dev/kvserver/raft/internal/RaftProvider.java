@@ -65,7 +65,7 @@ public final class RaftProvider implements MemberLogReader {
 	 * @return the size in bytes
 	 */
 	public int requestBytesMax() {
-		return JRaftOptions.REQUEST_BYTES_MAX;
+		return JRaftOptions.MAX_REQUEST_BYTES;
 	}
 
 	/** Returns access to the files of a member in a data directory. */

@@ -30,7 +30,7 @@ final class SnapshotTrigger implements Agent {
 	private static final int PART_OF_TIME = 20;
 
 	/** The number of files of the log up to which it is kept for other members. */
-	private static final int FILES_MAX = 8;
+	private static final int MAX_FILES = 8;
 
 	private final Node node;
 
@@ -107,7 +107,7 @@ final class SnapshotTrigger implements Agent {
 	 */
 	private boolean isLogWanted() {
 		long first = Math.max(this.log.getFirstLogIndex(), this.state.appliedIndex() - this.options.catchUpEntries());
-		return this.log.fileCount() <= FILES_MAX && MemberFiles.others(this.state, this.memberId)
+		return this.log.fileCount() <= MAX_FILES && MemberFiles.others(this.state, this.memberId)
 			.stream()
 			.mapToLong((member) -> this.matchIndex.applyAsLong(member.getID()))
 			.anyMatch((index) -> index > 0 && index >= first && index <= this.store.index());

@@ -45,7 +45,7 @@ final class Voters implements Agent {
 	private static final Logger logger = LoggerFactory.getLogger(Voters.class);
 
 	/** A member has caught up when it is this close to the commit index. */
-	private static final int LAG_MAX = 1_000;
+	private static final int MAX_LAG = 1_000;
 
 	/** The time for which a proposal waits before it is returned. */
 	private static final long WAITING_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -210,7 +210,7 @@ final class Voters implements Agent {
 		Configuration configuration = this.jraft.getCurrentConf();
 		Set<Long> voters = ids(configuration.getPeers());
 		Set<Long> learners = ids(configuration.getLearners());
-		long needed = Math.max(Math.max(1, this.node.firstIndex() - 1), this.node.committedIndex() - LAG_MAX);
+		long needed = Math.max(Math.max(1, this.node.firstIndex() - 1), this.node.committedIndex() - MAX_LAG);
 		// A learner gets no entries between the two steps of its promotion.
 		Set<Long> promoted = new HashSet<>(this.ready);
 		promoted.removeAll(voters);

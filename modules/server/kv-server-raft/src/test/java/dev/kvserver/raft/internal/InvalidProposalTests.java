@@ -132,7 +132,7 @@ class InvalidProposalTests {
 						.setMemberAdd(
 								Member.newBuilder().setID(1).addPeerURLs("http://a:1").setUnknownFields(groups(101)))
 						.build()));
-			ByteString large = ByteString.copyFrom(new byte[JRaftOptions.REQUEST_BYTES_MAX + 2_000]);
+			ByteString large = ByteString.copyFrom(new byte[JRaftOptions.MAX_REQUEST_BYTES + 2_000]);
 			awaitRefusal("an entry that could not be replicated",
 					propose(InternalRaftRequest.newBuilder().setPut(PutRequest.newBuilder().setKey(large)).build()));
 			for (int i = 0; i < 100; i++) {

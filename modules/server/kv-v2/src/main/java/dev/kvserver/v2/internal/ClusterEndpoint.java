@@ -32,7 +32,7 @@ final class ClusterEndpoint {
 
 	private static final Gson GSON = new Gson();
 
-	private static final int BODY_BYTES_MAX = 64 << 10;
+	private static final int MAX_BODY_BYTES = 64 << 10;
 
 	/** These are not measured, but clients expect the fields. */
 	private static final Map<String, Object> FOLLOWER = Map.of("counts", Map.of("success", 0, "fail", 0), "latency",
@@ -121,7 +121,7 @@ final class ClusterEndpoint {
 		if (!Form.type(this.request).equals("application/json")) {
 			throw error(415, "Bad Content-Type " + Form.type(this.request) + ", accept application/json");
 		}
-		if (this.request.body().size() > BODY_BYTES_MAX) {
+		if (this.request.body().size() > MAX_BODY_BYTES) {
 			throw error(413, "Request Entity Too Large");
 		}
 		try {

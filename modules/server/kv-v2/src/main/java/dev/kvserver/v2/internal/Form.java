@@ -23,7 +23,7 @@ final class Form {
 	private static final Pattern BAD_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2}).{0,2}", Pattern.DOTALL);
 
 	/** The limit of Go. */
-	private static final int PARAMETERS_MAX = 10_000;
+	private static final int MAX_PARAMETERS = 10_000;
 
 	private final Map<String, String> values = new HashMap<>();
 
@@ -47,7 +47,7 @@ final class Form {
 		for (String pair : Splitter.on('&').omitEmptyStrings().split(pairs)) {
 			String[] parts = pair.split("=", 2);
 			this.values.putIfAbsent(decode(parts[0]), (parts.length > 1) ? decode(parts[1]) : "");
-			if (this.values.size() > PARAMETERS_MAX) {
+			if (this.values.size() > MAX_PARAMETERS) {
 				throw V2Error.INVALID_FORM.of("number of URL query parameters exceeded limit", 0);
 			}
 		}

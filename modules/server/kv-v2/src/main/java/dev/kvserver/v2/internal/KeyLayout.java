@@ -41,7 +41,7 @@ final class KeyLayout {
 	static final String END = "0";
 
 	/** Each new directory takes two of the 128 comparisons of a transaction. */
-	static final int DEPTH_MAX = 60;
+	static final int MAX_DEPTH = 60;
 
 	private final ByteString root;
 
@@ -57,7 +57,7 @@ final class KeyLayout {
 	static boolean isPath(String path) {
 		String closed = path + '/';
 		return Stream.of("\0", "//", "/./", "/../").noneMatch(closed::contains)
-				&& path.chars().filter((next) -> next == '/').count() <= DEPTH_MAX;
+				&& path.chars().filter((next) -> next == '/').count() <= MAX_DEPTH;
 	}
 
 	static ByteString bytes(String text) {

@@ -8,10 +8,10 @@ import dev.kvserver.server.extension.KvHttpRequest;
 final class KeysRequest {
 
 	/** The longest time to live of a lease, 285 years. */
-	static final long TTL_MAX = 9_000_000_000L;
+	static final long MAX_TTL = 9_000_000_000L;
 
 	/** Limits the size of a write, which can repeat the path for each parent. */
-	private static final int PATH_BYTES_MAX = 4096;
+	private static final int MAX_PATH_BYTES = 4096;
 
 	final String path;
 
@@ -68,7 +68,7 @@ final class KeysRequest {
 		}
 		this.noValueOnSuccess = form.flag("noValueOnSuccess");
 		this.ttl = form.text("ttl").isEmpty() ? -1
-				: UnsignedLongs.min(form.number("ttl", V2Error.INVALID_TTL), TTL_MAX);
+				: UnsignedLongs.min(form.number("ttl", V2Error.INVALID_TTL), MAX_TTL);
 		this.action = action(request.method(), form, this.prevIndex != 0 || !this.prevValue.isEmpty());
 		this.value = form.text("value");
 		boolean refreshes = form.flag("refresh", "refresh");
@@ -107,9 +107,9 @@ final class KeysRequest {
 				path.append('/').append(name);
 			}
 		}
-		if (path.length() > PATH_BYTES_MAX || !KeyLayout.isPath(path + (ordered ? "/0" : ""))) {
+		if (path.length() > MAX_PATH_BYTES || !KeyLayout.isPath(path + (ordered ? "/0" : ""))) {
 			throw V2Error.INVALID_FIELD.of("a key has at most %s bytes and %s levels, and no null byte"
-				.formatted(PATH_BYTES_MAX, KeyLayout.DEPTH_MAX), 0);
+				.formatted(MAX_PATH_BYTES, KeyLayout.MAX_DEPTH), 0);
 		}
 		return path.toString();
 	}

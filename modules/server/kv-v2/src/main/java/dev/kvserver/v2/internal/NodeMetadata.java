@@ -30,7 +30,7 @@ record NodeMetadata(Action action, Instant time, long ttl, long createdIndex, bo
 			JsonObject json = JsonParser.parseString(stored.getValue().toStringUtf8()).getAsJsonObject();
 			return new NodeMetadata(Action.valueOf(json.get("action").getAsString()),
 					Instant.ofEpochMilli(json.get("time").getAsLong()),
-					Math.min(json.get("ttl").getAsLong(), KeysRequest.TTL_MAX), json.get("createdIndex").getAsLong(),
+					Math.min(json.get("ttl").getAsLong(), KeysRequest.MAX_TTL), json.get("createdIndex").getAsLong(),
 					json.get("refresh").getAsBoolean());
 		}
 		catch (RuntimeException ex) {

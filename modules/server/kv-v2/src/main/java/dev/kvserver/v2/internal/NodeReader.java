@@ -21,7 +21,7 @@ final class NodeReader {
 	private static final int PAGE_KEYS = 1000;
 
 	/** Each skipped subtree takes one of the 128 operations of a transaction. */
-	private static final int SKIPS_MAX = 100;
+	private static final int MAX_SKIPS = 100;
 
 	private final KeyLayout layout;
 
@@ -69,7 +69,7 @@ final class NodeReader {
 		List<RangeRequest.Builder> ranges = new ArrayList<>();
 		String start = this.path + KeyLayout.CHILDREN;
 		String next = start;
-		while (!recursive && ranges.size() < SKIPS_MAX) {
+		while (!recursive && ranges.size() < MAX_SKIPS) {
 			RangeResponse page = keys(children(next).setLimit(PAGE_KEYS));
 			if (!page.getMore()) {
 				break;

@@ -31,7 +31,7 @@ import static java.util.Objects.requireNonNull;
  */
 final class NodeWrite {
 
-	private static final int ATTEMPTS_MAX = 100;
+	private static final int MAX_ATTEMPTS = 100;
 
 	/**
 	 * After this many attempts, an update tolerates that a concurrent set makes its
@@ -80,7 +80,7 @@ final class NodeWrite {
 
 	NodeChange run() {
 		try {
-			for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+			for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
 				this.txn.clear();
 				this.above.clear();
 				NodeChange change = attempt(this.request.ordered ? nextInOrder(attempt) : this.request.path,
@@ -203,7 +203,7 @@ final class NodeWrite {
 		if (!this.request.prevValue.isEmpty()
 				&& !KeyLayout.bytes(this.request.prevValue).equals(old.stored().getValue())) {
 			ByteString value = old.stored().getValue();
-			String quoted = KeyLayout.text(value.substring(0, Math.min(value.size(), V2Error.CAUSE_BYTES_MAX)));
+			String quoted = KeyLayout.text(value.substring(0, Math.min(value.size(), V2Error.MAX_CAUSE_BYTES)));
 			differences.add("[" + this.request.prevValue + " != " + quoted + "]");
 		}
 		if (this.request.prevIndex != 0 && this.request.prevIndex != old.modifiedIndex()) {

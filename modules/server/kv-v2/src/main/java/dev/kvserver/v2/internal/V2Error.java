@@ -45,7 +45,7 @@ enum V2Error {
 	INDEX_CLEARED(401, 400, "The event in requested index is outdated and cleared");
 
 	/** A cause can quote values of any size. */
-	static final int CAUSE_BYTES_MAX = 16 << 10;
+	static final int MAX_CAUSE_BYTES = 16 << 10;
 
 	private final int code;
 
@@ -79,7 +79,7 @@ enum V2Error {
 		json.addProperty("message", this.message);
 		if (!cause.isEmpty()) {
 			json.addProperty("cause",
-					KeyLayout.bytes(cause.substring(0, Math.min(cause.length(), CAUSE_BYTES_MAX))).toStringUtf8());
+					KeyLayout.bytes(cause.substring(0, Math.min(cause.length(), MAX_CAUSE_BYTES))).toStringUtf8());
 		}
 		json.addProperty("index", index);
 		return new V2Exception(Replies.json(this.status, json).with(Replies.INDEX, Long.toString(index)));

@@ -37,10 +37,10 @@ final class CacheEvictor implements Evictor {
 	private static final int PAGE_KEYS = 1_000;
 
 	/** An entry takes two operations, so a batch fits the default {@code max-txn-ops}. */
-	private static final int BATCH_ENTRIES_MAX = 64;
+	private static final int MAX_BATCH_ENTRIES = 64;
 
 	/** Only a read tells the size of a value, which can have megabytes. */
-	private static final int READ_KEYS_MAX = 4;
+	private static final int MAX_READ_KEYS = 4;
 
 	private final StoreReader reader;
 
@@ -86,7 +86,7 @@ final class CacheEvictor implements Evictor {
 		return written.entrySet()
 			.stream()
 			.sorted(Map.Entry.comparingByValue())
-			.limit(Math.min(BATCH_ENTRIES_MAX, (written.size() + 1) / 2))
+			.limit(Math.min(MAX_BATCH_ENTRIES, (written.size() + 1) / 2))
 			.map(Map.Entry::getKey)
 			.toList();
 	}
@@ -100,7 +100,7 @@ final class CacheEvictor implements Evictor {
 		if (bytes <= 0 || from == names.size()) {
 			return CompletableFuture.completedFuture(names.subList(0, from));
 		}
-		return read(names.stream().skip(from).limit(READ_KEYS_MAX).map(this.values::concat).map(Requests::getOp))
+		return read(names.stream().skip(from).limit(MAX_READ_KEYS).map(this.values::concat).map(Requests::getOp))
 			.thenCompose((responses) -> {
 				long left = bytes;
 				int taken = 0;

@@ -63,7 +63,7 @@ import static java.util.Objects.requireNonNull;
 final class CacheKeys {
 
 	/** Longer texts are hashed. */
-	private static final int LENGTH_MAX = 256;
+	private static final int MAX_LENGTH = 256;
 
 	/**
 	 * Encloses the type of a part without a stable text. In all others, it is escaped.
@@ -92,7 +92,7 @@ final class CacheKeys {
 		if (text.contains(UNKNOWN)) {
 			return EntryId.local(key);
 		}
-		return EntryId.of((text.length() > LENGTH_MAX) ? "sha256:" + Hashing.sha256().hashString(text, UTF_8) : text);
+		return EntryId.of((text.length() > MAX_LENGTH) ? "sha256:" + Hashing.sha256().hashString(text, UTF_8) : text);
 	}
 
 	/** Returns the name of the type that makes a key local. */

@@ -34,7 +34,7 @@ final class CacheLoads {
 	private static final Log logger = LogFactory.getLog(CacheLoads.class);
 
 	/** The maximum time to wait for a load in another instance. */
-	private static final Duration WAIT_MAX = Duration.ofSeconds(30);
+	private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
 	private static final Duration WAIT_CHECK_INTERVAL = Duration.ofSeconds(1);
 
@@ -220,7 +220,7 @@ final class CacheLoads {
 		Runnable cancel = this.timer.schedule(() -> {
 			// Stages that depend on the lock must not run on the thread of the timer.
 			var unused = this.feed.confirm().thenAcceptAsync((epoch) -> {
-				if (epoch == null || this.timer.nanoTime() - beginNanos >= WAIT_MAX.toNanos()) {
+				if (epoch == null || this.timer.nanoTime() - beginNanos >= MAX_WAIT.toNanos()) {
 					lock.cancel(false);
 				}
 				else {

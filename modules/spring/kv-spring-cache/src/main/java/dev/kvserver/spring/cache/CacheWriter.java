@@ -45,7 +45,7 @@ final class CacheWriter {
 	private static final Log logger = LogFactory.getLog(CacheWriter.class);
 
 	/** If more changes have failed, the cache is cleared instead. */
-	private static final int LOST_MAX = 1000;
+	private static final int MAX_LOST = 1000;
 
 	private final String cache;
 
@@ -319,7 +319,7 @@ final class CacheWriter {
 	}
 
 	private synchronized void add(EntryId id) {
-		if (this.lost.size() == LOST_MAX) {
+		if (this.lost.size() == MAX_LOST) {
 			this.copy.block(EntryId.ALL);
 			forget();
 			this.lost.add(EntryId.ALL);

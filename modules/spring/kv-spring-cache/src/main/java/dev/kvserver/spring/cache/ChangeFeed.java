@@ -59,7 +59,7 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 	private static final Log logger = LogFactory.getLog(ChangeFeed.class);
 
 	/** A check is repeated if its result is too old, or its epoch has ended. */
-	private static final int CHECKS_PER_LOOKUP_MAX = 3;
+	private static final int MAX_CHECKS_PER_LOOKUP = 3;
 
 	private final StoreReader reader;
 
@@ -171,7 +171,7 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 	 * Never fails.
 	 */
 	CompletableFuture<@Nullable FeedEpoch> confirm() {
-		return confirm(CHECKS_PER_LOOKUP_MAX);
+		return confirm(MAX_CHECKS_PER_LOOKUP);
 	}
 
 	private CompletableFuture<@Nullable FeedEpoch> confirm(int checks) {

@@ -58,7 +58,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	private static final Duration LOCK_TIME = Duration.ofSeconds(5);
 
 	/** Times in nanoseconds and leases must not overflow. */
-	static final Duration DURATION_MAX = Duration.ofDays(36_500);
+	static final Duration MAX_DURATION = Duration.ofDays(36_500);
 
 	private final StoreReader reader;
 
@@ -141,9 +141,9 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	}
 
 	private static void checkTime(String property, @Nullable Duration time) {
-		if (time != null && (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(DURATION_MAX) > 0)) {
+		if (time != null && (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(MAX_DURATION) > 0)) {
 			throw new InvalidConfigurationPropertyValueException(property, time,
-					"Set a duration from 1ms to " + DURATION_MAX.toDays() + "d.");
+					"Set a duration from 1ms to " + MAX_DURATION.toDays() + "d.");
 		}
 	}
 

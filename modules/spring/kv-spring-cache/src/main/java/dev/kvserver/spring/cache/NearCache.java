@@ -33,7 +33,7 @@ final class NearCache {
 	private static final int SLOTS = 2048;
 
 	/** What the values of one cache may take, if they are encoded. */
-	private static final long BYTES_MAX = HeapLimit.BYTES / 4;
+	private static final long MAX_BYTES = HeapLimit.BYTES / 4;
 
 	private final ChangeFeed feed;
 
@@ -76,7 +76,7 @@ final class NearCache {
 		this.timer = timer;
 		this.timeToLiveNanos = TimeUnit.NANOSECONDS.convert(timeToLive);
 		this.sweptNanos = timer.nanoTime();
-		this.bytesPerEntry = Math.max(1, BYTES_MAX / Math.max(1, maxEntries));
+		this.bytesPerEntry = Math.max(1, MAX_BYTES / Math.max(1, maxEntries));
 		// Caffeine's own expiry would read the clock a second time in each hit.
 		this.entries = Caffeine.newBuilder()
 			.maximumWeight(maxEntries)

@@ -63,7 +63,7 @@ final class ProviderSettings {
 		if (!binder.bind("kv.cache.time-to-live", String.class).isBound()) {
 			Optional<Duration> redis = redisBeans.flatMap((beans) -> beans.defaultTime())
 				.or(() -> Optional.ofNullable(redisProperties.getTimeToLive()))
-				.map((time) -> (time.isZero() || time.isNegative()) ? KvCacheManager.DURATION_MAX : clamp(time));
+				.map((time) -> (time.isZero() || time.isNegative()) ? KvCacheManager.MAX_DURATION : clamp(time));
 			defaults.time().or(() -> redis).ifPresent(target::setTimeToLive);
 		}
 		if (!binder.bind("kv.cache.max-entries", String.class).isBound()) {
@@ -126,7 +126,7 @@ final class ProviderSettings {
 	}
 
 	private static Duration clamp(Duration time) {
-		return Duration.ofMillis(Math.max(1, Math.min(time.toMillis(), KvCacheManager.DURATION_MAX.toMillis())));
+		return Duration.ofMillis(Math.max(1, Math.min(time.toMillis(), KvCacheManager.MAX_DURATION.toMillis())));
 	}
 
 	private static void logIgnoredBeans(ApplicationContext context) {

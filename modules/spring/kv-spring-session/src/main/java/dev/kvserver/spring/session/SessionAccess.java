@@ -32,7 +32,7 @@ record SessionAccess(Instant accessed, Duration timeout, EvictionPriority priori
 	/**
 	 * A longer timeout counts as unlimited. etcd has no leases of more than 285 years.
 	 */
-	private static final Duration TIMEOUT_MAX = Duration.ofDays(100 * 365);
+	private static final Duration MAX_TIMEOUT = Duration.ofDays(100 * 365);
 
 	/** The format level that introduced this encoding. */
 	private static final int LEVEL = 1;
@@ -46,7 +46,7 @@ record SessionAccess(Instant accessed, Duration timeout, EvictionPriority priori
 	 * end of the second, since further accesses in that second are not stored.
 	 */
 	static Instant end(Instant accessed, Duration timeout) {
-		if (timeout.isNegative() || timeout.compareTo(TIMEOUT_MAX) > 0) {
+		if (timeout.isNegative() || timeout.compareTo(MAX_TIMEOUT) > 0) {
 			return Instant.MAX;
 		}
 		return timeout.isZero() ? Instant.EPOCH : Instant.ofEpochSecond(accessed.getEpochSecond() + 1).plus(timeout);

@@ -23,7 +23,7 @@ final class SessionLifecycle implements SmartLifecycle {
 	/** A sweep reads all access keys, and a longer timeout means more of them. */
 	private static final int SWEEPS_PER_TIMEOUT = 30;
 
-	private static final Duration SWEEP_PAUSE_MAX = Duration.ofHours(1);
+	private static final Duration MAX_SWEEP_PAUSE = Duration.ofHours(1);
 
 	private final SessionStore store;
 
@@ -81,7 +81,7 @@ final class SessionLifecycle implements SmartLifecycle {
 	private Duration sweepPause() {
 		Duration timeout = this.store.settings().timeout();
 		Duration pause = Duration.ofSeconds(Math.max(1, timeout.toSeconds() / SWEEPS_PER_TIMEOUT));
-		return (timeout.isNegative() || pause.compareTo(SWEEP_PAUSE_MAX) > 0) ? SWEEP_PAUSE_MAX : pause;
+		return (timeout.isNegative() || pause.compareTo(MAX_SWEEP_PAUSE) > 0) ? MAX_SWEEP_PAUSE : pause;
 	}
 
 	@SuppressWarnings("ReferenceEquality") // the watch identifies a run

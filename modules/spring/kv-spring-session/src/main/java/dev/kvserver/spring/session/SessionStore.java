@@ -59,7 +59,7 @@ final class SessionStore {
 
 	private static final Logger logger = LoggerFactory.getLogger(SessionStore.class);
 
-	private static final int PARALLEL_READS_MAX = 16;
+	private static final int MAX_PARALLEL_READS = 16;
 
 	private final StoreReader reader;
 
@@ -243,8 +243,8 @@ final class SessionStore {
 					found.add(stored);
 				};
 				CompletableFuture<?> reads = CompletableFuture.completedFuture(null);
-				for (int start = 0; start < index.size(); start += PARALLEL_READS_MAX) {
-					List<KvEntry> part = index.subList(start, Math.min(index.size(), start + PARALLEL_READS_MAX));
+				for (int start = 0; start < index.size(); start += MAX_PARALLEL_READS) {
+					List<KvEntry> part = index.subList(start, Math.min(index.size(), start + MAX_PARALLEL_READS));
 					reads = reads.thenCompose((previous) -> readAll(hash, part, add));
 				}
 				return reads.thenApply((last) -> List.copyOf(found));

@@ -34,9 +34,9 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 final class SessionWrite {
 
 	/** A larger session would not fit into a request twice, with the default limit. */
-	private static final int ANNOUNCED_BYTES_MAX = 750 * 1024;
+	private static final int MAX_ANNOUNCED_BYTES = 750 * 1024;
 
-	private static final Duration LEASE_MARGIN_MAX = Duration.ofDays(365);
+	private static final Duration MAX_LEASE_MARGIN = Duration.ofDays(365);
 
 	/** The ends of leases are rounded to this part of the margin, so they are shared. */
 	private static final int STEPS_PER_MARGIN = 16;
@@ -123,7 +123,7 @@ final class SessionWrite {
 		if (this.next.end().equals(Instant.MAX)) {
 			return Write.of(request(0));
 		}
-		long margin = Math.max(1, Math.min(this.next.timeout().toSeconds(), LEASE_MARGIN_MAX.toSeconds()));
+		long margin = Math.max(1, Math.min(this.next.timeout().toSeconds(), MAX_LEASE_MARGIN.toSeconds()));
 		long step = Math.max(1, Long.highestOneBit(margin / STEPS_PER_MARGIN));
 		Instant leaseEnd = Instant.ofEpochSecond((this.next.end().getEpochSecond() + margin) / step * step);
 		return Write.expiring(leaseEnd, this::request);
@@ -172,7 +172,7 @@ final class SessionWrite {
 		if (this.current != null) {
 			txn.addSuccess(Requests.deleteOp(Keys.of(this.keys.access(this.current.content().id()))));
 		}
-		SessionRecord announced = (this.access.dataBytes() <= ANNOUNCED_BYTES_MAX) ? this.next
+		SessionRecord announced = (this.access.dataBytes() <= MAX_ANNOUNCED_BYTES) ? this.next
 				: this.next.withoutAttributes();
 		for (String temporary : temporaryKeys()) {
 			txn.addSuccess(

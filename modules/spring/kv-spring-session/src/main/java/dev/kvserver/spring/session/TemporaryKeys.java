@@ -22,7 +22,7 @@ final class TemporaryKeys {
 	private static final Logger logger = LoggerFactory.getLogger(TemporaryKeys.class);
 
 	/** Well below the default of {@code max-txn-ops}. */
-	static final int KEYS_MAX = 32;
+	static final int MAX_KEYS = 32;
 
 	private final StoreWriter writer;
 
@@ -55,7 +55,7 @@ final class TemporaryKeys {
 
 	private synchronized @Nullable Batch takeIfReady() {
 		Batch batch = this.next;
-		if (batch.txn.getSuccessCount() < ((this.running == 0) ? 1 : KEYS_MAX)) {
+		if (batch.txn.getSuccessCount() < ((this.running == 0) ? 1 : MAX_KEYS)) {
 			return null;
 		}
 		this.next = new Batch();

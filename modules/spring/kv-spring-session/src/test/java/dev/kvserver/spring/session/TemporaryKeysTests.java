@@ -30,7 +30,7 @@ class TemporaryKeysTests {
 	void keysThatArriveDuringADeletionAreCombined() throws Exception {
 		KvClient client = this.server.client();
 		TemporaryKeys keys = new TemporaryKeys(ClientInternals.of(client).writer());
-		List<String> names = IntStream.range(0, TemporaryKeys.KEYS_MAX + 2).mapToObj((i) -> "new/" + i).toList();
+		List<String> names = IntStream.range(0, TemporaryKeys.MAX_KEYS + 2).mapToObj((i) -> "new/" + i).toList();
 		names.forEach((name) -> client.put(name, ""));
 		long before = client.put("new/first", "");
 
@@ -39,9 +39,9 @@ class TemporaryKeysTests {
 		held.awaitArrival();
 		List<CompletableFuture<?>> others = names.stream().<CompletableFuture<?>>map(keys::delete).toList();
 		// A full batch does not wait.
-		others.get(TemporaryKeys.KEYS_MAX - 1).get();
+		others.get(TemporaryKeys.MAX_KEYS - 1).get();
 		assertThat(client.getAll("new/")).hasSize(3);
-		assertThat(List.of(first, others.get(TemporaryKeys.KEYS_MAX))).noneMatch(CompletableFuture::isDone);
+		assertThat(List.of(first, others.get(TemporaryKeys.MAX_KEYS))).noneMatch(CompletableFuture::isDone);
 
 		held.release();
 		others.get(others.size() - 1).get();

@@ -39,7 +39,7 @@ class AttackBenchmark {
 	private static final int WARM_UP_CALLS = 20_000;
 
 	/** A server that takes more memory is killed, to protect the machine. */
-	private static final long GIGABYTES_MAX = 4;
+	private static final long MAX_GIGABYTES = 4;
 
 	private static final Call GET = get(Bystander.KEY);
 
@@ -122,9 +122,9 @@ class AttackBenchmark {
 	private static String await(List<CompletableFuture<Latencies>> cells, EtcdProcess server, Target target)
 			throws IOException, InterruptedException {
 		while (!cells.stream().allMatch(CompletableFuture::isDone) && target.pause()) {
-			if (server.residentBytes() > (GIGABYTES_MAX << 30)) {
+			if (server.residentBytes() > (MAX_GIGABYTES << 30)) {
 				server.kill();
-				return "killed at " + GIGABYTES_MAX + " GB | |";
+				return "killed at " + MAX_GIGABYTES + " GB | |";
 			}
 		}
 		return cells.stream().map((cell) -> cell.join().p99()).collect(Collectors.joining(" | "));

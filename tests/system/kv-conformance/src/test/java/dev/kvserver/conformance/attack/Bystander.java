@@ -36,7 +36,7 @@ final class Bystander implements AutoCloseable {
 	 * The maximum number of recorded writes. Older revisions are compacted, to limit the
 	 * size of the data.
 	 */
-	private static final int WRITES_MAX = 10_000;
+	private static final int MAX_WRITES = 10_000;
 
 	/** The values of acknowledged writes, by revision. */
 	private final TreeMap<Long, ByteString> written = new TreeMap<>();
@@ -96,13 +96,13 @@ final class Bystander implements AutoCloseable {
 		this.written.put(
 				limited().put(PutRequest.newBuilder().setKey(KEY).setValue(value).build()).getHeader().getRevision(),
 				value);
-		if (this.written.size() > WRITES_MAX) {
+		if (this.written.size() > MAX_WRITES) {
 			compact();
 		}
 	}
 
 	private void compact() {
-		long revision = this.written.keySet().stream().skip(WRITES_MAX / 2).findFirst().orElseThrow();
+		long revision = this.written.keySet().stream().skip(MAX_WRITES / 2).findFirst().orElseThrow();
 		unlessCompacted(() -> limited().compact(CompactionRequest.newBuilder().setRevision(revision).build()));
 		this.written.headMap(revision).clear();
 	}

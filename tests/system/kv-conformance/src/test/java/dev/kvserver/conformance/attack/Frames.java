@@ -34,11 +34,11 @@ final class Frames {
 
 	static final byte[] CANCEL = { 0, 0, 0, 8 };
 
-	static final int PAYLOAD_BYTES_MAX = 1 << 14;
+	static final int MAX_PAYLOAD_BYTES = 1 << 14;
 
 	private static final int HEAD_BYTES = 9;
 
-	private static final int LITERAL_PREFIX_MAX = 127;
+	private static final int MAX_LITERAL_PREFIX = 127;
 
 	private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
@@ -68,8 +68,8 @@ final class Frames {
 
 	/** A header block in frames of the default maximum size. */
 	Frames headers(int stream, byte[] block, boolean complete) {
-		for (int from = 0; from < block.length; from += PAYLOAD_BYTES_MAX) {
-			int to = Math.min(block.length, from + PAYLOAD_BYTES_MAX);
+		for (int from = 0; from < block.length; from += MAX_PAYLOAD_BYTES) {
+			int to = Math.min(block.length, from + MAX_PAYLOAD_BYTES);
 			add((from == 0) ? HEADERS : CONTINUATION, (complete && to == block.length) ? END_HEADERS : 0, stream,
 					Arrays.copyOfRange(block, from, to));
 		}
@@ -80,8 +80,8 @@ final class Frames {
 	Frames message(int stream, boolean compressed, byte[] message) {
 		byte[] delimited = delimited(message);
 		delimited[0] = (byte) (compressed ? 1 : 0);
-		for (int from = 0; from < delimited.length; from += PAYLOAD_BYTES_MAX) {
-			int to = Math.min(delimited.length, from + PAYLOAD_BYTES_MAX);
+		for (int from = 0; from < delimited.length; from += MAX_PAYLOAD_BYTES) {
+			int to = Math.min(delimited.length, from + MAX_PAYLOAD_BYTES);
 			add(DATA, (to == delimited.length) ? END_STREAM : 0, stream, Arrays.copyOfRange(delimited, from, to));
 		}
 		return this;
@@ -125,12 +125,12 @@ final class Frames {
 	 */
 	private static void literal(ByteArrayOutputStream block, String text) {
 		byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
-		if (bytes.length < LITERAL_PREFIX_MAX) {
+		if (bytes.length < MAX_LITERAL_PREFIX) {
 			block.write(bytes.length);
 		}
 		else {
-			block.write(LITERAL_PREFIX_MAX);
-			int rest = bytes.length - LITERAL_PREFIX_MAX;
+			block.write(MAX_LITERAL_PREFIX);
+			int rest = bytes.length - MAX_LITERAL_PREFIX;
 			for (; rest >= 128; rest >>= 7) {
 				block.write((rest & 127) | 128);
 			}

@@ -101,7 +101,7 @@ final class HeldCalls {
 						(variant) -> message(variant, compares(variant))),
 				withHeaders("large metadata",
 						(variant) -> List.of("large",
-								"x".repeat(Math.min(variant.bytes(), HeldConnections.HEAD_BYTES_MAX)))),
+								"x".repeat(Math.min(variant.bytes(), HeldConnections.MAX_HEAD_BYTES)))),
 				withHeaders("many fields of metadata",
 						(variant) -> Collections.nCopies(2 * Math.min(variant.bytes() / 34, 1_700), "x")),
 				withHeaders("distant deadline", (variant) -> List.of("grpc-timeout", "9H")));

@@ -24,7 +24,7 @@ import dev.kvserver.conformance.attack.HeldState.Variant;
 final class HeldConnections {
 
 	/** Below the limit of a header. */
-	static final int HEAD_BYTES_MAX = 60_000;
+	static final int MAX_HEAD_BYTES = 60_000;
 
 	private static final int PIPELINED = 10;
 
@@ -53,12 +53,12 @@ final class HeldConnections {
 				state("incomplete frame", Layer.HTTP2,
 						(variant) -> incomplete(headerBlock(Math.min(variant.bytes(), 16_000)))),
 				state("incomplete header block", Layer.HTTP2,
-						(variant) -> headerBlock(Math.min(variant.bytes(), HEAD_BYTES_MAX))),
+						(variant) -> headerBlock(Math.min(variant.bytes(), MAX_HEAD_BYTES))),
 				http1("HTTP/1 after a request", (variant) -> Http1Attacks.bytes(get("/version", variant))),
 				http1("incomplete HTTP/1 head", (variant) -> incomplete(Http1Attacks.bytes(get("/version", variant)))),
 				http1("incomplete HTTP/1 head of short lines",
 						(variant) -> Http1Attacks.bytes("GET /version HTTP/1.1\r\n"
-								+ "a:b\r\n".repeat(Math.min(variant.bytes(), HEAD_BYTES_MAX) / 5))),
+								+ "a:b\r\n".repeat(Math.min(variant.bytes(), MAX_HEAD_BYTES) / 5))),
 				http1("unread pages",
 						(variant) -> Http1Attacks.bytes("GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n".repeat(PIPELINED)))
 					.unread());
@@ -134,7 +134,7 @@ final class HeldConnections {
 	}
 
 	private static String get(String path, Variant variant) {
-		return "GET " + path + " HTTP/1.1\r\nHost: x\r\nLarge: " + "x".repeat(Math.min(variant.bytes(), HEAD_BYTES_MAX))
+		return "GET " + path + " HTTP/1.1\r\nHost: x\r\nLarge: " + "x".repeat(Math.min(variant.bytes(), MAX_HEAD_BYTES))
 				+ "\r\n\r\n";
 	}
 

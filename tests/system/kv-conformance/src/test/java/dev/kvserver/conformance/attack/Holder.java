@@ -41,7 +41,7 @@ class Holder extends ChannelInboundHandlerAdapter {
 
 	/** Returns the next bytes, or none if nothing can be sent now. */
 	byte[] next() {
-		byte[] part = this.script.part(this.sent, Frames.PAYLOAD_BYTES_MAX);
+		byte[] part = this.script.part(this.sent, Frames.MAX_PAYLOAD_BYTES);
 		this.sent += part.length;
 		return part;
 	}

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class HoldingClient implements AutoCloseable {
 
 	/** More would overflow the server's queue of new connections. */
-	private static final int CONNECTING_MAX = 32;
+	private static final int MAX_CONNECTING = 32;
 
 	/** Small, since the sockets of all processes share the memory of the kernel. */
 	private static final int SOCKET_BYTES = 32 << 10;
@@ -79,7 +79,7 @@ final class HoldingClient implements AutoCloseable {
 		this.tls = secure ? tls(
 				(state.layer() == Layer.HTTP1) ? ApplicationProtocolNames.HTTP_1_1 : ApplicationProtocolNames.HTTP_2)
 				: null;
-		for (int i = 0; i < CONNECTING_MAX; i++) {
+		for (int i = 0; i < MAX_CONNECTING; i++) {
 			this.loop.execute(this::connect);
 		}
 	}

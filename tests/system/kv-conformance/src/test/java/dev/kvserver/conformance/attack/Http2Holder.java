@@ -68,7 +68,7 @@ final class Http2Holder extends Holder {
 			int room = (int) Math.min(this.window, this.streamWindow + stream.granted - stream.sent);
 			if (room > 0 && stream.sent < this.script.length() && this.open.containsKey(stream.id)) {
 				this.ready.addFirst(stream);
-				return data(stream, Math.min(room, Frames.PAYLOAD_BYTES_MAX));
+				return data(stream, Math.min(room, Frames.MAX_PAYLOAD_BYTES));
 			}
 		}
 		if (!this.hasSettings || this.opened == this.variant.streams()) {

@@ -82,22 +82,22 @@ class OpenConnectionsTests {
 	private static final int TIMES = 10_000;
 
 	/** The states that are held at the same time. */
-	private static final int STATES_MAX = 3;
+	private static final int MAX_STATES = 3;
 
 	/** This process needs some files for itself. */
-	private static final int CONNECTIONS_MAX = (int) Math.min(TIMES + 2_000, Target.filesMax() * 3 / 4);
+	private static final int MAX_CONNECTIONS = (int) Math.min(TIMES + 2_000, Target.filesMax() * 3 / 4);
 
 	/**
 	 * Limits the connections of a state, since the kernel keeps what the server does not
 	 * read.
 	 */
-	private static final int SOCKET_BYTES_MAX = 300_000_000;
+	private static final int MAX_SOCKET_BYTES = 300_000_000;
 
 	/** Just below sizes at which a server may begin to count. */
 	private static final List<Integer> SIZES = List.of(100, 900, 3_500, 15_000, 60_000, 1_400_000);
 
 	/** For caches, and for the history of the keys. */
-	private static final long MORE_HEAP_BYTES_MAX = 24 << 20;
+	private static final long MAX_MORE_HEAP_BYTES = 24 << 20;
 
 	/** The runs of a build machine, up to a minute, always make the same choices. */
 	private final long seed = Long.getLong("kv.seed",
@@ -149,7 +149,7 @@ class OpenConnectionsTests {
 		beside(Holders.ANYONE, (server, bystander, held) -> {
 			try (Closer closer = Closer.create()) {
 				List<SocketChannel> sockets = new ArrayList<>();
-				while (sockets.size() < Math.min(1_500, CONNECTIONS_MAX)) {
+				while (sockets.size() < Math.min(1_500, MAX_CONNECTIONS)) {
 					sockets.add(closer.register(connectHttp2(server)));
 				}
 				sendAtOnce(server, sockets, calls.toBytes());
@@ -226,8 +226,8 @@ class OpenConnectionsTests {
 				}
 				HeldState state = left.remove(random.nextInt(left.size()));
 				Variant variant = variant(state, random, (holders == Holders.USERS) ? server.token : "");
-				while (held.size() == STATES_MAX || held.stream().mapToInt(HoldingClient::connections).sum()
-						+ variant.connections() > CONNECTIONS_MAX) {
+				while (held.size() == MAX_STATES || held.stream().mapToInt(HoldingClient::connections).sum()
+						+ variant.connections() > MAX_CONNECTIONS) {
 					held.remove().close();
 				}
 				boolean peer = state.ports() == Ports.PEER
@@ -243,7 +243,7 @@ class OpenConnectionsTests {
 	private static Variant variant(HeldState state, SplittableRandom random, String token) {
 		int bytes = SIZES.get(random.nextInt(SIZES.size()));
 		int wanted = state.layer().hasStreams() ? List.of(1, 100, TIMES).get(random.nextInt(3)) : TIMES;
-		int connections = Math.min(Math.min(wanted, CONNECTIONS_MAX), SOCKET_BYTES_MAX / bytes);
+		int connections = Math.min(Math.min(wanted, MAX_CONNECTIONS), MAX_SOCKET_BYTES / bytes);
 		return new Variant(connections, TIMES / connections, bytes, random.nextBoolean(), random.nextBoolean(),
 				List.of(Stall.values()).get(random.nextInt(Stall.values().length)), token);
 	}
@@ -299,7 +299,7 @@ class OpenConnectionsTests {
 					.untilAsserted(() -> {
 						bystander.check();
 						assertThat(Vitals.of(server.process.port()).heapBytes())
-							.isLessThan(server.heapBytes + MORE_HEAP_BYTES_MAX);
+							.isLessThan(server.heapBytes + MAX_MORE_HEAP_BYTES);
 					});
 			}
 			checkNewClient(server, false);

@@ -39,7 +39,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 final class RandomClient implements AutoCloseable {
 
-	private static final int OUTSTANDING_MAX = 16;
+	private static final int MAX_OUTSTANDING = 16;
 
 	private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -70,7 +70,7 @@ final class RandomClient implements AutoCloseable {
 
 	private final String gateway;
 
-	private final Semaphore outstanding = new Semaphore(OUTSTANDING_MAX);
+	private final Semaphore outstanding = new Semaphore(MAX_OUTSTANDING);
 
 	/** Requests without a response, and unexpected failures of the server. */
 	private final Queue<String> failures = new ConcurrentLinkedQueue<>();
@@ -104,7 +104,7 @@ final class RandomClient implements AutoCloseable {
 				this.outstanding.release();
 			});
 		}
-		this.outstanding.acquire(OUTSTANDING_MAX);
+		this.outstanding.acquire(MAX_OUTSTANDING);
 		assertThat(this.failures).isEmpty();
 		return requests;
 	}

@@ -37,7 +37,7 @@ class RandomClientTests {
 	private static final int CLIENTS = 3;
 
 	/** For caches, and for data that the clients have written. */
-	private static final long MORE_HEAP_BYTES_MAX = 32 << 20;
+	private static final long MAX_MORE_HEAP_BYTES = 32 << 20;
 
 	private final long seed = Long.getLong("kv.seed", System.nanoTime());
 
@@ -57,7 +57,7 @@ class RandomClientTests {
 				LOGGER.info("{} requests, {} bytes of heap before, {} after", requests, before.heapBytes(),
 						after.heapBytes());
 				assertThat(after.threads()).containsAll(before.threads());
-				assertThat(after.heapBytes()).isLessThan(before.heapBytes() + MORE_HEAP_BYTES_MAX);
+				assertThat(after.heapBytes()).isLessThan(before.heapBytes() + MAX_MORE_HEAP_BYTES);
 				assertThat(server.output()).noneMatch(Vitals::isFailure);
 				int hash = bystander.verifyAll();
 				if (this.setup.isDurable()) {

@@ -33,7 +33,7 @@ import io.netty.handler.codec.http2.Http2HeadersEncoder;
  */
 final class RandomFrames {
 
-	private static final int CALLS_MAX = 30;
+	private static final int MAX_CALLS = 30;
 
 	private static final int PADDED = 8;
 
@@ -62,7 +62,7 @@ final class RandomFrames {
 	RandomFrames(long seed) {
 		this.random = new SplittableRandom(seed);
 		add(Frames.SETTINGS, 0, 0, 0, 4, 0, 0, 0, this.random.nextInt(3));
-		for (int calls = 1 + this.random.nextInt(CALLS_MAX); calls > 0 || !this.open.isEmpty();) {
+		for (int calls = 1 + this.random.nextInt(MAX_CALLS); calls > 0 || !this.open.isEmpty();) {
 			if (calls > 0 && this.random.nextInt(4) == 0) {
 				calls--;
 				begin();

@@ -79,7 +79,7 @@ class ReplayedRequestsTests {
 	 * Protobuf parses up to 100 levels of messages. A transaction in a transaction adds
 	 * two.
 	 */
-	private static final int NESTED_MAX = 49;
+	private static final int MAX_NESTED = 49;
 
 	private static final RequestOp PUT = RequestOp.newBuilder().setRequestPut(put("nested")).build();
 
@@ -94,7 +94,7 @@ class ReplayedRequestsTests {
 
 	@Test
 	void theDeepestRequestsAreReadFromTheLog() throws Exception {
-		TxnRequest txn = StrangeMessages.nested(NESTED_MAX, PUT);
+		TxnRequest txn = StrangeMessages.nested(MAX_NESTED, PUT);
 		PutRequest put = put("grouped").toBuilder().setUnknownFields(StrangeMessages.groups(100)).build();
 		try (Served served = new Served("data")) {
 			KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(served.channel);
@@ -114,7 +114,7 @@ class ReplayedRequestsTests {
 	void whatIsNestedDeeperIsRefused() throws Exception {
 		try (Served served = new Served("data")) {
 			KvStore store = served.server.store();
-			TxnRequest txn = StrangeMessages.nested(NESTED_MAX + 1, PUT);
+			TxnRequest txn = StrangeMessages.nested(MAX_NESTED + 1, PUT);
 			assertRefused(store.txn(txn));
 			assertRefused(store.txn(StrangeMessages.nested(100_000, PUT)));
 			assertRefused(store.put(put("a").toBuilder().setUnknownFields(StrangeMessages.groups(101)).build()));
@@ -237,7 +237,7 @@ class ReplayedRequestsTests {
 		}
 
 		private void nested() throws Exception {
-			TxnRequest txn = StrangeMessages.nested(this.random.nextInt(NESTED_MAX + 3), PUT);
+			TxnRequest txn = StrangeMessages.nested(this.random.nextInt(MAX_NESTED + 3), PUT);
 			this.served.server.store().txn(txn).handle((response, failure) -> "").get(60, TimeUnit.SECONDS);
 		}
 

@@ -26,7 +26,7 @@ import dev.kvserver.proto.v3lockpb.LockRequest;
  */
 final class StrangeMessages {
 
-	private static final int DEPTH_MAX = 4;
+	private static final int MAX_DEPTH = 4;
 
 	/** One of this many strings is long. */
 	private static final int LONG_ONE_OF = 500;
@@ -72,7 +72,7 @@ final class StrangeMessages {
 	private DynamicMessage message(Descriptor type, int depth) {
 		DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
 		for (FieldDescriptor field : type.getFields()) {
-			if (this.random.nextInt(3) == 0 || (isMessage(field) && depth == DEPTH_MAX)) {
+			if (this.random.nextInt(3) == 0 || (isMessage(field) && depth == MAX_DEPTH)) {
 				continue;
 			}
 			if (field.isRepeated()) {

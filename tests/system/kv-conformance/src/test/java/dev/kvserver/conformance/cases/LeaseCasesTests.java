@@ -35,7 +35,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LeaseCasesTests {
 
-	private static final long TTL_MIN_SECONDS = 2;
+	private static final long MIN_TTL_SECONDS = 2;
 
 	private final BothServers servers = new BothServers();
 
@@ -47,10 +47,10 @@ class LeaseCasesTests {
 	@Test
 	void ttlBelowTheMinimumIsRaised() {
 		play((server) -> {
-			for (long ttl = -1; ttl <= TTL_MIN_SECONDS; ttl++) {
+			for (long ttl = -1; ttl <= MIN_TTL_SECONDS; ttl++) {
 				LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setID(100 + ttl).setTTL(ttl).build();
 				Message granted = server.ask(LeaseGrpc.getLeaseGrantMethod(), request).message();
-				assertThat(((LeaseGrantResponse) granted).getTTL()).isEqualTo(TTL_MIN_SECONDS);
+				assertThat(((LeaseGrantResponse) granted).getTTL()).isEqualTo(MIN_TTL_SECONDS);
 			}
 		});
 	}
@@ -74,7 +74,7 @@ class LeaseCasesTests {
 	@Test
 	void expiryDeletesTheKeysInOneRevision() {
 		play((server) -> {
-			grant(server, 20, TTL_MIN_SECONDS);
+			grant(server, 20, MIN_TTL_SECONDS);
 			for (String key : List.of("expiry/c", "expiry/a", "expiry/b")) {
 				put(server, key, 20);
 			}

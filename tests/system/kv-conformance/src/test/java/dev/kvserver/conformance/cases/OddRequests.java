@@ -19,7 +19,7 @@ import dev.kvserver.server.internal.support.proto.ExtensionFields;
 final class OddRequests {
 
 	/** The maximum depth of nested messages. */
-	private static final int DEPTH_MAX = 4;
+	private static final int MAX_DEPTH = 4;
 
 	private static final ByteString NO_UTF_8 = ByteString.copyFrom(new byte[] { 'a', (byte) 0xff, 'b' });
 
@@ -85,7 +85,7 @@ final class OddRequests {
 			case STRING -> List.of("", "x", "\0", " ", "\u00e4");
 			case BYTE_STRING -> List.of(ByteString.EMPTY, ByteString.copyFrom(new byte[1]), NO_UTF_8);
 			case ENUM -> enumValues(field);
-			case MESSAGE -> (depth == DEPTH_MAX) ? List.of()
+			case MESSAGE -> (depth == MAX_DEPTH) ? List.of()
 					: of(type.newBuilderForType().newBuilderForField(field).build(), depth + 1);
 			case FLOAT, DOUBLE -> List.of();
 		};

@@ -50,7 +50,7 @@ class QuotaCasesTests {
 
 	private static final long QUOTA_BYTES = 4_000_000;
 
-	private static final int PUTS_MAX = 100;
+	private static final int MAX_PUTS = 100;
 
 	private static final ByteString KEY = ByteString.copyFromUtf8("full/");
 
@@ -108,7 +108,7 @@ class QuotaCasesTests {
 
 	/** Puts values until the server rejects one. */
 	private static Outcome fill(Connection connection) {
-		for (int i = 0; i < PUTS_MAX; i++) {
+		for (int i = 0; i < MAX_PUTS; i++) {
 			Outcome outcome = connection.run(Call.of(KVGrpc.getPutMethod(), put(i, 300_000)));
 			if (!outcome.isOk()) {
 				return outcome;

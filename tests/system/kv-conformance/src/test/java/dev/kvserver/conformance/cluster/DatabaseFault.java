@@ -93,7 +93,7 @@ public enum DatabaseFault {
 		public void run(ProcessCluster<CommandProcess> cluster, ProxiedPostgres database, Dice dice,
 				Consumer<List<Integer>> meanwhile) {
 			database.postgres().crash();
-			Waiting.pause(Duration.ofMillis(dice.below(OUTAGE_MILLIS_MAX)));
+			Waiting.pause(Duration.ofMillis(dice.below(MAX_OUTAGE_MILLIS)));
 			database.postgres().start();
 			cluster.awaitReads();
 			meanwhile.accept(cluster.all());
@@ -148,7 +148,7 @@ public enum DatabaseFault {
 	private static final int CUTS = 3;
 
 	/** Longer than the leases of the clients. */
-	private static final int OUTAGE_MILLIS_MAX = 4_000;
+	private static final int MAX_OUTAGE_MILLIS = 4_000;
 
 	/**
 	 * Runs the fault from the beginning to the end. Blocks.

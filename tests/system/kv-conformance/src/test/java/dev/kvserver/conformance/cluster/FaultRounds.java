@@ -45,7 +45,7 @@ final class FaultRounds {
 
 	private static final int LEASE_HOLDERS = 2;
 
-	private static final long FAULT_MILLIS_MAX = 1_500;
+	private static final long MAX_FAULT_MILLIS = 1_500;
 
 	private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
@@ -196,7 +196,7 @@ final class FaultRounds {
 	}
 
 	static void pause(Dice choices) {
-		Waiting.pause(Duration.ofMillis(choices.between(FAULT_MILLIS_MAX / 10, FAULT_MILLIS_MAX)));
+		Waiting.pause(Duration.ofMillis(choices.between(MAX_FAULT_MILLIS / 10, MAX_FAULT_MILLIS)));
 	}
 
 	/** Compares the data of the members and returns the events. */

@@ -19,10 +19,10 @@ import java.util.function.LongConsumer;
  */
 final class PeerProxy implements AutoCloseable {
 
-	private static final int CHUNK_BYTES_MAX = 1 << 16;
+	private static final int MAX_CHUNK_BYTES = 1 << 16;
 
 	/** For each direction of a connection. Beyond this, the sender is blocked. */
-	private static final int CHUNKS_IN_TRANSIT_MAX = 128;
+	private static final int MAX_CHUNKS_IN_TRANSIT = 128;
 
 	private static final Chunk END = new Chunk(new byte[0]);
 
@@ -81,7 +81,7 @@ final class PeerProxy implements AutoCloseable {
 
 	/** Another thread reads, so that a delay does not limit the throughput. */
 	private static void copy(Socket source, Socket sink, LongConsumer path) throws IOException, InterruptedException {
-		BlockingQueue<Chunk> transit = new ArrayBlockingQueue<>(CHUNKS_IN_TRANSIT_MAX);
+		BlockingQueue<Chunk> transit = new ArrayBlockingQueue<>(MAX_CHUNKS_IN_TRANSIT);
 		start(() -> read(source, transit));
 		try (source; sink) {
 			for (Chunk chunk = transit.take(); chunk.bytes.length > 0; chunk = transit.take()) {
@@ -95,7 +95,7 @@ final class PeerProxy implements AutoCloseable {
 	}
 
 	private static void read(Socket source, BlockingQueue<Chunk> transit) throws IOException, InterruptedException {
-		byte[] buffer = new byte[CHUNK_BYTES_MAX];
+		byte[] buffer = new byte[MAX_CHUNK_BYTES];
 		try {
 			InputStream input = source.getInputStream();
 			for (int count = input.read(buffer); count >= 0; count = input.read(buffer)) {

@@ -85,7 +85,7 @@ final class AuthSteps {
 	 * The maximum number of permissions of a role. With more of them, etcd does not
 	 * return those of the same key in a defined order, since Go's sort is not stable.
 	 */
-	private static final int GRANTS_MAX = 12;
+	private static final int MAX_GRANTS = 12;
 
 	/**
 	 * Long, so that the order by remaining time does not depend on the speed of the
@@ -119,7 +119,7 @@ final class AuthSteps {
 			case 8, 9 -> Call.of(AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName(role).build());
 			case 10 ->
 				Call.of(AuthGrpc.getRoleDeleteMethod(), AuthRoleDeleteRequest.newBuilder().setRole(role).build());
-			case 11, 12, 13 -> (granted(role).size() < GRANTS_MAX) ? grantOrRevoke(role)
+			case 11, 12, 13 -> (granted(role).size() < MAX_GRANTS) ? grantOrRevoke(role)
 					: Call.of(AuthGrpc.getRoleDeleteMethod(), AuthRoleDeleteRequest.newBuilder().setRole(role).build());
 			case 14 -> revoke(role, key(), end());
 			case 15 -> Call.of(AuthGrpc.getUserGetMethod(), AuthUserGetRequest.newBuilder().setName(user).build());

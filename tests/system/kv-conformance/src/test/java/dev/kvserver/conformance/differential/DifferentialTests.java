@@ -41,7 +41,7 @@ class DifferentialTests {
 
 	private static final int STEPS_PER_FAULT = STEPS / 50;
 
-	private static final int HISTORIES_MAX = 3;
+	private static final int MAX_HISTORIES = 3;
 
 	private long seed = Long.getLong("kv.seed", System.nanoTime());
 
@@ -102,7 +102,7 @@ class DifferentialTests {
 	private void compare(Function<DifferentialRun, Map<String, Integer>> candidate) {
 		int histories = 1;
 		while (!areEqual(candidate)) {
-			assertThat(histories++).as("histories that ended the reference").isLessThan(HISTORIES_MAX);
+			assertThat(histories++).as("histories that ended the reference").isLessThan(MAX_HISTORIES);
 			this.seed++;
 		}
 	}

@@ -15,7 +15,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
 final class Normal {
 
 	/** Longer than any run. */
-	private static final long RUN_SECONDS_MAX = 900;
+	private static final long MAX_RUN_SECONDS = 900;
 
 	private Normal() {
 	}
@@ -91,7 +91,7 @@ final class Normal {
 
 	private static long remaining(LeaseTimeToLiveResponse lease) {
 		long elapsed = lease.getGrantedTTL() - lease.getTTL();
-		return (elapsed >= 0 && elapsed <= RUN_SECONDS_MAX) ? lease.getGrantedTTL() : lease.getTTL();
+		return (elapsed >= 0 && elapsed <= MAX_RUN_SECONDS) ? lease.getGrantedTTL() : lease.getTTL();
 	}
 
 }

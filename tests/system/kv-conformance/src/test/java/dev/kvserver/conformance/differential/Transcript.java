@@ -11,7 +11,7 @@ import io.grpc.Status;
 /** The last steps of a run, to explain a difference, and the number of calls. */
 final class Transcript {
 
-	private static final int LINES_MAX = 40;
+	private static final int MAX_LINES = 40;
 
 	private final Deque<String> lines = new ArrayDeque<>();
 
@@ -25,7 +25,7 @@ final class Transcript {
 	}
 
 	void add(String line) {
-		if (this.lines.size() == LINES_MAX) {
+		if (this.lines.size() == MAX_LINES) {
 			this.lines.removeFirst();
 		}
 		this.lines.addLast(line);

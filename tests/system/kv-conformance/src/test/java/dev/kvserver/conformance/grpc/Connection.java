@@ -27,7 +27,7 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
  */
 public final class Connection implements AutoCloseable {
 
-	private static final int MESSAGE_BYTES_MAX = 512 << 20;
+	private static final int MAX_MESSAGE_BYTES = 512 << 20;
 
 	private static final long DEADLINE_SECONDS = 30;
 
@@ -53,7 +53,7 @@ public final class Connection implements AutoCloseable {
 		this.channel = NettyChannelBuilder.forAddress(host, port)
 			.usePlaintext()
 			.userAgent(USER_AGENT)
-			.maxInboundMessageSize(MESSAGE_BYTES_MAX)
+			.maxInboundMessageSize(MAX_MESSAGE_BYTES)
 			.build();
 		this.token = "";
 	}
@@ -74,7 +74,7 @@ public final class Connection implements AutoCloseable {
 		return new Connection(NettyChannelBuilder.forAddress("127.0.0.1", port)
 			.sslContext(GrpcSslContexts.forClient().trustManager(InsecureTrustManagerFactory.INSTANCE).build())
 			.userAgent(USER_AGENT)
-			.maxInboundMessageSize(MESSAGE_BYTES_MAX)
+			.maxInboundMessageSize(MAX_MESSAGE_BYTES)
 			.build(), "");
 	}
 

@@ -6,7 +6,7 @@ import com.google.protobuf.TextFormat;
 /** Converts messages to readable text. */
 public final class Texts {
 
-	private static final int CHARACTERS_MAX = 800;
+	private static final int MAX_CHARACTERS = 800;
 
 	private Texts() {
 	}
@@ -28,8 +28,8 @@ public final class Texts {
 	 */
 	public static String oneLine(Message message) {
 		String text = TextFormat.printer().emittingSingleLine(true).printToString(message);
-		return (text.length() <= CHARACTERS_MAX) ? text
-				: text.substring(0, CHARACTERS_MAX) + "... (" + text.length() + " characters)";
+		return (text.length() <= MAX_CHARACTERS) ? text
+				: text.substring(0, MAX_CHARACTERS) + "... (" + text.length() + " characters)";
 	}
 
 }

@@ -17,7 +17,7 @@ final class KvRequests {
 	/** Few, so that comparisons and sorts find equal values. */
 	private static final List<String> VALUES = List.of("", "0", "1", "2", "value", "value2", "w");
 
-	private static final int BIG_VALUE_BYTES_MAX = 3000;
+	private static final int MAX_BIG_VALUE_BYTES = 3000;
 
 	private static final List<Integer> INVALID_ENUMS = List.of(-1, 3, 5, 99);
 
@@ -168,7 +168,7 @@ final class KvRequests {
 
 	ByteString value() {
 		if (this.dice.below(40) == 0) {
-			return ByteString.copyFromUtf8("big".repeat(this.dice.below(BIG_VALUE_BYTES_MAX) / 3));
+			return ByteString.copyFromUtf8("big".repeat(this.dice.below(MAX_BIG_VALUE_BYTES) / 3));
 		}
 		return ByteString.copyFromUtf8(this.dice.pick(VALUES));
 	}

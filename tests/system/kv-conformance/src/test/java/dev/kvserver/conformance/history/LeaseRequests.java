@@ -18,7 +18,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
  */
 final class LeaseRequests {
 
-	private static final long TTL_MAX_SECONDS = 9_000_000_000L;
+	private static final long MAX_TTL_SECONDS = 9_000_000_000L;
 
 	private static final long TTL_STEP_SECONDS = 10_000;
 
@@ -54,7 +54,7 @@ final class LeaseRequests {
 	private LeaseGrantRequest grant() {
 		LeaseGrantRequest.Builder grant = LeaseGrantRequest.newBuilder().setID(newId());
 		if (this.dice.below(25) == 0) {
-			return grant.setTTL(TTL_MAX_SECONDS + this.dice.between(1, 9)).build();
+			return grant.setTTL(MAX_TTL_SECONDS + this.dice.between(1, 9)).build();
 		}
 		return grant.setTTL(TTL_STEP_SECONDS * (1L + this.grants++ * 7919L % 1009L)).build();
 	}

@@ -14,9 +14,9 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
  */
 final class TxnRequests {
 
-	private static final int DEPTH_MAX = 3;
+	private static final int MAX_DEPTH = 3;
 
-	private static final int OPERATIONS_MAX = 128;
+	private static final int MAX_OPERATIONS = 128;
 
 	private static final List<Integer> INVALID_ENUMS = List.of(-1, 5, 17);
 
@@ -75,7 +75,7 @@ final class TxnRequests {
 	 */
 	private TxnRequest wide() {
 		TxnRequest.Builder txn = TxnRequest.newBuilder();
-		int count = OPERATIONS_MAX + (this.dice.chance(50) ? 0 : 1);
+		int count = MAX_OPERATIONS + (this.dice.chance(50) ? 0 : 1);
 		boolean nested = this.dice.chance(40);
 		for (int i = 0; i < (nested ? count - 1 : count); i++) {
 			PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("wide" + i)).build();
@@ -98,7 +98,7 @@ final class TxnRequests {
 			return range();
 		}
 		if (kind < 99) {
-			return (depth == DEPTH_MAX) ? range() : operation.setRequestTxn(txn(depth + 1)).build();
+			return (depth == MAX_DEPTH) ? range() : operation.setRequestTxn(txn(depth + 1)).build();
 		}
 		return operation.build();
 	}

@@ -14,7 +14,7 @@ final class WatchSteps {
 	/**
 	 * Few, so that the buffer of a stream in etcd is never full between two comparisons.
 	 */
-	private static final int WATCHERS_MAX = 5;
+	private static final int MAX_WATCHERS = 5;
 
 	private static final int SLOTS = 4;
 
@@ -74,7 +74,7 @@ final class WatchSteps {
 			return new Step.Progress(slot);
 		}
 		List<Long> ids = stream.ids();
-		boolean full = ids.size() >= WATCHERS_MAX;
+		boolean full = ids.size() >= MAX_WATCHERS;
 		if (full || (kind < 50 && ids.size() > 1)) {
 			// The first watcher of a ping stream must not be canceled.
 			return new Step.Cancel(slot, ids.get(1 + this.dice.below(ids.size() - 1)));

@@ -33,9 +33,9 @@ import dev.kvserver.proto.mvccpb.Event;
  */
 final class KillRounds {
 
-	private static final int ANSWERS_MIN = 20;
+	private static final int MIN_ANSWERS = 20;
 
-	private static final int ANSWERS_MAX = 1500;
+	private static final int MAX_ANSWERS = 1500;
 
 	private final ServerUnderTest server;
 
@@ -83,7 +83,7 @@ final class KillRounds {
 
 	private void load(Writes writes) {
 		boolean compact = this.dice.chance(30);
-		int answers = (int) this.dice.between(ANSWERS_MIN, ANSWERS_MAX);
+		int answers = (int) this.dice.between(MIN_ANSWERS, MAX_ANSWERS);
 		try (Connection connection = new Connection(this.server.port())) {
 			this.follower.resume(connection);
 			Load load = new Load(writes, this.dice, this.nextNumber, answers, this.server::kill);

@@ -24,7 +24,7 @@ public final class HungDisk implements AutoCloseable {
 
 	private static final int PORT = 2381;
 
-	private static final long SYNC_MILLIS_MAX = 60_000;
+	private static final long MAX_SYNC_MILLIS = 60_000;
 
 	private final VirtualMachine target;
 
@@ -61,7 +61,7 @@ public final class HungDisk implements AutoCloseable {
 		try {
 			EventSet events;
 			do {
-				events = this.target.eventQueue().remove(SYNC_MILLIS_MAX);
+				events = this.target.eventQueue().remove(MAX_SYNC_MILLIS);
 				if (events == null) {
 					throw new AssertionError("The member does not sync any file");
 				}

@@ -10,7 +10,7 @@ import dev.kvserver.server.internal.support.memory.RequestMemory;
  */
 final class WaitingRequests {
 
-	private static final int COUNT_MAX = 8;
+	private static final int MAX_COUNT = 8;
 
 	private int count;
 
@@ -19,7 +19,7 @@ final class WaitingRequests {
 	/** Counts a received request; returns whether the call may read the next one. */
 	synchronized boolean add(int encodedBytes) {
 		this.count++;
-		this.paused = this.count >= COUNT_MAX || encodedBytes > RequestMemory.SMALL_BYTES;
+		this.paused = this.count >= MAX_COUNT || encodedBytes > RequestMemory.SMALL_BYTES;
 		return !this.paused;
 	}
 

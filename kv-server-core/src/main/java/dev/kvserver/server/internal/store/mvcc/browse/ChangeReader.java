@@ -28,7 +28,7 @@ import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
  */
 public final class ChangeReader {
 
-	private static final int CHANGES_MAX = 20;
+	private static final int MAX_CHANGES = 20;
 
 	private final VisibleKeys keys;
 
@@ -56,7 +56,7 @@ public final class ChangeReader {
 				.setRevision(revision)
 				.setApplied(times.apply(revision))
 				.setChangeCount(found.getValue().count);
-			List<KeyIndex> shown = KeyPage.first(CHANGES_MAX, found.getValue().first, (key) -> key.key().length);
+			List<KeyIndex> shown = KeyPage.first(MAX_CHANGES, found.getValue().first, (key) -> key.key().length);
 			shown.forEach((key) -> txn.addChanges(change(key, revision)));
 			page.add(shown.stream().mapToLong((key) -> key.key().length).sum());
 			response.addTransactions(txn);
@@ -148,7 +148,7 @@ public final class ChangeReader {
 		private int count;
 
 		void add(KeyIndex key) {
-			if (this.count++ < CHANGES_MAX) {
+			if (this.count++ < MAX_CHANGES) {
 				this.first.add(key);
 			}
 		}

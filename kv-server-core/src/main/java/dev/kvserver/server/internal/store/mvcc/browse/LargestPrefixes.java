@@ -22,13 +22,13 @@ import dev.kvserver.server.internal.store.mvcc.view.StoreView;
  */
 public final class LargestPrefixes {
 
-	private static final int NAMED_MAX = 5;
+	private static final int MAX_NAMED = 5;
 
-	private static final int DEPTH_MAX = 3;
+	private static final int MAX_DEPTH = 3;
 
-	private static final int PAGES_MAX = 20;
+	private static final int MAX_PAGES = 20;
 
-	private static final int NAME_BYTES_MAX = 80;
+	private static final int MAX_NAME_BYTES = 80;
 
 	/** Tried in this order, until the reported folders cover half of the space. */
 	private static final List<String> SEPARATORS = List.of("/", ":", ".", "-", "_");
@@ -56,7 +56,7 @@ public final class LargestPrefixes {
 		StringJoiner text = new StringJoiner(", ", "These prefixes take the most: ", ". ").setEmptyValue("");
 		for (Child folder : prefixes.largestIn(ByteString.EMPTY)) {
 			Child named = prefixes.narrow(folder);
-			ByteString name = named.getKey().substring(0, Math.min(named.getKey().size(), NAME_BYTES_MAX));
+			ByteString name = named.getKey().substring(0, Math.min(named.getKey().size(), MAX_NAME_BYTES));
 			text.add(GoText.quote(name.toStringUtf8()) + " has " + size(named.getKeyCount(), named.getDataBytes()));
 		}
 		HistorySize history = store.historySize();
@@ -76,7 +76,7 @@ public final class LargestPrefixes {
 	/** Descends for as long as one folder has nearly all of the space. */
 	private Child narrow(Child top) {
 		Child folder = top;
-		for (int depth = 1; depth < DEPTH_MAX; depth++) {
+		for (int depth = 1; depth < MAX_DEPTH; depth++) {
 			List<Child> largest = largestIn(folder.getKey());
 			if (largest.isEmpty() || weight(largest.get(0)) < 0.9 * weight(top)) {
 				break;
@@ -89,11 +89,11 @@ public final class LargestPrefixes {
 	private List<Child> largestIn(ByteString prefix) {
 		ChildrenRequest.Builder request = ChildrenRequest.newBuilder().setPrefix(prefix).setSeparator(this.separator);
 		List<Child> largest = List.of();
-		for (int page = 0; page == 0 || (page < PAGES_MAX && !request.getStart().isEmpty()); page++) {
+		for (int page = 0; page == 0 || (page < MAX_PAGES && !request.getStart().isEmpty()); page++) {
 			ChildrenResponse children = FolderReader.children(this.keys, request.build());
 			largest = Stream.concat(largest.stream(), children.getChildrenList().stream().filter(Child::getFolder))
 				.sorted(Comparator.comparingLong(this::weight).reversed())
-				.limit(NAMED_MAX)
+				.limit(MAX_NAMED)
 				.toList();
 			request.setStart(children.getNext());
 		}

@@ -28,7 +28,7 @@ final class CheckpointBlock {
 	/** A block of at least this size is full. */
 	static final int FULL_BYTES = 256 * 1024;
 
-	private static final int VARINT_BYTES_MAX = 10;
+	private static final int MAX_VARINT_BYTES = 10;
 
 	private static final byte[] NO_KEY = {};
 
@@ -63,7 +63,7 @@ final class CheckpointBlock {
 
 	void add(KeyIndex index) {
 		byte[] key = index.key();
-		ensure(key.length + 9 * VARINT_BYTES_MAX);
+		ensure(key.length + 9 * MAX_VARINT_BYTES);
 		int shared = Math.max(0, Arrays.mismatch(this.previousKey, key));
 		writeVarint(shared);
 		writeVarint(key.length - shared);
@@ -84,7 +84,7 @@ final class CheckpointBlock {
 		}
 		long later = index.modRevision();
 		for (int i = 2 * index.olderCount() - 2; i >= 0; i -= 2) {
-			ensure(3 * VARINT_BYTES_MAX);
+			ensure(3 * MAX_VARINT_BYTES);
 			writeVarint(later - index.older(i));
 			writeVarint(KeyIndex.packedSub(index.older(i + 1)));
 			writeVarint(KeyIndex.valueBytes(index.older(i + 1)));

@@ -11,7 +11,7 @@ import dev.kvserver.server.internal.store.storage.Disk;
 public final class CheckpointFile {
 
 	/** Reading this many changes at a start takes a tenth of a second. */
-	public static final int CHANGES_MIN_DEFAULT = 50_000;
+	public static final int DEFAULT_MIN_CHANGES = 50_000;
 
 	private final Disk disk;
 

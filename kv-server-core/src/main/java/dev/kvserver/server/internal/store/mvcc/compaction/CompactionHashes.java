@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CompactionHashes {
 
-	private static final int COUNT_MAX = 10;
+	private static final int MAX_COUNT = 10;
 
 	private static final Logger logger = LoggerFactory.getLogger(CompactionHashes.class);
 
@@ -77,7 +77,7 @@ public final class CompactionHashes {
 		if (hash != null && hash.revision() == at) {
 			List<KvHash> hashes = new ArrayList<>(this.newest);
 			hashes.add(hash);
-			int surplus = Math.max(0, hashes.size() - COUNT_MAX);
+			int surplus = Math.max(0, hashes.size() - MAX_COUNT);
 			this.newest = List.copyOf(hashes.subList(surplus, hashes.size()));
 		}
 	}

@@ -17,7 +17,7 @@ public final class StagedChanges implements ValueReader.Staged {
 	private static final int CAPACITY_FIRST = 64;
 
 	/** A larger capacity is released after the batch. */
-	private static final int CAPACITY_KEPT_MAX = 64 << 10;
+	private static final int MAX_CAPACITY_KEPT = 64 << 10;
 
 	private long[] mains = new long[CAPACITY_FIRST];
 
@@ -55,7 +55,7 @@ public final class StagedChanges implements ValueReader.Staged {
 	}
 
 	public void clear() {
-		if (capacity() > CAPACITY_KEPT_MAX) {
+		if (capacity() > MAX_CAPACITY_KEPT) {
 			this.mains = new long[CAPACITY_FIRST];
 			this.subs = new long[CAPACITY_FIRST];
 			this.stored = new byte[CAPACITY_FIRST][];

@@ -27,7 +27,7 @@ public final class TreeIndex {
 	private static final int SMALL = WIDTH / 4;
 
 	/** Enough for any number of keys, even if nodes are only a quarter full. */
-	private static final int DEPTH_MAX = 16;
+	private static final int MAX_DEPTH = 16;
 
 	private static final TreeIndex EMPTY = new TreeIndex(new Leaf(new Object(), new KeyIndex[0], 0));
 
@@ -194,9 +194,9 @@ public final class TreeIndex {
 		/**
 		 * The path to the current leaf: the branches and the positions of their children.
 		 */
-		private final Branch[] branches = new Branch[DEPTH_MAX];
+		private final Branch[] branches = new Branch[MAX_DEPTH];
 
-		private final int[] positions = new int[DEPTH_MAX];
+		private final int[] positions = new int[MAX_DEPTH];
 
 		private Editor(TreeNode root) {
 			this.root = root;
@@ -380,9 +380,9 @@ public final class TreeIndex {
 
 		private final boolean liveOnly;
 
-		private final Branch[] branches = new Branch[DEPTH_MAX];
+		private final Branch[] branches = new Branch[MAX_DEPTH];
 
-		private final int[] positions = new int[DEPTH_MAX];
+		private final int[] positions = new int[MAX_DEPTH];
 
 		private int depth;
 

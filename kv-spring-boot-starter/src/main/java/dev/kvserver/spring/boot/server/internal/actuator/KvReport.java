@@ -56,7 +56,7 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 		List<KvConfigRefusal> refusedConfiguration, List<Address> addresses, List<String> interceptors, Store store,
 		Keepalive keepalive) {
 
-	private static final int KEY_CHARACTERS_MAX = 100;
+	private static final int MAX_KEY_CHARACTERS = 100;
 
 	static KvReport of(KvServerStatus status, KvServerHealth health, @Nullable KvClusterStatus cluster,
 			List<SlowWatcher> slowest, Space space, KvServer server, Application application) {
@@ -318,7 +318,7 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 
 	private static String printable(ByteString key) {
 		StringBuilder text = new StringBuilder();
-		for (int i = 0; i < key.size() && text.length() < KEY_CHARACTERS_MAX; i++) {
+		for (int i = 0; i < key.size() && text.length() < MAX_KEY_CHARACTERS; i++) {
 			int value = key.byteAt(i) & 0xff;
 			boolean plain = value > ' ' && value < 0x7f && value != '\\';
 			text.append(plain ? String.valueOf((char) value) : String.format("\\x%02x", value));

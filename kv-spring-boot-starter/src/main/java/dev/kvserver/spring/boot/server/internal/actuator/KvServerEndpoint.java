@@ -28,7 +28,7 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 @Endpoint(id = "kv", defaultAccess = Access.READ_ONLY)
 public final class KvServerEndpoint {
 
-	private static final int SLOWEST_MAX = 10;
+	private static final int MAX_SLOWEST = 10;
 
 	private static final long TIMEOUT_SECONDS = 2;
 
@@ -81,7 +81,7 @@ public final class KvServerEndpoint {
 	/** Returns an empty list if the watch thread does not respond in time. */
 	private List<SlowWatcher> slowest() throws InterruptedException {
 		try {
-			return ServerInternals.of(this.server).slowestWatchers(SLOWEST_MAX).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+			return ServerInternals.of(this.server).slowestWatchers(MAX_SLOWEST).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
 		}
 		catch (ExecutionException | TimeoutException ex) {
 			return List.of();

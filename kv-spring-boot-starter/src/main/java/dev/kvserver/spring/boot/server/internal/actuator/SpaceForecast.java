@@ -16,7 +16,7 @@ final class SpaceForecast {
 	/** Minimum time between two readings, to measure a trend. */
 	private static final long STEP_NANOS = Duration.ofMinutes(1).toNanos();
 
-	private static final int READINGS_MAX = 60;
+	private static final int MAX_READINGS = 60;
 
 	private static final double NANOS_PER_SECOND = 1e9;
 
@@ -55,7 +55,7 @@ final class SpaceForecast {
 			return;
 		}
 		this.readings.addLast(new SizeSample(now, bytes));
-		if (this.readings.size() > READINGS_MAX) {
+		if (this.readings.size() > MAX_READINGS) {
 			this.readings.removeFirst();
 		}
 	}

@@ -55,7 +55,7 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 
 	private static final Duration REPORT_FIRST = Duration.ofSeconds(5);
 
-	private static final Duration REPORT_INTERVAL_MAX = Duration.ofSeconds(30);
+	private static final Duration MAX_REPORT_INTERVAL = Duration.ofSeconds(30);
 
 	private final KvServerOptions options;
 
@@ -237,7 +237,7 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 			while (!wait.await(millis)) {
 				System.err.println("Waiting for the KV cluster to import the configuration (" + waited().toSeconds()
 						+ " of " + this.startTimeout.toSeconds() + " s, 'kv.cluster.start-timeout'). " + reason());
-				millis = Math.min(2 * millis, REPORT_INTERVAL_MAX.toMillis());
+				millis = Math.min(2 * millis, MAX_REPORT_INTERVAL.toMillis());
 			}
 			return wait.hasSucceeded();
 		}

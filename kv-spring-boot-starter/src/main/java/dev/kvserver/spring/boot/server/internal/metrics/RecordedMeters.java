@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordedMeters {
 
 	/** The number of values that a series keeps until it has a meter. */
-	private static final int WAITING_MAX = 10_000;
+	private static final int MAX_WAITING = 10_000;
 
 	private final KvMeter meter;
 
@@ -116,7 +116,7 @@ final class RecordedMeters {
 			if (current != null) {
 				current.accept(value);
 			}
-			else if (this.waitingCount < WAITING_MAX) {
+			else if (this.waitingCount < MAX_WAITING) {
 				this.waiting.add(value);
 				if (++this.waitingCount == 1) {
 					RecordedMeters.this.registrar.execute(RecordedMeters.this::poll);

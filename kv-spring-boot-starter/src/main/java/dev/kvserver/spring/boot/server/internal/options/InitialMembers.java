@@ -96,7 +96,7 @@ final class InitialMembers {
 			return new Replicas(all, Map.of(), null);
 		}
 		int size = size((this.service != null) ? PODS : all.size());
-		int most = (this.service != null) ? AutopilotOptions.SIZE_MAX : all.size();
+		int most = (this.service != null) ? AutopilotOptions.MAX_SIZE : all.size();
 		if (!all.isEmpty() && (size < 1 || size > most || (this.domain != null && size != most))) {
 			throw new InvalidConfigurationPropertyValueException("kv.cluster.size", size, (this.domain != null)
 					? "With 'kv.cluster.discovery-srv', all members vote." : "It must be from 1 to " + most + ".");
@@ -167,7 +167,7 @@ final class InitialMembers {
 					+ "such as 'app-0', but it is '" + name + "'");
 		}
 		Map<String, List<String>> members = new LinkedHashMap<>();
-		Stream.concat(IntStream.range(0, AutopilotOptions.SIZE_MAX).mapToObj((i) -> pod.group(1) + i), Stream.of(name))
+		Stream.concat(IntStream.range(0, AutopilotOptions.MAX_SIZE).mapToObj((i) -> pod.group(1) + i), Stream.of(name))
 			.forEach((member) -> members.put(member, List.of(url.formatted(member + "."))));
 		return members;
 	}

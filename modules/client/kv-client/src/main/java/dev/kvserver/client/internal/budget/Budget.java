@@ -44,13 +44,13 @@ public final class Budget {
 	private static final int BATCHES_PER_LIMIT = 32;
 
 	/** Nothing is evicted for a write that takes a larger part of the limit. */
-	private static final double WRITE_SHARE_MAX = 0.5;
+	private static final double MAX_WRITE_SHARE = 0.5;
 
 	/** A write gives up after this many rounds in a row that have evicted nothing. */
-	private static final int FRUITLESS_ROUNDS_MAX = 16;
+	private static final int MAX_FRUITLESS_ROUNDS = 16;
 
 	/** What an instance may write without a measurement. Half of it starts one. */
-	private static final double UNMEASURED_MAX = 1.0 / 16;
+	private static final double MAX_UNMEASURED = 1.0 / 16;
 
 	/** Assumed until the first measurement. No server has less. */
 	private static final long INITIAL_CAPACITY_BYTES = 8 << 20;
@@ -58,9 +58,9 @@ public final class Budget {
 	/** Counting takes etcd long, so the pause grows with the time of a measurement. */
 	private static final int PAUSE_PER_MEASUREMENT = 20;
 
-	private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
+	private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
 
-	private static final Duration PAUSE_MAX = Duration.ofSeconds(10);
+	private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
 
 	/** The pause without writes, if the feature is far from its limit. */
 	private static final Duration IDLE_PAUSE = Duration.ofMinutes(1);
@@ -165,7 +165,7 @@ public final class Budget {
 		// While all writes are under way, another measurement would show nothing new.
 		boolean awaited = this.nextRound != null && (writesEnded || this.admitted.equals(this.ended));
 		if (awaited || System.nanoTime() - this.staleNanos >= 0
-				|| share(this.ended.minus(this.counted)) >= UNMEASURED_MAX / 2) {
+				|| share(this.ended.minus(this.counted)) >= MAX_UNMEASURED / 2) {
 			beginRound();
 		}
 	}
@@ -193,7 +193,7 @@ public final class Budget {
 			boolean evicts = full != null && evictsFor(write.cost());
 			long remainingNanos = write.deadlineNanos() - System.nanoTime();
 			boolean overdue = remainingNanos <= 0;
-			if (full != null && (evicts ? fruitlessRounds >= FRUITLESS_ROUNDS_MAX : (fruitlessRounds > 0 || overdue))) {
+			if (full != null && (evicts ? fruitlessRounds >= MAX_FRUITLESS_ROUNDS : (fruitlessRounds > 0 || overdue))) {
 				return CompletableFuture.failedFuture(refusal(full));
 			}
 			if (!overdue && (full != null || isTooFarAhead())) {
@@ -227,7 +227,7 @@ public final class Budget {
 	 */
 	private boolean evictsFor(WriteCost cost) {
 		return this.evictor != null && this.usage.nearlyFull(cost) == null
-				&& this.usage.share(cost.newKeys(), cost.bytes()) <= WRITE_SHARE_MAX;
+				&& this.usage.share(cost.newKeys(), cost.bytes()) <= MAX_WRITE_SHARE;
 	}
 
 	/**
@@ -235,7 +235,7 @@ public final class Budget {
 	 * waiting.
 	 */
 	private boolean isTooFarAhead() {
-		return share(this.admitted.minus(this.counted)) > UNMEASURED_MAX;
+		return share(this.admitted.minus(this.counted)) > MAX_UNMEASURED;
 	}
 
 	/** The caller gets a copy, whose cancellation cannot skip the accounting. */
@@ -362,8 +362,8 @@ public final class Budget {
 			logger.debug("The {} could not be measured or evicted", name(), failure);
 		}
 		long nowNanos = System.nanoTime();
-		long pauseNanos = Math.min(PAUSE_MAX.toNanos(),
-				Math.max(PAUSE_MIN.toNanos(), PAUSE_PER_MEASUREMENT * (nowNanos - beginNanos)));
+		long pauseNanos = Math.min(MAX_PAUSE.toNanos(),
+				Math.max(MIN_PAUSE.toNanos(), PAUSE_PER_MEASUREMENT * (nowNanos - beginNanos)));
 		this.running = false;
 		this.counted = before;
 		this.staleNanos = nowNanos + ((evicted != null && evicted > 0) ? 0 : pauseNanos);

@@ -17,9 +17,9 @@ public final class Budgets {
 	static final double FIXED_SHARE = 3.0 / 16;
 
 	/** Sessions fill the store up to this part. No limit is larger. */
-	private static final double SHARE_MAX = 0.75;
+	private static final double MAX_SHARE = 0.75;
 
-	private static final double SESSIONS_SHARE_MIN = 0.1;
+	private static final double MIN_SESSIONS_SHARE = 0.1;
 
 	private final StoreReader reader;
 
@@ -45,9 +45,9 @@ public final class Budgets {
 	/** Returns the limit of a feature in a resource that was measured for its keys. */
 	long limitBytes(BudgetKind kind, SpaceLimit resource) {
 		long capacity = resource.getCapacityBytes();
-		long most = (long) (SHARE_MAX * capacity);
+		long most = (long) (MAX_SHARE * capacity);
 		long byDefault = (kind == BudgetKind.SESSIONS)
-				? Math.max((long) (SESSIONS_SHARE_MIN * capacity), most - resource.getOtherBytes())
+				? Math.max((long) (MIN_SESSIONS_SHARE * capacity), most - resource.getOtherBytes())
 				: (long) (FIXED_SHARE * capacity);
 		return Math.max(1, Math.min(most, this.limits.getOrDefault(kind, byDefault)));
 	}

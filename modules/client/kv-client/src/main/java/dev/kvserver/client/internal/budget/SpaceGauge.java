@@ -44,10 +44,10 @@ final class SpaceGauge {
 	private static final int BYTES_PER_KEY = 64;
 
 	/** One large write must not be taken for all that the other instances have added. */
-	private static final int EXTRAPOLATION_MAX = 8;
+	private static final int MAX_EXTRAPOLATION = 8;
 
 	/** The values are read again after the estimate has added this part of the limit. */
-	private static final double UNREAD_MAX = 1.0 / 8;
+	private static final double MAX_UNREAD = 1.0 / 8;
 
 	/**
 	 * Near the limit, they are also read after a pause of this multiple of the last
@@ -135,7 +135,7 @@ final class SpaceGauge {
 		if (this.estimatedKeys < 0) {
 			this.estimatedKeys = Math.max(0, keys - this.addedKeys);
 		}
-		long added = Math.max(this.addedKeys, Math.min(keys - this.estimatedKeys, EXTRAPOLATION_MAX * this.addedKeys));
+		long added = Math.max(this.addedKeys, Math.min(keys - this.estimatedKeys, MAX_EXTRAPOLATION * this.addedKeys));
 		this.estimatedKeys += added;
 		double growth = (added > 0) ? (double) this.addedBytes * added / this.addedKeys : (double) this.addedBytes;
 		this.estimatedBytes += growth;
@@ -166,8 +166,8 @@ final class SpaceGauge {
 
 	private synchronized boolean needsRead(SpaceLimit estimated) {
 		long limitBytes = this.limit.applyAsLong(estimated);
-		boolean grown = this.unreadBytes > UNREAD_MAX * limitBytes
-				|| this.estimatedKeys > (1 + UNREAD_MAX) * this.readKeys;
+		boolean grown = this.unreadBytes > MAX_UNREAD * limitBytes
+				|| this.estimatedKeys > (1 + MAX_UNREAD) * this.readKeys;
 		return (estimated.getUsedBytes() > limitBytes / 2 && grown)
 				|| (estimated.getRangeBytes() > Usage.EVICTED_FROM * limitBytes
 						&& System.nanoTime() - this.nextReadNanos >= 0);

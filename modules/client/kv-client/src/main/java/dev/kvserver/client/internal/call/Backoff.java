@@ -14,7 +14,7 @@ public final class Backoff {
 
 	public static final Duration DEFAULT_MAX = Duration.ofSeconds(3);
 
-	private static final int DOUBLINGS_MAX = 20;
+	private static final int MAX_DOUBLINGS = 20;
 
 	private final long initial;
 
@@ -32,7 +32,7 @@ public final class Backoff {
 
 	/** Returns the delay after a failed attempt. */
 	public Duration next() {
-		int doublings = Math.min(this.attempts++, DOUBLINGS_MAX);
+		int doublings = Math.min(this.attempts++, MAX_DOUBLINGS);
 		double full = Math.min((double) this.max, (double) this.initial * (1L << doublings));
 		return Duration.ofNanos((long) (full * (1 - this.random.nextDouble() / 2)));
 	}

@@ -21,7 +21,7 @@ import dev.kvserver.api.internal.Futures;
 public final class CallFailures {
 
 	/** How often one call continues after a lost response. */
-	public static final int LOSSES_MAX = 5;
+	public static final int MAX_LOSSES = 5;
 
 	/** etcd's errors by message, except the deadline error, which may be local. */
 	private static final Map<String, EtcdError> BY_TEXT = Arrays.stream(EtcdError.values())

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Allows an action at most once in an interval of real time. Thread-safe. */
 public final class Throttle {
 
-	private static final int SUBJECTS_MAX = 16;
+	private static final int MAX_SUBJECTS = 16;
 
 	private final long intervalNanos;
 
@@ -36,7 +36,7 @@ public final class Throttle {
 		if (tryAcquire()) {
 			this.subjects.clear();
 		}
-		return this.subjects.size() < SUBJECTS_MAX && this.subjects.add(subject);
+		return this.subjects.size() < MAX_SUBJECTS && this.subjects.add(subject);
 	}
 
 }

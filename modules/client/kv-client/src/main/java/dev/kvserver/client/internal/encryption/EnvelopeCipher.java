@@ -127,7 +127,7 @@ final class EnvelopeCipher {
 	private @Nullable ByteString decrypt(ByteString name, byte[] value, int secrets) {
 		int count = (value.length > HEADER_BYTES) ? value[1] : 0;
 		int body = wrappedKeyOffset(count);
-		if (count > ValueEncryption.SECRETS_MAX || value.length < body + TAG_BYTES) {
+		if (count > ValueEncryption.MAX_SECRETS || value.length < body + TAG_BYTES) {
 			return null;
 		}
 		for (int secret = 0; secret < secrets; secret++) {

@@ -31,16 +31,16 @@ import dev.kvserver.client.watch.KvWatchListener;
 public final class ValueEncryption {
 
 	/** The maximum number of secrets, which limits the work for a forged value. */
-	public static final int SECRETS_MAX = 8;
+	public static final int MAX_SECRETS = 8;
 
 	/** The prefix of the keys that have the {@link #fingerprints} of an application. */
 	public static final ByteString FINGERPRINTS = ByteString.copyFromUtf8("secret-fingerprints/");
 
-	private static final int CHARACTERS_MIN = 32;
+	private static final int MIN_CHARACTERS = 32;
 
-	private static final int DIFFERENT_CHARACTERS_MIN = 8;
+	private static final int MIN_DIFFERENT_CHARACTERS = 8;
 
-	private static final int LOGGED_KEY_BYTES_MAX = 200;
+	private static final int MAX_LOGGED_KEY_BYTES = 200;
 
 	private static final Logger logger = LoggerFactory.getLogger(ValueEncryption.class);
 
@@ -75,8 +75,8 @@ public final class ValueEncryption {
 	 */
 	public static String requireStrong(String secret) {
 		String stripped = secret.strip();
-		if (stripped.length() < CHARACTERS_MIN || stripped.chars().distinct().count() < DIFFERENT_CHARACTERS_MIN) {
-			throw new IllegalArgumentException("A secret needs at least " + CHARACTERS_MIN + " random characters");
+		if (stripped.length() < MIN_CHARACTERS || stripped.chars().distinct().count() < MIN_DIFFERENT_CHARACTERS) {
+			throw new IllegalArgumentException("A secret needs at least " + MIN_CHARACTERS + " random characters");
 		}
 		return stripped;
 	}
@@ -175,8 +175,8 @@ public final class ValueEncryption {
 		EnvelopeCipher known = this.cipher;
 		if (known == null) {
 			List<String> all = this.secrets.get().stream().map(ValueEncryption::requireStrong).distinct().toList();
-			if (all.isEmpty() || all.size() > SECRETS_MAX) {
-				throw new IllegalStateException("Encrypted values need 1 to " + SECRETS_MAX
+			if (all.isEmpty() || all.size() > MAX_SECRETS) {
+				throw new IllegalStateException("Encrypted values need 1 to " + MAX_SECRETS
 						+ " secrets, and this KvClient has " + all.size()
 						+ ". Generate one with 'openssl rand -base64 32', and pass it to "
 						+ "KvClientBuilder.secrets. Only the auto-configured client uses 'kv.encryption.secret'");
@@ -241,7 +241,7 @@ public final class ValueEncryption {
 			logger.warn(
 					"The value of '{}' cannot be decrypted ({} so far). It is forged, or its writer has another "
 							+ "'kv.encryption.secret'. Sessions and caches take it for absent, and listeners skip it",
-					TextFormat.escapeBytes(key.substring(0, Math.min(key.size(), LOGGED_KEY_BYTES_MAX))), count);
+					TextFormat.escapeBytes(key.substring(0, Math.min(key.size(), MAX_LOGGED_KEY_BYTES))), count);
 		}
 	}
 

@@ -17,7 +17,7 @@ public record Endpoint(String host, int port, @Nullable Boolean secure) {
 
 	private static final int PORT_DEFAULT = 2379;
 
-	private static final int PORT_MAX = 65_535;
+	private static final int MAX_PORT = 65_535;
 
 	/**
 	 * An IPv6 address with an optional zone, or a name, and an optional port. A URI
@@ -41,7 +41,7 @@ public record Endpoint(String host, int port, @Nullable Boolean secure) {
 			throw invalid(text);
 		}
 		int port = (address.group(3) != null) ? Integer.parseInt(address.group(3)) : PORT_DEFAULT;
-		if (port == 0 || port > PORT_MAX) {
+		if (port == 0 || port > MAX_PORT) {
 			throw invalid(text);
 		}
 		String host = (address.group(1) != null) ? address.group(1) : address.group(2);

@@ -32,11 +32,11 @@ public final class PagedRead {
 
 	private static final int PROBE_KEYS = 16;
 
-	private static final int PAGE_KEYS_MAX = 10_000;
+	private static final int MAX_PAGE_KEYS = 10_000;
 
 	private static final int PAGE_BYTES = 1 << 20;
 
-	private static final int RESTARTS_MAX = 5;
+	private static final int MAX_RESTARTS = 5;
 
 	private final StoreReader reader;
 
@@ -54,7 +54,7 @@ public final class PagedRead {
 	private int pageKeys = PROBE_KEYS;
 
 	/** Falls when a page is refused, and rises slowly, since refusals are expensive. */
-	private int pageKeysMax = PAGE_KEYS_MAX;
+	private int pageKeysMax = MAX_PAGE_KEYS;
 
 	/** Prepares the read of a request without a limit or an order. */
 	public PagedRead(StoreReader reader, RangeRequest range) {
@@ -189,7 +189,7 @@ public final class PagedRead {
 				PagedRead.this.pageKeysMax = (int) Math.max(1, this.request.getLimit() / 8);
 				PagedRead.this.pageKeys = PagedRead.this.pageKeysMax;
 			}
-			else if (isRevisionLost(cause) && PagedRead.this.revision == 0 && this.restarts++ < RESTARTS_MAX) {
+			else if (isRevisionLost(cause) && PagedRead.this.revision == 0 && this.restarts++ < MAX_RESTARTS) {
 				begin();
 			}
 			else {
@@ -213,7 +213,7 @@ public final class PagedRead {
 			this.bytes += pageBytes + (long) keys * HeapLimit.ENTRY_BYTES;
 			if (keys > 0) {
 				this.request.setKey(Keys.after(response.getKvs(keys - 1).getKey()));
-				PagedRead.this.pageKeysMax = Math.min(PAGE_KEYS_MAX, 2 * PagedRead.this.pageKeysMax);
+				PagedRead.this.pageKeysMax = Math.min(MAX_PAGE_KEYS, 2 * PagedRead.this.pageKeysMax);
 				PagedRead.this.pageKeys = (int) Math.max(1,
 						Math.min(PagedRead.this.pageKeysMax, PAGE_BYTES * (long) keys / Math.max(1, pageBytes)));
 			}

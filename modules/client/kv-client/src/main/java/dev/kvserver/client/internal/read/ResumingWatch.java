@@ -46,9 +46,9 @@ final class ResumingWatch implements KvWatch, Recoverable {
 
 	private static final Logger logger = LoggerFactory.getLogger(ResumingWatch.class);
 
-	private static final int RESPONSES_MAX = 16;
+	private static final int MAX_RESPONSES = 16;
 
-	private static final long BYTES_MAX = 1 << 20;
+	private static final long MAX_BYTES = 1 << 20;
 
 	private final StoreReader reader;
 
@@ -593,8 +593,8 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		}
 
 		private boolean hasFreeSpace() {
-			return !this.comparing && this.waitingResponses.get() < RESPONSES_MAX
-					&& this.waitingBytes.get() < BYTES_MAX;
+			return !this.comparing && this.waitingResponses.get() < MAX_RESPONSES
+					&& this.waitingBytes.get() < MAX_BYTES;
 		}
 
 		private void processed(int size) {

@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 public final class FeatureRegistry {
 
 	/** Applications can make up prefixes and names without end. */
-	private static final int PREFIXES_MAX = 20;
+	private static final int MAX_PREFIXES = 20;
 
-	private static final int NAMES_MAX = 200;
+	private static final int MAX_NAMES = 200;
 
 	private final String namespace;
 
@@ -52,11 +52,11 @@ public final class FeatureRegistry {
 	public synchronized void add(Kind kind, String prefix, String... used) {
 		use(kind.name().toLowerCase(Locale.ROOT));
 		Location location = new Location(kind, this.namespace + prefix);
-		if (this.names.size() < PREFIXES_MAX) {
+		if (this.names.size() < MAX_PREFIXES) {
 			this.names.putIfAbsent(location, new TreeSet<>());
 		}
 		Set<String> known = this.names.get(location);
-		if (known != null && known.size() < NAMES_MAX) {
+		if (known != null && known.size() < MAX_NAMES) {
 			known.addAll(List.of(used));
 		}
 	}

@@ -41,11 +41,11 @@ import org.jspecify.annotations.Nullable;
 public final class KeyQueues {
 
 	/** A single failure may only be a change of the leader. */
-	private static final int FAILURES_MAX = 2;
+	private static final int MAX_FAILURES = 2;
 
-	private static final int IDLE_MAX = 4_096;
+	private static final int MAX_IDLE = 4_096;
 
-	private static final int IDLE_KEY_BYTES_MAX = 1_024;
+	private static final int MAX_IDLE_KEY_BYTES = 1_024;
 
 	/** Whether the thread is in {@link #callFunction}. */
 	private static final ThreadLocal<Boolean> IN_FUNCTION = ThreadLocal.withInitial(() -> false);
@@ -152,10 +152,10 @@ public final class KeyQueues {
 
 	private void retire(ByteString key, @Nullable Memory memory) {
 		this.active.remove(key);
-		if (memory != null && key.size() <= IDLE_KEY_BYTES_MAX) {
+		if (memory != null && key.size() <= MAX_IDLE_KEY_BYTES) {
 			this.idle.put(key, memory);
 		}
-		if (this.idle.size() > IDLE_MAX) {
+		if (this.idle.size() > MAX_IDLE) {
 			this.idle.remove(this.idle.keySet().iterator().next());
 		}
 	}
@@ -195,7 +195,7 @@ public final class KeyQueues {
 			if (failure == null || !CallFailures.isUnavailable(failure) || failure instanceof OverBudgetException) {
 				this.failures = 0;
 			}
-			else if (++this.failures >= FAILURES_MAX) {
+			else if (++this.failures >= MAX_FAILURES) {
 				for (Turn turn : this.waiting) {
 					afterwards.add(() -> turn.refuse(failure));
 				}

@@ -40,16 +40,16 @@ final class KeyWriter implements KeyQueues.Memory {
 	 * A restored store uses revisions again. So a value is only remembered without
 	 * waiting updates if it is small enough to be compared as well.
 	 */
-	private static final int COMPARED_BYTES_MAX = 512;
+	private static final int MAX_COMPARED_BYTES = 512;
 
 	/** A pipelined value is sent twice, since the next write compares it. */
-	private static final int PIPELINED_BYTES_MAX = 8_192;
+	private static final int MAX_PIPELINED_BYTES = 8_192;
 
 	/** The revision of a value whose write has no response yet. */
 	private static final long UNCONFIRMED = -1;
 
 	/** How many reads in a row must find no change before memory is trusted again. */
-	private static final int DOUBTS_MAX = 8;
+	private static final int MAX_DOUBTS = 8;
 
 	private final StoreReader reader;
 
@@ -112,7 +112,7 @@ final class KeyWriter implements KeyQueues.Memory {
 	public Runnable suspend() {
 		this.paused = true;
 		if (this.doubts > 0 || (this.known != null
-				&& (this.known.modRevision() == UNCONFIRMED || this.known.value().size() > COMPARED_BYTES_MAX))) {
+				&& (this.known.modRevision() == UNCONFIRMED || this.known.value().size() > MAX_COMPARED_BYTES))) {
 			this.known = null;
 		}
 		return this.reservation.end();
@@ -193,7 +193,7 @@ final class KeyWriter implements KeyQueues.Memory {
 			KvEntry found = (response.getKvsCount() > 0) ? KvEntry.of(response.getKvs(0)) : absent();
 			boolean changed = KeyWriter.this.seenModRevision >= 0
 					&& KeyWriter.this.seenModRevision != found.modRevision();
-			KeyWriter.this.doubts = changed ? DOUBTS_MAX : Math.max(0, KeyWriter.this.doubts - 1);
+			KeyWriter.this.doubts = changed ? MAX_DOUBTS : Math.max(0, KeyWriter.this.doubts - 1);
 			KeyWriter.this.seenModRevision = found.modRevision();
 			KeyWriter.this.seenRevision = response.getHeader().getRevision();
 			this.current = linearizable;
@@ -227,7 +227,7 @@ final class KeyWriter implements KeyQueues.Memory {
 		private boolean canPipeline(BufferedWrite write, long functionNanos) {
 			ByteString value = write.value();
 			CompletableFuture<?> first = KeyWriter.this.firstPipelined;
-			return write.keepsLease() && value != null && value.size() <= PIPELINED_BYTES_MAX
+			return write.keepsLease() && value != null && value.size() <= MAX_PIPELINED_BYTES
 					&& (first == null || !first.isDone())
 					&& KeyWriter.this.reservation.allowsPipelining(this.batch.get(0).conflicts.count(), functionNanos);
 		}
@@ -294,7 +294,7 @@ final class KeyWriter implements KeyQueues.Memory {
 			else {
 				txn.addCompare(Requests.modifiedAt(this.key, stored.modRevision()));
 			}
-			if (this.combined && stored.version() > 0 && stored.value().size() <= COMPARED_BYTES_MAX) {
+			if (this.combined && stored.version() > 0 && stored.value().size() <= MAX_COMPARED_BYTES) {
 				txn.addCompare(Requests.hasValue(this.key, stored.value()));
 			}
 			return txn.addSuccess(write.toOp(() -> granted)).addFailure(Requests.getOp(this.key)).build();

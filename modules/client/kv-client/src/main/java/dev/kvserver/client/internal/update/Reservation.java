@@ -44,9 +44,9 @@ final class Reservation {
 	private static final int CONFLICTS_BEFORE_RESERVING = 4;
 
 	/** The leases are not renewed. */
-	private static final long LEASE_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
+	private static final long MIN_LEASE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-	private static final long LEASE_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
+	private static final long MAX_LEASE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
 	/** By how much a lease can outlive its time, since a new leader starts it anew. */
 	private static final long FAILOVER_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -60,9 +60,9 @@ final class Reservation {
 	/** A slow instance ends its turn with the first write after this time. */
 	private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-	private static final long POLL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
+	private static final long MIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-	private static final long POLL_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
+	private static final long MAX_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
 	private final Leases leases;
 
@@ -136,7 +136,7 @@ final class Reservation {
 	}
 
 	private long pollNanos() {
-		return Math.max(POLL_NANOS_MIN, Math.min(this.roundTripNanos, POLL_NANOS_MAX));
+		return Math.max(MIN_POLL_NANOS, Math.min(this.roundTripNanos, MAX_POLL_NANOS));
 	}
 
 	void afterAttempt(boolean succeeded, long functionNanos, long roundTripNanos) {
@@ -260,7 +260,7 @@ final class Reservation {
 		private long expiryNanos;
 
 		/** The granted time to live that was seen last, whoever holds the lease. */
-		private volatile long leaseNanos = LEASE_NANOS_MIN;
+		private volatile long leaseNanos = MIN_LEASE_NANOS;
 
 		Marker(int number) {
 			this.number = number;
@@ -295,8 +295,8 @@ final class Reservation {
 		}
 
 		Step grant(Function<State, Step> next) {
-			long needed = Math.min(ATTEMPTS_PER_LEASE * Reservation.this.functionNanos, LEASE_NANOS_MAX);
-			Duration timeToLive = Duration.ofNanos(Math.max(LEASE_NANOS_MIN, needed));
+			long needed = Math.min(ATTEMPTS_PER_LEASE * Reservation.this.functionNanos, MAX_LEASE_NANOS);
+			Duration timeToLive = Duration.ofNanos(Math.max(MIN_LEASE_NANOS, needed));
 			CompletableFuture<State> found = send((leases) -> leases.claim(id(), timeToLive))
 				.thenApply((lease) -> onLease(lease.getTTL(), State.FREE))
 				.exceptionally(

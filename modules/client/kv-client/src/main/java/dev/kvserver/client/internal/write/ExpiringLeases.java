@@ -25,10 +25,10 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
  */
 final class ExpiringLeases {
 
-	private static final int DEADLINES_MAX = 4_096;
+	private static final int MAX_DEADLINES = 4_096;
 
 	/** Each watcher of the keys gets the events of a lease at once. */
-	private static final long BYTES_MAX = 4 << 20;
+	private static final long MAX_BYTES = 4 << 20;
 
 	/**
 	 * If this many ids of a deadline were taken, a later one is tried, in growing steps.
@@ -72,7 +72,7 @@ final class ExpiringLeases {
 			}
 			lease = new Shared(bytes);
 			this.open.put(deadline, lease);
-			if (this.open.size() > DEADLINES_MAX) {
+			if (this.open.size() > MAX_DEADLINES) {
 				this.open.remove(this.open.keySet().iterator().next());
 			}
 		}
@@ -122,7 +122,7 @@ final class ExpiringLeases {
 
 		private boolean add(long more) {
 			this.bytes += more;
-			return ++this.keys <= Expiry.KEYS_PER_LEASE_MAX && this.bytes <= BYTES_MAX;
+			return ++this.keys <= Expiry.MAX_KEYS_PER_LEASE && this.bytes <= MAX_BYTES;
 		}
 
 	}

@@ -22,16 +22,16 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 public final class Expiry {
 
 	/** A lease has at most this many keys, since the server deletes them in one step. */
-	public static final int KEYS_PER_LEASE_MAX = 1_000;
+	public static final int MAX_KEYS_PER_LEASE = 1_000;
 
-	private static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(100 * 365);
+	private static final Duration MAX_TIME_TO_LIVE = Duration.ofDays(100 * 365);
 
 	private Expiry() {
 	}
 
 	/** Returns a time to live, unless it is out of range. */
 	public static Duration check(Duration timeToLive) {
-		Checks.require(timeToLive.compareTo(Duration.ZERO) > 0 && timeToLive.compareTo(TIME_TO_LIVE_MAX) <= 0,
+		Checks.require(timeToLive.compareTo(Duration.ZERO) > 0 && timeToLive.compareTo(MAX_TIME_TO_LIVE) <= 0,
 				"timeToLive", timeToLive, "above 0, up to 100 years");
 		return timeToLive;
 	}

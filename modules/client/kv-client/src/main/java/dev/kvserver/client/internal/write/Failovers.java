@@ -38,12 +38,12 @@ final class Failovers {
 
 	private static final Duration FIRST_DELAY = Duration.ofMillis(10);
 
-	private static final Duration DELAY_MAX = Duration.ofMillis(200);
+	private static final Duration MAX_DELAY = Duration.ofMillis(200);
 
 	private static final long TERM_POLL_MILLIS = 300;
 
 	/** An earlier timeout means that the server refused without awaiting a leader. */
-	private static final long SERVER_TIMEOUT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
+	private static final long MIN_SERVER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 	private final RequestTimeout timeouts;
 
@@ -158,8 +158,8 @@ final class Failovers {
 			return untilFailover(response).exceptionallyCompose((failure) -> {
 				RuntimeException cause = Futures.unwrap(failure);
 				boolean timedOut = cause instanceof KvTimeoutException
-						&& System.nanoTime() - sentNanos >= SERVER_TIMEOUT_NANOS_MIN;
-				if (!(timedOut || CallFailures.isConnectionLost(cause)) || ++this.losses > CallFailures.LOSSES_MAX
+						&& System.nanoTime() - sentNanos >= MIN_SERVER_TIMEOUT_NANOS;
+				if (!(timedOut || CallFailures.isConnectionLost(cause)) || ++this.losses > CallFailures.MAX_LOSSES
 						|| isOver()) {
 					return CompletableFuture.failedFuture(cause);
 				}
@@ -172,7 +172,7 @@ final class Failovers {
 		/** Waits in real time, since the clock of a test may stand still. */
 		private CompletableFuture<?> pause() {
 			if (this.backoff == null) {
-				this.backoff = new Backoff(FIRST_DELAY, DELAY_MAX, this.beginNanos);
+				this.backoff = new Backoff(FIRST_DELAY, MAX_DELAY, this.beginNanos);
 			}
 			return CompletableFuture.supplyAsync(() -> true, CompletableFuture
 				.delayedExecutor(this.backoff.next().toNanos(), TimeUnit.NANOSECONDS, DaemonThreads.ASYNC));

@@ -28,7 +28,7 @@ final class KeyHistory {
 	static final long UNKNOWN = -1;
 
 	/** Well below the default of {@code max-txn-ops}. */
-	private static final int READS_MAX = 64;
+	private static final int MAX_READS = 64;
 
 	private final Sender sender;
 
@@ -98,7 +98,7 @@ final class KeyHistory {
 		if (newest <= this.evidence.since()) {
 			return completedFuture(0L);
 		}
-		int count = (int) Math.min(READS_MAX, newest - this.evidence.since());
+		int count = (int) Math.min(MAX_READS, newest - this.evidence.since());
 		TxnRequest.Builder reads = TxnRequest.newBuilder();
 		for (int i = 0; i < count; i++) {
 			reads.addSuccess(Requests.op(at(newest - i).setCountOnly(true).build()));

@@ -42,7 +42,7 @@ final class ClusterSimulation implements Clock {
 	private static final List<Duration> CLOCK_ERRORS = List.of(Duration.ZERO, Duration.ofMinutes(2),
 			Duration.ofMinutes(-2), Duration.ofDays(30), Duration.ofDays(-30));
 
-	private static final int ADVICE_MAX = 12;
+	private static final int MAX_ADVICE = 12;
 
 	final SplittableRandom random;
 
@@ -250,7 +250,7 @@ final class ClusterSimulation implements Clock {
 			this.rules.requireAllWrites();
 			return;
 		}
-		for (int advice = 0; advice < ADVICE_MAX; advice++) {
+		for (int advice = 0; advice < MAX_ADVICE; advice++) {
 			if (calm()) {
 				return;
 			}

@@ -44,7 +44,7 @@ final class SimulatedReplica implements MemberLifecycle.Host, Clock {
 
 	static final DataLayout LAYOUT = DataLayout.of(Path.of("/data"), null);
 
-	private static final Duration SKEW_MAX = Duration.ofSeconds(1);
+	private static final Duration MAX_SKEW = Duration.ofSeconds(1);
 
 	private static final KvServerOptions DEFAULTS = KvServerOptions.builder().dataDirectory(LAYOUT.root()).build();
 
@@ -102,7 +102,7 @@ final class SimulatedReplica implements MemberLifecycle.Host, Clock {
 		this.name = name;
 		this.url = "http://" + name + ":2380";
 		this.network = network;
-		this.skew = Duration.ofMillis(world.random.nextLong(-SKEW_MAX.toMillis(), SKEW_MAX.toMillis()));
+		this.skew = Duration.ofMillis(world.random.nextLong(-MAX_SKEW.toMillis(), MAX_SKEW.toMillis()));
 		this.nanosOffset = world.random.nextLong();
 	}
 

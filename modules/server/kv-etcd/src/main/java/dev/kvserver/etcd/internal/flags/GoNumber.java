@@ -9,7 +9,7 @@ import java.util.Locale;
  */
 final class GoNumber {
 
-	private static final BigInteger LONG_MAX = BigInteger.valueOf(Long.MAX_VALUE);
+	private static final BigInteger MAX_LONG = BigInteger.valueOf(Long.MAX_VALUE);
 
 	private GoNumber() {
 	}
@@ -32,7 +32,7 @@ final class GoNumber {
 		if (number.bitLength() > (signed ? bits - 1 : bits)) {
 			throw new ArithmeticException("value out of range");
 		}
-		return number.min(LONG_MAX).longValue();
+		return number.min(MAX_LONG).longValue();
 	}
 
 	private static BigInteger magnitude(String text) {

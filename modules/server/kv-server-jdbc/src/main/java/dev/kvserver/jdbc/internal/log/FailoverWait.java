@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 final class FailoverWait {
 
 	/** Longer than another instance takes to give up a connection that hangs. */
-	private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(DatabaseLog.TIMEOUT_SECONDS + 1L);
+	private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(DatabaseLog.TIMEOUT_SECONDS + 1L);
 
 	private final LogState log;
 
@@ -36,7 +36,7 @@ final class FailoverWait {
 			this.sinceNanos = nowNanos;
 			this.waiting = !this.log.allHaveReached(answering);
 		}
-		else if (this.waiting && (this.log.allHaveReached(answering) || nowNanos - this.sinceNanos > WAIT_NANOS_MAX)) {
+		else if (this.waiting && (this.log.allHaveReached(answering) || nowNanos - this.sinceNanos > MAX_WAIT_NANOS)) {
 			this.waiting = false;
 			this.onEnd.run();
 		}

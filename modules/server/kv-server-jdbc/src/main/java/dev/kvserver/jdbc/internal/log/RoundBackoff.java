@@ -10,12 +10,12 @@ import com.google.common.primitives.Longs;
  */
 final class RoundBackoff {
 
-	private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
+	private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-	private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+	private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 	/** For how long a statement or a login that hangs can hold up another instance. */
-	private static final long HANGING_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+	private static final long MAX_HANGING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
 	private boolean failing;
 
@@ -34,7 +34,7 @@ final class RoundBackoff {
 		this.sinceNanos = first ? nowNanos : this.sinceNanos;
 		long failingNanos = nowNanos - this.sinceNanos;
 		// Often only the connection is broken.
-		long pause = first ? 0 : Longs.constrainToRange(failingNanos / 4, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
+		long pause = first ? 0 : Longs.constrainToRange(failingNanos / 4, MIN_PAUSE_NANOS, MAX_PAUSE_NANOS);
 		this.longestPauseNanos = Math.max(this.longestPauseNanos, pause);
 		this.longestRoundNanos = Math.max(this.longestRoundNanos, nowNanos - beginNanos);
 		this.nextRoundNanos = nowNanos + pause;
@@ -51,7 +51,7 @@ final class RoundBackoff {
 			return 0;
 		}
 		long roundNanos = Math.max(this.longestRoundNanos, nowNanos - this.nextRoundNanos);
-		long laterNanos = Math.min(roundNanos, HANGING_NANOS_MAX) + 2 * this.longestPauseNanos;
+		long laterNanos = Math.min(roundNanos, MAX_HANGING_NANOS) + 2 * this.longestPauseNanos;
 		this.failing = false;
 		this.longestPauseNanos = 0;
 		this.longestRoundNanos = 0;

@@ -27,7 +27,7 @@ public final class SnapshotHold implements AutoCloseable {
 	private static final long RENEWAL_SECONDS = 2;
 
 	/** An instance that never catches up must not let the log grow without end. */
-	private static final long RENEWALS_MAX = TimeUnit.MINUTES.toSeconds(30) / RENEWAL_SECONDS;
+	private static final long MAX_RENEWALS = TimeUnit.MINUTES.toSeconds(30) / RENEWAL_SECONDS;
 
 	private final long id = ThreadLocalRandom.current().nextLong();
 
@@ -51,7 +51,7 @@ public final class SnapshotHold implements AutoCloseable {
 
 	private void run(SnapshotTable.Snapshot held) {
 		int renewals = 0;
-		while (renewals < RENEWALS_MAX
+		while (renewals < MAX_RENEWALS
 				&& !Uninterruptibles.awaitUninterruptibly(this.closed, RENEWAL_SECONDS, TimeUnit.SECONDS)) {
 			renewals++;
 			try {

@@ -38,7 +38,7 @@ final class SnapshotWriter implements Agent {
 	/** The time within which all instances are expected to have passed a snapshot. */
 	private static final Duration RETENTION = Duration.ofSeconds(15);
 
-	private static final long LOG_BYTES_MIN = 8 << 20;
+	private static final long MIN_LOG_BYTES = 8 << 20;
 
 	/** What a row counts as besides its payload, so that heartbeats are deleted too. */
 	private static final long ROW_BYTES = 512;
@@ -130,7 +130,7 @@ final class SnapshotWriter implements Agent {
 		long logBytes = to.totalBytes() - from.totalBytes() + (to.seq() - from.seq()) * ROW_BYTES;
 		long dataBytes = this.follower.quota().snapshotBytes();
 		long savedBytes = newest.header().getSizeBytes();
-		return logBytes > Math.max(LOG_BYTES_MIN, savedBytes) || savedBytes > LOG_BYTES_MIN + 2 * dataBytes
+		return logBytes > Math.max(MIN_LOG_BYTES, savedBytes) || savedBytes > MIN_LOG_BYTES + 2 * dataBytes
 				|| this.follower.quota().hasShrunkSince(from.seq());
 	}
 

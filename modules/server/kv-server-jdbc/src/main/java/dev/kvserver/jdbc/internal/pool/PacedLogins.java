@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class PacedLogins implements DataSource {
 
-	private static final long PAUSE_MILLIS_MIN = 100;
+	private static final long MIN_PAUSE_MILLIS = 100;
 
 	/** Leases wait for the slowest instance, and HikariCP would pause five seconds. */
-	private static final long PAUSE_MILLIS_MAX = 1_000;
+	private static final long MAX_PAUSE_MILLIS = 1_000;
 
-	private static final long PATIENCE_MILLIS_MIN = 5_000;
+	private static final long MIN_PATIENCE_MILLIS = 5_000;
 
-	private static final long PATIENCE_MILLIS_MAX = 10_000;
+	private static final long MAX_PATIENCE_MILLIS = 10_000;
 
 	private final Callable<Connection> login;
 
@@ -55,17 +55,17 @@ final class PacedLogins implements DataSource {
 		CompletableFuture<Connection> first = new CompletableFuture<>();
 		this.wanted = first;
 		long pauseMillis = 0;
-		long patienceMillis = PATIENCE_MILLIS_MIN;
+		long patienceMillis = MIN_PATIENCE_MILLIS;
 		while (!first.isDone() && !this.closed) {
 			CompletableFuture<SQLException> failed = attempt(first);
 			await(CompletableFuture.anyOf(first, failed), patienceMillis);
 			if (failed.isDone()) {
 				this.failure = failed.join();
-				pauseMillis = Longs.constrainToRange(2 * pauseMillis, PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX);
+				pauseMillis = Longs.constrainToRange(2 * pauseMillis, MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
 				await(first, pauseMillis);
 			}
 			else {
-				patienceMillis = Math.min(2 * patienceMillis, PATIENCE_MILLIS_MAX);
+				patienceMillis = Math.min(2 * patienceMillis, MAX_PATIENCE_MILLIS);
 			}
 		}
 		if (first.cancel(false)) {

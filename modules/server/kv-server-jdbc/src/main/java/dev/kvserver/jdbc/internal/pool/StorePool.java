@@ -34,7 +34,7 @@ public final class StorePool extends HikariDataSource implements DedicatedPool {
 	/** HikariCP only reports a failed login after this time, which is its minimum. */
 	private static final long WAIT_MILLIS = 250;
 
-	private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
+	private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
 	private static final long VALIDATION_MILLIS = 3_000;
 
@@ -153,7 +153,7 @@ public final class StorePool extends HikariDataSource implements DedicatedPool {
 					throw new SQLException(failure.getMessage(), failure.getSQLState(), failure.getErrorCode(),
 							failure);
 				}
-				if (abandoned.getAsBoolean() || System.nanoTime() - beginNanos > WAIT_NANOS_MAX) {
+				if (abandoned.getAsBoolean() || System.nanoTime() - beginNanos > MAX_WAIT_NANOS) {
 					throw new SQLTimeoutException("The database has not completed a login in time. " + TIMEOUT_ADVICE
 							+ ((ex.getCause() != null)
 									? ". The last failure of a connection was: " + ex.getCause().getMessage() : ""));

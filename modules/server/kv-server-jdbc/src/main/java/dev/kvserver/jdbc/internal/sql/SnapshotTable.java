@@ -33,10 +33,10 @@ public final class SnapshotTable {
 
 	private static final int PART_BYTES = 1 << 20;
 
-	private static final int DELETED_ROWS_MAX = 1_000;
+	private static final int MAX_DELETED_ROWS = 1_000;
 
 	/** What one statement deletes from the log, besides its first row. */
-	private static final long DELETED_BYTES_MAX = 4 << 20;
+	private static final long MAX_DELETED_BYTES = 4 << 20;
 
 	private static final String DELETE_PART = "DELETE FROM kv_snapshot WHERE id = ? AND part = ?";
 
@@ -232,10 +232,10 @@ public final class SnapshotTable {
 	private List<LogPosition> replacedRows(long after, Snapshot kept) throws SQLException {
 		List<LogPosition> rows = this.connection.query(
 				"SELECT seq, id, total_bytes FROM kv_log WHERE seq > ? AND seq < ? ORDER BY seq LIMIT "
-						+ DELETED_ROWS_MAX,
+						+ MAX_DELETED_ROWS,
 				(row) -> new LogPosition(row.getLong(1), row.getLong(2), row.getLong(3)), after, kept.position().seq());
 		return rows.stream()
-			.takeWhile((row) -> row.totalBytes() - rows.get(0).totalBytes() <= DELETED_BYTES_MAX)
+			.takeWhile((row) -> row.totalBytes() - rows.get(0).totalBytes() <= MAX_DELETED_BYTES)
 			.toList();
 	}
 

@@ -24,7 +24,7 @@ public final class CancellationLimiter {
 
 	private static final int CALLS_PER_PROBE = 64;
 
-	private static final int PROBES_MAX = 4;
+	private static final int MAX_PROBES = 4;
 
 	private static final int TIMEOUT_SECONDS = 10;
 
@@ -33,7 +33,7 @@ public final class CancellationLimiter {
 	/**
 	 * Counts probes, not bytes. Its queue keeps a burst from delaying later calls.
 	 */
-	private final MemoryBudget probes = new MemoryBudget(PROBES_MAX);
+	private final MemoryBudget probes = new MemoryBudget(MAX_PROBES);
 
 	CancellationLimiter() {
 	}

@@ -19,9 +19,9 @@ final class ClusterWarningLog {
 
 	private static final Logger logger = LimitedLogger.withoutLimits(ClusterWarningLog.class);
 
-	private static final long INTERVAL_MIN_NANOS = TimeUnit.SECONDS.toNanos(5);
+	private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-	private static final long INTERVAL_MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
+	private static final long MAX_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
 	private final Map<String, NextWarning> due = new HashMap<>();
 
@@ -44,13 +44,13 @@ final class ClusterWarningLog {
 		this.due.keySet().retainAll(warnings.stream().map(ClusterWarning::subject).toList());
 		for (ClusterWarning warning : warnings) {
 			NextWarning next = this.due.computeIfAbsent(warning.subject(),
-					(absent) -> NextWarning.after(INTERVAL_MIN_NANOS, nowNanos));
+					(absent) -> NextWarning.after(MIN_INTERVAL_NANOS, nowNanos));
 			if (nowNanos - next.nanos >= 0) {
 				Level level = (this.forming && warning.normalWhileForming()) ? Level.INFO : warning.level();
 				logger.atLevel(level).log(warning.text());
 				this.warned |= !status.complete();
 				this.due.put(warning.subject(),
-						NextWarning.after(Math.min(INTERVAL_MAX_NANOS, 4 * next.intervalNanos), nowNanos));
+						NextWarning.after(Math.min(MAX_INTERVAL_NANOS, 4 * next.intervalNanos), nowNanos));
 			}
 		}
 		if (this.warned && status.complete()) {

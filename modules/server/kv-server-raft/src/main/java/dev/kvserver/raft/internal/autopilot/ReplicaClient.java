@@ -47,7 +47,7 @@ final class ReplicaClient implements AutoCloseable {
 	private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
 	/** The DNS name of a Kubernetes Service can resolve to all its pods. */
-	private static final int ADDRESSES_MAX = 3;
+	private static final int MAX_ADDRESSES = 3;
 
 	private final String url;
 
@@ -103,7 +103,7 @@ final class ReplicaClient implements AutoCloseable {
 			List<InetAddress> all = new ArrayList<>(List.of(InetAddress.getAllByName(named.getHostString())));
 			Collections.shuffle(all);
 			return all.stream()
-				.limit(ADDRESSES_MAX)
+				.limit(MAX_ADDRESSES)
 				.map((each) -> new InetSocketAddress(each, named.getPort()))
 				.toList();
 		}

@@ -36,10 +36,10 @@ import dev.kvserver.server.internal.support.memory.MemoryAccount;
  */
 public final class RemoteAuth {
 
-	private static final int CALLERS_MAX = 1_000;
+	private static final int MAX_CALLERS = 1_000;
 
 	/** Limits pending lookups, which anyone can trigger and which cannot be evicted. */
-	private static final int UNANSWERED_MAX = 256;
+	private static final int MAX_UNANSWERED = 256;
 
 	private static final int REMEMBERED_SECONDS = 2;
 
@@ -50,7 +50,7 @@ public final class RemoteAuth {
 
 	@SuppressWarnings("deprecation") // older releases of Guava lack the replacement
 	private final ConcurrentMap<ReportedCaller, CompletableFuture<String>> users = CacheBuilder.newBuilder()
-		.maximumSize(CALLERS_MAX)
+		.maximumSize(MAX_CALLERS)
 		.expireAfterWrite(REMEMBERED_SECONDS, TimeUnit.SECONDS)
 		.<ReportedCaller, CompletableFuture<String>>build()
 		.asMap();
@@ -144,7 +144,7 @@ public final class RemoteAuth {
 	private void noteLogin(ReportedCaller caller) {
 		CallMemoryTracker tracker = CallMemoryTracker.CURRENT.get();
 		if (tracker == null || tracker.account().isLoggedIn() || caller.equals(ReportedCaller.ANONYMOUS)
-				|| (this.unanswered.get() >= UNANSWERED_MAX && !this.users.containsKey(caller))) {
+				|| (this.unanswered.get() >= MAX_UNANSWERED && !this.users.containsKey(caller))) {
 			return;
 		}
 		// The response can come after the end of the call, and must not reference it.

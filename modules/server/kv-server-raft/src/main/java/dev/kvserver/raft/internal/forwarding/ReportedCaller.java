@@ -48,7 +48,7 @@ public record ReportedCaller(@Nullable String token, @Nullable String user) {
 	private static final Metadata.Key<byte[]> USER = Metadata.Key.of("kv-user-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
 	/** Several times the longest token that a member issues. */
-	private static final int TOKEN_LENGTH_MAX = 8 << 10;
+	private static final int MAX_TOKEN_LENGTH = 8 << 10;
 
 	/** A token that is unfit for a header is replaced by another invalid one. */
 	static ReportedCaller of(Credentials credentials) {
@@ -56,7 +56,7 @@ public record ReportedCaller(@Nullable String token, @Nullable String user) {
 		if (token == null) {
 			return new ReportedCaller(null, credentials.commonName());
 		}
-		boolean fit = token.length() <= TOKEN_LENGTH_MAX && token.chars().allMatch((each) -> each > ' ' && each <= '~');
+		boolean fit = token.length() <= MAX_TOKEN_LENGTH && token.chars().allMatch((each) -> each > ' ' && each <= '~');
 		return new ReportedCaller(fit ? token : "", null);
 	}
 

@@ -14,7 +14,7 @@ final class RecentEntries {
 
 	private static final int COUNT = 4_096;
 
-	private static final int BYTES_MAX = 2_048;
+	private static final int MAX_BYTES = 2_048;
 
 	private final @Nullable LogEntry[] entries = new LogEntry[COUNT];
 
@@ -32,7 +32,7 @@ final class RecentEntries {
 		this.last = entry;
 		int slot = slot(entry.getId().getIndex());
 		this.bytes -= size(this.entries[slot]);
-		this.entries[slot] = (size(entry) <= Math.min(BYTES_MAX, this.bytesMax - this.bytes)) ? entry : null;
+		this.entries[slot] = (size(entry) <= Math.min(MAX_BYTES, this.bytesMax - this.bytes)) ? entry : null;
 		this.bytes += size(this.entries[slot]);
 	}
 

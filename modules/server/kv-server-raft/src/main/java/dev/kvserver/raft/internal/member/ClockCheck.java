@@ -22,7 +22,7 @@ public final class ClockCheck implements Agent {
 
 	private static final Logger logger = LimitedLogger.withoutLimits(ClockCheck.class);
 
-	private static final Duration DIFFERENCE_MAX = Duration.ofSeconds(1);
+	private static final Duration MAX_DIFFERENCE = Duration.ofSeconds(1);
 
 	private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -69,7 +69,7 @@ public final class ClockCheck implements Agent {
 		Instant leader = Instant.ofEpochSecond(response.getSeconds(), response.getNanos());
 		Duration ahead = Duration.between(leader, sent);
 		Duration behind = Duration.between(this.clock.now(), leader);
-		if (ahead.compareTo(DIFFERENCE_MAX) <= 0 && behind.compareTo(DIFFERENCE_MAX) <= 0) {
+		if (ahead.compareTo(MAX_DIFFERENCE) <= 0 && behind.compareTo(MAX_DIFFERENCE) <= 0) {
 			this.dueNanos = this.clock.nanoTime() + INTERVAL_NANOS;
 			return;
 		}

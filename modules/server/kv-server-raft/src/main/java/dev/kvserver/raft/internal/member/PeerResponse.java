@@ -29,7 +29,7 @@ import dev.kvserver.raft.internal.port.PeerMember;
 record PeerResponse(int statusCode, String memberId, String clusterId, String body) {
 
 	/** Limits the response, since an unrelated program may be listening at the URL. */
-	private static final int BODY_BYTES_MAX = 1 << 20;
+	private static final int MAX_BODY_BYTES = 1 << 20;
 
 	/**
 	 * Sends a GET on a thread of its own.
@@ -78,7 +78,7 @@ record PeerResponse(int statusCode, String memberId, String clusterId, String bo
 
 	private static String body(HttpURLConnection connection) throws IOException {
 		try (InputStream in = connection.getInputStream()) {
-			return new String(in.readNBytes(BODY_BYTES_MAX), StandardCharsets.UTF_8);
+			return new String(in.readNBytes(MAX_BODY_BYTES), StandardCharsets.UTF_8);
 		}
 	}
 

@@ -23,7 +23,7 @@ final class CommitNotifier {
 	private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
 	/** The maximum delay, which is reached during a long series of writes. */
-	private static final long DELAY_NANOS_MAX = 8 * DELAY_NANOS;
+	private static final long MAX_DELAY_NANOS = 8 * DELAY_NANOS;
 
 	private final MemberIdentity self;
 
@@ -102,7 +102,7 @@ final class CommitNotifier {
 		this.scheduled.set(false);
 		long now = System.nanoTime();
 		boolean followed = now - this.last.nanos < DELAY_NANOS;
-		this.delayNanos = followed ? Math.min(2 * this.delayNanos, DELAY_NANOS_MAX) : DELAY_NANOS;
+		this.delayNanos = followed ? Math.min(2 * this.delayNanos, MAX_DELAY_NANOS) : DELAY_NANOS;
 		if ((followed || !send((any) -> true)) && now - this.appendedNanos < this.heartbeatNanos) {
 			schedule();
 		}

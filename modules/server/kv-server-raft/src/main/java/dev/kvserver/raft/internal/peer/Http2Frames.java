@@ -23,7 +23,7 @@ final class Http2Frames {
 	static final int HEAD_BYTES = 9;
 
 	/** The largest payload that every endpoint must accept. */
-	static final int PAYLOAD_BYTES_MAX = 16_384;
+	static final int MAX_PAYLOAD_BYTES = 16_384;
 
 	static final int INITIAL_WINDOW_SIZE = 4;
 
@@ -50,15 +50,15 @@ final class Http2Frames {
 	/** Splits a gRPC message into as many DATA frames as necessary. */
 	static byte[] message(byte[] message) {
 		int bytes = MESSAGE_HEAD_BYTES + message.length;
-		int count = (bytes + PAYLOAD_BYTES_MAX - 1) / PAYLOAD_BYTES_MAX;
+		int count = (bytes + MAX_PAYLOAD_BYTES - 1) / MAX_PAYLOAD_BYTES;
 		ByteBuffer frames = ByteBuffer.allocate(bytes + count * HEAD_BYTES);
-		int payload = Math.min(bytes, PAYLOAD_BYTES_MAX);
+		int payload = Math.min(bytes, MAX_PAYLOAD_BYTES);
 		int end = payload - MESSAGE_HEAD_BYTES;
 		head(frames, payload, Http2FrameTypes.DATA, 0, STREAM).put((byte) 0)
 			.putInt(message.length)
 			.put(message, 0, end);
 		for (int start = end; start < message.length; start += payload) {
-			payload = Math.min(message.length - start, PAYLOAD_BYTES_MAX);
+			payload = Math.min(message.length - start, MAX_PAYLOAD_BYTES);
 			head(frames, payload, Http2FrameTypes.DATA, 0, STREAM).put(message, start, payload);
 		}
 		return frames.array();

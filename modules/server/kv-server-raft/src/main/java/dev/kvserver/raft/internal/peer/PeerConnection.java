@@ -25,10 +25,10 @@ final class PeerConnection {
 	 * Up to this many bytes may be on their way when a thread writes to a socket itself,
 	 * so that they always fit into its buffer.
 	 */
-	private static final int DIRECT_BYTES_MAX = Http2Frames.PAYLOAD_BYTES_MAX - Http2Frames.MESSAGE_HEAD_BYTES;
+	private static final int MAX_DIRECT_BYTES = Http2Frames.MAX_PAYLOAD_BYTES - Http2Frames.MESSAGE_HEAD_BYTES;
 
 	/** The maximum interval between probes, as long as they are answered. */
-	private static final long PROBE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
+	private static final long MAX_PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
 	private final PeerRoute route;
 
@@ -99,7 +99,7 @@ final class PeerConnection {
 		boolean prompt = streamType == StreamType.CONTROL && (kind == MessageKind.PROBE || kind == MessageKind.APPEND)
 				&& stream.isAccepted();
 		this.calls.put(id, new Call(callback, stream, streamType, prompt, message.length, now, timeoutNanos));
-		stream.send(message, before + message.length <= DIRECT_BYTES_MAX);
+		stream.send(message, before + message.length <= MAX_DIRECT_BYTES);
 		PeerException ended = this.end;
 		if (ended != null) {
 			fail(id, ended);
@@ -115,13 +115,13 @@ final class PeerConnection {
 	 */
 	void propose(long id, byte[] entry, long term, boolean single) {
 		byte[] message = PeerMessage.encode(MessageKind.PROPOSAL, id, entry);
-		stream(StreamType.PROPOSALS).propose(message, term, single && message.length <= DIRECT_BYTES_MAX);
+		stream(StreamType.PROPOSALS).propose(message, term, single && message.length <= MAX_DIRECT_BYTES);
 	}
 
 	/** Sends a message without a response. */
 	void notify(MessageKind kind, MessageLite message) {
 		byte[] encoded = PeerMessage.encode(kind, 0, message);
-		stream(StreamType.CONTROL).send(encoded, this.bytes.get() + encoded.length <= DIRECT_BYTES_MAX);
+		stream(StreamType.CONTROL).send(encoded, this.bytes.get() + encoded.length <= MAX_DIRECT_BYTES);
 	}
 
 	private PeerStream stream(StreamType streamType) {
@@ -317,7 +317,7 @@ final class PeerConnection {
 		private volatile long sentNanos;
 
 		void repeat(long nowNanos) {
-			long interval = Math.min(PROBE_NANOS_MAX, PeerConnection.this.peer.electionNanos() / 4);
+			long interval = Math.min(MAX_PROBE_NANOS, PeerConnection.this.peer.electionNanos() / 4);
 			if (this.answered && nowNanos - this.sentNanos >= interval) {
 				send(nowNanos);
 			}

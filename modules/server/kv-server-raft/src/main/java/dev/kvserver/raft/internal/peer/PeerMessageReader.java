@@ -42,7 +42,7 @@ final class PeerMessageReader {
 	/** Allocates the array for a message. Members never send empty messages. */
 	private byte[] message() throws IOException {
 		int length = ByteBuffer.wrap(this.head).getInt(1);
-		if (this.head[0] != 0 || length <= 0 || length > PeerMethods.MESSAGE_BYTES_MAX) {
+		if (this.head[0] != 0 || length <= 0 || length > PeerMethods.MAX_MESSAGE_BYTES) {
 			throw new IOException("not a message of a member");
 		}
 		return new byte[length];

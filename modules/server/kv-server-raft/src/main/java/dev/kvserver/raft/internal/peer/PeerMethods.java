@@ -23,7 +23,7 @@ final class PeerMethods {
 	 * The maximum size of a message. It must be larger than a batch of entries and one
 	 * more request.
 	 */
-	static final int MESSAGE_BYTES_MAX = 16 << 20;
+	static final int MAX_MESSAGE_BYTES = 16 << 20;
 
 	/** Messages in order, in both directions. */
 	static final MethodDescriptor<byte[], byte[]> MESSAGES = method(MethodType.BIDI_STREAMING, "Messages");

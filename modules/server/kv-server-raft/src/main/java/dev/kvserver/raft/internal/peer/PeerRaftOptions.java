@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 /** The options of SOFAJRaft that grow with the delay of the network. Thread-safe. */
 public final class PeerRaftOptions extends RaftOptions {
 
-	private static final int MORE_MESSAGES_MAX = 112;
+	private static final int MAX_MORE_MESSAGES = 112;
 
 	private final Peers peers;
 
@@ -29,7 +29,7 @@ public final class PeerRaftOptions extends RaftOptions {
 	 */
 	@Override
 	public int getMaxReplicatorInflightMsgs() {
-		int wanted = super.getMaxReplicatorInflightMsgs() + Math.min(this.peers.roundTripMillis(), MORE_MESSAGES_MAX);
+		int wanted = super.getMaxReplicatorInflightMsgs() + Math.min(this.peers.roundTripMillis(), MAX_MORE_MESSAGES);
 		return (int) Math.max(1, Math.min(wanted, this.peers.messagesThatFit() - 1));
 	}
 

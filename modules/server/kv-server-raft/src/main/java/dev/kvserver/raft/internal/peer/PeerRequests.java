@@ -45,9 +45,9 @@ public final class PeerRequests {
 	private static final ErrorResponse BUSY = error(new Status(RaftError.EBUSY, "this member waits for its disk"));
 
 	/** Limits blocking requests, since each holds a thread while the disk hangs. */
-	static final int BLOCKED_MAX = 32;
+	static final int MAX_BLOCKED = 32;
 
-	private final Semaphore blocked = new Semaphore(BLOCKED_MAX);
+	private final Semaphore blocked = new Semaphore(MAX_BLOCKED);
 
 	private final Supplier<@Nullable RaftServerService> node;
 

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class PeerService {
 
 	/** The largest message between members, in bytes. */
-	public static final int MESSAGE_BYTES_MAX = PeerMethods.MESSAGE_BYTES_MAX;
+	public static final int MAX_MESSAGE_BYTES = PeerMethods.MAX_MESSAGE_BYTES;
 
 	/** etcd's text for a removed member. */
 	static final String REMOVED = "the member has been permanently removed from the cluster";
@@ -37,23 +37,23 @@ public final class PeerService {
 	public static final String OTHER_CLUSTER = "cluster ID mismatch";
 
 	/** Limits senders whose addition to the cluster is not yet applied here. */
-	static final int UNKNOWN_SENDERS_MAX = 64;
+	static final int MAX_UNKNOWN_SENDERS = 64;
 
 	/** Each transfer needs a thread and a copy of the state. */
-	static final int SNAPSHOTS_MAX = 8;
+	static final int MAX_SNAPSHOTS = 8;
 
 	private static final Logger logger = LoggerFactory.getLogger(PeerService.class);
 
 	/** Limits log messages, since rejected members reconnect twice a second. */
-	private static final int LINES_MAX = 1;
+	private static final int MAX_LINES = 1;
 
-	private final LogLimit limit = new LogLimit(LINES_MAX, System::nanoTime);
+	private final LogLimit limit = new LogLimit(MAX_LINES, System::nanoTime);
 
 	private final Supplier<@Nullable PeerReceiver> current;
 
 	private final Executor executor;
 
-	private final Semaphore snapshots = new Semaphore(SNAPSHOTS_MAX);
+	private final Semaphore snapshots = new Semaphore(MAX_SNAPSHOTS);
 
 	/** Accepted senders that were not known as members. Guarded by this. */
 	private final Set<Long> unknown = new HashSet<>();
@@ -129,7 +129,7 @@ public final class PeerService {
 			return true;
 		}
 		this.unknown.removeIf(known::test);
-		return this.unknown.size() < UNKNOWN_SENDERS_MAX && this.unknown.add(sender);
+		return this.unknown.size() < MAX_UNKNOWN_SENDERS && this.unknown.add(sender);
 	}
 
 	private ServerCall.Listener<byte[]> sendSnapshot(ServerCall<byte[], byte[]> call, long sender,

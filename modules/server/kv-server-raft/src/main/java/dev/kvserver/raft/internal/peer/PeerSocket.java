@@ -33,7 +33,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 final class PeerSocket implements PeerCall {
 
 	/** The flow-control window for messages of the other member. */
-	private static final int WINDOW_BYTES = 2 * PeerMethods.MESSAGE_BYTES_MAX;
+	private static final int WINDOW_BYTES = 2 * PeerMethods.MAX_MESSAGE_BYTES;
 
 	/**
 	 * The window for a snapshot. The sender's event loop can encrypt a whole window
@@ -123,7 +123,7 @@ final class PeerSocket implements PeerCall {
 			endRequests();
 		}
 		this.output.open(out);
-		return new DataInputStream(new BufferedInputStream(secured.getInputStream(), Http2Frames.PAYLOAD_BYTES_MAX));
+		return new DataInputStream(new BufferedInputStream(secured.getInputStream(), Http2Frames.MAX_PAYLOAD_BYTES));
 	}
 
 	/** Returns how the other member has ended the call. */
@@ -131,7 +131,7 @@ final class PeerSocket implements PeerCall {
 		while (true) {
 			int lengthAndType = in.readInt();
 			int length = lengthAndType >>> 8;
-			if (length > Http2Frames.PAYLOAD_BYTES_MAX) {
+			if (length > Http2Frames.MAX_PAYLOAD_BYTES) {
 				throw new IOException("the other side does not speak HTTP/2");
 			}
 			int flags = in.readByte();

@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
  */
 final class PeerTimeout {
 
-	private static final int FACTOR_MAX = 16;
+	private static final int MAX_FACTOR = 16;
 
 	/** The time with fast responses after which the timeout is halved. */
 	private static final long SHRINK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
 	/** The timeout does not shrink below this many round trips. */
-	private static final int ROUND_TRIPS_MIN = 4;
+	private static final int MIN_ROUND_TRIPS = 4;
 
 	private final long nanosMin;
 
@@ -40,7 +40,7 @@ final class PeerTimeout {
 
 	/** Called for each round trip. */
 	synchronized void responded(long roundTripNanos, long nowNanos) {
-		if (ROUND_TRIPS_MIN * roundTripNanos > this.nanos / 2) {
+		if (MIN_ROUND_TRIPS * roundTripNanos > this.nanos / 2) {
 			this.changedNanos = nowNanos;
 		}
 		else if (nowNanos - this.changedNanos > SHRINK_NANOS) {
@@ -54,7 +54,7 @@ final class PeerTimeout {
 	 * longest, so it gets the maximum.
 	 */
 	synchronized long handshakeNanos() {
-		return this.opened ? this.nanos : FACTOR_MAX * this.nanosMin;
+		return this.opened ? this.nanos : MAX_FACTOR * this.nanosMin;
 	}
 
 	/** Called when a call is open after some time. */
@@ -67,7 +67,7 @@ final class PeerTimeout {
 	synchronized void needed(long tookNanos, long nowNanos) {
 		if (2 * tookNanos > this.nanos) {
 			this.changedNanos = nowNanos;
-			this.nanos = Math.min(FACTOR_MAX * this.nanosMin, 2 * tookNanos);
+			this.nanos = Math.min(MAX_FACTOR * this.nanosMin, 2 * tookNanos);
 		}
 	}
 

@@ -12,7 +12,7 @@ import static java.util.Objects.requireNonNull;
 /** The parts of another member's snapshot. Not thread-safe, except for closing. */
 public final class SnapshotParts implements AutoCloseable {
 
-	private static final int PARTS_MAX = 2;
+	private static final int MAX_PARTS = 2;
 
 	private static final long POLL_MILLIS = 50;
 
@@ -78,7 +78,7 @@ public final class SnapshotParts implements AutoCloseable {
 	}
 
 	private synchronized void add(byte[] part) {
-		while (this.end == null && this.parts.size() >= PARTS_MAX) {
+		while (this.end == null && this.parts.size() >= MAX_PARTS) {
 			pause();
 		}
 		if (this.end == null) {

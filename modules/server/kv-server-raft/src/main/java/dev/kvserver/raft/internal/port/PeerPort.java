@@ -29,14 +29,14 @@ import org.jspecify.annotations.Nullable;
 public final class PeerPort implements AutoCloseable {
 
 	/** A message between members can contain many requests. */
-	private static final int MESSAGE_BYTES_MAX = 16 << 20;
+	private static final int MAX_MESSAGE_BYTES = 16 << 20;
 
 	/**
 	 * Limits the rate of entries: to 160 MB per second if a round trip takes 100 ms.
 	 */
-	private static final int WINDOW_BYTES_MAX = 16 << 20;
+	private static final int MAX_WINDOW_BYTES = 16 << 20;
 
-	private static final int WINDOW_BYTES_MIN = 64 << 10;
+	private static final int MIN_WINDOW_BYTES = 64 << 10;
 
 	/** The number of streams that can buffer a full window before one is evicted. */
 	private static final int WINDOWS = 6;
@@ -61,9 +61,9 @@ public final class PeerPort implements AutoCloseable {
 
 	/** Replaces the limits and times that are meant for clients. */
 	static PortOptions adjust(PortOptions options, MemoryPlan plan) {
-		int bytesMax = Math.max(options.maxRequestBytes(), MESSAGE_BYTES_MAX);
-		long window = Longs.constrainToRange(plan.bytes(MemoryShare.PEER_OPEN) / WINDOWS, WINDOW_BYTES_MIN,
-				WINDOW_BYTES_MAX);
+		int bytesMax = Math.max(options.maxRequestBytes(), MAX_MESSAGE_BYTES);
+		long window = Longs.constrainToRange(plan.bytes(MemoryShare.PEER_OPEN) / WINDOWS, MIN_WINDOW_BYTES,
+				MAX_WINDOW_BYTES);
 		return options.toBuilder()
 			.maxRequestBytes(bytesMax)
 			.windowBytes((int) window)

@@ -28,7 +28,7 @@ final class RaftRequests {
 	/** The assumed version of a member that does not send one. */
 	private static final MinorVersion UNKNOWN = new MinorVersion(2, 0);
 
-	private final LogLimit limit = new LogLimit(LogLimit.LINES_MAX, System::nanoTime);
+	private final LogLimit limit = new LogLimit(LogLimit.MAX_LINES, System::nanoTime);
 
 	KvHttpResponse probe(PeerMember self, KvHttpRequest request) {
 		return KvHttpResponse.text(200, "{\"OK\":true,\"Now\":\"" + Instant.now() + "\"}\n");

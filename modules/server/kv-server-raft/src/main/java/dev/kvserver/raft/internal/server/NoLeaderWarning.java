@@ -19,9 +19,9 @@ final class NoLeaderWarning implements Agent {
 
 	private static final Logger logger = LimitedLogger.withoutLimits(NoLeaderWarning.class);
 
-	private static final long INTERVAL_MIN_NANOS = TimeUnit.SECONDS.toNanos(5);
+	private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-	private static final long INTERVAL_MAX_NANOS = TimeUnit.MINUTES.toNanos(5);
+	private static final long MAX_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(5);
 
 	private final Supplier<@Nullable Engine> engine;
 
@@ -49,14 +49,14 @@ final class NoLeaderWarning implements Agent {
 			this.intervalNanos = 0;
 		}
 		else if (this.intervalNanos == 0) {
-			this.intervalNanos = INTERVAL_MIN_NANOS;
-			this.dueNanos = nowNanos + INTERVAL_MIN_NANOS;
+			this.intervalNanos = MIN_INTERVAL_NANOS;
+			this.dueNanos = nowNanos + MIN_INTERVAL_NANOS;
 			boolean forming = current.consensus().leadership().term() == 0;
 			this.warningNanos = nowNanos + (forming ? Autopilot.FORMING_NANOS : 0);
 		}
 		else if (nowNanos - this.dueNanos >= 0) {
 			logger.atLevel((nowNanos - this.warningNanos < 0) ? Level.INFO : Level.WARN).log(current.waitingReason());
-			this.intervalNanos = Math.min(INTERVAL_MAX_NANOS, 2 * this.intervalNanos);
+			this.intervalNanos = Math.min(MAX_INTERVAL_NANOS, 2 * this.intervalNanos);
 			this.dueNanos = nowNanos + this.intervalNanos;
 		}
 		return 0;

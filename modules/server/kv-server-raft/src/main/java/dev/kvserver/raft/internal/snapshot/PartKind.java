@@ -23,7 +23,7 @@ enum PartKind {
 	private static final PartKind[] KINDS = values();
 
 	/** An array of 1 MB would take two regions of a small heap. */
-	static final int BYTES_MAX = 256 << 10;
+	static final int MAX_BYTES = 256 << 10;
 
 	private final byte number;
 

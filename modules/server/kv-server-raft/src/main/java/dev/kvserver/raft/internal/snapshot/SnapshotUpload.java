@@ -43,7 +43,7 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 
 	private static final String PREFIX = "sending-";
 
-	private final LogLimit limit = new LogLimit(LogLimit.LINES_MAX, System::nanoTime);
+	private final LogLimit limit = new LogLimit(LogLimit.MAX_LINES, System::nanoTime);
 
 	private final SnapshotStore store;
 
@@ -164,7 +164,7 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 
 	private static boolean sendFile(Path file, SnapshotSink sink) throws IOException, InterruptedException {
 		CRC32C checksum = new CRC32C();
-		byte[] buffer = new byte[PartKind.BYTES_MAX];
+		byte[] buffer = new byte[PartKind.MAX_BYTES];
 		boolean taken = sink.send(PartKind.FILE.with(file.getFileName().toString().getBytes(StandardCharsets.UTF_8)));
 		try (InputStream in = Files.newInputStream(file)) {
 			int length = in.readNBytes(buffer, 0, buffer.length);

@@ -79,14 +79,14 @@ class PeerRequestsTests {
 					.setPrevLogTerm(0)
 					.setCommittedIndex(0)
 					.build());
-		for (int i = 0; i < PeerRequests.BLOCKED_MAX + 1; i++) {
+		for (int i = 0; i < PeerRequests.MAX_BLOCKED + 1; i++) {
 			requests.handle(heartbeat, this.replies);
 		}
-		assertThat(blocked).hasSize(PeerRequests.BLOCKED_MAX);
+		assertThat(blocked).hasSize(PeerRequests.MAX_BLOCKED);
 		assertThat(this.sent).hasSize(1);
 		blocked.remove(0).run();
 		requests.handle(heartbeat, this.replies);
-		assertThat(blocked).hasSize(PeerRequests.BLOCKED_MAX);
+		assertThat(blocked).hasSize(PeerRequests.MAX_BLOCKED);
 	}
 
 	/** SOFAJRaft would count such a leader for the majority. */

@@ -156,7 +156,7 @@ class PeerServiceTests {
 
 	@Test
 	void unknownSendersAreLimited() {
-		for (int i = 0; i < PeerService.UNKNOWN_SENDERS_MAX; i++) {
+		for (int i = 0; i < PeerService.MAX_UNKNOWN_SENDERS; i++) {
 			assertThat(call(PeerMethods.MESSAGES, 100 + i)).isEqualTo(Status.Code.OK);
 		}
 		assertThat(call(PeerMethods.MESSAGES, 2)).isEqualTo(Status.Code.UNAVAILABLE);
@@ -169,7 +169,7 @@ class PeerServiceTests {
 
 	@Test
 	void snapshotsThatAreSentAtOnceAreLimited() {
-		for (int i = 0; i < PeerService.SNAPSHOTS_MAX; i++) {
+		for (int i = 0; i < PeerService.MAX_SNAPSHOTS; i++) {
 			assertThat(call(PeerMethods.SNAPSHOT, 2)).isEqualTo(Status.Code.OK);
 		}
 		assertThat(call(PeerMethods.SNAPSHOT, 2)).isEqualTo(Status.Code.UNAVAILABLE);

@@ -51,7 +51,7 @@ class PeerSocketTests {
 		int window = Http2Frames.FIRST_WINDOW;
 		Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
 			.flowControlWindow(window)
-			.maxInboundMessageSize(PeerMethods.MESSAGE_BYTES_MAX)
+			.maxInboundMessageSize(PeerMethods.MAX_MESSAGE_BYTES)
 			.addService(ServerServiceDefinition.builder(PeerMethods.SERVICE)
 				.addMethod(PeerMethods.MESSAGES, PeerSocketTests::echo)
 				.build())
@@ -59,7 +59,7 @@ class PeerSocketTests {
 			.start();
 		Received received = new Received();
 		PeerSocket socket = connect(server.getPort(), received);
-		int frame = Http2Frames.PAYLOAD_BYTES_MAX;
+		int frame = Http2Frames.MAX_PAYLOAD_BYTES;
 		List<byte[]> messages = Stream
 			.of(1, 100, frame - 6, frame - 5, frame - 4, 2 * frame - 5, window, 3 << 20, 15 << 20, 7, 15 << 20,
 					15 << 20, 1)

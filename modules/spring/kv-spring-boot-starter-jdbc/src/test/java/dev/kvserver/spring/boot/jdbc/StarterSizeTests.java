@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** What the starter adds to an application. */
 class StarterSizeTests {
 
-	private static final long BYTES_MAX = 36_000_000;
+	private static final long MAX_BYTES = 36_000_000;
 
 	@Test
 	void librariesAreSmallEvenWithSpringBoot() throws IOException {
@@ -31,7 +31,7 @@ class StarterSizeTests {
 				bytes += files.filter(Files::isRegularFile).mapToLong((file) -> file.toFile().length()).sum();
 			}
 		}
-		assertThat(bytes).isLessThan(BYTES_MAX);
+		assertThat(bytes).isLessThan(MAX_BYTES);
 	}
 
 	@Test

@@ -56,7 +56,7 @@ public final class KvTestCluster implements AutoCloseable {
 
 	private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-	private static final int PORT_MIN = 20_000;
+	private static final int MIN_PORT = 20_000;
 
 	private static final int PORTS = 12_768;
 
@@ -143,7 +143,7 @@ public final class KvTestCluster implements AutoCloseable {
 	 */
 	private static int freePort() throws IOException {
 		while (true) {
-			int port = PORT_MIN + Math.floorMod(nextPort.getAndIncrement(), PORTS);
+			int port = MIN_PORT + Math.floorMod(nextPort.getAndIncrement(), PORTS);
 			try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
 				return free.getLocalPort();
 			}

@@ -35,7 +35,7 @@ public final class TestClusterAutoConfiguration {
 
 	private static final String USER = "kv-test";
 
-	private static final int BCRYPT_COST_MIN = 4;
+	private static final int MIN_BCRYPT_COST = 4;
 
 	private final String password = UUID.randomUUID().toString();
 
@@ -48,7 +48,7 @@ public final class TestClusterAutoConfiguration {
 		DeclaredUser application = new DeclaredUser(this.password, null, Set.of(AuthDeclaration.ROOT));
 		KvTestCluster cluster = KvTestCluster.start(members,
 				AuthOptions.builder()
-					.bcryptCost(BCRYPT_COST_MIN)
+					.bcryptCost(MIN_BCRYPT_COST)
 					.declaration((declared != null) ? declared.withUser(USER, application) : null)
 					.build(),
 				memoryBytes(environment));

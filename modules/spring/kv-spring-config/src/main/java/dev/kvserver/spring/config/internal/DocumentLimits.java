@@ -24,11 +24,11 @@ import org.yaml.snakeyaml.reader.UnicodeReader;
  */
 final class DocumentLimits {
 
-	private static final int NODES_MAX = 50_000;
+	private static final int MAX_NODES = 50_000;
 
-	private static final int DEPTH_MAX = 50;
+	private static final int MAX_DEPTH = 50;
 
-	private static final int CHARACTERS_MAX = 8_000_000;
+	private static final int MAX_CHARACTERS = 8_000_000;
 
 	private final String key;
 
@@ -65,9 +65,9 @@ final class DocumentLimits {
 	private void add(long addedNodes, int depth, long addedCharacters) {
 		this.nodes += addedNodes;
 		this.characters += addedCharacters;
-		if (this.nodes > NODES_MAX || depth > DEPTH_MAX || this.characters > CHARACTERS_MAX) {
-			throw KvConfigException.unreadable(this.key, "with its aliases and lists, it has more than " + NODES_MAX
-					+ " nodes, " + DEPTH_MAX + " levels or " + CHARACTERS_MAX + " characters");
+		if (this.nodes > MAX_NODES || depth > MAX_DEPTH || this.characters > MAX_CHARACTERS) {
+			throw KvConfigException.unreadable(this.key, "with its aliases and lists, it has more than " + MAX_NODES
+					+ " nodes, " + MAX_DEPTH + " levels or " + MAX_CHARACTERS + " characters");
 		}
 	}
 
@@ -76,7 +76,7 @@ final class DocumentLimits {
 
 		static void check(String key, ByteString value) {
 			LoaderOptions options = new LoaderOptions();
-			options.setMaxAliasesForCollections(NODES_MAX);
+			options.setMaxAliasesForCollections(MAX_NODES);
 			// The events take no memory, unlike the nodes that are composed of them.
 			DocumentLimits written = new DocumentLimits(key);
 			for (Event event : new Yaml(options).parse(new UnicodeReader(value.newInput()))) {

@@ -54,7 +54,7 @@ final class ImportPolicy {
 	private static final Pattern BRACKETS = Pattern.compile("\\[[^\\]]*\\]");
 
 	/** Spring Boot needs quadratic time and memory for the elements of a name. */
-	private static final int NAME_CHARACTERS_MAX = 1000;
+	private static final int MAX_NAME_CHARACTERS = 1000;
 
 	private final boolean enabled;
 
@@ -89,7 +89,7 @@ final class ImportPolicy {
 
 	/** Spring resolves ${a:b} to a property named 'a:b', which would stand in for 'a'. */
 	private static boolean isValid(String name) {
-		return name.length() <= NAME_CHARACTERS_MAX && name.chars().noneMatch(Character::isISOControl)
+		return name.length() <= MAX_NAME_CHARACTERS && name.chars().noneMatch(Character::isISOControl)
 				&& !CODE.matcher(name).find() && !BRACKETS.matcher(name).replaceAll("").contains(":")
 				&& !uniform(name).isEmpty();
 	}

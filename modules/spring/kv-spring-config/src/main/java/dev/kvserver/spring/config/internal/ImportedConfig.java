@@ -320,11 +320,11 @@ public final class ImportedConfig implements AutoCloseable {
 			return;
 		}
 		added.stream()
-			.limit(KvConfigException.NAMES_MAX)
+			.limit(KvConfigException.MAX_NAMES)
 			.forEach((refusal) -> log.warn("The property '" + refusal.property() + "' in the key '" + refusal.key()
 					+ "' is refused: " + refusal.reason()));
-		if (added.size() > KvConfigException.NAMES_MAX) {
-			log.warn((added.size() - KvConfigException.NAMES_MAX)
+		if (added.size() > KvConfigException.MAX_NAMES) {
+			log.warn((added.size() - KvConfigException.MAX_NAMES)
 					+ " more properties are refused. The Actuator endpoint 'kv' lists all of them");
 		}
 	}

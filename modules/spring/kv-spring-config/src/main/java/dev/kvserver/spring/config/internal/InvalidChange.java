@@ -31,7 +31,7 @@ record InvalidChange(String reason, @Nullable Throwable details) {
 			return new InvalidChange(validation.getValidationErrors()
 				.getAllErrors()
 				.stream()
-				.limit(KvConfigException.NAMES_MAX)
+				.limit(KvConfigException.MAX_NAMES)
 				.map(InvalidChange::describe)
 				.sorted()
 				.collect(Collectors.joining("; ")), null);
@@ -39,7 +39,7 @@ record InvalidChange(String reason, @Nullable Throwable details) {
 		if (root instanceof UnboundConfigurationPropertiesException unbound) {
 			return new InvalidChange(unbound.getUnboundProperties()
 				.stream()
-				.limit(KvConfigException.NAMES_MAX)
+				.limit(KvConfigException.MAX_NAMES)
 				.map((property) -> quote(property.getName()) + " is unknown")
 				.collect(Collectors.joining("; ")), null);
 		}

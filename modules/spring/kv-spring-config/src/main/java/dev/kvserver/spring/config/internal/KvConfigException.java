@@ -19,7 +19,7 @@ class KvConfigException extends RuntimeException {
 			+ "'--name=value' takes precedence over the store.";
 
 	/** How many keys or properties a message names. */
-	static final int NAMES_MAX = 20;
+	static final int MAX_NAMES = 20;
 
 	private static final long serialVersionUID = 1L;
 
@@ -36,7 +36,7 @@ class KvConfigException extends RuntimeException {
 
 	/** Returns the first keys for a message. */
 	static List<String> firstNames(Collection<ByteString> keys) {
-		return keys.stream().limit(NAMES_MAX).map(ByteString::toStringUtf8).map(KvConfigRefusal::printable).toList();
+		return keys.stream().limit(MAX_NAMES).map(ByteString::toStringUtf8).map(KvConfigRefusal::printable).toList();
 	}
 
 	String action() {

@@ -48,7 +48,7 @@ final class StartupFailureExplainer {
 			.collect(Collectors.toSet());
 		String suspects = imported.stream()
 			.filter((property) -> values.contains(property.text()))
-			.limit(KvConfigException.NAMES_MAX)
+			.limit(KvConfigException.MAX_NAMES)
 			.map(ImportedProperty::describe)
 			.collect(Collectors.joining(" or "));
 		if (suspects.isEmpty()) {

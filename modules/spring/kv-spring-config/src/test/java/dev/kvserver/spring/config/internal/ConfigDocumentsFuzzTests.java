@@ -34,8 +34,8 @@ class ConfigDocumentsFuzzTests extends DecoderFuzzing {
 
 	@Override
 	protected Stream<ByteString> attacks() {
-		return Stream.of(text("a: [" + "b,".repeat(VALUE_BYTES_MAX / 2) + "]"),
-				text("a[]=" + "b, ".repeat(VALUE_BYTES_MAX / 3)),
+		return Stream.of(text("a: [" + "b,".repeat(MAX_VALUE_BYTES / 2) + "]"),
+				text("a[]=" + "b, ".repeat(MAX_VALUE_BYTES / 3)),
 				text("? " + "a".repeat(100_000) + "\n: [" + "b,".repeat(10_000) + "]"),
 				text("a".repeat(100_000) + "[]=" + "b,".repeat(10_000)),
 				text("a: &x " + "b".repeat(100_000) + "\n? [" + "*x,".repeat(10_000) + "]\n: c"),

@@ -8,7 +8,7 @@ import { fromPrintable, printable } from './bytes.js';
 export const TOO_LONG = 'toolong';
 
 /** A key can have a megabyte. That is more than a URL holds, and links are written again with each overview. */
-const PARAMETER_BYTES_MAX = 8 << 10;
+const MAX_PARAMETER_BYTES = 8 << 10;
 
 /** Returns the name of the current screen, and its parameters. */
 export function currentRoute() {
@@ -20,9 +20,9 @@ export function currentRoute() {
 /** Returns the URL of a screen. Parameters that are undefined are left out. */
 export function link(screen, parameters = {}) {
 	// The beginning of a key is enough to start a page.
-	const start = parameters.start?.slice(0, PARAMETER_BYTES_MAX);
+	const start = parameters.start?.slice(0, MAX_PARAMETER_BYTES);
 	const given = Object.entries({ ...parameters, start }).filter(([, value]) => value !== undefined);
-	if (given.some(([, value]) => value.length > PARAMETER_BYTES_MAX)) {
+	if (given.some(([, value]) => value.length > MAX_PARAMETER_BYTES)) {
 		return `#/${TOO_LONG}`;
 	}
 	const encode = (value) => encodeURIComponent(printable(String(value))).replaceAll('%2F', '/');

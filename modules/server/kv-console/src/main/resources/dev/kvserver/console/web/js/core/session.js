@@ -4,7 +4,7 @@ import { fromText, toText } from './bytes.js';
 
 const INTERVAL_MILLIS = 1000;
 const TIMEOUT_MILLIS = 8000;
-const SAMPLES_MAX = 300;
+const MAX_SAMPLES = 300;
 
 /**
  * What all screens know: the user, and the latest overview of the server. It asks for one each second while the page
@@ -215,7 +215,7 @@ class Session extends EventTarget {
 		}
 		/** @type {(field: Counter) => number} */
 		const rate = (field) => Math.max(0, (now.activity?.[field] ?? 0) - (before.activity?.[field] ?? 0)) / seconds;
-		this.samples = [...this.samples.slice(1 - SAMPLES_MAX), {
+		this.samples = [...this.samples.slice(1 - MAX_SAMPLES), {
 			seconds: now.now_millis / 1000,
 			reads: rate('range_count'),
 			writes: rate('put_count') + rate('delete_count'),

@@ -14,9 +14,9 @@ import { limit, readYaml } from './yaml.js';
  */
 
 /** As in the starter. An alias repeats any number of nodes, and each property repeats the names of its parents. */
-const NODES_MAX = 50_000;
-const DEPTH_MAX = 50;
-const CHARACTERS_MAX = 8_000_000;
+const MAX_NODES = 50_000;
+const MAX_DEPTH = 50;
+const MAX_CHARACTERS = 8_000_000;
 
 /** A line of a properties file, with its name and its value. */
 const PROPERTY = /^\s*((?:\\.|[^\s\\=:])+)\s*[=:]?\s*(.*)$/s;
@@ -118,7 +118,7 @@ function fromDocuments(kv, parse, profiles) {
 	const documents = parse(textOf(kv.value));
 	const pairs = documents.flat();
 	const characters = pairs.reduce((sum, [name, value]) => sum + name.length + value.length, 0);
-	limit(pairs.length > NODES_MAX || characters > CHARACTERS_MAX);
+	limit(pairs.length > MAX_NODES || characters > MAX_CHARACTERS);
 	return documents
 		.filter((document) => isActive(document, profiles))
 		.flat()
@@ -136,7 +136,7 @@ function parseYaml(text) {
 	let nodes = 0;
 	/** @type {(name: string, node: YamlValue, depth: number) => Pair[]} */
 	const flatten = (name, node, depth) => {
-		limit(++nodes > NODES_MAX || depth > DEPTH_MAX);
+		limit(++nodes > MAX_NODES || depth > MAX_DEPTH);
 		if (Array.isArray(node) && node.length > 0) {
 			return node.flatMap((element, i) => flatten(`${name}[${i}]`, element, depth + 1));
 		}

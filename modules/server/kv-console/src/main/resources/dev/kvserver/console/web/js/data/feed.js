@@ -8,11 +8,11 @@ import { excerpt } from './values.js';
  * @typedef {{ revision: number, millis?: number, count: number, changes: KeyChange[] }} Transaction
  */
 
-const TRANSACTIONS_MAX = 100;
-const CHANGES_MAX = 10;
+const MAX_TRANSACTIONS = 100;
+const MAX_CHANGES = 10;
 
 /** A feed that is further behind the server continues with the present. */
-const LAG_MAX = 50_000;
+const MAX_LAG = 50_000;
 
 /** Watches a prefix, and keeps the latest transactions. Its memory does not depend on the rate of changes. */
 export class Feed {
@@ -103,7 +103,7 @@ export class Feed {
 		}
 		events?.forEach((event) => this.#add(event));
 		// Only events show a lag. Without them, the prefix is just quiet.
-		if (events && session.revision - this.#nextRevision > LAG_MAX) {
+		if (events && session.revision - this.#nextRevision > MAX_LAG) {
 			this.#skipTo(session.revision + 1);
 			return false;
 		}
@@ -119,7 +119,7 @@ export class Feed {
 	/** @param {WatchEvent} event */
 	#add({ type, kv: { key, value, version, mod_revision: revision } }) {
 		const transaction = this.#transaction(revision);
-		if (transaction.count++ < CHANGES_MAX) {
+		if (transaction.count++ < MAX_CHANGES) {
 			transaction.changes.push({ key, value, deleted: type === 'DELETE', created: version === 1 });
 		}
 		this.#nextRevision = Math.max(this.#nextRevision, revision + 1);
@@ -133,7 +133,7 @@ export class Feed {
 			const millis = revision > this.#replayedRevision ? Date.now() : undefined;
 			transaction = { revision, millis, count: 0, changes: [] };
 			this.#transactions.set(revision, transaction);
-			if (this.#transactions.size > TRANSACTIONS_MAX) {
+			if (this.#transactions.size > MAX_TRANSACTIONS) {
 				this.#transactions.delete(Math.min(...this.#transactions.keys()));
 			}
 		}

@@ -10,7 +10,7 @@ import { ofPrefix, readableParts, toRequest } from './ranges.js';
  */
 
 /** What the page holds in memory at once. */
-const BYTES_MAX = 64 << 20;
+const MAX_BYTES = 64 << 20;
 
 const BATCH_BYTES = 1 << 20;
 
@@ -71,8 +71,8 @@ export async function readPrefix(prefix, revision, signal) {
 
 /** Throws an error if the page should not hold so many bytes. */
 export function requireFit(bytes = 0) {
-	if (bytes > BYTES_MAX) {
-		const limit = size(BYTES_MAX);
+	if (bytes > MAX_BYTES) {
+		const limit = size(MAX_BYTES);
 		throw new Error(`This is more than the ${limit} that the console handles at once. Choose a longer prefix.`);
 	}
 }

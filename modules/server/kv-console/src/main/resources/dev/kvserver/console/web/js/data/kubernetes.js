@@ -19,8 +19,8 @@ import { LENGTH_DELIMITED, VARINT, readFields, readPacked } from './protobuf.js'
  */
 
 const MAGIC = 'k8s\0';
-const DEPTH_MAX = 64;
-const GUESS_DEPTH_MAX = 16;
+const MAX_DEPTH = 64;
+const MAX_GUESS_DEPTH = 16;
 const YEAR_1_SECONDS = -62135596800n;
 const YEAR_10000_SECONDS = 253402300800n;
 const UTF_8 = new TextDecoder('utf-8', { ignoreBOM: true });
@@ -96,7 +96,7 @@ async function fetchSchema() {
  * @returns {object}
  */
 function decodeMessage(schema, message, bytes, depth) {
-	if (depth > DEPTH_MAX) {
+	if (depth > MAX_DEPTH) {
 		throw new Error('The value is nested too deeply.');
 	}
 	const declarations = schema.get(message) ?? {};
@@ -235,7 +235,7 @@ function isSafeJson(value, depth) {
 	if (typeof value !== 'object' || value === null) {
 		return true;
 	}
-	return depth < DEPTH_MAX && Object.values(value).every((inner) => isSafeJson(inner, depth + 1));
+	return depth < MAX_DEPTH && Object.values(value).every((inner) => isSafeJson(inner, depth + 1));
 }
 
 /**
@@ -260,7 +260,7 @@ function guessField({ wireType, value }, depth) {
 		return btoa(value);
 	}
 	// Many short words are also valid messages, so text wins. But a line feed is how a message with field 1 starts.
-	const mayBeMessage = depth < GUESS_DEPTH_MAX && (value.startsWith('\n') || !isReadable(text(value)));
+	const mayBeMessage = depth < MAX_GUESS_DEPTH && (value.startsWith('\n') || !isReadable(text(value)));
 	const fields = mayBeMessage ? attempt(() => readFields(value)) : undefined;
 	if (fields === undefined) {
 		return textOrBase64(value);

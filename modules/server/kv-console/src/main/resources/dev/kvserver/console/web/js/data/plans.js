@@ -12,7 +12,7 @@ import { folders, mayWrite, ofKey } from './ranges.js';
 const CHANGE_BYTES = 200;
 
 /** How often a transaction is repeated because one of its leases is gone. */
-const ATTEMPTS_MAX = 10;
+const MAX_ATTEMPTS = 10;
 
 /** After a directory of the v2 API, the key that has the lease for all of its content. */
 const TIMER = '\0.timer';
@@ -97,7 +97,7 @@ export async function writePlanned(changes, signal) {
 			return left.length;
 		} catch (error) {
 			const leaseGone = error instanceof ApiError && error.message === 'etcdserver: requested lease not found';
-			if (!leaseGone || ++attempts > ATTEMPTS_MAX) {
+			if (!leaseGone || ++attempts > MAX_ATTEMPTS) {
 				throw error;
 			}
 		}

@@ -8,8 +8,8 @@ export const LENGTH_DELIMITED = 2;
 
 const FIXED_64 = 1;
 const FIXED_32 = 5;
-const VARINT_BITS_MAX = 70n;
-const FIELD_NUMBER_MAX = 2 ** 29 - 1;
+const MAX_VARINT_BITS = 70n;
+const MAX_FIELD_NUMBER = 2 ** 29 - 1;
 
 /**
  * @typedef {object} WireField
@@ -64,7 +64,7 @@ class WireReader {
 	field() {
 		const tag = this.varint();
 		const number = Number(tag >> 3n);
-		if (number < 1 || number > FIELD_NUMBER_MAX) {
+		if (number < 1 || number > MAX_FIELD_NUMBER) {
 			throw new Error('The value has a field with an invalid number.');
 		}
 		const wireType = Number(tag & 7n);
@@ -73,7 +73,7 @@ class WireReader {
 
 	varint() {
 		let value = 0n;
-		for (let shift = 0n; shift < VARINT_BITS_MAX; shift += 7n) {
+		for (let shift = 0n; shift < MAX_VARINT_BITS; shift += 7n) {
 			const byte = this.#take(1).charCodeAt(0);
 			value |= BigInt(byte & 0x7f) << shift;
 			if (byte < 0x80) {

@@ -3,7 +3,7 @@ import { call } from '../core/api.js';
 import { readKeys } from './keys.js';
 
 /** Values of contenders are short names. */
-const VALUE_BYTES_MAX = 1024;
+const MAX_VALUE_BYTES = 1024;
 
 /** What KvLocks writes: the permits of a semaphore, and the holder. */
 const HOLDER = /^(?:([1-9]\d*) )?holder=([^]*)$/;
@@ -23,7 +23,7 @@ export async function readQueues(request, contendersMax, signal) {
 	const shorten = (queue) => ({ ...queue, contenders: queue.contenders.slice(0, contendersMax) });
 	const queues = (page.queues ?? []).map(shorten);
 	const small = queues.flatMap(({ contenders }) => contenders)
-		.filter(({ value_bytes: bytes }) => bytes && bytes <= VALUE_BYTES_MAX);
+		.filter(({ value_bytes: bytes }) => bytes && bytes <= MAX_VALUE_BYTES);
 	const values = await readKeys(small, undefined, signal);
 	return { ...page, queues: queues.map((queue) => interpret(queue, values)) };
 }

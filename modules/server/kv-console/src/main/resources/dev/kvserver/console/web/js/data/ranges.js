@@ -5,7 +5,7 @@ import { session } from '../core/session.js';
 /** @typedef {Interval & { key: Bytes }} KeyRange */
 
 /** A key can have thousands of separators, and each folder takes a link and a call. */
-const FOLDERS_MAX = 32;
+const MAX_FOLDERS = 32;
 
 /**
  * The range of all keys with a prefix.
@@ -101,7 +101,7 @@ export function describe({ key, range_end: end }) {
 export function folders(key, separator) {
 	const found = [];
 	let at = separator ? key.indexOf(separator) : -1;
-	while (at >= 0 && found.length < FOLDERS_MAX) {
+	while (at >= 0 && found.length < MAX_FOLDERS) {
 		const end = at + separator.length;
 		found.push(key.slice(0, end));
 		at = key.indexOf(separator, end);

@@ -13,7 +13,7 @@ const SECRET_VALUES = [
 const EXCERPT_BYTES = 160;
 
 /** Without a limit, the indentation of nested arrays would have a quadratic size. */
-const INDENTS_MAX = 16;
+const MAX_INDENTS = 16;
 
 /** The formats in which a value can be edited, with their labels. */
 export const FORMATS = { text: 'Text', json: 'JSON', yaml: 'YAML', hex: 'Hex' };
@@ -105,7 +105,7 @@ export async function syntaxError(text, format) {
 export function indentJson(text) {
 	JSON.parse(text);
 	let depth = 0;
-	const line = () => `\n${'  '.repeat(Math.min(depth, INDENTS_MAX))}`;
+	const line = () => `\n${'  '.repeat(Math.min(depth, MAX_INDENTS))}`;
 	return text.replace(/"(?:[^"\\]|\\.)*"|\[\s*\]|\{\s*\}|[[\]{},:]|\s+/g, (token) => {
 		switch (token) {
 			case '{': case '[':

@@ -8,16 +8,16 @@ import { Composer, isAlias, isMap, isSeq, Lexer, Parser, stringify } from 'yaml'
 /** @import { ParsedNode, YAMLMap } from 'yaml' */
 
 /** Enough for the 50,000 nodes and the 50 levels that the starter accepts. */
-const TOKENS_MAX = 300_000;
-const MERGED_MAX = 50_000;
-const DEPTH_MAX = 100;
+const MAX_TOKENS = 300_000;
+const MAX_MERGED = 50_000;
+const MAX_DEPTH = 100;
 
-const DOCUMENTS_MAX = 1000;
-const KEY_LENGTH_MAX = 1024;
-const WRITTEN_LINES_MAX = 200_000;
+const MAX_DOCUMENTS = 1000;
+const MAX_KEY_LENGTH = 1024;
+const MAX_WRITTEN_LINES = 200_000;
 
 /** For the sum over all lines of their indentation times their length, which the library's time can grow with. */
-const AREA_MAX = 20_000_000;
+const MAX_AREA = 20_000_000;
 
 /** @type {ConstructorParameters<typeof Composer>[0]} */
 const OPTIONS = { schema: 'failsafe', customTags: ['null'], resolveKnownTags: false, uniqueKeys: false };
@@ -46,7 +46,7 @@ export function readYaml(text) {
 	const composer = Object.assign(/** @type {Pick<Composer, 'compose'>} */ (new Composer(OPTIONS)), { onError });
 	const converter = new Converter();
 	return Array.from(composer.compose(tokens(text, onError)), ({ errors: [error], contents }, i) => {
-		limit(i >= DOCUMENTS_MAX);
+		limit(i >= MAX_DOCUMENTS);
 		if (error) {
 			onError(error.pos, error.code, error.message);
 		}
@@ -64,7 +64,7 @@ export function writeYaml(value) {
 	/** @type {(name: unknown, node: unknown) => unknown} */
 	const counted = (_name, node) => {
 		lines += typeof node === 'string' ? node.split('\n').length : 1;
-		limit(lines > WRITTEN_LINES_MAX);
+		limit(lines > MAX_WRITTEN_LINES);
 		return node;
 	};
 	return stringify(value, counted,
@@ -80,11 +80,11 @@ function* tokens(text, onError) {
 	for (const [line, indentation] of text.matchAll(/\n([ \t]+)[^\n]*/g)) {
 		area += indentation.length * line.length;
 	}
-	limit(area > AREA_MAX);
+	limit(area > MAX_AREA);
 	const parser = new Parser();
 	let count = 0;
 	for (const lexeme of new Lexer().lex(text)) {
-		limit(++count > TOKENS_MAX || parser.stack.length > DEPTH_MAX);
+		limit(++count > MAX_TOKENS || parser.stack.length > MAX_DEPTH);
 		for (const token of parser.next(lexeme)) {
 			if (token.type === 'error') {
 				onError(token, 'UNEXPECTED_TOKEN', token.message);
@@ -154,7 +154,7 @@ class Converter {
 		for (const { key, value } of items) {
 			const name = this.#value(key) ?? 'null';
 			expect(typeof name === 'string', 'A key is a list or a map');
-			limit(name.length > KEY_LENGTH_MAX);
+			limit(name.length > MAX_KEY_LENGTH);
 			if (name === '<<' && 'type' in key && key.type === 'PLAIN') {
 				[this.#value(value)].flat().forEach((source) => this.#merge(source, map));
 			} else {
@@ -173,7 +173,7 @@ class Converter {
 	#merge(source, map) {
 		expect(source instanceof Map, 'Only maps can be merged');
 		this.#merged += 1 + source.size;
-		limit(this.#merged > MERGED_MAX);
+		limit(this.#merged > MAX_MERGED);
 		for (const [name, value] of source) {
 			if (!map.has(name)) {
 				map.set(name, value);

@@ -20,7 +20,7 @@ const EXAMPLES = {
 	properties: '/data greeting=hello',
 	files: '.properties greeting=hello',
 };
-const ROWS_MAX = 1000;
+const MAX_ROWS = 1000;
 
 class Configuration extends Screen {
 	#result = new Query(this, {
@@ -92,11 +92,11 @@ function example(prefix, application, format) {
 
 function propertiesCard(properties, put) {
 	// A property has a row for each document that sets it.
-	const all = properties.slice(0, ROWS_MAX + 1).flatMap(rows);
+	const all = properties.slice(0, MAX_ROWS + 1).flatMap(rows);
 	const content = all.length > 0
-		? table(['Property', 'Value', 'Key'], all.slice(0, ROWS_MAX))
+		? table(['Property', 'Value', 'Key'], all.slice(0, MAX_ROWS))
 		: nothingFound('Nothing would be imported', html`Try <code>etcdctl put ${put}</code>.`);
-	return card('Properties', content, all.length > ROWS_MAX ? `The first ${integer(ROWS_MAX)} rows` : nothing);
+	return card('Properties', content, all.length > MAX_ROWS ? `The first ${integer(MAX_ROWS)} rows` : nothing);
 }
 
 function sourcesCard(sources) {

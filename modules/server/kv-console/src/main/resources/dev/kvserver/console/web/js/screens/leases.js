@@ -11,7 +11,7 @@ import { ACTIONS, button, heading, keyLink, nothingFound, numeric, pager, table 
 import { EACH_SECOND, Query } from '../ui/query.js';
 
 const PAGE = 25;
-const KEYS_MAX = 5;
+const MAX_KEYS = 5;
 const COLUMNS = ['Lease', 'Keys', numeric('Time to live'), 'Time left', ACTIONS];
 
 class Leases extends Screen {
@@ -46,11 +46,11 @@ function idOf(text = '') {
 
 function row({ id, granted_seconds: seconds, key_count: number, keys = [] }) {
 	const revocable = !session.readOnly && keys.every((key) => mayWrite(ofKey(key)));
-	const links = keys.slice(0, KEYS_MAX).map((key) => html`<div>${keyLink(key)}</div>`);
+	const links = keys.slice(0, MAX_KEYS).map((key) => html`<div>${keyLink(key)}</div>`);
 	return [
 		html`<code>${hex(id)}</code>`,
 		html`${keys.length === 0 ? html`<span class="muted">none</span>` : links}
-			${number > KEYS_MAX ? html`<small>and ${count(number - KEYS_MAX, 'more key')}</small>` : nothing}`,
+			${number > MAX_KEYS ? html`<small>and ${count(number - MAX_KEYS, 'more key')}</small>` : nothing}`,
 		duration(seconds),
 		html`<kv-time-left .lease=${id}></kv-time-left>`,
 		revocable ? button('Revoke', () => confirmRevoke(id), 'risky') : '',

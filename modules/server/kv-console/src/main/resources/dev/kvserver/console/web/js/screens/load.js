@@ -12,10 +12,10 @@ import {
 } from '../ui/parts.js';
 import { EACH_REVISION, EACH_SECOND, Query } from '../ui/query.js';
 
-const ROWS_MAX = 10;
+const MAX_ROWS = 10;
 
 /** Only so many pages of children are compared by size. */
-const PAGES_MAX = 5;
+const MAX_PAGES = 5;
 
 class Load extends Screen {
 	#load = new Query(this, {
@@ -66,7 +66,7 @@ class Load extends Screen {
 		}
 		const rate = (child) => (child.read_rate ?? 0) + (child.write_rate ?? 0);
 		const columns = ['Prefix', 'Share', numeric('Reads/s'), numeric('Writes/s'), numeric('Bytes/s')];
-		return table(columns, busy.slice(0, ROWS_MAX).map((child) => [
+		return table(columns, busy.slice(0, MAX_ROWS).map((child) => [
 			this.#name(child),
 			bar(rate(child) / rate(busy[0])),
 			short(child.read_rate),
@@ -93,11 +93,11 @@ class Load extends Screen {
 async function largest(prefix, separator, signal) {
 	const all = [];
 	let page;
-	for (let i = 0; i < PAGES_MAX && (!page || page.next); i++) {
+	for (let i = 0; i < MAX_PAGES && (!page || page.next); i++) {
 		page = await call('inspect/children', { prefix, separator, start: page?.next }, signal);
 		all.push(...(page.children ?? []));
 	}
-	const children = all.toSorted((a, b) => b.data_bytes - a.data_bytes).slice(0, ROWS_MAX);
+	const children = all.toSorted((a, b) => b.data_bytes - a.data_bytes).slice(0, MAX_ROWS);
 	return { children, bytes: page.data_bytes, compared: all.length, complete: !page.next };
 }
 

@@ -13,14 +13,14 @@ import {
 import { EACH_REVISION, Query } from '../ui/query.js';
 
 const PAGE = 15;
-const CONTENDERS_MAX = 10;
+const MAX_CONTENDERS = 10;
 const COLUMNS = ['Name', 'State', 'Identity', 'Lease', numeric('Fencing token'), 'Time left', ACTIONS];
 
 class Locks extends Screen {
 	#page = new Query(this, {
 		inputs: () => [this.parameters.prefix, this.parameters.start],
 		version: EACH_REVISION,
-		load: (prefix, start, signal) => readQueues({ prefix, start, limit: PAGE }, CONTENDERS_MAX, signal),
+		load: (prefix, start, signal) => readQueues({ prefix, start, limit: PAGE }, MAX_CONTENDERS, signal),
 	});
 
 	render() {

@@ -28,7 +28,7 @@ const MEMBER_COLUMNS = ['Name', 'Role', 'State', numeric('Revision'), numeric('L
 const INSTANCE_COLUMNS = ['Name', 'Role', 'Release', 'Clients', 'Id'];
 
 /** A longer value of a tile gets smaller letters, and wraps if that is not enough. */
-const LARGE_CHARACTERS_MAX = 8;
+const MAX_LARGE_CHARACTERS = 8;
 
 class Overview extends Screen {
 	render() {
@@ -113,7 +113,7 @@ function toleranceTile({ failures_tolerated: tolerated, members }) {
 }
 
 function tile(label, value, note, screen) {
-	const kind = value.length > LARGE_CHARACTERS_MAX ? 'long' : '';
+	const kind = value.length > MAX_LARGE_CHARACTERS ? 'long' : '';
 	const content = html`<span>${label}</span><b class=${kind}>${value}</b><small>${note}</small>`;
 	return screen
 		? html`<a class="card tile" href=${link(screen)}>${content}</a>`

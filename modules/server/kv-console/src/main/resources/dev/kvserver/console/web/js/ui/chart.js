@@ -5,7 +5,7 @@ import { session } from '../core/session.js';
 import { Component } from './component.js';
 
 const HEIGHT = 170;
-const SECONDS_MIN = 30;
+const MIN_SECONDS = 30;
 
 /**
  * Draws the samples of the session. Each of "series" has a label, the name of a color of the theme, a function "of"
@@ -73,7 +73,7 @@ class Chart extends Component {
 			cursor: { y: false, drag: { x: false } },
 			hooks: { setCursor: [({ cursor }) => (this.pointed = cursor.idx ?? undefined)] },
 			scales: {
-				x: { range: (_, first) => [Math.min(first ?? now(), now() - SECONDS_MIN), now()] },
+				x: { range: (_, first) => [Math.min(first ?? now(), now() - MIN_SECONDS), now()] },
 				y: { range: (_, least, most) => [0, 1.15 * Math.max(most ?? 0, 4)] },
 			},
 			axes: [

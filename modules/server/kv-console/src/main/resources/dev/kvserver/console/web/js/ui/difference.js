@@ -9,15 +9,15 @@ import { Query } from './query.js';
 
 const CONTEXT_LINES = 3;
 const CONTEXT_CHARACTERS = 200;
-const LINE_LENGTH_MAX = 2000;
+const MAX_LINE_LENGTH = 2000;
 
 /** For each run of removed or added lines. */
-const LINES_MAX = 1000;
+const MAX_LINES = 1000;
 
 /** The search for the shortest difference takes quadratic time, and also the edits times the lines that repeat. */
-const EDITS_MAX = 1000;
-const MISMATCHES_MAX = EDITS_MAX ** 2 / 2;
-const MATCHES_MAX = 10_000_000;
+const MAX_EDITS = 1000;
+const MAX_MISMATCHES = MAX_EDITS ** 2 / 2;
+const MAX_MATCHES = 10_000_000;
 
 /** Shows the changed lines between the values "before" and "after" of a key. Either can be undefined. */
 class Difference extends Component {
@@ -101,14 +101,14 @@ async function compare(key, before, after) {
 /** Returns undefined if the search takes too long. The library has no limit, so its comparisons are counted. */
 function shortestDifference(diffArrays, removed, added) {
 	// Beyond the end of the shorter text, the search goes on without any comparison.
-	if (Math.abs(removed.length - added.length) > EDITS_MAX) {
+	if (Math.abs(removed.length - added.length) > MAX_EDITS) {
 		return undefined;
 	}
 	let matches = 0;
 	let mismatches = 0;
 	const comparator = (a, b) => {
 		const same = a === b;
-		if (same ? ++matches > MATCHES_MAX : ++mismatches > MISMATCHES_MAX) {
+		if (same ? ++matches > MAX_MATCHES : ++mismatches > MAX_MISMATCHES) {
 			throw new RangeError('The texts differ too much.');
 		}
 		return same;
@@ -142,8 +142,8 @@ async function linesOf(key, values) {
 
 /** "others" are the lines that these replace, or that replace them. */
 function changedLines(kind, texts, others) {
-	const lines = texts.slice(0, LINES_MAX).map((text, i) => ({ kind, text: visible(text, others[i]) }));
-	return texts.length > LINES_MAX ? [...lines, gap(texts.length - LINES_MAX, 'more line')] : lines;
+	const lines = texts.slice(0, MAX_LINES).map((text, i) => ({ kind, text: visible(text, others[i]) }));
+	return texts.length > MAX_LINES ? [...lines, gap(texts.length - MAX_LINES, 'more line')] : lines;
 }
 
 function sameLines(texts, first, last) {
@@ -159,7 +159,7 @@ function sameLines(texts, first, last) {
 
 /** A long line is shown from its first to its last difference from the other one. */
 function visible(line, other = '') {
-	const [head, tail] = line.length > LINE_LENGTH_MAX ? commonEnds(line, other) : [0, 0];
+	const [head, tail] = line.length > MAX_LINE_LENGTH ? commonEnds(line, other) : [0, 0];
 	const begin = Math.max(0, head - CONTEXT_CHARACTERS);
 	const end = line.length - Math.max(0, tail - CONTEXT_CHARACTERS);
 	const shown = shorten(line.slice(begin, end)).replace(/(?!\t)\p{C}/gu, (character) => printableName(character));
@@ -181,8 +181,8 @@ function commonEnds(a, b) {
 }
 
 function shorten(text) {
-	const hidden = text.length - LINE_LENGTH_MAX;
-	const half = LINE_LENGTH_MAX / 2;
+	const hidden = text.length - MAX_LINE_LENGTH;
+	const half = MAX_LINE_LENGTH / 2;
 	return hidden > 0 ? `${text.slice(0, half)} … ${count(hidden, 'more character')} … ${text.slice(-half)}` : text;
 }
 

@@ -8,7 +8,7 @@ import { confirm } from './dialog.js';
 import { bar, keyList } from './parts.js';
 import { Query } from './query.js';
 
-const KEYS_MAX = 20;
+const MAX_KEYS = 20;
 
 /** Counts down the time of a lease. Only the leader knows it, so it is asked rarely: thrice in the time to live. */
 class TimeLeft extends Component {
@@ -56,7 +56,7 @@ export function confirmRevoke(ID, { title = `Revoke the lease ${hex(ID)}`, actio
 		body: (keys) => html`
 			<p>This revokes the lease ${hex(ID)} and deletes its ${count(keys.length, 'key')}. It cannot be undone.
 				${warning}</p>
-			${keyList(keys, KEYS_MAX)}`,
+			${keyList(keys, MAX_KEYS)}`,
 		run: async () => {
 			await call('lease/revoke', { ID });
 			return 'The lease is revoked.';

@@ -7,7 +7,7 @@ import { link } from '../core/route.js';
 import { session } from '../core/session.js';
 import { folders } from '../data/ranges.js';
 
-const KEY_BYTES_MAX = 300;
+const MAX_KEY_BYTES = 300;
 
 /** What to tell the user besides the message of the server. */
 const EXPLANATIONS = [
@@ -118,7 +118,7 @@ export function shellWord(key) {
 
 /** The text of a key. Very long ones are cut. */
 export function keyText(key) {
-	return printable(key.slice(0, KEY_BYTES_MAX)) + (key.length > KEY_BYTES_MAX ? '…' : '');
+	return printable(key.slice(0, MAX_KEY_BYTES)) + (key.length > MAX_KEY_BYTES ? '…' : '');
 }
 
 export function keyLink(key, parameters = {}) {

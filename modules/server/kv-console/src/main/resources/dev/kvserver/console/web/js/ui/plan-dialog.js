@@ -8,7 +8,7 @@ import './difference.js';
 import { badge, keyText, moreKeys, notice } from './parts.js';
 
 const LIST = new Intl.ListFormat('en-GB');
-const ROWS_MAX = 200;
+const MAX_ROWS = 200;
 
 /** What a plan can do with a key. Not all rows are shown, so what the user least expects comes first. */
 const SKIP = { verb: 'skip', tone: '', rank: 0 };
@@ -17,7 +17,7 @@ const CHANGE = { verb: 'change', tone: 'info', rank: 2 };
 const CREATE = { verb: 'create', tone: 'good', rank: 2 };
 
 /** Plans with fewer changes show their differences at once. */
-const OPEN_MAX = 3;
+const MAX_OPEN = 3;
 
 /** Offers to undo changes; see planUndo(). */
 export function confirmUndo(title, changes) {
@@ -61,9 +61,9 @@ function effectOf({ before, after, skipped }) {
 }
 
 function rows(plan) {
-	const shown = plan.toSorted((a, b) => effectOf(a).rank - effectOf(b).rank).slice(0, ROWS_MAX);
+	const shown = plan.toSorted((a, b) => effectOf(a).rank - effectOf(b).rank).slice(0, MAX_ROWS);
 	return html`<div class="changes framed">
-		${shown.map((change) => row(change, plan.length <= OPEN_MAX))}
+		${shown.map((change) => row(change, plan.length <= MAX_OPEN))}
 		${moreKeys(plan.length - shown.length)}
 	</div>`;
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record KvConfigRefusal(String key, long revision, @Nullable String property, String reason) {
 
-	private static final int CHARACTERS_MAX = 200;
+	private static final int MAX_CHARACTERS = 200;
 
 	/** Shortens the names, and replaces their control characters. */
 	public KvConfigRefusal {
@@ -25,7 +25,7 @@ public record KvConfigRefusal(String key, long revision, @Nullable String proper
 
 	/** Returns a name as it may appear in a message. */
 	public static String printable(String name) {
-		return name.substring(0, Math.min(name.length(), CHARACTERS_MAX)).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
+		return name.substring(0, Math.min(name.length(), MAX_CHARACTERS)).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
 	}
 
 }

@@ -31,7 +31,7 @@ public final class ServiceChannels<T extends ManagedChannelBuilder<T>>
 
 	private static final String ROUND_ROBIN = "round_robin";
 
-	private static final int ATTEMPTS_MAX = 5;
+	private static final int MAX_ATTEMPTS = 5;
 
 	static {
 		LoadBalancerRegistry.getDefaultRegistry().register(new OutlierDetection());
@@ -57,9 +57,9 @@ public final class ServiceChannels<T extends ManagedChannelBuilder<T>>
 	 */
 	public ServiceChannels(KvServices services, GrpcClientProperties properties, PropertyResolver placeholders,
 			int attempts, Duration outlierInterval) {
-		if (attempts < 1 || attempts > ATTEMPTS_MAX) {
+		if (attempts < 1 || attempts > MAX_ATTEMPTS) {
 			throw new InvalidConfigurationPropertyValueException("kv.discovery.max-attempts", attempts,
-					"It must be from 1 to " + ATTEMPTS_MAX + ".");
+					"It must be from 1 to " + MAX_ATTEMPTS + ".");
 		}
 		this.services = services;
 		this.properties = properties;

@@ -22,7 +22,7 @@ public final class ApplicationValueConverter implements KvValueConverter {
 	private static final TypeDescriptor TEXT = TypeDescriptor.valueOf(String.class);
 
 	/** The time to parse a number grows with the square of its length. */
-	private static final int SIMPLE_BYTES_MAX = 10_000;
+	private static final int MAX_SIMPLE_BYTES = 10_000;
 
 	private final ConversionService conversions;
 
@@ -62,7 +62,7 @@ public final class ApplicationValueConverter implements KvValueConverter {
 		boolean quoted = this.json != null && type != String.class && value.size() > 1 && value.byteAt(0) == '"';
 		if (isConverted(type) && !quoted) {
 			Class<?> plain = requireNonNull(ResolvableType.forType(type).resolve());
-			Assert.isTrue(value.size() <= SIMPLE_BYTES_MAX || CharSequence.class.isAssignableFrom(plain),
+			Assert.isTrue(value.size() <= MAX_SIMPLE_BYTES || CharSequence.class.isAssignableFrom(plain),
 					() -> "The value is too long for a " + plain.getName());
 			String text = value.toStringUtf8();
 			try {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class BucketStates implements DeserializationAdapter<DataInputStream> {
 
 	/** Suits 200 limits. Bucket4j compares each limit of a bucket with all others. */
-	static final int BYTES_MAX = 16_384;
+	static final int MAX_BYTES = 16_384;
 
 	private static final BucketStates READER = new BucketStates();
 
@@ -33,7 +33,7 @@ final class BucketStates implements DeserializationAdapter<DataInputStream> {
 	 * Bucket4j, which must not give a bucket its tokens back
 	 */
 	static @Nullable BucketContent decode(ByteString bytes) {
-		if (bytes.size() > BYTES_MAX) {
+		if (bytes.size() > MAX_BYTES) {
 			return null;
 		}
 		try {
@@ -59,8 +59,8 @@ final class BucketStates implements DeserializationAdapter<DataInputStream> {
 	@Override
 	public int readInt(DataInputStream source) throws IOException {
 		int number = source.readInt();
-		if (number < 0 || number > BYTES_MAX) {
-			throw new IOException("number: " + number + " (expected: 0 to " + BYTES_MAX + ")");
+		if (number < 0 || number > MAX_BYTES) {
+			throw new IOException("number: " + number + " (expected: 0 to " + MAX_BYTES + ")");
 		}
 		return number;
 	}

@@ -148,9 +148,9 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 		BucketContent after = new BucketContent(entry.get(),
 				(before != null && before.replaced()) || BucketContent.replaces(request.getCommand()));
 		ByteString state = after.encode(request.getBackwardCompatibilityVersion());
-		if (state.size() > BucketStates.BYTES_MAX) {
+		if (state.size() > BucketStates.MAX_BYTES) {
 			throw new IllegalArgumentException("The bucket takes " + state.size() + " bytes, but at most "
-					+ BucketStates.BYTES_MAX + " are stored. Give it fewer limits, or shorter ids for them");
+					+ BucketStates.MAX_BYTES + " are stored. Give it fewer limits, or shorter ids for them");
 		}
 		slot.put(id, new Slot.StoredBucket(time, time + timeToLiveMillis(request, after, nanos), state));
 		if (stored == null) {
@@ -164,7 +164,7 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 		ExpirationAfterWriteStrategy chosen = request.getExpirationStrategy();
 		long millis = (chosen != null) ? chosen.calculateTimeToLiveMillis(content.state(), nanos)
 				: content.defaultTimeToLiveMillis(nanos, this.budget.get().isHalfFull());
-		return (millis > 0) ? Math.min(millis, Slot.LIFE_MILLIS_MAX) : Slot.LIFE_MILLIS_MAX;
+		return (millis > 0) ? Math.min(millis, Slot.MAX_LIFE_MILLIS) : Slot.MAX_LIFE_MILLIS;
 	}
 
 	/** Whatever the expiry is, the names of a past flood must not keep new ones out. */

@@ -24,7 +24,7 @@ final class Slot {
 
 	static final int ID_BYTES = 16;
 
-	static final int BUCKETS_MAX = 16;
+	static final int MAX_BUCKETS = 16;
 
 	/** The format level that introduced this encoding. */
 	private static final byte LEVEL = 1;
@@ -41,10 +41,10 @@ final class Slot {
 	private static final int BUCKET_HEADER_BYTES = ID_BYTES + 2 * Long.BYTES + Integer.BYTES;
 
 	/** Stands for no expiry, and keeps deadlines within the range of leases. */
-	static final long LIFE_MILLIS_MAX = TimeUnit.DAYS.toMillis(50 * 365);
+	static final long MAX_LIFE_MILLIS = TimeUnit.DAYS.toMillis(50 * 365);
 
 	/** No clock of an instance is further ahead. */
-	private static final long AHEAD_MILLIS_MAX = TimeUnit.DAYS.toMillis(10 * 365);
+	private static final long MAX_AHEAD_MILLIS = TimeUnit.DAYS.toMillis(10 * 365);
 
 	/** By how much a lease may always outlast the buckets. */
 	private static final long SURPLUS_MILLIS = TimeUnit.DAYS.toMillis(1);
@@ -73,15 +73,15 @@ final class Slot {
 		slot.deadline = input.getLong();
 		input.limit(end);
 		for (int count = 0; input.hasRemaining(); count++) {
-			if (count == BUCKETS_MAX || input.remaining() < BUCKET_HEADER_BYTES) {
+			if (count == MAX_BUCKETS || input.remaining() < BUCKET_HEADER_BYTES) {
 				return null;
 			}
 			ByteString id = ByteString.copyFrom(input, ID_BYTES);
 			long changedAt = input.getLong();
 			long idleFrom = input.getLong();
 			int length = input.getInt();
-			if (length < 0 || length > input.remaining() || changedAt > now + AHEAD_MILLIS_MAX
-					|| idleFrom > now + AHEAD_MILLIS_MAX + LIFE_MILLIS_MAX) {
+			if (length < 0 || length > input.remaining() || changedAt > now + MAX_AHEAD_MILLIS
+					|| idleFrom > now + MAX_AHEAD_MILLIS + MAX_LIFE_MILLIS) {
 				return null;
 			}
 			StoredBucket bucket = new StoredBucket(changedAt, idleFrom + IDLE_MILLIS,
@@ -139,7 +139,7 @@ final class Slot {
 	}
 
 	boolean isOverfull() {
-		return this.buckets.size() > BUCKETS_MAX;
+		return this.buckets.size() > MAX_BUCKETS;
 	}
 
 	/** Removes the buckets whose states match, except for one. */

@@ -71,8 +71,8 @@ public final class EncryptionSecrets {
 		}
 		properties.getPreviousSecrets().forEach((previous) -> add(secrets, PREVIOUS, previous));
 		generated.secretFiles().forEach((file) -> addGenerated(secrets, file, generated.hasBackups(), leftovers));
-		if (secrets.size() > ValueEncryption.SECRETS_MAX) {
-			throw new InvalidPropertiesException("There are more than " + ValueEncryption.SECRETS_MAX + " secrets.",
+		if (secrets.size() > ValueEncryption.MAX_SECRETS) {
+			throw new InvalidPropertiesException("There are more than " + ValueEncryption.MAX_SECRETS + " secrets.",
 					"Remove the oldest ones from '" + PREVIOUS + "'.");
 		}
 		return secrets;

@@ -181,7 +181,7 @@ final class FingerprintGate implements SecretGate {
 			KeyValue found = (response.getKvsCount() > 0) ? response.getKvs(0) : KeyValue.getDefaultInstance();
 			List<String> stored = FINGERPRINT.matcher(found.getValue().toStringUtf8())
 				.results()
-				.limit(ValueEncryption.SECRETS_MAX)
+				.limit(ValueEncryption.MAX_SECRETS)
 				.map(MatchResult::group)
 				.toList();
 			boolean mayReplace = stored.isEmpty() || own.contains(stored.get(0))

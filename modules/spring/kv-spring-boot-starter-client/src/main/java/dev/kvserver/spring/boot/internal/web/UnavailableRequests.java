@@ -20,7 +20,7 @@ final class UnavailableRequests {
 	private static final Log logger = LogFactory.getLog(UnavailableRequests.class);
 
 	/** The causes of an exception can form a cycle. */
-	private static final int CAUSES_MAX = 20;
+	private static final int MAX_CAUSES = 20;
 
 	private final Throttle warnings = new Throttle(Duration.ofSeconds(10));
 
@@ -30,7 +30,7 @@ final class UnavailableRequests {
 	 */
 	boolean report(Throwable failure) {
 		Throwable cause = failure;
-		for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
+		for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
 			if (CallFailures.isUnavailableOrFull(cause)) {
 				log(cause);
 				return true;

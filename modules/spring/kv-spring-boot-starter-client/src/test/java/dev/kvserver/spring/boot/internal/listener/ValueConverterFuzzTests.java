@@ -42,7 +42,7 @@ class ValueConverterFuzzTests extends DecoderFuzzing {
 
 	@Override
 	protected Stream<ByteString> attacks() {
-		return Stream.of("9", "a_", "a-").map((part) -> text(part.repeat(VALUE_BYTES_MAX / part.length())));
+		return Stream.of("9", "a_", "a-").map((part) -> text(part.repeat(MAX_VALUE_BYTES / part.length())));
 	}
 
 	@Override

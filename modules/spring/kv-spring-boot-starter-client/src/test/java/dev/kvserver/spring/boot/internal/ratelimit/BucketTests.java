@@ -278,7 +278,7 @@ class BucketTests {
 			.build();
 		bucket(manager, "plan").replaceConfiguration(perHour(20), TokensInheritanceStrategy.RESET);
 		bucket(manager, "credit").forceAddTokens(5);
-		IntStream.range(2, Slot.BUCKETS_MAX).forEach((name) -> bucket(manager, "stranger" + name).tryConsume(1));
+		IntStream.range(2, Slot.MAX_BUCKETS).forEach((name) -> bucket(manager, "stranger" + name).tryConsume(1));
 		assertThatExceptionOfType(OverBudgetException.class).isThrownBy(() -> bucket(manager, "new").tryConsume(1));
 		advance(Duration.ofDays(400));
 		assertThat(manager.getProxyConfiguration("stranger2")).isPresent();

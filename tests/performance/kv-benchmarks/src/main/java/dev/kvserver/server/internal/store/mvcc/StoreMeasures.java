@@ -47,7 +47,7 @@ public final class StoreMeasures {
 				: new MemoryStorage();
 		print("open storage", start);
 		this.checkpoint = (checkpoint && this.directory != null) ? new CheckpointFile(new FileDisk(),
-				this.directory.resolve("index"), CheckpointFile.CHANGES_MIN_DEFAULT) : null;
+				this.directory.resolve("index"), CheckpointFile.DEFAULT_MIN_CHANGES) : null;
 	}
 
 	/**

@@ -20,7 +20,7 @@ const PAGE = 50;
 const COLUMNS = ['Name', 'Value', numeric('Size'), numeric('Revision')];
 
 /** Larger values are not read just for their first line. */
-const EXCERPT_BYTES_MAX = 8 << 10;
+const MAX_EXCERPT_BYTES = 8 << 10;
 
 /** The children of a prefix with their values, and what can be done with all of them. */
 class Folder extends Component {
@@ -31,7 +31,7 @@ class Folder extends Component {
 		version: EACH_REVISION,
 		load: async (prefix, start, separator, revision, signal) => {
 			const page = await call('inspect/children', { prefix, start, separator, revision, limit: PAGE }, signal);
-			const small = (page.children ?? []).filter((each) => !each.folder && each.data_bytes <= EXCERPT_BYTES_MAX);
+			const small = (page.children ?? []).filter((each) => !each.folder && each.data_bytes <= MAX_EXCERPT_BYTES);
 			return { ...page, values: await readKeys(small, revision, signal) };
 		},
 	});

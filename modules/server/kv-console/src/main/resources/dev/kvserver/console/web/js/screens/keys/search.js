@@ -5,7 +5,7 @@ import { Component } from '../../ui/component.js';
 import { keyText, nothingFound } from '../../ui/parts.js';
 import { EACH_ACTION, Query } from '../../ui/query.js';
 
-const MATCHES_MAX = 200;
+const MAX_MATCHES = 200;
 
 /** The keys that contain a text, in the place of the tree. */
 class Search extends Component {
@@ -14,7 +14,7 @@ class Search extends Component {
 	#found = new Query(this, {
 		inputs: () => [this.text, this.inValues],
 		version: EACH_ACTION,
-		load: (text, inValues, signal) => search({ text, in_values: inValues }, MATCHES_MAX, signal),
+		load: (text, inValues, signal) => search({ text, in_values: inValues }, MAX_MATCHES, signal),
 	});
 
 	render() {
@@ -22,7 +22,7 @@ class Search extends Component {
 			if (matches.length === 0) {
 				return nothingFound('No key matches', 'The search is for plain text. It ignores the case of A to Z.');
 			}
-			const summary = next ? `The first ${integer(MATCHES_MAX)} keys` : count(matches.length, 'key');
+			const summary = next ? `The first ${integer(MAX_MATCHES)} keys` : count(matches.length, 'key');
 			return html`<p class="more" role="status">${summary}</p>
 				<div class="matches">${matches.map((match) => this.#match(match))}</div>`;
 		});
