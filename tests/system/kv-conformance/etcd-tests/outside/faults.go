@@ -35,7 +35,7 @@ const (
 	callTimeout  = 2 * time.Second
 	pollInterval = 50 * time.Millisecond
 	// How long after the start of a compaction or defragmentation its member is killed at the latest.
-	killDelayMax = 20 * time.Millisecond
+	maxKillDelay = 20 * time.Millisecond
 )
 
 var receivedSnapshot = regexp.MustCompile(`\netcd_network_snapshot_receive_success\S* [1-9]`)
@@ -240,7 +240,7 @@ func (in *injection) killDuring(request func(context.Context, *client.RecordingC
 	defer cancel()
 	_, _ = c.Get(ctx, "revision") // opens the connection
 	killed := make(chan error)
-	time.AfterFunc(rand.N(killDelayMax), func() {
+	time.AfterFunc(rand.N(maxKillDelay), func() {
 		killed <- errors.Join(process.Kill(), process.Wait(in.ctx))
 	})
 	request(ctx, c)

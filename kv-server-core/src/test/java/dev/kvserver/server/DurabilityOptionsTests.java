@@ -150,8 +150,8 @@ class DurabilityOptionsTests {
 		}
 	}
 
-	private KvServer open(FaultyDisk disk, int writesMax) {
-		SyncPolicy policy = new SyncPolicy.Interval(Duration.ofMillis(100), writesMax);
+	private KvServer open(FaultyDisk disk, int maxWrites) {
+		SyncPolicy policy = new SyncPolicy.Interval(Duration.ofMillis(100), maxWrites);
 		return KvServer.open(options().sync(policy).build(), new DiskOptions(disk, 64 << 10));
 	}
 
@@ -164,7 +164,7 @@ class DurabilityOptionsTests {
 	/** RocksDB has no tables before the first flush. */
 	@Test
 	void storeIsFlushedAfterTheConfiguredNumberOfEntries() throws Exception {
-		try (KvServer server = KvServer.open(options().logEntriesMax(40).logFilesMax(0).build())) {
+		try (KvServer server = KvServer.open(options().maxLogEntries(40).maxLogFiles(0).build())) {
 			assertThat(tablesAfterPuts(server, 20)).isZero();
 			assertThat(tablesAfterPuts(server, 20)).isPositive();
 		}

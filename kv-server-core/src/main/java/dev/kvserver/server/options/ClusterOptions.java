@@ -131,7 +131,7 @@ public final class ClusterOptions extends KvOptions<ClusterOptions.Builder> {
 	 * in etcd.
 	 * @return seconds
 	 */
-	public long leaseTtlMinSeconds() {
+	public long minLeaseTtlSeconds() {
 		return (3 * electionTimeout().toMillis() / 2 + 999) / 1_000;
 	}
 

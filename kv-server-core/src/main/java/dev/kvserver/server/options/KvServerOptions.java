@@ -53,8 +53,8 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 		Checks.require(maxTxnOps() > 0, "maxTxnOps", maxTxnOps(), "above 0");
 		OptionValues.positive(watchProgressNotifyInterval(), "watchProgressNotifyInterval");
 		OptionValues.notNegative(shutdownGrace(), "shutdownGrace");
-		Checks.require(logEntriesMax() >= 0, "entriesMax", logEntriesMax(), ">= 0");
-		Checks.require(logFilesMax() >= 0, "filesMax", logFilesMax(), ">= 0");
+		Checks.require(maxLogEntries() >= 0, "maxEntries", maxLogEntries(), ">= 0");
+		Checks.require(maxLogFiles() >= 0, "maxFiles", maxLogFiles(), ">= 0");
 		Checks.require(compactionBatchLimit() > 0, "compaction.batchLimit", compactionBatchLimit(), "above 0");
 		Checks.require(!compactionPause().isNegative() && compactionPause().compareTo(MAX_COMPACTION_PAUSE) <= 0,
 				"compaction.pause", compactionPause(), "0 to an hour");
@@ -119,16 +119,16 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 	 * MiB of log, which a start replays in seconds. Small numbers, even etcd's 10,000,
 	 * create many small files under load, which the store has to merge.
 	 */
-	public int logEntriesMax() {
-		return this.values.logEntriesMax;
+	public int maxLogEntries() {
+		return this.values.maxLogEntries;
 	}
 
 	/**
 	 * The number of log files above which the store is flushed, 0 for no limit. The
 	 * default of 5 is only reached if the disk is too slow.
 	 */
-	public int logFilesMax() {
-		return this.values.logFilesMax;
+	public int maxLogFiles() {
+		return this.values.maxLogFiles;
 	}
 
 	/** Which revisions are compacted automatically. By default none. */
@@ -279,7 +279,7 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 	protected List<?> namesAndValues() {
 		return Arrays.asList("name", name(), "version", version(), "cluster", cluster(), "port", port(),
 				"inProcessName", inProcessName(), "advertisedUrls", advertisedUrls(), "store", store(), "sync", sync(),
-				"logEntriesMax", logEntriesMax(), "logFilesMax", logFilesMax(), "compactionPolicy", compactionPolicy(),
+				"maxLogEntries", maxLogEntries(), "maxLogFiles", maxLogFiles(), "compactionPolicy", compactionPolicy(),
 				"compactionBatchLimit", compactionBatchLimit(), "compactionPause", compactionPause(), "earlyCompaction",
 				earlyCompaction(), "leaseCheckpoint", leaseCheckpoint(), "leaseCheckpointPersist",
 				leaseCheckpointPersist(), "endpoints", endpoints(), "healthService", healthService(), "electionService",
@@ -309,9 +309,9 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 
 		private SyncPolicy sync = SyncPolicy.ALWAYS;
 
-		private int logEntriesMax;
+		private int maxLogEntries;
 
-		private int logFilesMax = 5;
+		private int maxLogFiles = 5;
 
 		private CompactionPolicy compactionPolicy = new CompactionPolicy.None();
 
@@ -400,15 +400,15 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 			return this;
 		}
 
-		/** Sets {@link KvServerOptions#logEntriesMax()}. */
-		public Builder logEntriesMax(int value) {
-			this.logEntriesMax = value;
+		/** Sets {@link KvServerOptions#maxLogEntries()}. */
+		public Builder maxLogEntries(int value) {
+			this.maxLogEntries = value;
 			return this;
 		}
 
-		/** Sets {@link KvServerOptions#logFilesMax()}. */
-		public Builder logFilesMax(int value) {
-			this.logFilesMax = value;
+		/** Sets {@link KvServerOptions#maxLogFiles()}. */
+		public Builder maxLogFiles(int value) {
+			this.maxLogFiles = value;
 			return this;
 		}
 

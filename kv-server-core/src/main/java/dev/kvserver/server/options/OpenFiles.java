@@ -25,8 +25,8 @@ final class OpenFiles {
 	 * Returns the limit for connections. If the argument is not above 0, the number of
 	 * files is unlimited.
 	 */
-	static int connections(long filesMax) {
-		return (filesMax > 0) ? (int) Math.min(MAX_CONNECTIONS, Math.max(1, filesMax / 2)) : MAX_CONNECTIONS;
+	static int connections(long maxFiles) {
+		return (maxFiles > 0) ? (int) Math.min(MAX_CONNECTIONS, Math.max(1, maxFiles / 2)) : MAX_CONNECTIONS;
 	}
 
 }

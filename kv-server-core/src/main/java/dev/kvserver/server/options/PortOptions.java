@@ -31,9 +31,9 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 		super(builder);
 		OptionValues.positive(handshakeTimeout(), "handshakeTimeout");
 		OptionValues.positive(httpIdleTimeout(), "httpIdleTimeout");
-		int requestBytesMax = Integer.MAX_VALUE - MESSAGE_OVERHEAD_BYTES;
-		Checks.require(maxRequestBytes() > 0 && maxRequestBytes() <= requestBytesMax, "maxRequestBytes",
-				maxRequestBytes(), "1 to " + requestBytesMax);
+		int limit = Integer.MAX_VALUE - MESSAGE_OVERHEAD_BYTES;
+		Checks.require(maxRequestBytes() > 0 && maxRequestBytes() <= limit, "maxRequestBytes", maxRequestBytes(),
+				"1 to " + limit);
 		Checks.require(maxMetadataBytes() > 0, "maxMetadataBytes", maxMetadataBytes(), "above 0");
 		Checks.notNegative(maxConcurrentStreams(), "maxConcurrentStreams");
 		Checks.notNegative(maxConnections(), "maxConnections");

@@ -25,10 +25,10 @@ public sealed interface SyncPolicy {
 	 * recent writes, but no earlier ones.
 	 *
 	 * @param interval the maximum time until a write is synced; above 0, at most an hour
-	 * @param writesMax the maximum number of acknowledged writes that are not synced;
+	 * @param maxWrites the maximum number of acknowledged writes that are not synced;
 	 * above 0
 	 */
-	record Interval(Duration interval, int writesMax) implements SyncPolicy {
+	record Interval(Duration interval, int maxWrites) implements SyncPolicy {
 
 		private static final Duration MAX_INTERVAL = Duration.ofHours(1);
 
@@ -38,7 +38,7 @@ public sealed interface SyncPolicy {
 		public Interval {
 			Checks.require(!interval.isNegative() && !interval.isZero() && interval.compareTo(MAX_INTERVAL) <= 0,
 					"interval", interval, "above 0, at most an hour");
-			Checks.require(writesMax > 0, "writesMax", writesMax, "above 0");
+			Checks.require(maxWrites > 0, "maxWrites", maxWrites, "above 0");
 		}
 
 	}

@@ -10,8 +10,8 @@ class OpenFilesTests {
 	@ParameterizedTest
 	@CsvSource({ "500, 250", "1024, 512", "1, 1", "32767, 16383", "1048576, 16384", "9223372036854775807, 16384",
 			"0, 16384", "-1, 16384" })
-	void halfOfTheFilesIsReserved(long filesMax, int connections) {
-		assertThat(OpenFiles.connections(filesMax)).isEqualTo(connections);
+	void halfOfTheFilesIsReserved(long maxFiles, int connections) {
+		assertThat(OpenFiles.connections(maxFiles)).isEqualTo(connections);
 	}
 
 }

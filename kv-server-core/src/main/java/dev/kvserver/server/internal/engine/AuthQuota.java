@@ -49,7 +49,7 @@ final class AuthQuota {
 			this.pendingBytes.addAndGet(-reserved.getAndSet(0));
 			completion.failed(failure);
 		});
-		if (pending <= Math.max(heap.free(), heap.bytesMax() / 16 - this.store.heapBytes())) {
+		if (pending <= Math.max(heap.free(), heap.maxBytes() / 16 - this.store.heapBytes())) {
 			proposer.propose(request, releasing);
 		}
 		else {

@@ -18,7 +18,7 @@ public final class DiskAlarm {
 
 	private final FreeSpace freeSpace;
 
-	private final long bytesMin;
+	private final long minBytes;
 
 	private final SpaceQuota quota;
 
@@ -31,15 +31,15 @@ public final class DiskAlarm {
 	/**
 	 * Creates the alarm.
 	 * @param freeSpace the free space on the disk
-	 * @param bytesMin the minimum of free space: as much as the database writes before
+	 * @param minBytes the minimum of free space: as much as the database writes before
 	 * log segments can be deleted
 	 * @param quota rejects requests while the alarm is active
 	 * @param outOfSpace called repeatedly while the disk or the memory is almost full
 	 * @param byLeader whether the leader decides about the alarm
 	 */
-	DiskAlarm(FreeSpace freeSpace, long bytesMin, SpaceQuota quota, Runnable outOfSpace, boolean byLeader) {
+	DiskAlarm(FreeSpace freeSpace, long minBytes, SpaceQuota quota, Runnable outOfSpace, boolean byLeader) {
 		this.freeSpace = freeSpace;
-		this.bytesMin = bytesMin;
+		this.minBytes = minBytes;
 		this.quota = quota;
 		this.outOfSpace = outOfSpace;
 		this.byLeader = byLeader;
@@ -49,8 +49,8 @@ public final class DiskAlarm {
 	public void check() {
 		this.quota.refresh();
 		long free = this.freeSpace.bytes();
-		this.quota.setDiskSpace(free, this.bytesMin);
-		boolean full = free < this.bytesMin;
+		this.quota.setDiskSpace(free, this.minBytes);
+		boolean full = free < this.minBytes;
 		if (full != this.raised) {
 			change(full);
 		}
@@ -65,7 +65,7 @@ public final class DiskAlarm {
 			logger.warn(
 					"The disk with the data has less than {} MB of free space. Writes that need space are rejected "
 							+ "until there is more{}",
-					this.bytesMin >> 20, this.byLeader ? ", unless a majority of the members has space" : "");
+					this.minBytes >> 20, this.byLeader ? ", unless a majority of the members has space" : "");
 		}
 		else {
 			logger.info("The disk with the data has enough free space again. Writes are accepted");
@@ -89,7 +89,7 @@ public final class DiskAlarm {
 	}
 
 	public boolean hasSpaceToOpen() {
-		return this.freeSpace.bytes() >= 2 * this.bytesMin;
+		return this.freeSpace.bytes() >= 2 * this.minBytes;
 	}
 
 }

@@ -181,7 +181,7 @@ public final class Engine implements AutoCloseable {
 	private static WatchLoop openWatches(KvServerOptions options, MvccStore store, ResponseHeaders headers,
 			long memberId) {
 		WatchOptions watchOptions = WatchOptions.of(MemoryPlan.of(options))
-			.withRequestBytesMax(options.port().maxRequestBytes())
+			.withMaxRequestBytes(options.port().maxRequestBytes())
 			.withProgressInterval(options.watchProgressNotifyInterval().toNanos());
 		return new WatchLoop(store::view, headers::withoutRevision, watchOptions, options.clock(), memberId);
 	}

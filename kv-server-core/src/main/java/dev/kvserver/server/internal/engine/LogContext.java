@@ -105,7 +105,7 @@ public final class LogContext {
 		// Writes that were admitted together can exceed the limit a little.
 		apply.compactFirstWhile(() -> {
 			HeapQuota.Limit limit = heap.fullest();
-			return heap.bytes(limit) - limit.bytesMax() > limit.bytesMax() / 16;
+			return heap.bytes(limit) - limit.maxBytes() > limit.maxBytes() / 16;
 		});
 		return new ConsensusParts(this.options, data, state, apply, heap, this.resources.scheduler(),
 				loadTimes(this.options, data, state.store()), journal);

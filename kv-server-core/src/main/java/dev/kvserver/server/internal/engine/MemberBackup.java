@@ -101,8 +101,8 @@ final class MemberBackup implements BackupSource {
 	}
 
 	@Override
-	public @Nullable Changes changes(StorePosition after, long bytesMax) {
-		return this.journal.changes(after, bytesMax);
+	public @Nullable Changes changes(StorePosition after, long maxBytes) {
+		return this.journal.changes(after, maxBytes);
 	}
 
 	@Override

@@ -171,7 +171,7 @@ public final class Replication {
 		MvccStore store = this.state.store();
 		HeapQuota heap = this.resources.heap();
 		EarlyCompactor compactor = new EarlyCompactor(store::historySize,
-				new EarlyCompactor.Limits(space.quota().bytesMax(), heap), this.consensus.proposer(),
+				new EarlyCompactor.Limits(space.quota().maxBytes(), heap), this.consensus.proposer(),
 				this.consensus.leadership()::isLeading, this.options.clock());
 		AgentRunner runner = this.resources.scheduler()
 			.shared(new CompositeAgent(compactor, new SpaceRecovery(store, this.log.parts().data().storage(), space,

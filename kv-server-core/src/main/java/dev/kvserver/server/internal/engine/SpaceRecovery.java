@@ -53,7 +53,7 @@ final class SpaceRecovery implements Agent {
 			defragmentLater(now.compactRevision());
 		}
 		// With less room, the next writes would raise the alarm again.
-		if (now.liveBytes() < this.quota.bytesMax() - this.quota.bytesMax() / 16 && !this.quota.isOutOfSpace()) {
+		if (now.liveBytes() < this.quota.maxBytes() - this.quota.maxBytes() / 16 && !this.quota.isOutOfSpace()) {
 			this.alarm.disarm();
 		}
 		return 0;

@@ -53,7 +53,7 @@ final class StateLoader {
 		Closer closer = this.resources.closer();
 		EngineFailure failure = this.resources.failure();
 		Executor background = closer.add(new WorkerPool("kv-background", 1, Workers.MAX_JOBS_WAITING)).executor();
-		MvccOptions limits = new MvccOptions(this.resources.heap().bytesMax(), this.options.compactionBatchLimit());
+		MvccOptions limits = new MvccOptions(this.resources.heap().maxBytes(), this.options.compactionBatchLimit());
 		CheckpointFile checkpoint = (this.data instanceof OpenedData.OnDisk files) ? files.checkpoint() : null;
 		MvccStore store = MvccStore.open(this.data.storage(), limits, background, checkpoint);
 		closer.add(() -> {
@@ -66,17 +66,17 @@ final class StateLoader {
 		});
 		HeapQuota heap = this.resources.heap();
 		heap.limit(
-				List.of(new HeapQuota.Limit(heap.bytesMax(), this.data.storage().isInHeap(), HeapQuota.Source.HEAP)));
+				List.of(new HeapQuota.Limit(heap.maxBytes(), this.data.storage().isInHeap(), HeapQuota.Source.HEAP)));
 		StoreHeapUsage withValues = new StoreHeapUsage(store, true);
 		StoreHeapUsage index = new StoreHeapUsage(store, false);
-		heap.countPerLimit((limit) -> (limit.holdsValues() ? withValues : index).bytes(limit.bytesMax()));
+		heap.countPerLimit((limit) -> (limit.holdsValues() ? withValues : index).bytes(limit.maxBytes()));
 		store.limitValues(heap::free);
 		store.metrics().slowReads().limit(this.options.slowApply());
 		return store;
 	}
 
 	private Lessor loadLeases(MvccStore store) {
-		Lessor lessor = new Lessor(this.options.cluster().leaseTtlMinSeconds(), keepsCheckpoints());
+		Lessor lessor = new Lessor(this.options.cluster().minLeaseTtlSeconds(), keepsCheckpoints());
 		this.resources.heap().count(lessor::heapBytes);
 		lessor.load(this.data.storage());
 		store.forEachAttached((key, lease) -> attach(lessor, key, lease));

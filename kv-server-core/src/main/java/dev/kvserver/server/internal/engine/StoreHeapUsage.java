@@ -25,14 +25,14 @@ final class StoreHeapUsage {
 	}
 
 	/** Returns the bytes that count against the given limit. */
-	long bytes(long bytesMax) {
+	long bytes(long maxBytes) {
 		HistorySize history = this.store.historySize();
 		long bytes = this.store.footprint().heapBytes(this.withValues);
 		long obsolete = history.obsoleteHeapBytes(this.withValues);
 		Allowance current = this.allowance;
 		if (current.compactRevision != history.compactRevision() && !history.removing()) {
 			boolean kept = history.revision() == history.compactRevision();
-			long wanted = bytesMax / 8 + Math.max(0, bytes - bytesMax);
+			long wanted = maxBytes / 8 + Math.max(0, bytes - maxBytes);
 			current = new Allowance(history.compactRevision(), kept ? Math.min(wanted, obsolete) : 0);
 			this.allowance = current;
 		}

@@ -49,10 +49,10 @@ public final class DaemonThreads {
 		return pool(name, threads, Integer.MAX_VALUE);
 	}
 
-	/** Returns a pool that rejects tasks while {@code waitingMax} are in its queue. */
-	public static ThreadPoolExecutor pool(String name, int threads, int waitingMax) {
+	/** Returns a pool that rejects tasks while {@code maxWaiting} are in its queue. */
+	public static ThreadPoolExecutor pool(String name, int threads, int maxWaiting) {
 		ThreadPoolExecutor pool = new ThreadPoolExecutor(threads, threads, IDLE_SECONDS, TimeUnit.SECONDS,
-				new LinkedBlockingQueue<>(waitingMax), (task) -> create(name, task));
+				new LinkedBlockingQueue<>(maxWaiting), (task) -> create(name, task));
 		pool.allowCoreThreadTimeOut(true);
 		return pool;
 	}

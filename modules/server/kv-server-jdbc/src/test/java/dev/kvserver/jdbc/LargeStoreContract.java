@@ -184,9 +184,9 @@ abstract class LargeStoreContract extends OnDatabase {
 			.until(() -> this.database.number(query) > number);
 	}
 
-	private void expect(String work, long bytes, long bytesMax) {
+	private void expect(String work, long bytes, long maxBytes) {
 		LoggerFactory.getLogger(getClass()).info("{} takes {} KB in a store of {} MB", work, bytes >> 10, MEGABYTES);
-		this.limits.assertThat(bytes).as(work).isBetween(1L, bytesMax);
+		this.limits.assertThat(bytes).as(work).isBetween(1L, maxBytes);
 	}
 
 }

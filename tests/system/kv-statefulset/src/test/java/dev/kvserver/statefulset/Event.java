@@ -50,14 +50,14 @@ enum Event {
 
 	private final int weight;
 
-	private final int sizeMin;
+	private final int minSize;
 
-	private final int sizeMax;
+	private final int maxSize;
 
-	Event(int weight, int sizeMin, int sizeMax) {
+	Event(int weight, int minSize, int maxSize) {
 		this.weight = weight;
-		this.sizeMin = sizeMin;
-		this.sizeMax = sizeMax;
+		this.minSize = minSize;
+		this.maxSize = maxSize;
 	}
 
 	/**
@@ -65,7 +65,7 @@ enum Event {
 	 * Events that start few pods are chosen more often.
 	 */
 	int weight(int size) {
-		return (size >= this.sizeMin && size <= this.sizeMax) ? this.weight : 0;
+		return (size >= this.minSize && size <= this.maxSize) ? this.weight : 0;
 	}
 
 }

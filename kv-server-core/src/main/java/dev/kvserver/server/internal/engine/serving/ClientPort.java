@@ -161,13 +161,13 @@ public final class ClientPort implements AutoCloseable {
 	private GatewayRoutes gateway(List<ServerServiceDefinition> services, List<ServerInterceptor> interceptors) {
 		List<ServerInterceptor> counted = new ArrayList<>(interceptors);
 		counted.add(0, new CallMetricsInterceptor(this.backend.calls()));
-		return new GatewayRoutes(services, counted, bodyBytesMax(2), this.backend.workers().gateway());
+		return new GatewayRoutes(services, counted, maxBodyBytes(2), this.backend.workers().gateway());
 	}
 
 	private ApiRoutes apiRoutes(KvHttpApi api, List<ServerInterceptor> interceptors, long requestBytes) {
 		GatewayJobs jobs = new GatewayJobs(this.backend.workers().extensions().executor(),
 				this.backend.workers().gateway());
-		return new ApiRoutes(api, InProcessPort.guard(this.own, interceptors, this.backend.calls()), bodyBytesMax(3),
+		return new ApiRoutes(api, InProcessPort.guard(this.own, interceptors, this.backend.calls()), maxBodyBytes(3),
 				jobs, ownHosts(), requestBytes);
 	}
 
@@ -204,7 +204,7 @@ public final class ClientPort implements AutoCloseable {
 	/**
 	 * Returns the HTTP body limit: a constant plus a multiple of the request limit.
 	 */
-	private int bodyBytesMax(long factor) {
+	private int maxBodyBytes(long factor) {
 		return (int) Math.min(Integer.MAX_VALUE,
 				MIN_GATEWAY_BODY_BYTES + factor * this.options.port().maxRequestBytes());
 	}

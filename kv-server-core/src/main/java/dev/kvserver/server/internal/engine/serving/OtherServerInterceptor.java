@@ -55,7 +55,7 @@ final class OtherServerInterceptor implements ServerInterceptor {
 	private static final Status UNREAD = Status.UNAVAILABLE
 		.withDescription("kvserver: the response was dropped, since clients have not read earlier ones");
 
-	private final int messageBytesMax;
+	private final int maxMessageBytes;
 
 	private final MemoryBudget unread;
 
@@ -67,9 +67,9 @@ final class OtherServerInterceptor implements ServerInterceptor {
 	private final boolean commonNameAsUser;
 
 	private OtherServerInterceptor(KvServerOptions options) {
-		this.messageBytesMax = options.port().maxMessageBytes();
+		this.maxMessageBytes = options.port().maxMessageBytes();
 		this.unread = new MemoryBudget(MemoryPlan.of(options).bytes(MemoryShare.RESPONSES));
-		this.watches = new WatchThrottle(Math.max(1, this.unread.bytesMax() / 2));
+		this.watches = new WatchThrottle(Math.max(1, this.unread.maxBytes() / 2));
 		TlsOptions tls = options.port().tls();
 		this.names = (tls != null && tls.clientAuth() != ClientAuthentication.NONE) ? new CertifiedNames(tls) : null;
 		this.commonNameAsUser = tls != null && tls.commonNameAsUser();
@@ -215,11 +215,11 @@ final class OtherServerInterceptor implements ServerInterceptor {
 
 		@Override
 		public void onMessage(Q message) {
-			int bytesMax = OtherServerInterceptor.this.messageBytesMax;
-			if (size(message) > bytesMax) {
+			int maxBytes = OtherServerInterceptor.this.maxMessageBytes;
+			if (size(message) > maxBytes) {
 				this.call.close(
 						Status.RESOURCE_EXHAUSTED.withDescription(
-								"grpc: received message larger than max (" + size(message) + " vs. " + bytesMax + ")"),
+								"grpc: received message larger than max (" + size(message) + " vs. " + maxBytes + ")"),
 						new Metadata());
 			}
 			else if (!this.call.closed) {

@@ -30,7 +30,7 @@ public record ConsensusParts(KvServerOptions options, OpenedData data, Replicate
 	/** Returns the limits for proposals. */
 	public LogLimits limits() {
 		int headerBytes = RequestSizes.headerBytes(this.data.memberId());
-		return LogLimits.DEFAULTS.withRequestBytesMax(Math.max(1, this.options.port().maxRequestBytes() - headerBytes))
+		return LogLimits.DEFAULTS.withMaxRequestBytes(Math.max(1, this.options.port().maxRequestBytes() - headerBytes))
 			.within(MemoryPlan.of(this.options))
 			.withFormat(EntryLevels.CURRENT, this.state.format()::active);
 	}

@@ -114,7 +114,7 @@ public final class MetricWarnings implements Agent {
 		}
 
 		/** Rounds the limit down to a bucket, so that each alert also has a warning. */
-		void latency(String name, String by, double secondsMax, String what) {
+		void latency(String name, String by, double maxSeconds, String what) {
 			Map<String, TreeMap<Double, Long>> groups = new TreeMap<>();
 			for (MetricSample sample : samples(name)) {
 				if (sample.suffix().equals("_bucket")) {
@@ -124,7 +124,7 @@ public final class MetricWarnings implements Agent {
 				}
 			}
 			groups.forEach((group, buckets) -> {
-				Map.Entry<Double, Long> fast = buckets.floorEntry(secondsMax);
+				Map.Entry<Double, Long> fast = buckets.floorEntry(maxSeconds);
 				long all = buckets.getOrDefault(Double.POSITIVE_INFINITY, 0L);
 				if (fast != null && 100 * (all - fast.getValue()) > all) {
 					this.warnings.add(RECENTLY + "%d of %d %s took longer than %.0f ms".formatted(all - fast.getValue(),

@@ -151,9 +151,9 @@ final class BackendApplier implements Applier {
 	 * entry, so that all members decide alike.
 	 */
 	private static void checkCopies(WriteTxn txn, InternalRaftRequest request) {
-		long bytesMax = request.getHeader().getCopiedBytesMax();
-		if (bytesMax > 0) {
-			Effect.of(request, txn, 0).cost().checkCopies(bytesMax);
+		long maxBytes = request.getHeader().getMaxCopiedBytes();
+		if (maxBytes > 0) {
+			Effect.of(request, txn, 0).cost().checkCopies(maxBytes);
 		}
 	}
 

@@ -89,21 +89,21 @@ public final class Effect {
 	 * Describes a request with its whole cost.
 	 * @param request the request; it need not be valid, but its nesting must be limited
 	 * @param state the store, of which only the index is read
-	 * @param stepsMax steps above this number may not be counted, since that takes time
+	 * @param maxSteps steps above this number may not be counted, since that takes time
 	 * @return the effect
 	 */
-	public static Effect of(InternalRaftRequestOrBuilder request, TxnRead state, long stepsMax) {
-		Effect effect = new Effect(state).add(request, stepsMax);
+	public static Effect of(InternalRaftRequestOrBuilder request, TxnRead state, long maxSteps) {
+		Effect effect = new Effect(state).add(request, maxSteps);
 		effect.state = null;
 		return effect;
 	}
 
-	private Effect add(InternalRaftRequestOrBuilder request, long stepsMax) {
+	private Effect add(InternalRaftRequestOrBuilder request, long maxSteps) {
 		if (request.hasPut()) {
 			return add(request.getPut());
 		}
 		if (request.hasTxn()) {
-			return count(walk(request.getTxn(), stepsMax));
+			return count(walk(request.getTxn(), maxSteps));
 		}
 		if (request.hasDeleteRange()) {
 			return add(request.getDeleteRange());
@@ -161,36 +161,36 @@ public final class Effect {
 		return this;
 	}
 
-	private RequestCost walk(TxnRequest request, long stepsMax) {
+	private RequestCost walk(TxnRequest request, long maxSteps) {
 		RequestCost compares = RequestCost.NONE;
 		for (int i = 0; i < request.getCompareCount(); i++) {
 			Compare compare = request.getCompare(i);
 			add(Operation.READ, new KvKeyRange(compare.getKey(), compare.getRangeEnd()));
 			compares = (this.state != null) ? compares.plus(RequestCost.ofCompare(this.state, compare)) : compares;
 		}
-		long stepsLeft = stepsMax - compares.steps();
+		long stepsLeft = maxSteps - compares.steps();
 		RequestCost success = walk(request.getSuccessList(), stepsLeft);
 		return compares.plus(success.or(walk(request.getFailureList(), stepsLeft - success.steps())));
 	}
 
-	private RequestCost walk(List<RequestOp> ops, long stepsMax) {
+	private RequestCost walk(List<RequestOp> ops, long maxSteps) {
 		RequestCost sum = RequestCost.NONE;
 		for (int i = 0; i < ops.size(); i++) {
 			RequestOp op = ops.get(i);
 			sum = sum.plus(switch (op.getRequestCase()) {
-				case REQUEST_RANGE -> walk(op.getRequestRange(), stepsMax - sum.steps());
+				case REQUEST_RANGE -> walk(op.getRequestRange(), maxSteps - sum.steps());
 				case REQUEST_PUT -> walk(op.getRequestPut());
 				case REQUEST_DELETE_RANGE -> walk(op.getRequestDeleteRange());
-				case REQUEST_TXN -> walk(op.getRequestTxn(), stepsMax - sum.steps());
+				case REQUEST_TXN -> walk(op.getRequestTxn(), maxSteps - sum.steps());
 				case REQUEST_NOT_SET -> RequestCost.NONE;
 			});
 		}
 		return sum;
 	}
 
-	private RequestCost walk(RangeRequest request, long stepsMax) {
+	private RequestCost walk(RangeRequest request, long maxSteps) {
 		add(Operation.READ, new KvKeyRange(request.getKey(), request.getRangeEnd()));
-		return (this.state != null) ? RequestCost.ofRange(this.state, request, stepsMax) : RequestCost.NONE;
+		return (this.state != null) ? RequestCost.ofRange(this.state, request, maxSteps) : RequestCost.NONE;
 	}
 
 	private RequestCost walk(PutRequest request) {

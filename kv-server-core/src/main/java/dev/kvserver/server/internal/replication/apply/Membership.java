@@ -398,12 +398,12 @@ public final class Membership {
 	 * Checks that a learner can be added. Called on the leader before it is proposed,
 	 * since members can be configured with different limits. Any thread.
 	 * @param learner the new member
-	 * @param learnersMax the maximum number of learners
+	 * @param maxLearners the maximum number of learners
 	 * @throws dev.kvserver.api.EtcdException if it cannot be added
 	 */
-	public void requireLearnerAllowed(Member learner, int learnersMax) {
+	public void requireLearnerAllowed(Member learner, int maxLearners) {
 		requireNew(learner);
-		if (this.members.values().stream().filter(Member::getIsLearner).count() >= learnersMax) {
+		if (this.members.values().stream().filter(Member::getIsLearner).count() >= maxLearners) {
 			throw EtcdError.TOO_MANY_LEARNERS.exception();
 		}
 	}

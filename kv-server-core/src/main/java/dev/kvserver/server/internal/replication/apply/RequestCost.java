@@ -69,17 +69,17 @@ public record RequestCost(long storedBytes, long copies, long copiedBytes, long 
 		return ofSteps(all.keys() + (comparesValues ? valueSteps(all, all.keys()) : 0));
 	}
 
-	static RequestCost ofRange(TxnRead state, RangeRequest request, long stepsMax) {
+	static RequestCost ofRange(TxnRead state, RangeRequest request, long maxSteps) {
 		RangeSize size = state.size(request);
 		return request.getRangeEnd().isEmpty() ? ofResponse(size)
-				: ofResponse(size).plus(ofSteps(rangeSteps(state, request, size, stepsMax)));
+				: ofResponse(size).plus(ofSteps(rangeSteps(state, request, size, maxSteps)));
 	}
 
-	private static long rangeSteps(TxnRead state, RangeRequest request, RangeSize size, long stepsMax) {
+	private static long rangeSteps(TxnRead state, RangeRequest request, RangeSize size, long maxSteps) {
 		KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
 		// Even the current revision may be historical by the time the txn is applied.
 		boolean earlier = request.getRevision() > 0;
-		long keys = earlier ? state.countWithDeleted(range, stepsMax / SELECT_STEPS + 1) : size.keys();
+		long keys = earlier ? state.countWithDeleted(range, maxSteps / SELECT_STEPS + 1) : size.keys();
 		if (request.getCountOnly()) {
 			return keys * SELECT_STEPS;
 		}
@@ -101,11 +101,11 @@ public record RequestCost(long storedBytes, long copies, long copiedBytes, long 
 	 * One value always passes, since it was stored before.
 	 * @throws dev.kvserver.api.EtcdException {@code RESPONSE_TOO_LARGE}
 	 */
-	public void checkCopies(long bytesMax) {
-		if (this.copies > 1 && this.copiedBytes > bytesMax) {
+	public void checkCopies(long maxBytes) {
+		if (this.copies > 1 && this.copiedBytes > maxBytes) {
 			throw EtcdError.RESPONSE_TOO_LARGE.exception(("kvserver: the puts with ignore_value would copy %d bytes, "
 					+ "and the limit is %d; use several transactions")
-				.formatted(this.copiedBytes, bytesMax));
+				.formatted(this.copiedBytes, maxBytes));
 		}
 	}
 

@@ -25,7 +25,7 @@ public final class SpaceQuota {
 	/** The last ordinary write can have exceeded a limit by its size. */
 	private static final long OVERSHOOT_BYTES = 2 << 20;
 
-	private final long bytesMax;
+	private final long maxBytes;
 
 	private final LongSupplier sizeBytes;
 
@@ -48,15 +48,15 @@ public final class SpaceQuota {
 
 	/**
 	 * Creates the quota.
-	 * @param bytesMax the limit; 0 for the default, negative for no limit
+	 * @param maxBytes the limit; 0 for the default, negative for no limit
 	 * @param sizeBytes returns the size of the storage; called by any thread
 	 * @param exceeded called each time a request reaches the limit, by any thread; must
 	 * not block
 	 * @param memory the limit of the heap, which applies in addition
 	 */
-	public SpaceQuota(long bytesMax, LongSupplier sizeBytes, Runnable exceeded, HeapQuota memory) {
-		long configured = (bytesMax == 0) ? StoreOptions.QUOTA_BYTES_DEFAULT : bytesMax;
-		this.bytesMax = (configured < 0) ? Long.MAX_VALUE : configured;
+	public SpaceQuota(long maxBytes, LongSupplier sizeBytes, Runnable exceeded, HeapQuota memory) {
+		long configured = (maxBytes == 0) ? StoreOptions.QUOTA_BYTES_DEFAULT : maxBytes;
+		this.maxBytes = (configured < 0) ? Long.MAX_VALUE : configured;
 		this.sizeBytes = sizeBytes;
 		this.exceeded = exceeded;
 		this.memory = memory;
@@ -67,8 +67,8 @@ public final class SpaceQuota {
 	 * Returns the limit.
 	 * @return bytes; {@code Long.MAX_VALUE} for no limit
 	 */
-	public long bytesMax() {
-		return this.bytesMax;
+	public long maxBytes() {
+		return this.maxBytes;
 	}
 
 	/**
@@ -77,7 +77,7 @@ public final class SpaceQuota {
 	 */
 	public long declaredBytes() {
 		HeapQuota.Limit shared = this.memory.quota();
-		return (shared != null) ? shared.bytesMax() : this.bytesMax;
+		return (shared != null) ? shared.maxBytes() : this.maxBytes;
 	}
 
 	/**
@@ -100,8 +100,8 @@ public final class SpaceQuota {
 	public double liveRatio(MvccStore store) {
 		return this.memory.limits()
 			.stream()
-			.mapToDouble((limit) -> (double) liveHeapBytes(store, limit) / limit.bytesMax())
-			.reduce((double) store.historySize().liveBytes() / this.bytesMax, Math::max);
+			.mapToDouble((limit) -> (double) liveHeapBytes(store, limit) / limit.maxBytes())
+			.reduce((double) store.historySize().liveBytes() / this.maxBytes, Math::max);
 	}
 
 	/** Returns the heap of the current keys, and of leases, users and watches. */
@@ -124,9 +124,9 @@ public final class SpaceQuota {
 	 * Sets the free space of the disk. Requests that need space are rejected while it is
 	 * below a minimum, of which the first half is the reserve.
 	 */
-	public void setDiskSpace(long freeBytes, long bytesMin) {
-		this.diskRoomBytes = freeBytes - bytesMin;
-		this.diskHasReserve = freeBytes >= bytesMin / 2;
+	public void setDiskSpace(long freeBytes, long minBytes) {
+		this.diskRoomBytes = freeBytes - minBytes;
+		this.diskHasReserve = freeBytes >= minBytes / 2;
 	}
 
 	/**
@@ -175,13 +175,13 @@ public final class SpaceQuota {
 	 * Reads the size of the storage again. It also grows by requests without a cost.
 	 */
 	public void refresh() {
-		if (this.bytesMax != Long.MAX_VALUE) {
+		if (this.maxBytes != Long.MAX_VALUE) {
 			long size = this.sizeBytes.getAsLong();
 			this.estimate.set(size);
-			if (size >= this.bytesMax) {
+			if (size >= this.maxBytes) {
 				this.reached = true;
 			}
-			else if (size < this.bytesMax - this.bytesMax / 16) {
+			else if (size < this.maxBytes - this.maxBytes / 16) {
 				this.reached = false;
 			}
 		}
@@ -208,8 +208,8 @@ public final class SpaceQuota {
 		return bytes <= MAX_RESERVED_REQUEST_BYTES && this.diskHasReserve
 				&& this.memory.limits()
 					.stream()
-					.allMatch((limit) -> isWithinReserve(this.memory.bytes(limit), limit.bytesMax()))
-				&& isWithinReserve(sizeBytes(), this.bytesMax);
+					.allMatch((limit) -> isWithinReserve(this.memory.bytes(limit), limit.maxBytes()))
+				&& isWithinReserve(sizeBytes(), this.maxBytes);
 	}
 
 	private static boolean isWithinReserve(long used, long limit) {
@@ -250,12 +250,12 @@ public final class SpaceQuota {
 
 	private boolean fits(long bytes) {
 		long estimated = this.estimate.get();
-		if (estimated + bytes < this.bytesMax) {
+		if (estimated + bytes < this.maxBytes) {
 			return true;
 		}
 		long size = this.sizeBytes.getAsLong();
 		this.estimate.compareAndSet(estimated, size);
-		return size + bytes < this.bytesMax;
+		return size + bytes < this.maxBytes;
 	}
 
 }

@@ -133,7 +133,7 @@ public final class EarlyCompactor implements Agent {
 	}
 
 	private double heapPressure(HistorySize now, HeapQuota.Limit limit) {
-		return pressure(now.obsoleteHeapBytes(limit.holdsValues()), this.limits.heap().free(limit), limit.bytesMax());
+		return pressure(now.obsoleteHeapBytes(limit.holdsValues()), this.limits.heap().free(limit), limit.maxBytes());
 	}
 
 	private static double pressure(long history, long free, long limit) {
@@ -178,7 +178,7 @@ public final class EarlyCompactor implements Agent {
 						+ "increase {}. If less is enough, lower 'kv.server.compaction.retention' "
 						+ "(the command: --auto-compaction-retention)",
 				(heap ? now.obsoleteHeapBytes(limit.holdsValues()) : now.obsoleteBytes()) >> 10,
-				(heap ? limit.bytesMax() : this.limits.quotaBytes()) >> 10,
+				(heap ? limit.maxBytes() : this.limits.quotaBytes()) >> 10,
 				(heap && limit.source() == HeapQuota.Source.HEAP) ? "the store can use on the heap"
 						: "the quota allows",
 				(heap ? limit.source() : HeapQuota.Source.QUOTA).setting());

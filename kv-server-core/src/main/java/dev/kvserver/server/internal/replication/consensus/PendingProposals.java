@@ -139,7 +139,7 @@ public final class PendingProposals implements Agent, Proposer {
 			completion.failed(EtcdError.STOPPED.exception());
 			return;
 		}
-		if (this.committedIndex.getAsLong() - this.appliedIndex.getAsLong() > this.limits.applyGapMax()) {
+		if (this.committedIndex.getAsLong() - this.appliedIndex.getAsLong() > this.limits.maxApplyGap()) {
 			completion.failed(EtcdError.TOO_MANY_REQUESTS.exception());
 			return;
 		}
@@ -148,7 +148,7 @@ public final class PendingProposals implements Agent, Proposer {
 			return;
 		}
 		long others = this.pendingBytes.getAndAdd(proposal.memoryBytes());
-		if (others > 0 && others + proposal.memoryBytes() > this.limits.queueBytesMax()) {
+		if (others > 0 && others + proposal.memoryBytes() > this.limits.maxQueueBytes()) {
 			this.pendingBytes.addAndGet(-proposal.memoryBytes());
 			completion.failed(EtcdError.TOO_MANY_REQUESTS.exception());
 			return;

@@ -48,10 +48,10 @@ public final class BackupJournal implements CommitListener {
 
 	private final MvccStore store;
 
-	private final long bytesMax;
+	private final long maxBytes;
 
 	/** The limit for the copies of compacted changes. */
-	private final long copiesBytesMax;
+	private final long maxCopiesBytes;
 
 	private final PositionTimes timedPositions;
 
@@ -91,8 +91,8 @@ public final class BackupJournal implements CommitListener {
 		MemoryPlan plan = MemoryPlan.of(options);
 		long quotaBytes = options.store().quotaBytes();
 		long storedBytes = Math.min(MAX_BYTES, plan.bytes(MemoryShare.DATA) / 4);
-		this.bytesMax = (quotaBytes > 0) ? Math.min(storedBytes, quotaBytes / 16) : storedBytes;
-		this.copiesBytesMax = plan.bytes(MemoryShare.BACKUP);
+		this.maxBytes = (quotaBytes > 0) ? Math.min(storedBytes, quotaBytes / 16) : storedBytes;
+		this.maxCopiesBytes = plan.bytes(MemoryShare.BACKUP);
 		this.timedPositions = new PositionTimes(options.clock(), positionOf(view));
 		this.compacted = CompactedChanges.none(view.compactRevision());
 		try (Storage.Scan scan = JournalEntries.scan(storage, 0, Long.MAX_VALUE)) {
@@ -162,8 +162,8 @@ public final class BackupJournal implements CommitListener {
 	}
 
 	/** See {@link BackupSource#changes}. */
-	public BackupSource.@Nullable Changes changes(StorePosition after, long sizeMax) {
-		List<TimedPosition> times = this.timedPositions.take(after, sizeMax);
+	public BackupSource.@Nullable Changes changes(StorePosition after, long maxSize) {
+		List<TimedPosition> times = this.timedPositions.take(after, maxSize);
 		StorePosition end = times.get(times.size() - 1).position();
 		Storage.Scan entries = JournalEntries.scan(this.storage, after.index() + 1, end.index());
 		Storage.Scan keys = CompactedChanges.scan(this.storage, after.revision() + 1, end.revision());
@@ -217,7 +217,7 @@ public final class BackupJournal implements CommitListener {
 	@Override
 	public void committing(long index) {
 		StorePosition next = this.released;
-		if (this.bytes > this.bytesMax && this.firstIndex > this.floor.index()) {
+		if (this.bytes > this.maxBytes && this.firstIndex > this.floor.index()) {
 			next = new StorePosition(index, this.store.revision());
 		}
 		if (next.index() > this.floor.index() && next.index() <= index) {
@@ -250,7 +250,7 @@ public final class BackupJournal implements CommitListener {
 		CompactedChanges copies = this.compacted;
 		long archived = Math.max(this.floor.revision(), this.released.revision());
 		if (view.compactRevision() > copies.last()) {
-			this.compacted = copies.compacting(this.storage, view.compactRevision(), archived, this.copiesBytesMax);
+			this.compacted = copies.compacting(this.storage, view.compactRevision(), archived, this.maxCopiesBytes);
 		}
 		else if (archived >= copies.last() && !copies.changes().isEmpty()) {
 			this.compacted = CompactedChanges.none(copies.last());

@@ -31,9 +31,9 @@ record CompactedChanges(long from, long last, List<StoredChange> changes) {
 	/**
 	 * Copies what a new compaction is about to remove. Blocks on the disk.
 	 * @param archived the last revision that is not needed, except for its fingerprint
-	 * @param bytesMax the limit above which all copies are given up
+	 * @param maxBytes the limit above which all copies are given up
 	 */
-	CompactedChanges compacting(Storage storage, long compactRevision, long archived, long bytesMax) {
+	CompactedChanges compacting(Storage storage, long compactRevision, long archived, long maxBytes) {
 		if (archived >= compactRevision || archived < this.from) {
 			return none(compactRevision);
 		}
@@ -46,13 +46,13 @@ record CompactedChanges(long from, long last, List<StoredChange> changes) {
 			}
 		}
 		try (Storage.Scan scan = scan(storage, Math.max(archived, this.last), compactRevision)) {
-			while (size <= bytesMax && scan.next()) {
+			while (size <= maxBytes && scan.next()) {
 				StoredChange change = read(scan);
 				copies.add(change);
 				size += bytes(change);
 			}
 		}
-		return (size <= bytesMax) ? new CompactedChanges(archived, compactRevision, copies) : none(compactRevision);
+		return (size <= maxBytes) ? new CompactedChanges(archived, compactRevision, copies) : none(compactRevision);
 	}
 
 	private static long bytes(StoredChange change) {

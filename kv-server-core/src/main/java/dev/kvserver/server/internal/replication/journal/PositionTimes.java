@@ -83,10 +83,10 @@ final class PositionTimes {
 	 * Returns the positions after a position, at least one, up to a size of their
 	 * changes.
 	 */
-	synchronized List<TimedPosition> take(StorePosition after, long bytesMax) {
+	synchronized List<TimedPosition> take(StorePosition after, long maxBytes) {
 		int first = firstAfter(after);
 		List<TimedPosition> taken = new ArrayList<>();
-		for (int i = first; i < this.rows.size() && bytesBefore(i) - bytesBefore(first) < bytesMax; i++) {
+		for (int i = first; i < this.rows.size() && bytesBefore(i) - bytesBefore(first) < maxBytes; i++) {
 			Row row = this.rows.get(i);
 			taken.add(new TimedPosition(row.position, row.begin.plusNanos(row.nanos), row.exact));
 		}

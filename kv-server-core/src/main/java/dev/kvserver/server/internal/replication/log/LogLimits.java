@@ -10,15 +10,15 @@ import dev.kvserver.server.internal.shared.options.MemoryShare;
 /**
  * Limits for requests that wait to be logged or applied.
  *
- * @param requestBytesMax the largest encoded request, in bytes
- * @param applyGapMax how many committed entries may wait to be applied before a member of
+ * @param maxRequestBytes the largest encoded request, in bytes
+ * @param maxApplyGap how many committed entries may wait to be applied before a member of
  * a cluster rejects proposals
- * @param queueBytesMax the memory for proposals that are not in the log yet, in bytes
- * @param batchBytesMax the encoded size at which a batch is complete; the last request
+ * @param maxQueueBytes the memory for proposals that are not in the log yet, in bytes
+ * @param maxBatchBytes the encoded size at which a batch is complete; the last request
  * may exceed it
  * @param format whether the active format level allows a request
  */
-public record LogLimits(int requestBytesMax, int applyGapMax, long queueBytesMax, int batchBytesMax,
+public record LogLimits(int maxRequestBytes, int maxApplyGap, long maxQueueBytes, int maxBatchBytes,
 		Predicate<InternalRaftRequest> format) {
 
 	/**
@@ -31,30 +31,30 @@ public record LogLimits(int requestBytesMax, int applyGapMax, long queueBytesMax
 	 * Validates the limits.
 	 */
 	public LogLimits {
-		requirePositive("requestBytesMax", requestBytesMax);
-		requirePositive("applyGapMax", applyGapMax);
-		requirePositive("queueBytesMax", queueBytesMax);
-		requirePositive("batchBytesMax", batchBytesMax);
+		requirePositive("maxRequestBytes", maxRequestBytes);
+		requirePositive("maxApplyGap", maxApplyGap);
+		requirePositive("maxQueueBytes", maxQueueBytes);
+		requirePositive("maxBatchBytes", maxBatchBytes);
 	}
 
 	/**
 	 * Returns the same limits with another request size.
-	 * @param requestBytesMax the largest encoded request, in bytes, above 0
+	 * @param maxRequestBytes the largest encoded request, in bytes, above 0
 	 * @return the limits
 	 */
-	public LogLimits withRequestBytesMax(int requestBytesMax) {
-		return new LogLimits(requestBytesMax, this.applyGapMax, this.queueBytesMax, this.batchBytesMax, this.format);
+	public LogLimits withMaxRequestBytes(int maxRequestBytes) {
+		return new LogLimits(maxRequestBytes, this.maxApplyGap, this.maxQueueBytes, this.maxBatchBytes, this.format);
 	}
 
 	/** Returns the same limits with the queue and the batch of a plan. */
 	public LogLimits within(MemoryPlan plan) {
-		return new LogLimits(this.requestBytesMax, this.applyGapMax, plan.bytes(MemoryShare.PROPOSALS),
+		return new LogLimits(this.maxRequestBytes, this.maxApplyGap, plan.bytes(MemoryShare.PROPOSALS),
 				plan.batchBytes(), this.format);
 	}
 
 	/** Returns the same limits, which reject requests above the active format level. */
 	public LogLimits withFormat(EntryLevels levels, IntSupplier activeLevel) {
-		return new LogLimits(this.requestBytesMax, this.applyGapMax, this.queueBytesMax, this.batchBytesMax,
+		return new LogLimits(this.maxRequestBytes, this.maxApplyGap, this.maxQueueBytes, this.maxBatchBytes,
 				(request) -> levels.allows(request, activeLevel.getAsInt()));
 	}
 

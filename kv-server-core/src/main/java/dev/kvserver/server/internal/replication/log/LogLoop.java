@@ -54,7 +54,7 @@ public final class LogLoop implements Agent, Proposer {
 		this.sink = sink;
 		this.limits = limits;
 		this.admission = new ProposalAdmission(limits, this.metrics);
-		this.queue = new ProposalQueue(limits.queueBytesMax());
+		this.queue = new ProposalQueue(limits.maxQueueBytes());
 		this.committedIndex = log.lastIndex();
 	}
 
@@ -126,7 +126,7 @@ public final class LogLoop implements Agent, Proposer {
 		int bytes = 0;
 		List<LogEntry> batch = new ArrayList<>();
 		Proposal proposal = first;
-		while (proposal != null && bytes < this.limits.batchBytesMax()) {
+		while (proposal != null && bytes < this.limits.maxBatchBytes()) {
 			index++;
 			batch.add(new LogEntry(index, term, proposal.request(), proposal));
 			bytes += proposal.sizeBytes();

@@ -80,10 +80,10 @@ public final class LogRetention implements Agent {
 	}
 
 	private boolean isDue(long entries) {
-		int entriesMax = this.options.logEntriesMax();
-		int filesMax = this.options.logFilesMax();
-		return (entriesMax > 0 && entries >= entriesMax)
-				|| (filesMax > 0 && entries > 0 && this.log.fileCount() > filesMax);
+		int maxEntries = this.options.maxLogEntries();
+		int maxFiles = this.options.maxLogFiles();
+		return (maxEntries > 0 && entries >= maxEntries)
+				|| (maxFiles > 0 && entries > 0 && this.log.fileCount() > maxFiles);
 	}
 
 	private void prepare() {

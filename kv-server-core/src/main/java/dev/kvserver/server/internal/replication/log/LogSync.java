@@ -45,7 +45,7 @@ public final class LogSync implements Agent {
 			this.waiting = true;
 			this.dueNanos = nowNanos + this.policy.interval().toNanos();
 		}
-		if (unsynced <= this.policy.writesMax() && nowNanos - this.dueNanos < 0) {
+		if (unsynced <= this.policy.maxWrites() && nowNanos - this.dueNanos < 0) {
 			return 0;
 		}
 		this.log.sync();

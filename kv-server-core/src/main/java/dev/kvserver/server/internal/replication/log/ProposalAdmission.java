@@ -44,7 +44,7 @@ public final class ProposalAdmission {
 		}
 		// The limit only applies to clients, not to batches of expired leases.
 		// As in etcd, unknown fields count.
-		if (request.getSerializedSize() > this.limits.requestBytesMax() && !request.hasLeaseExpire()) {
+		if (request.getSerializedSize() > this.limits.maxRequestBytes() && !request.hasLeaseExpire()) {
 			proposal.tooLarge(EtcdError.REQUEST_TOO_LARGE.exception());
 			return null;
 		}

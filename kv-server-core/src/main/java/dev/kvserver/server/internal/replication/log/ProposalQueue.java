@@ -35,13 +35,13 @@ final class ProposalQueue {
 
 	private final AtomicReference<@Nullable Proposal> top = new AtomicReference<>();
 
-	private final long bytesMax;
+	private final long maxBytes;
 
 	/** The memory of proposals that were taken but not released. */
 	private volatile long takenBytes;
 
-	ProposalQueue(long bytesMax) {
-		this.bytesMax = bytesMax;
+	ProposalQueue(long maxBytes) {
+		this.maxBytes = maxBytes;
 	}
 
 	/** Adds a proposal. Any thread. */
@@ -53,7 +53,7 @@ final class ProposalQueue {
 			}
 			long before = (below != null) ? below.waitingBytes : 0;
 			long others = before + this.takenBytes;
-			if (others > 0 && others + proposal.memoryBytes() > this.bytesMax) {
+			if (others > 0 && others + proposal.memoryBytes() > this.maxBytes) {
 				return Offer.FULL;
 			}
 			proposal.waitingBytes = before + proposal.memoryBytes();

@@ -25,13 +25,13 @@ public final class MemberChecks {
 
 	private final boolean strict;
 
-	private final int learnersMax;
+	private final int maxLearners;
 
-	public MemberChecks(Membership membership, Consensus consensus, boolean strict, int learnersMax) {
+	public MemberChecks(Membership membership, Consensus consensus, boolean strict, int maxLearners) {
 		this.membership = membership;
 		this.consensus = consensus;
 		this.strict = strict;
-		this.learnersMax = learnersMax;
+		this.maxLearners = maxLearners;
 	}
 
 	void check(InternalRaftRequest change) {
@@ -54,7 +54,7 @@ public final class MemberChecks {
 			checkStarted(member.getIsLearner());
 		}
 		if (member.getIsLearner()) {
-			this.membership.requireLearnerAllowed(member, this.learnersMax);
+			this.membership.requireLearnerAllowed(member, this.maxLearners);
 		}
 	}
 

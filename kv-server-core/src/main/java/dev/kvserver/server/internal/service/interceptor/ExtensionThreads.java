@@ -187,7 +187,7 @@ public final class ExtensionThreads implements AutoCloseable {
 		boolean lacksMemory() {
 			CallMemory memory = (this.tracker != null) ? this.tracker.memory() : null;
 			return memory != null && memory.callBytes() > CallMemory.SMALL_BYTES
-					&& memory.requests().bytes() - memory.requests().bytesMax() > memory.responses().bytesMax() / 2;
+					&& memory.requests().bytes() - memory.requests().maxBytes() > memory.responses().maxBytes() / 2;
 		}
 
 		void start(Supplier<ServerCall.Listener<Q>> start) {

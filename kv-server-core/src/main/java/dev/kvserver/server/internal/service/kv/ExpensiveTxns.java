@@ -34,7 +34,7 @@ final class ExpensiveTxns {
 
 	private final Executor readers;
 
-	private final long stepsMax;
+	private final long maxSteps;
 
 	/** The first one is being executed. Guarded by itself. */
 	private final Queue<Waiting> queue = new ArrayDeque<>();
@@ -44,12 +44,12 @@ final class ExpensiveTxns {
 
 	ExpensiveTxns(Executor readers, int maxTxnOps) {
 		this.readers = readers;
-		this.stepsMax = STEPS_PER_OP * Math.max(MIN_OPS, maxTxnOps);
+		this.maxSteps = STEPS_PER_OP * Math.max(MIN_OPS, maxTxnOps);
 	}
 
 	/** The steps above which a transaction is refused. */
-	long stepsMax() {
-		return this.stepsMax;
+	long maxSteps() {
+		return this.maxSteps;
 	}
 
 	/**

@@ -64,7 +64,7 @@ final class KvWrites {
 
 	private final WriteWindow window;
 
-	private final long valueBytesMax;
+	private final long maxValueBytes;
 
 	private final long copyMemoryBytes;
 
@@ -80,8 +80,8 @@ final class KvWrites {
 		this.large = new LargeResponses(memory, readers);
 		this.expensive = new ExpensiveTxns(readers, options.maxTxnOps());
 		this.window = new WriteWindow(quota, MemoryPlan.of(options).bytes(MemoryShare.PROPOSALS));
-		this.valueBytesMax = options.port().maxRequestBytes();
-		this.copyMemoryBytes = memory.bytesMax() / MEMORY_PER_COPIED_BYTE;
+		this.maxValueBytes = options.port().maxRequestBytes();
+		this.copyMemoryBytes = memory.maxBytes() / MEMORY_PER_COPIED_BYTE;
 	}
 
 	/**
@@ -101,7 +101,7 @@ final class KvWrites {
 			if (request.hasTxn() || cost.copies() > 0 || cost.responseKeys() > 0) {
 				cost = effect(this.store, request, ExpensiveTxns.MAX_CHEAP_STEPS).cost();
 			}
-			cost.checkCopies(copiedBytesMax());
+			cost.checkCopies(maxCopiedBytes());
 			if (!user.isAnonymous()) {
 				request.setHeader(user.header());
 			}
@@ -109,7 +109,7 @@ final class KvWrites {
 				request.getHeaderBuilder().setUsesReserve(true);
 			}
 			if (cost.copies() > 1) {
-				request.getHeaderBuilder().setCopiedBytesMax(copiedBytesMax());
+				request.getHeaderBuilder().setMaxCopiedBytes(maxCopiedBytes());
 			}
 			awaitTurn(request.build(), cost, completion);
 		});
@@ -119,8 +119,8 @@ final class KvWrites {
 	 * The most that one request may copy. This also respects the heap quota, which can
 	 * come from a smaller server that has to apply the same request.
 	 */
-	private long copiedBytesMax() {
-		return Math.min(this.copyMemoryBytes, Math.max(this.valueBytesMax, this.quota.heap().bytesMax() / 4));
+	private long maxCopiedBytes() {
+		return Math.min(this.copyMemoryBytes, Math.max(this.maxValueBytes, this.quota.heap().maxBytes() / 4));
 	}
 
 	private void awaitTurn(InternalRaftRequest request, RequestCost cost, Completion completion) {
@@ -129,8 +129,8 @@ final class KvWrites {
 			return;
 		}
 		this.expensive.add(completion, (inTurn) -> {
-			RequestCost whole = effect(this.store, request, this.expensive.stepsMax()).cost();
-			if (whole.steps() > this.expensive.stepsMax()) {
+			RequestCost whole = effect(this.store, request, this.expensive.maxSteps()).cost();
+			if (whole.steps() > this.expensive.maxSteps()) {
 				// If the response is also too large, report that more helpful error.
 				this.large.requireFit(whole.responseBytes());
 				throw EtcdError.TOO_MANY_OPS.exception();
@@ -156,8 +156,8 @@ final class KvWrites {
 
 	/** Reserves for the worst case, since a value can grow before it is copied. */
 	private void awaitRoom(InternalRaftRequest request, RequestCost cost, Completion completion) {
-		long copiedAtMost = Math.min(cost.copies() * this.valueBytesMax,
-				Math.max(copiedBytesMax(), this.valueBytesMax));
+		long copiedAtMost = Math.min(cost.copies() * this.maxValueBytes,
+				Math.max(maxCopiedBytes(), this.maxValueBytes));
 		this.window.add(request, cost.storedBytes() + Math.max(cost.copiedBytes(), copiedAtMost), completion,
 				(pending) -> {
 					long copied = (cost.copies() > 0) ? effect(this.store, request, 0).cost().copiedBytes() : 0;
@@ -169,8 +169,8 @@ final class KvWrites {
 	}
 
 	/** Returns the effect of a request on the latest view. */
-	static Effect effect(MvccStore store, InternalRaftRequestOrBuilder request, long stepsMax) {
-		return requireNonNull(store.readInMemory((state) -> Effect.of(request, state, stepsMax)));
+	static Effect effect(MvccStore store, InternalRaftRequestOrBuilder request, long maxSteps) {
+		return requireNonNull(store.readInMemory((state) -> Effect.of(request, state, maxSteps)));
 	}
 
 	/** The size of the response of the branches that would be taken now. Can block. */

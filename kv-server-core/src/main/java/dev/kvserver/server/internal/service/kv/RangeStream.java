@@ -84,7 +84,7 @@ final class RangeStream implements ReadBarrier.Reader {
 
 	RangeStream(RangeStreams shared, RangeRequest request, ServerCallStreamObserver<RangeStreamResponse> observer) {
 		this.shared = shared;
-		this.turnBytes = Math.min(2L * shared.chunkBytes(), shared.memory().bytesMax());
+		this.turnBytes = Math.min(2L * shared.chunkBytes(), shared.memory().maxBytes());
 		this.request = request;
 		this.credentials = shared.authorizer().ofCall();
 		this.observer = observer;

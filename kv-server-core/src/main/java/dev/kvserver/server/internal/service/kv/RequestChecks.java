@@ -74,9 +74,9 @@ public final class RequestChecks {
 		}
 	}
 
-	private static void check(TxnRequest request, int opsMax) {
+	private static void check(TxnRequest request, int maxOps) {
 		int ops = Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));
-		if (ops > opsMax) {
+		if (ops > maxOps) {
 			throw EtcdError.TOO_MANY_OPS.exception();
 		}
 		for (Compare compare : request.getCompareList()) {
@@ -84,17 +84,17 @@ public final class RequestChecks {
 				throw EtcdError.EMPTY_KEY.exception();
 			}
 		}
-		check(request.getSuccessList(), opsMax - ops);
-		check(request.getFailureList(), opsMax - ops);
+		check(request.getSuccessList(), maxOps - ops);
+		check(request.getFailureList(), maxOps - ops);
 	}
 
-	private static void check(List<RequestOp> ops, int opsMax) {
+	private static void check(List<RequestOp> ops, int maxOps) {
 		for (RequestOp op : ops) {
 			switch (op.getRequestCase()) {
 				case REQUEST_RANGE -> check(op.getRequestRange());
 				case REQUEST_PUT -> check(op.getRequestPut());
 				case REQUEST_DELETE_RANGE -> check(op.getRequestDeleteRange());
-				case REQUEST_TXN -> check(op.getRequestTxn(), opsMax);
+				case REQUEST_TXN -> check(op.getRequestTxn(), maxOps);
 				case REQUEST_NOT_SET -> throw EtcdError.KEY_NOT_FOUND.exception();
 			}
 		}

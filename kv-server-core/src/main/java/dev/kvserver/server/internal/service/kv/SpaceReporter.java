@@ -69,7 +69,7 @@ final class SpaceReporter {
 			long rangeBytes = keys * cost.heapBytes() + (cost.storedInHeap() ? bytes : 0);
 			report.addLimitsBuilder()
 				.setResource(resource(limit))
-				.setCapacityBytes(limit.bytesMax())
+				.setCapacityBytes(limit.maxBytes())
 				.setUsedBytes(
 						heap.bytes(limit) - (this.compactsEarly ? history.obsoleteHeapBytes(limit.holdsValues()) : 0))
 				.setRangeBytes(rangeBytes)
@@ -83,9 +83,9 @@ final class SpaceReporter {
 			.setBytesPerKey((int) storedPerKey)
 			.setHoldsValues(true);
 		stored.setOtherBytes(Math.max(0, history.liveBytes() - stored.getRangeBytes()));
-		if (this.quota.bytesMax() != Long.MAX_VALUE) {
+		if (this.quota.maxBytes() != Long.MAX_VALUE) {
 			report.addLimits(stored.setResource(SpaceLimit.Resource.QUOTA)
-				.setCapacityBytes(this.quota.bytesMax())
+				.setCapacityBytes(this.quota.maxBytes())
 				.setUsedBytes(this.quota.sizeBytes())
 				.build());
 		}

@@ -41,7 +41,7 @@ final class WriteWindow {
 
 	private final SpaceQuota quota;
 
-	private final long waitingBytesMax;
+	private final long maxWaitingBytes;
 
 	/** The upper bound of what the pending writes store. */
 	private final AtomicLong pendingBytes = new AtomicLong();
@@ -59,24 +59,24 @@ final class WriteWindow {
 	/** Keeps the order, and prevents a deep recursion if all fail at once. */
 	private final Executor starts = MoreExecutors.newSequentialExecutor(Runnable::run);
 
-	WriteWindow(SpaceQuota quota, long waitingBytesMax) {
+	WriteWindow(SpaceQuota quota, long maxWaitingBytes) {
 		this.quota = quota;
-		this.waitingBytesMax = waitingBytesMax;
+		this.maxWaitingBytes = maxWaitingBytes;
 	}
 
 	/**
 	 * Proposes a write when the window has room for it, or fails it with
 	 * {@code TOO_MANY_REQUESTS} if too many are waiting.
 	 * @param request the request
-	 * @param storedBytesMax the most that it can store; 0 for a deletion
+	 * @param maxStoredBytes the most that it can store; 0 for a deletion
 	 * @param propose checks the quota and proposes; receives the completion to use
 	 */
-	void add(Message request, long storedBytesMax, Completion completion, Consumer<Completion> propose) {
-		Write write = new Write(request, storedBytesMax, completion, propose);
-		if (this.waiting.isEmpty() && reserve(storedBytesMax)) {
+	void add(Message request, long maxStoredBytes, Completion completion, Consumer<Completion> propose) {
+		Write write = new Write(request, maxStoredBytes, completion, propose);
+		if (this.waiting.isEmpty() && reserve(maxStoredBytes)) {
 			write.start();
 		}
-		else if (this.waitingBytes.get() >= this.waitingBytesMax + ((storedBytesMax == 0) ? DELETIONS_BYTES : 0)) {
+		else if (this.waitingBytes.get() >= this.maxWaitingBytes + ((maxStoredBytes == 0) ? DELETIONS_BYTES : 0)) {
 			completion.failed(EtcdError.TOO_MANY_REQUESTS.exception());
 		}
 		else {

@@ -46,7 +46,7 @@ public final class LargeResponses {
 			return;
 		}
 		long reserved = Math.min(Math.min(MemoryAccount.arrayBytes(bytes), bytes + MAX_UNUSED_BYTES),
-				this.budget.bytesMax());
+				this.budget.maxBytes());
 		MemoryBudget.Waiter waiter = this.budget.whenFree(reserved, () -> {
 			Completion counted = new CountedCompletion(completion, ResponseMemory.of(this.budget, reserved));
 			RequestStep.now(counted, () -> step.accept(counted));
@@ -83,8 +83,8 @@ public final class LargeResponses {
 
 	/** Throws {@code RESPONSE_TOO_LARGE} for a size that exceeds the whole budget. */
 	public void requireFit(long bytes) {
-		if (bytes > this.budget.bytesMax()) {
-			throw ResponseMemory.tooLarge(bytes, this.budget.bytesMax());
+		if (bytes > this.budget.maxBytes()) {
+			throw ResponseMemory.tooLarge(bytes, this.budget.maxBytes());
 		}
 	}
 

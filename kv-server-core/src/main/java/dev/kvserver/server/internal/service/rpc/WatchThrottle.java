@@ -32,10 +32,10 @@ public final class WatchThrottle {
 
 	/**
 	 * Creates a throttle.
-	 * @param bytesMax the size of the responses from which watchers wait, above 0
+	 * @param maxBytes the size of the responses from which watchers wait, above 0
 	 */
-	public WatchThrottle(long bytesMax) {
-		this.budget = new MemoryBudget(bytesMax);
+	public WatchThrottle(long maxBytes) {
+		this.budget = new MemoryBudget(maxBytes);
 	}
 
 	/** Counts the responses that wait for interceptors or for their clients. */

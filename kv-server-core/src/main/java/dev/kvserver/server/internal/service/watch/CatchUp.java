@@ -138,8 +138,8 @@ final class CatchUp {
 			from = Math.min(from, chosen.get(i).cursor());
 		}
 		// As in etcd, a single watcher gets large responses.
-		long bytesMax = (chosen.size() == 1) ? this.options.chunkBytesMax() : BYTES_PER_ROUND / chosen.size();
-		StoredHistory.Chunk chunk = read(view, from, bytesMax);
+		long maxBytes = (chosen.size() == 1) ? this.options.maxChunkBytes() : BYTES_PER_ROUND / chosen.size();
+		StoredHistory.Chunk chunk = read(view, from, maxBytes);
 		if (this.loop.newest().compactRevision() > from) {
 			// Parts of the history may be missing after a compaction. The next round
 			// cancels these watchers.
@@ -147,7 +147,7 @@ final class CatchUp {
 			stream.behind().addAll(chosen);
 			return;
 		}
-		long last = gather(chosen, chunk, from, bytesMax);
+		long last = gather(chosen, chunk, from, maxBytes);
 		for (int i = 0; i < chosen.size(); i++) {
 			deliver(chosen.get(i), last, view);
 		}
@@ -186,7 +186,7 @@ final class CatchUp {
 	}
 
 	private boolean isSimilar(Watcher watcher, Watcher other) {
-		return Math.abs(watcher.cursor() - other.cursor()) < this.options.chunkRevisionsMax();
+		return Math.abs(watcher.cursor() - other.cursor()) < this.options.maxChunkRevisions();
 	}
 
 	/**
@@ -210,10 +210,10 @@ final class CatchUp {
 					.build());
 	}
 
-	private StoredHistory.Chunk read(StoreView view, long from, long bytesMax) {
+	private StoredHistory.Chunk read(StoreView view, long from, long maxBytes) {
 		if (this.history.contains(from)) {
-			List<RevisionEvents> revisions = this.history.read(from, this.options.chunkRevisionsMax(),
-					Math.min(bytesMax, this.options.chunkBytesMax()));
+			List<RevisionEvents> revisions = this.history.read(from, this.options.maxChunkRevisions(),
+					Math.min(maxBytes, this.options.maxChunkBytes()));
 			return new StoredHistory.Chunk(from, revisions.get(revisions.size() - 1).revision(), revisions);
 		}
 		return this.stored.read(view, from, this.loop.position());
@@ -223,7 +223,7 @@ final class CatchUp {
 	 * Finds the matching events for each range in at least one revision. Returns the last
 	 * revision that was searched.
 	 */
-	private long gather(List<Watcher> chosen, StoredHistory.Chunk chunk, long from, long bytesMax) {
+	private long gather(List<Watcher> chosen, StoredHistory.Chunk chunk, long from, long maxBytes) {
 		for (int i = 0; i < chosen.size(); i++) {
 			if (this.matches.get(chosen.get(i).range()) == null) {
 				this.matches.put(chosen.get(i).range(), new EventMatches());
@@ -237,7 +237,7 @@ final class CatchUp {
 			if (revision.revision() < from) {
 				continue;
 			}
-			if (bytes > 0 && bytes + revision.sizeBytes() > bytesMax) {
+			if (bytes > 0 && bytes + revision.sizeBytes() > maxBytes) {
 				return revision.revision() - 1;
 			}
 			for (WatchEvent event : revision.events()) {

@@ -13,15 +13,15 @@ import dev.kvserver.server.internal.store.mvcc.view.StoreView;
  */
 final class EventEncoder {
 
-	private final long bytesMax;
+	private final long maxBytes;
 
 	/** The events with an evictable cached encoding, the oldest first. */
 	private final Deque<WatchEvent> keeping = new ArrayDeque<>();
 
 	private long bytes;
 
-	EventEncoder(long bytesMax) {
-		this.bytesMax = bytesMax;
+	EventEncoder(long maxBytes) {
+		this.maxBytes = maxBytes;
 	}
 
 	/** See {@link WatchEvent#encoded}. The result stays the same until {@link #trim}. */
@@ -38,7 +38,7 @@ final class EventEncoder {
 
 	/** Drops the oldest values above the limit. Not while a response is written. */
 	void trim() {
-		while (this.bytes > this.bytesMax && this.keeping.size() > 1) {
+		while (this.bytes > this.maxBytes && this.keeping.size() > 1) {
 			WatchEvent oldest = this.keeping.remove();
 			this.bytes -= oldest.evictableBytes();
 			oldest.evict();

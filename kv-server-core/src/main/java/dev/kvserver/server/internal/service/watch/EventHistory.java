@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventHistory {
 
-	private final int eventsMax;
+	private final int maxEvents;
 
-	private final long bytesMax;
+	private final long maxBytes;
 
 	/** Revision r is at r modulo the length, which is a power of two. */
 	private @Nullable RevisionEvents[] ring = new RevisionEvents[64];
@@ -34,9 +34,9 @@ final class EventHistory {
 
 	private long bytes;
 
-	EventHistory(int eventsMax, long bytesMax) {
-		this.eventsMax = eventsMax;
-		this.bytesMax = bytesMax;
+	EventHistory(int maxEvents, long maxBytes) {
+		this.maxEvents = maxEvents;
+		this.maxBytes = maxBytes;
 	}
 
 	void append(RevisionEvents next) {
@@ -57,7 +57,7 @@ final class EventHistory {
 	}
 
 	private void dropOldest() {
-		while (this.bytes > this.bytesMax || (this.first < this.last && this.events > this.eventsMax)) {
+		while (this.bytes > this.maxBytes || (this.first < this.last && this.events > this.maxEvents)) {
 			drop(this.first);
 			this.first++;
 		}
@@ -72,13 +72,13 @@ final class EventHistory {
 	 * Returns revisions in order, at least one, up to the newest one or a limit.
 	 * @param from a revision for which {@link #contains} is true
 	 */
-	List<RevisionEvents> read(long from, int revisionsMax, long bytesMax) {
+	List<RevisionEvents> read(long from, int maxRevisions, long maxBytes) {
 		List<RevisionEvents> found = new ArrayList<>();
 		long size = 0;
-		for (long revision = from; revision <= this.last && found.size() < revisionsMax; revision++) {
+		for (long revision = from; revision <= this.last && found.size() < maxRevisions; revision++) {
 			RevisionEvents events = at(revision);
 			size += events.sizeBytes();
-			if (!found.isEmpty() && size > bytesMax) {
+			if (!found.isEmpty() && size > maxBytes) {
 				break;
 			}
 			found.add(events);

@@ -28,7 +28,7 @@ final class EventQueue {
 
 	private final AtomicReferenceArray<@Nullable EventBatch> ring;
 
-	private final long bytesMax;
+	private final long maxBytes;
 
 	/** The size of the queued batches, changed by both threads. */
 	private final AtomicLong bytes = new AtomicLong();
@@ -43,9 +43,9 @@ final class EventQueue {
 	/** The index of the oldest batch. Loop thread. */
 	private int head;
 
-	EventQueue(int revisionsMax, long bytesMax, StoreView view) {
-		this.ring = new AtomicReferenceArray<>(revisionsMax);
-		this.bytesMax = bytesMax;
+	EventQueue(int maxRevisions, long maxBytes, StoreView view) {
+		this.ring = new AtomicReferenceArray<>(maxRevisions);
+		this.maxBytes = maxBytes;
 		this.newest = view;
 	}
 
@@ -73,7 +73,7 @@ final class EventQueue {
 
 	private void offer(EventBatch batch) {
 		int size = batch.sizeBytes();
-		if (this.ring.getAcquire(this.tail) != null || this.bytes.get() + size > this.bytesMax) {
+		if (this.ring.getAcquire(this.tail) != null || this.bytes.get() + size > this.maxBytes) {
 			return;
 		}
 		this.bytes.addAndGet(size);

@@ -74,8 +74,8 @@ final class LargeRevision {
 	}
 
 	private Outcome sendFragment(StoreView view) {
-		long bytesMax = this.writer.fragmentBytesMax(this.watcher, this.headerRevision);
-		List<WatchEvent> events = read(view, bytesMax, bytesMax);
+		long maxBytes = this.writer.maxFragmentBytes(this.watcher, this.headerRevision);
+		List<WatchEvent> events = read(view, maxBytes, maxBytes);
 		if (events.isEmpty()) {
 			return Outcome.COMPACTED;
 		}
@@ -120,10 +120,10 @@ final class LargeRevision {
 	/**
 	 * Reads the events of the next step.
 	 * @param enoughBytes the size after which no further event is read
-	 * @param bytesMax the size that only a single event may exceed
+	 * @param maxBytes the size that only a single event may exceed
 	 * @return none if a compaction may have removed events or their previous values
 	 */
-	private List<WatchEvent> read(StoreView view, long enoughBytes, long bytesMax) {
+	private List<WatchEvent> read(StoreView view, long enoughBytes, long maxBytes) {
 		List<WatchEvent> events = new ArrayList<>();
 		this.more = false;
 		this.stepBytes = 0;
@@ -132,7 +132,7 @@ final class LargeRevision {
 			if (this.watcher.range().contains(event.key()) && this.watcher.accepts(event)) {
 				this.next = at;
 				this.more = !events.isEmpty()
-						&& (this.stepBytes >= enoughBytes || this.stepBytes + size(event, view) > bytesMax);
+						&& (this.stepBytes >= enoughBytes || this.stepBytes + size(event, view) > maxBytes);
 				if (!this.more) {
 					this.stepBytes += size(event, view);
 					events.add(event);

@@ -17,7 +17,7 @@ final class Outbox {
 	/** The maximum number of streams with an open batch. Then all batches are sent. */
 	private static final int MAX_OPEN = 256;
 
-	private final int batchBytesMax;
+	private final int maxBatchBytes;
 
 	private final WatchMetrics metrics;
 
@@ -28,8 +28,8 @@ final class Outbox {
 
 	private final Deque<ResponseBatch> spare = new ArrayDeque<>();
 
-	Outbox(int batchBytesMax, WatchMetrics metrics) {
-		this.batchBytesMax = batchBytesMax;
+	Outbox(int maxBatchBytes, WatchMetrics metrics) {
+		this.maxBatchBytes = maxBatchBytes;
 		this.metrics = metrics;
 	}
 
@@ -74,7 +74,7 @@ final class Outbox {
 
 	/** Must be called after each response. */
 	void written(WatchStream stream, ResponseBatch batch) {
-		if (batch.sizeBytes() >= this.batchBytesMax) {
+		if (batch.sizeBytes() >= this.maxBatchBytes) {
 			send(stream);
 		}
 	}

@@ -114,7 +114,7 @@ final class ResponseWriter {
 	 */
 	int countThatFits(Watcher watcher, List<WatchEvent> events, long revision, StoreView view) {
 		prepareHeader(revision);
-		long bytesMax = watcher.wantsFragments() ? this.options.chunkBytesMax() : this.options.responseBytesMax();
+		long maxBytes = watcher.wantsFragments() ? this.options.maxChunkBytes() : this.options.maxResponseBytes();
 		long size = (long) this.header.length + idBytes(watcher.id());
 		long wholeSize = size;
 		int whole = 0;
@@ -127,7 +127,7 @@ final class ResponseWriter {
 			if (watcher.accepts(event)) {
 				size += this.encoder.encode(watcher, event, view).length;
 			}
-			if ((size > bytesMax && whole > 0) || size - wholeSize > this.options.wholeBytesMax()) {
+			if ((size > maxBytes && whole > 0) || size - wholeSize > this.options.maxWholeBytes()) {
 				this.encoder.trim();
 				return whole;
 			}
@@ -136,8 +136,8 @@ final class ResponseWriter {
 	}
 
 	/** The maximum size of the events in a fragment of a {@link LargeRevision}. */
-	long fragmentBytesMax(Watcher watcher, long revision) {
-		return Math.min(this.options.fragmentBytes(), this.options.wholeBytesMax()) - 1L
+	long maxFragmentBytes(Watcher watcher, long revision) {
+		return Math.min(this.options.fragmentBytes(), this.options.maxWholeBytes()) - 1L
 				- head(watcher, revision).length - FRAGMENT_BYTES;
 	}
 
@@ -154,7 +154,7 @@ final class ResponseWriter {
 
 	/** The size at which a {@link ResponsePart} is full. */
 	int partBytes() {
-		return this.options.batchBytesMax();
+		return this.options.maxBatchBytes();
 	}
 
 	/** Encodes the header and the watch ID. */

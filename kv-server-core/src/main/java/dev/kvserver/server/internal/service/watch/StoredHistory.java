@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoredHistory {
 
-	private final int revisionsMax;
+	private final int maxRevisions;
 
-	private final int bytesMax;
+	private final int maxBytes;
 
 	private @Nullable Chunk kept;
 
-	StoredHistory(int revisionsMax, int bytesMax) {
-		this.revisionsMax = revisionsMax;
-		this.bytesMax = bytesMax;
+	StoredHistory(int maxRevisions, int maxBytes) {
+		this.maxRevisions = maxRevisions;
+		this.maxBytes = maxBytes;
 	}
 
 	/**
@@ -82,13 +82,13 @@ final class StoredHistory {
 			long main = at.main();
 			if (!this.events.isEmpty() && this.events.get(0).revision() != main) {
 				endRevision();
-				if (this.revisions.size() >= StoredHistory.this.revisionsMax
-						|| this.bytes >= StoredHistory.this.bytesMax) {
+				if (this.revisions.size() >= StoredHistory.this.maxRevisions
+						|| this.bytes >= StoredHistory.this.maxBytes) {
 					this.stoppedAt = main;
 					return false;
 				}
 			}
-			WatchEvent event = (delete && this.bytes >= StoredHistory.this.bytesMax)
+			WatchEvent event = (delete && this.bytes >= StoredHistory.this.maxBytes)
 					? WatchEvent.excessDeletion(main, stored, this.view) : WatchEvent.stored(main, delete, stored);
 			this.bytes += event.sizeBytes();
 			this.events.add(event);

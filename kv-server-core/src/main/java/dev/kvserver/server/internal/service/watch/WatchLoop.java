@@ -85,7 +85,7 @@ public final class WatchLoop implements Agent, EventSink {
 
 	private final Queue<SlowWatcherQuery<?>> queries = new ConcurrentLinkedQueue<>();
 
-	private final long watchersBytesMax;
+	private final long maxWatchersBytes;
 
 	private long position;
 
@@ -123,15 +123,15 @@ public final class WatchLoop implements Agent, EventSink {
 			long seed) {
 		StoreView view = views.get();
 		this.views = views;
-		this.queue = new EventQueue(options.queueRevisionsMax(), options.queueBytesMax(), view);
+		this.queue = new EventQueue(options.maxQueueRevisions(), options.maxQueueBytes(), view);
 		this.position = view.revision();
 		this.clock = clock;
-		this.watchersBytesMax = options.watchersBytesMax();
+		this.maxWatchersBytes = options.maxWatchersBytes();
 
-		this.encoder = new EventEncoder(options.chunkBytesMax());
-		this.history = new EventHistory(options.historyEventsMax(), options.historyBytesMax());
-		this.stored = new StoredHistory(options.chunkRevisionsMax(), options.chunkBytesMax());
-		this.outbox = new Outbox(options.batchBytesMax(), this.metrics);
+		this.encoder = new EventEncoder(options.maxChunkBytes());
+		this.history = new EventHistory(options.maxHistoryEvents(), options.maxHistoryBytes());
+		this.stored = new StoredHistory(options.maxChunkRevisions(), options.maxChunkBytes());
+		this.outbox = new Outbox(options.maxBatchBytes(), this.metrics);
 		this.writer = new ResponseWriter(header, options, this.encoder, this.outbox, this.metrics);
 		this.delivery = new EventDispatcher(this, this.group, this.outbox, this.writer);
 		this.requests = new WatchRequests(this, this.outbox, this.writer);
@@ -443,7 +443,7 @@ public final class WatchLoop implements Agent, EventSink {
 
 	/** Whether a stream may have another watcher. Loop thread. */
 	boolean hasRoomFor(WatchStream stream, KeyRange range) {
-		return stream.watchersBytes() + Watcher.heapBytes(range) <= this.watchersBytesMax;
+		return stream.watchersBytes() + Watcher.heapBytes(range) <= this.maxWatchersBytes;
 	}
 
 	/** Adds a watcher after its {@code created} response was written. */

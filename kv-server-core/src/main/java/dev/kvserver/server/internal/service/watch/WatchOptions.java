@@ -8,32 +8,32 @@ import dev.kvserver.server.internal.shared.options.MemoryShare;
 /**
  * Limits of the watch loop.
  *
- * @param queueRevisionsMax the maximum number of revisions that wait for the loop; others
+ * @param maxQueueRevisions the maximum number of revisions that wait for the loop; others
  * are read from the store
- * @param queueBytesMax the maximum size of events that wait for the loop, in bytes
- * @param historyEventsMax the maximum number of events kept in memory for watchers that
+ * @param maxQueueBytes the maximum size of events that wait for the loop, in bytes
+ * @param maxHistoryEvents the maximum number of events kept in memory for watchers that
  * are slightly behind; older ones are read from the store
- * @param historyBytesMax the maximum size of these events in bytes
- * @param chunkRevisionsMax the maximum number of revisions in one response to a watcher
+ * @param maxHistoryBytes the maximum size of these events in bytes
+ * @param maxChunkRevisions the maximum number of revisions in one response to a watcher
  * that is behind
- * @param chunkBytesMax the approximate memory for events that are read for it at once,
+ * @param maxChunkBytes the approximate memory for events that are read for it at once,
  * about two bytes for each byte of an event; a single revision may exceed it
- * @param responseBytesMax the maximum encoded size of a response to a watcher that is
+ * @param maxResponseBytes the maximum encoded size of a response to a watcher that is
  * behind and does not accept fragments; a single revision may exceed it
- * @param batchBytesMax responses of a stream of this total size in bytes are sent before
+ * @param maxBatchBytes responses of a stream of this total size in bytes are sent before
  * the end of the turn
  * @param fragmentBytes the encoded size in bytes from which a response is split, if the
  * watcher accepts fragments
  * @param progressIntervalNanos the interval of progress notifications in nanoseconds;
  * raised to 100 ms if lower
- * @param watchersBytesMax the maximum memory use of the watchers of a stream in bytes,
+ * @param maxWatchersBytes the maximum memory use of the watchers of a stream in bytes,
  * including their keys; further ones are rejected
- * @param wholeBytesMax the maximum encoded size in bytes of a watcher's events of one
+ * @param maxWholeBytes the maximum encoded size in bytes of a watcher's events of one
  * revision that are in memory at once; larger ones are read and sent in steps
  */
-public record WatchOptions(int queueRevisionsMax, long queueBytesMax, int historyEventsMax, long historyBytesMax,
-		int chunkRevisionsMax, int chunkBytesMax, int responseBytesMax, int batchBytesMax, int fragmentBytes,
-		long progressIntervalNanos, long watchersBytesMax, int wholeBytesMax) {
+public record WatchOptions(int maxQueueRevisions, long maxQueueBytes, int maxHistoryEvents, long maxHistoryBytes,
+		int maxChunkRevisions, int maxChunkBytes, int maxResponseBytes, int maxBatchBytes, int fragmentBytes,
+		long progressIntervalNanos, long maxWatchersBytes, int maxWholeBytes) {
 
 	/** etcd adds this to its request limit for the overhead of gRPC. */
 	private static final int GRPC_OVERHEAD_BYTES = 512 * 1024;
@@ -63,13 +63,13 @@ public record WatchOptions(int queueRevisionsMax, long queueBytesMax, int histor
 	}
 
 	/** Changes the maximum request size, on which the size of fragments depends. */
-	public WatchOptions withRequestBytesMax(int requestBytesMax) {
+	public WatchOptions withMaxRequestBytes(int maxRequestBytes) {
 		// The revision of one put is never split.
 		int wholeBytes = (int) Math.min(ResponseWriter.MAX_MESSAGE_BYTES,
-				Math.max(this.wholeBytesMax, 2L * requestBytesMax + GRPC_OVERHEAD_BYTES));
-		return new WatchOptions(this.queueRevisionsMax, this.queueBytesMax, this.historyEventsMax, this.historyBytesMax,
-				this.chunkRevisionsMax, this.chunkBytesMax, this.responseBytesMax, this.batchBytesMax,
-				requestBytesMax + GRPC_OVERHEAD_BYTES, this.progressIntervalNanos, this.watchersBytesMax, wholeBytes);
+				Math.max(this.maxWholeBytes, 2L * maxRequestBytes + GRPC_OVERHEAD_BYTES));
+		return new WatchOptions(this.maxQueueRevisions, this.maxQueueBytes, this.maxHistoryEvents, this.maxHistoryBytes,
+				this.maxChunkRevisions, this.maxChunkBytes, this.maxResponseBytes, this.maxBatchBytes,
+				maxRequestBytes + GRPC_OVERHEAD_BYTES, this.progressIntervalNanos, this.maxWatchersBytes, wholeBytes);
 	}
 
 	/**
@@ -78,9 +78,9 @@ public record WatchOptions(int queueRevisionsMax, long queueBytesMax, int histor
 	 * @return new options
 	 */
 	public WatchOptions withProgressInterval(long nanos) {
-		return new WatchOptions(this.queueRevisionsMax, this.queueBytesMax, this.historyEventsMax, this.historyBytesMax,
-				this.chunkRevisionsMax, this.chunkBytesMax, this.responseBytesMax, this.batchBytesMax,
-				this.fragmentBytes, nanos, this.watchersBytesMax, this.wholeBytesMax);
+		return new WatchOptions(this.maxQueueRevisions, this.maxQueueBytes, this.maxHistoryEvents, this.maxHistoryBytes,
+				this.maxChunkRevisions, this.maxChunkBytes, this.maxResponseBytes, this.maxBatchBytes,
+				this.fragmentBytes, nanos, this.maxWatchersBytes, this.maxWholeBytes);
 	}
 
 }

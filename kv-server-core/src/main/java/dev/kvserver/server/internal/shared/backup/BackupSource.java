@@ -70,11 +70,11 @@ public interface BackupSource {
 	/**
 	 * Opens the changes after a position. Blocks on the disk.
 	 * @param after a position up to {@link #position()}
-	 * @param bytesMax the size after which the changes should end; not exact
+	 * @param maxBytes the size after which the changes should end; not exact
 	 * @return the changes, to be closed; {@code null} if the member does not have all of
 	 * them any more
 	 */
-	@Nullable Changes changes(StorePosition after, long bytesMax);
+	@Nullable Changes changes(StorePosition after, long maxBytes);
 
 	/**
 	 * Lets the member forget the changes up to a position.

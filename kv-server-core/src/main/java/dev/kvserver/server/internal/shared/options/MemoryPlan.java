@@ -105,13 +105,13 @@ public final class MemoryPlan {
 	 */
 	public static void check(KvServerOptions options, String memory, String request, String responses) {
 		MemoryPlan plan = of(options);
-		long bytesMax = heapBytes() - IDLE_BYTES;
-		if (plan.totalBytes > bytesMax) {
+		long maxBytes = heapBytes() - IDLE_BYTES;
+		if (plan.totalBytes > maxBytes) {
 			throw new IllegalArgumentException(
 					"The server cannot use " + size(plan.totalBytes) + " of a heap of " + size(heapBytes()) + ". Set "
-							+ memory + " to at most " + size(bytesMax) + ", or increase the heap (-Xmx)");
+							+ memory + " to at most " + size(maxBytes) + ", or increase the heap (-Xmx)");
 		}
-		if (plan.responseBytes > bytesMax) {
+		if (plan.responseBytes > maxBytes) {
 			throw new IllegalArgumentException(
 					"Responses cannot use more than the heap of " + size(heapBytes()) + ". Lower " + responses);
 		}
@@ -123,7 +123,7 @@ public final class MemoryPlan {
 			throw new IllegalArgumentException(
 					"The limits of the server do not fit into " + size(plan.totalBytes) + ". Set " + memory
 							+ " to at least " + size(needed)
-							+ ((needed > bytesMax) ? " and increase the heap (-Xmx)" : "")
+							+ ((needed > maxBytes) ? " and increase the heap (-Xmx)" : "")
 							+ ((plan.requestBytes > PortOptions.builder().build().maxRequestBytes())
 									? ", or lower " + request : "")
 							+ ((plan.responseBytes > 0) ? ", or lower " + responses : ""));
@@ -181,9 +181,9 @@ public final class MemoryPlan {
 		return (int) percent(0.4, 1, 8);
 	}
 
-	private long percent(double percent, long bytesMin, long megabytesMax) {
-		return Longs.constrainToRange((long) (percent / 100 * this.totalBytes), bytesMin,
-				Math.max(bytesMin, megabytesMax * MEGABYTE));
+	private long percent(double percent, long minBytes, long maxMegabytes) {
+		return Longs.constrainToRange((long) (percent / 100 * this.totalBytes), minBytes,
+				Math.max(minBytes, maxMegabytes * MEGABYTE));
 	}
 
 	private long lackingBytes() {

@@ -35,18 +35,18 @@ public final class SimpleTokens implements TokenProvider {
 
 	private final int ttlTicks;
 
-	private final int tokensMax;
+	private final int maxTokens;
 
 	private volatile int now;
 
 	/**
 	 * Creates a provider without tokens.
 	 * @param ttlTicks after how many seconds an unused token expires, at least 1
-	 * @param tokensMax the number of tokens that can be valid, above 0
+	 * @param maxTokens the number of tokens that can be valid, above 0
 	 */
-	public SimpleTokens(int ttlTicks, int tokensMax) {
+	public SimpleTokens(int ttlTicks, int maxTokens) {
 		this.ttlTicks = ttlTicks;
-		this.tokensMax = tokensMax;
+		this.maxTokens = maxTokens;
 	}
 
 	/**
@@ -77,10 +77,10 @@ public final class SimpleTokens implements TokenProvider {
 	public String login(String user, String random, long index) {
 		String token = random + "." + Long.toUnsignedString(index);
 		Digest digest = Digest.of(token);
-		while (this.tokens.size() >= this.tokensMax) {
+		while (this.tokens.size() >= this.maxTokens) {
 			this.tokens.remove(this.order.remove());
 		}
-		if (this.order.size() >= 2 * this.tokensMax) {
+		if (this.order.size() >= 2 * this.maxTokens) {
 			this.order.removeIf((old) -> !this.tokens.containsKey(old));
 		}
 		this.order.add(digest);

@@ -14,17 +14,17 @@ public sealed interface TokenProvider permits SimpleTokens, JwtTokens {
 	/**
 	 * Creates the configured provider. Blocks, since it may have to read key files.
 	 * @param options the options
-	 * @param bytesMax the memory for tokens that are stored
+	 * @param maxBytes the memory for tokens that are stored
 	 * @param epochSeconds the wall clock for JSON Web Tokens, which the apply thread
 	 * never reads
 	 * @return the provider
 	 * @throws IllegalArgumentException if an option of {@code jwt} is invalid or a key
 	 * file cannot be read
 	 */
-	static TokenProvider of(AuthOptions options, long bytesMax, LongSupplier epochSeconds) {
+	static TokenProvider of(AuthOptions options, long maxBytes, LongSupplier epochSeconds) {
 		if (options.token().equals("simple")) {
 			return new SimpleTokens((int) options.tokenTimeToLive().toSeconds(),
-					(int) Math.max(1, bytesMax / SimpleTokens.TOKEN_BYTES));
+					(int) Math.max(1, maxBytes / SimpleTokens.TOKEN_BYTES));
 		}
 		List<String> parts = List.of(options.token().split(",", -1));
 		return new JwtTokens(JwtOptions.parse(parts.subList(1, parts.size())), epochSeconds);

@@ -41,9 +41,9 @@ public final class LeaseExpiry implements Agent {
 
 	private final LeaseRevoker revoker;
 
-	private final int batchMax;
+	private final int maxBatch;
 
-	private final int batchesInFlightMax;
+	private final int maxBatchesInFlight;
 
 	private final LeaseDeadlines deadlines;
 
@@ -67,15 +67,15 @@ public final class LeaseExpiry implements Agent {
 	 * @param lessor the leases
 	 * @param clock the clock for leases, the same as for renewals
 	 * @param revoker proposes revocations
-	 * @param batchMax the maximum number of leases that one entry revokes, at least 1
-	 * @param batchesInFlightMax the maximum number of pending entries, at least 1
+	 * @param maxBatch the maximum number of leases that one entry revokes, at least 1
+	 * @param maxBatchesInFlight the maximum number of pending entries, at least 1
 	 */
-	public LeaseExpiry(Lessor lessor, Clock clock, LeaseRevoker revoker, int batchMax, int batchesInFlightMax) {
+	public LeaseExpiry(Lessor lessor, Clock clock, LeaseRevoker revoker, int maxBatch, int maxBatchesInFlight) {
 		this.lessor = lessor;
 		this.clock = clock;
 		this.revoker = revoker;
-		this.batchMax = batchMax;
-		this.batchesInFlightMax = batchesInFlightMax;
+		this.maxBatch = maxBatch;
+		this.maxBatchesInFlight = maxBatchesInFlight;
 		this.deadlines = new LeaseDeadlines(clock.nanoTime());
 	}
 
@@ -126,7 +126,7 @@ public final class LeaseExpiry implements Agent {
 	public long idleNanos() {
 		long nowNanos = this.clock.nanoTime();
 		long idle = Long.MAX_VALUE;
-		if (this.inFlight.size() < this.batchesInFlightMax) {
+		if (this.inFlight.size() < this.maxBatchesInFlight) {
 			idle = this.deadlines.nextNanos(nowNanos);
 		}
 		for (Batch batch : this.inFlight) {
@@ -191,7 +191,7 @@ public final class LeaseExpiry implements Agent {
 
 	private int expire(long nowNanos) {
 		int work = 0;
-		while (this.inFlight.size() < this.batchesInFlightMax) {
+		while (this.inFlight.size() < this.maxBatchesInFlight) {
 			Batch batch = nextBatch(nowNanos);
 			if (batch == null) {
 				break;
@@ -206,7 +206,7 @@ public final class LeaseExpiry implements Agent {
 	private @Nullable Batch nextBatch(long nowNanos) {
 		List<Lease> leases = new ArrayList<>();
 		Lease lease;
-		while (leases.size() < this.batchMax && (lease = this.deadlines.poll(nowNanos)) != null) {
+		while (leases.size() < this.maxBatch && (lease = this.deadlines.poll(nowNanos)) != null) {
 			leases.add(lease);
 		}
 		return leases.isEmpty() ? null : new Batch(leases, nowNanos);

@@ -237,13 +237,13 @@ public final class MvccStore implements AutoCloseable {
 	 * blocks on the disk for values that are not in memory.
 	 * @param pinned the view that all parts are read from
 	 * @param request the request; its key is the first one of this part
-	 * @param bytesMax the part ends before the limit if its keys and values exceed this
+	 * @param maxBytes the part ends before the limit if its keys and values exceed this
 	 * size, but has at least one key
 	 * @return the part
 	 * @throws dev.kvserver.api.EtcdException {@code FUTURE_REV}, or {@code COMPACTED},
 	 * which is also thrown if the revision was compacted after {@code pinned}
 	 */
-	public RangeChunk chunk(StoreView pinned, RangeRequest request, long bytesMax) {
+	public RangeChunk chunk(StoreView pinned, RangeRequest request, long maxBytes) {
 		long revision = (request.getRevision() > 0) ? request.getRevision() : pinned.revision();
 		if (revision < this.view.compactRevision()) {
 			throw EtcdError.COMPACTED.exception();
@@ -252,7 +252,7 @@ public final class MvccStore implements AutoCloseable {
 		try {
 			return new RangeReader(pinned.index(), pinned.values(), pinned.revision(), pinned.compactRevision(),
 					request, ResponseMemory.uncounted(Long.MAX_VALUE))
-				.readChunk(bytesMax);
+				.readChunk(maxBytes);
 		}
 		catch (StaleViewException ex) {
 			throw EtcdError.COMPACTED.exception();

@@ -156,8 +156,8 @@ final class RocksFiles implements AutoCloseable {
 			.setPersistStatsToDisk(false)
 			// There is one writer. This makes inserting ascending keys faster.
 			.setAllowConcurrentMemtableWrite(false)
-			.setMaxOpenFiles(options.openFilesMax())
-			.setMaxBackgroundJobs(options.backgroundJobsMax())
+			.setMaxOpenFiles(options.maxOpenFiles())
+			.setMaxBackgroundJobs(options.maxBackgroundJobs())
 			.setBytesPerSync(1 << 20)
 			// Lets the kernel read ahead of a scan. It detects random reads by itself.
 			.setAdviseRandomOnOpen(false)

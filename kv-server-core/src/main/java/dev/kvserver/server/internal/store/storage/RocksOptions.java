@@ -9,11 +9,11 @@ import dev.kvserver.server.options.PortOptions;
  * @param writeBufferBytes the size of a write buffer in memory, which RocksDB flushes
  * when it is full; there are up to four at a time
  * @param blockCacheBytes the size of the cache for blocks of files
- * @param openFilesMax the maximum number of open files. It must be well above their
+ * @param maxOpenFiles the maximum number of open files. It must be well above their
  * number, since reopening one reads its whole index
- * @param backgroundJobsMax the maximum number of threads that flush and compact files
+ * @param maxBackgroundJobs the maximum number of threads that flush and compact files
  */
-public record RocksOptions(long writeBufferBytes, long blockCacheBytes, int openFilesMax, int backgroundJobsMax) {
+public record RocksOptions(long writeBufferBytes, long blockCacheBytes, int maxOpenFiles, int maxBackgroundJobs) {
 
 	/** A quarter of the files that the process can open, up to 8,192. */
 	private static final int MAX_FILES = Math.max(32, PortOptions.builder().build().maxConnections() / 2);
@@ -28,7 +28,7 @@ public record RocksOptions(long writeBufferBytes, long blockCacheBytes, int open
 	 * @return the options
 	 */
 	public RocksOptions withBlockCacheBytes(long bytes) {
-		return new RocksOptions(this.writeBufferBytes, bytes, this.openFilesMax, this.backgroundJobsMax);
+		return new RocksOptions(this.writeBufferBytes, bytes, this.maxOpenFiles, this.maxBackgroundJobs);
 	}
 
 }

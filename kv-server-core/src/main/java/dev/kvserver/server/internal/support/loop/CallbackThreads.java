@@ -29,7 +29,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
 
 	private final ExecutorService threads;
 
-	private final int threadsMax;
+	private final int maxThreads;
 
 	private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
@@ -45,10 +45,10 @@ public final class CallbackThreads implements Executor, AutoCloseable {
 	/**
 	 * Creates an instance without threads.
 	 * @param name the name of the threads
-	 * @param threadsMax the number of tasks that can run at the same time, above 0
+	 * @param maxThreads the number of tasks that can run at the same time, above 0
 	 */
-	public CallbackThreads(String name, int threadsMax) {
-		this.threadsMax = threadsMax;
+	public CallbackThreads(String name, int maxThreads) {
+		this.maxThreads = maxThreads;
 		this.factory = new PoolThreads(name);
 		this.threads = DaemonThreads.cachedPool(this.factory);
 	}
@@ -67,7 +67,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
 	}
 
 	private void addThread() {
-		if (this.tasks.isEmpty() || this.working.get() >= this.threadsMax || this.arriving.getAndSet(true)) {
+		if (this.tasks.isEmpty() || this.working.get() >= this.maxThreads || this.arriving.getAndSet(true)) {
 			return;
 		}
 		this.working.incrementAndGet();

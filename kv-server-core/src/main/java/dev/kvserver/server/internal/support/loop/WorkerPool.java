@@ -16,9 +16,9 @@ public final class WorkerPool implements AutoCloseable {
 
 	private final ThreadPoolExecutor executor;
 
-	public WorkerPool(String name, int threads, int waitingMax) {
+	public WorkerPool(String name, int threads, int maxWaiting) {
 		this.name = name;
-		this.executor = DaemonThreads.pool(name, threads, waitingMax);
+		this.executor = DaemonThreads.pool(name, threads, maxWaiting);
 		this.factory = new PoolThreads(name);
 		this.executor.setThreadFactory(this.factory);
 	}

@@ -44,7 +44,7 @@ public final class ClientMemoryLimiter {
 
 	private final long stepBytes;
 
-	private final int connectionsMax;
+	private final int maxConnections;
 
 	private final BooleanSupplier loginRequired;
 
@@ -58,15 +58,15 @@ public final class ClientMemoryLimiter {
 
 	/**
 	 * Creates the limit.
-	 * @param bytesMax the memory for all owners, above 0
-	 * @param connectionsMax the maximum number of connections, 0 for no limit
+	 * @param maxBytes the memory for all owners, above 0
+	 * @param maxConnections the maximum number of connections, 0 for no limit
 	 * @param loginRequired whether callers need a login now; called on any thread
 	 */
-	public ClientMemoryLimiter(long bytesMax, int connectionsMax, BooleanSupplier loginRequired) {
-		this.all = new Share(bytesMax, false);
-		this.unauthenticatedShare = new Share(bytesMax / 4, true);
-		this.stepBytes = bytesMax / 1024;
-		this.connectionsMax = (connectionsMax > 0) ? connectionsMax : Integer.MAX_VALUE;
+	public ClientMemoryLimiter(long maxBytes, int maxConnections, BooleanSupplier loginRequired) {
+		this.all = new Share(maxBytes, false);
+		this.unauthenticatedShare = new Share(maxBytes / 4, true);
+		this.stepBytes = maxBytes / 1024;
+		this.maxConnections = (maxConnections > 0) ? maxConnections : Integer.MAX_VALUE;
 		this.loginRequired = loginRequired;
 	}
 
@@ -92,19 +92,19 @@ public final class ClientMemoryLimiter {
 	 * Returns the maximum number of connections.
 	 * @return the number, above 0
 	 */
-	public int connectionsMax() {
-		return this.connectionsMax;
+	public int maxConnections() {
+		return this.maxConnections;
 	}
 
 	/** At the limit, connections without a login make room for new ones. */
 	private synchronized @Nullable MemoryAccount add(Loop loop, Object address, MemoryAccount.Owner owner) {
-		if (this.connections.size() >= this.connectionsMax) {
+		if (this.connections.size() >= this.maxConnections) {
 			List<EvictionCandidate> chosen = choose((each) -> each.account.isLoggedIn() ? 0 : 2);
 			if (chosen.isEmpty()) {
 				return null;
 			}
-			warn("The limit of " + this.connectionsMax + " connections is reached", chosen.get(0));
-			for (EvictionCandidate each : chosen.subList(0, Math.min(chosen.size(), 1 + this.connectionsMax / 64))) {
+			warn("The limit of " + this.maxConnections + " connections is reached", chosen.get(0));
+			for (EvictionCandidate each : chosen.subList(0, Math.min(chosen.size(), 1 + this.maxConnections / 64))) {
 				order(requireNonNull(this.connections.remove(each.account())).loop, each.account().bytes(false),
 						this.all, each.account()::evict);
 			}
@@ -134,13 +134,13 @@ public final class ClientMemoryLimiter {
 	}
 
 	private boolean isExceeded(Share share) {
-		return share.bytes.get() - share.ordered.get() > share.bytesMax
+		return share.bytes.get() - share.ordered.get() > share.maxBytes
 				&& (!share.unauthenticatedOnly || this.loginRequired.getAsBoolean());
 	}
 
 	/** Orders event loops to evict, until enough memory is about to be released. */
 	private synchronized void requestEvictions(Share share) {
-		long excess = share.bytes.get() - share.ordered.get() - share.bytesMax + share.bytesMax / 16;
+		long excess = share.bytes.get() - share.ordered.get() - share.maxBytes + share.maxBytes / 16;
 		while (isExceeded(share)) {
 			List<EvictionCandidate> chosen = choose(
 					(each) -> each.account.bytes(share.unauthenticatedOnly) - each.ordered.get());
@@ -148,7 +148,7 @@ public final class ClientMemoryLimiter {
 				return;
 			}
 			warn("Clients%s keep more than %d MB in open connections, calls and watchers"
-				.formatted(share.unauthenticatedOnly ? " without a login" : "", share.bytesMax >> 20), chosen.get(0));
+				.formatted(share.unauthenticatedOnly ? " without a login" : "", share.maxBytes >> 20), chosen.get(0));
 			for (int i = 0; i < chosen.size() && excess > 0; i++) {
 				long bytes = Math.min(excess, chosen.get(i).bytes());
 				excess -= bytes;
@@ -327,7 +327,7 @@ public final class ClientMemoryLimiter {
 	 */
 	private static final class Share {
 
-		private final long bytesMax;
+		private final long maxBytes;
 
 		/** Whether only owners without a login count. */
 		private final boolean unauthenticatedOnly;
@@ -341,17 +341,17 @@ public final class ClientMemoryLimiter {
 		/** The part of the limit that large HTTP bodies can reserve. */
 		private final MemoryBudget bodies;
 
-		Share(long bytesMax, boolean unauthenticatedOnly, AtomicLong bytes, AtomicLong ordered, MemoryBudget bodies) {
-			this.bytesMax = bytesMax;
+		Share(long maxBytes, boolean unauthenticatedOnly, AtomicLong bytes, AtomicLong ordered, MemoryBudget bodies) {
+			this.maxBytes = maxBytes;
 			this.unauthenticatedOnly = unauthenticatedOnly;
 			this.bytes = bytes;
 			this.ordered = ordered;
 			this.bodies = bodies;
 		}
 
-		Share(long bytesMax, boolean unauthenticatedOnly) {
-			this(bytesMax, unauthenticatedOnly, new AtomicLong(), new AtomicLong(),
-					new MemoryBudget(Math.max(1, bytesMax / 4)));
+		Share(long maxBytes, boolean unauthenticatedOnly) {
+			this(maxBytes, unauthenticatedOnly, new AtomicLong(), new AtomicLong(),
+					new MemoryBudget(Math.max(1, maxBytes / 4)));
 		}
 
 	}

@@ -41,9 +41,9 @@ public final class HeapQuota {
 	private final AtomicBoolean full = new AtomicBoolean();
 
 	/** Creates a limit with the given size. */
-	public HeapQuota(long bytesMax) {
-		this.shareBytes = bytesMax;
-		this.limits = List.of(new Limit(bytesMax, true, Source.HEAP));
+	public HeapQuota(long maxBytes) {
+		this.shareBytes = maxBytes;
+		this.limits = List.of(new Limit(maxBytes, true, Source.HEAP));
 	}
 
 	/**
@@ -81,7 +81,7 @@ public final class HeapQuota {
 
 	/** Returns the limit of which the largest part is used. */
 	public Limit fullest() {
-		return highest((limit) -> (double) bytes(limit) / limit.bytesMax());
+		return highest((limit) -> (double) bytes(limit) / limit.maxBytes());
 	}
 
 	/** Returns the first limit with the highest score. A single one is not scored. */
@@ -91,13 +91,13 @@ public final class HeapQuota {
 	}
 
 	/** Returns the lowest limit in bytes. */
-	public long bytesMax() {
-		return highest((limit) -> (double) -limit.bytesMax()).bytesMax();
+	public long maxBytes() {
+		return highest((limit) -> (double) -limit.maxBytes()).maxBytes();
 	}
 
 	/** Returns the approximate memory that counts against a limit, in bytes. */
 	public long bytes(Limit limit) {
-		long spare = Math.max(0, this.shareBytes - limit.bytesMax());
+		long spare = Math.max(0, this.shareBytes - limit.maxBytes());
 		return replicatedBytes(limit) + Math.max(0, this.local.getAsLong() - spare);
 	}
 
@@ -112,7 +112,7 @@ public final class HeapQuota {
 	/** Returns the approximate bytes that all servers have, with or without values. */
 	public long replicatedBytes(boolean withValues) {
 		Limit nearest = highest((limit) -> (limit.holdsValues() == withValues) ? 1 : 0);
-		return replicatedBytes(new Limit(nearest.bytesMax(), withValues, nearest.source()));
+		return replicatedBytes(new Limit(nearest.maxBytes(), withValues, nearest.source()));
 	}
 
 	private long replicatedBytes(Limit limit) {
@@ -133,7 +133,7 @@ public final class HeapQuota {
 
 	/** Returns the bytes that are left under a limit, at least 0. */
 	public long free(Limit limit) {
-		return Math.max(0, limit.bytesMax() - bytes(limit));
+		return Math.max(0, limit.maxBytes() - bytes(limit));
 	}
 
 	/**
@@ -145,7 +145,7 @@ public final class HeapQuota {
 		boolean before = this.full.get();
 		Limit limit = fullest();
 		long used = bytes(limit);
-		boolean now = used >= (before ? limit.bytesMax() - limit.bytesMax() / 16 : limit.bytesMax());
+		boolean now = used >= (before ? limit.maxBytes() - limit.maxBytes() / 16 : limit.maxBytes());
 		if (now != before && this.full.compareAndSet(before, now)) {
 			log(now, used, limit);
 		}
@@ -162,7 +162,7 @@ public final class HeapQuota {
 			logger.warn(
 					"Keys, leases and watches use {} MB, and the limit is {} MB. Writes that need "
 							+ "memory are rejected until keys are deleted and compacted, or you raise {}",
-					used >> 20, limit.bytesMax() >> 20, limit.source().setting());
+					used >> 20, limit.maxBytes() >> 20, limit.source().setting());
 		}
 		else {
 			logger.info("The store has room for further keys again. Writes are accepted");
@@ -172,11 +172,11 @@ public final class HeapQuota {
 	/**
 	 * The heap that the data may take.
 	 *
-	 * @param bytesMax the limit in bytes
+	 * @param maxBytes the limit in bytes
 	 * @param holdsValues whether the values count, or only their index
 	 * @param source what sets the limit
 	 */
-	public record Limit(long bytesMax, boolean holdsValues, Source source) {
+	public record Limit(long maxBytes, boolean holdsValues, Source source) {
 	}
 
 	/** What sets a limit. */

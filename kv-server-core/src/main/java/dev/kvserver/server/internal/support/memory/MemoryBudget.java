@@ -27,7 +27,7 @@ public final class MemoryBudget {
 	/** How long a client may read nothing while others wait for its memory. */
 	private static final int STALL_TIMEOUT_SECONDS = 5;
 
-	private final long bytesMax;
+	private final long maxBytes;
 
 	private final AtomicLong bytes = new AtomicLong();
 
@@ -53,36 +53,36 @@ public final class MemoryBudget {
 
 	/**
 	 * Creates a budget.
-	 * @param bytesMax the size of the budget in bytes, above 0
+	 * @param maxBytes the size of the budget in bytes, above 0
 	 */
-	public MemoryBudget(long bytesMax) {
-		Checks.require(bytesMax > 0, "bytesMax", bytesMax, "above 0");
-		this.bytesMax = bytesMax;
+	public MemoryBudget(long maxBytes) {
+		Checks.require(maxBytes > 0, "maxBytes", maxBytes, "above 0");
+		this.maxBytes = maxBytes;
 	}
 
 	/**
 	 * Returns the size of the budget.
 	 * @return bytes, above 0
 	 */
-	public long bytesMax() {
-		return this.bytesMax;
+	public long maxBytes() {
+		return this.maxBytes;
 	}
 
 	/**
 	 * Returns how much is in use.
-	 * @return bytes; can be above {@link #bytesMax()} because of {@link #take}
+	 * @return bytes; can be above {@link #maxBytes()} because of {@link #take}
 	 */
 	public long bytes() {
 		return this.bytes.get();
 	}
 
 	public boolean isUsedUp() {
-		return bytes() >= this.bytesMax;
+		return bytes() >= this.maxBytes;
 	}
 
 	/** Whether the budget is exceeded by a quarter, with memory that could not wait. */
 	public boolean isOverdrawn() {
-		return bytes() - this.bytesMax >= this.bytesMax / 4;
+		return bytes() - this.maxBytes >= this.maxBytes / 4;
 	}
 
 	/**
@@ -128,15 +128,15 @@ public final class MemoryBudget {
 
 	/**
 	 * Takes memory as soon as it is available.
-	 * @param wanted bytes, from 0 to {@link #bytesMax()}
+	 * @param wanted bytes, from 0 to {@link #maxBytes()}
 	 * @param taken called when the memory was taken, on this thread or on a thread that
 	 * releases memory; must not block
 	 * @return the waiter, {@code null} if the memory was taken at once
 	 * @throws IllegalArgumentException if more is wanted than the whole budget
 	 */
 	public @Nullable Waiter whenFree(long wanted, Runnable taken) {
-		if (wanted > this.bytesMax) {
-			throw new IllegalArgumentException("wanted: %d (expected: at most %d)".formatted(wanted, this.bytesMax));
+		if (wanted > this.maxBytes) {
+			throw new IllegalArgumentException("wanted: %d (expected: at most %d)".formatted(wanted, this.maxBytes));
 		}
 		if (tryTake(wanted)) {
 			taken.run();
@@ -201,7 +201,7 @@ public final class MemoryBudget {
 			}
 			Waiter oldest = this.waiters.first();
 			Waiter newest = this.waiters.last();
-			boolean mayOvertake = this.waiters.size() > 1 && this.overtakenBytes + newest.bytes <= this.bytesMax;
+			boolean mayOvertake = this.waiters.size() > 1 && this.overtakenBytes + newest.bytes <= this.maxBytes;
 			boolean newestFirst = mayOvertake && this.overtakenBytes == 0;
 			if (!newestFirst && reserve(oldest.bytes)) {
 				this.overtakenBytes = 0;
@@ -235,7 +235,7 @@ public final class MemoryBudget {
 	 */
 	private boolean reserve(long wanted) {
 		long used = this.bytes.get();
-		while (used + wanted <= this.bytesMax) {
+		while (used + wanted <= this.maxBytes) {
 			if (this.bytes.compareAndSet(used, used + wanted)) {
 				return true;
 			}

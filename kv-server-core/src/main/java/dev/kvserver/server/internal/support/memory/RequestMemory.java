@@ -55,7 +55,7 @@ public final class RequestMemory {
 	 * @return whether the memory was taken at once
 	 */
 	public boolean reserve(Runnable later) {
-		long wanted = Math.min(this.requestBytes, this.budget.bytesMax());
+		long wanted = Math.min(this.requestBytes, this.budget.maxBytes());
 		if (this.budget.tryTake(wanted)) {
 			grant(wanted);
 			return true;

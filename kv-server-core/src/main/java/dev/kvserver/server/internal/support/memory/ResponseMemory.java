@@ -48,25 +48,25 @@ public final class ResponseMemory {
 
 	/**
 	 * Creates the memory of a response that is not counted in a budget.
-	 * @param bytesMax the size above which {@link #add} throws a
+	 * @param maxBytes the size above which {@link #add} throws a
 	 * {@link MemoryShortageException}
 	 * @return the memory
 	 */
-	public static ResponseMemory uncounted(long bytesMax) {
-		return new ResponseMemory(null, bytesMax, 0);
+	public static ResponseMemory uncounted(long maxBytes) {
+		return new ResponseMemory(null, maxBytes, 0);
 	}
 
 	/**
 	 * Creates the error for a response that is larger than the whole budget.
 	 * @param bytes the size of the response
-	 * @param bytesMax the size of the budget
+	 * @param maxBytes the size of the budget
 	 * @return the error
 	 */
-	public static EtcdException tooLarge(long bytes, long bytesMax) {
+	public static EtcdException tooLarge(long bytes, long maxBytes) {
 		return EtcdError.RESPONSE_TOO_LARGE.exception(String.format(Locale.ROOT,
 				"kvserver: the request would take %.1f MB of memory, more than the %.1f MB for all requests; "
 						+ "read less at a time with a limit, or use RangeStream; delete smaller ranges",
-				megabytes(bytes), megabytes(bytesMax)));
+				megabytes(bytes), megabytes(maxBytes)));
 	}
 
 	private static double megabytes(long bytes) {
@@ -91,11 +91,11 @@ public final class ResponseMemory {
 		if (this.budget == null) {
 			throw new MemoryShortageException(this.used);
 		}
-		if (this.used > this.budget.bytesMax()) {
-			throw tooLarge(this.used, this.budget.bytesMax());
+		if (this.used > this.budget.maxBytes()) {
+			throw tooLarge(this.used, this.budget.maxBytes());
 		}
-		if (this.budget.bytes() >= this.budget.bytesMax()) {
-			throw new MemoryShortageException(Math.min(2 * this.used, this.budget.bytesMax()));
+		if (this.budget.bytes() >= this.budget.maxBytes()) {
+			throw new MemoryShortageException(Math.min(2 * this.used, this.budget.maxBytes()));
 		}
 		long more = this.used - this.taken + STEP_BYTES;
 		this.budget.take(more);

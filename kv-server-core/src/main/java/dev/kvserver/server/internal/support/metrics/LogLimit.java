@@ -14,7 +14,7 @@ public final class LogLimit {
 	/** The length of a period. */
 	public static final long PERIOD_NANOS = 60_000_000_000L;
 
-	private final int linesMax;
+	private final int maxLines;
 
 	private final LongSupplier nanos;
 
@@ -26,11 +26,11 @@ public final class LogLimit {
 
 	/**
 	 * Creates the limit.
-	 * @param linesMax the maximum number of lines in a period
+	 * @param maxLines the maximum number of lines in a period
 	 * @param nanos the clock
 	 */
-	public LogLimit(int linesMax, LongSupplier nanos) {
-		this.linesMax = linesMax;
+	public LogLimit(int maxLines, LongSupplier nanos) {
+		this.maxLines = maxLines;
 		this.nanos = nanos;
 		this.periodNanos = nanos.getAsLong();
 	}
@@ -46,7 +46,7 @@ public final class LogLimit {
 			this.periodNanos = now;
 			this.lines = 0;
 		}
-		if (this.lines >= this.linesMax) {
+		if (this.lines >= this.maxLines) {
 			this.suppressed++;
 			return -1;
 		}

@@ -39,7 +39,7 @@ final class ProcessFiles {
 	}
 
 	/** The limit of the address space in bytes. */
-	static double addressSpaceMax() {
+	static double maxAddressSpace() {
 		String limit = value("limits", "Max address space", 3);
 		return limit.equals("unlimited") ? UNLIMITED : number(limit);
 	}

@@ -33,7 +33,7 @@ final class ProcessMetrics {
 		registry.addIfKnown("process_virtual_memory_bytes", MetricType.GAUGE, "Virtual memory size in bytes.",
 				() -> ProcessFiles.statusBytes("VmSize"));
 		registry.addIfKnown("process_virtual_memory_max_bytes", MetricType.GAUGE,
-				"Maximum amount of virtual memory available in bytes.", ProcessFiles::addressSpaceMax);
+				"Maximum amount of virtual memory available in bytes.", ProcessFiles::maxAddressSpace);
 
 		registry.addIfKnown("process_network_receive_bytes_total", MetricType.COUNTER,
 				"Number of bytes received by the process over the network.", () -> ProcessFiles.network("InOctets"));

@@ -209,7 +209,7 @@ final class ApiCalls implements ServiceCalls {
 			.mapToLong((each) -> KEY_BYTES + 2L * each.getKey().size()
 					+ MemoryAccount.arrayBytes(each.getValue().size()) - each.getValue().size())
 			.sum();
-		return Math.min(response.getSerializedSize() + more, this.memory.bytesMax());
+		return Math.min(response.getSerializedSize() + more, this.memory.maxBytes());
 	}
 
 	private static Stream<KeyValue> keys(Message response) {

@@ -97,9 +97,9 @@ public final class ApiRoutes implements HttpTree, AutoCloseable {
 
 	private CompletionStage<KvHttpResponse> handle(ReceivedRequest request) {
 		ApiCalls calls = new ApiCalls(this.methods, request, this.responses, this.threads);
-		long bytesMax = this.requests.bytesMax();
+		long maxBytes = this.requests.maxBytes();
 		long bytes = Longs.constrainToRange(REQUEST_BYTES + COPIES * Exchange.sizeBytes(request),
-				bytesMax / MAX_REQUESTS, bytesMax);
+				maxBytes / MAX_REQUESTS, maxBytes);
 		AtomicReference<Runnable> cancel = new AtomicReference<>(calls::cancel);
 		PendingReply reply = new PendingReply(() -> requireNonNull(cancel.get()).run(), true);
 		MemoryBudget.Waiter waiter = this.requests.whenFree(bytes, () -> this.threads.execute(() -> {

@@ -59,7 +59,7 @@ public final class GatewayJobs {
 		int budgets = OWN_BUDGETS.size() + 1;
 		this.executor = executor;
 		this.memory = memory;
-		this.retained = new MemoryBudget(Math.max(1, memory.bytesMax() / 4));
+		this.retained = new MemoryBudget(Math.max(1, memory.maxBytes() / 4));
 		this.streams = new Semaphore((int) Math.min(MAX_STREAMS, openBytes / STREAM_BYTES));
 		this.abandoned = Stream.generate(() -> new MemoryBudget(abandonedBytes / budgets)).limit(budgets).toList();
 	}

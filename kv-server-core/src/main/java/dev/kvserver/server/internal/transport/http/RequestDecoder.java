@@ -34,7 +34,7 @@ final class RequestDecoder extends HttpRequestDecoder {
 	private int headBytes;
 
 	/** The size of the largest head so far, since Netty's line buffer never shrinks. */
-	private int headBytesMax;
+	private int largestHeadBytes;
 
 	RequestDecoder(int maxHeadBytes) {
 		super(new HttpDecoderConfig().setMaxInitialLineLength(MAX_LINE_BYTES)
@@ -49,7 +49,7 @@ final class RequestDecoder extends HttpRequestDecoder {
 		super.decode(context, in, out);
 		if (out.isEmpty() || out.get(0) instanceof HttpMessage) {
 			this.headBytes += before - in.readableBytes();
-			this.headBytesMax = Math.max(this.headBytesMax, this.headBytes);
+			this.largestHeadBytes = Math.max(this.largestHeadBytes, this.headBytes);
 		}
 		if (!out.isEmpty()) {
 			this.headers = 0;
@@ -67,7 +67,7 @@ final class RequestDecoder extends HttpRequestDecoder {
 
 	/** The memory of what has arrived and is not decoded completely. */
 	int heapBytes() {
-		return internalBuffer().capacity() + this.headBytesMax + this.headBytes + HEADER_BYTES * this.headers;
+		return internalBuffer().capacity() + this.largestHeadBytes + this.headBytes + HEADER_BYTES * this.headers;
 	}
 
 	/** Netty would ignore the length and continue. */

@@ -19,7 +19,7 @@ final class FloodGuard {
 
 	private final Http2Connection connection;
 
-	private final int resetsMax;
+	private final int maxResets;
 
 	private final boolean peerPort;
 
@@ -36,7 +36,7 @@ final class FloodGuard {
 
 	FloodGuard(Http2Connection connection, Http2Limits limits) {
 		this.connection = connection;
-		this.resetsMax = limits.resetsMax();
+		this.maxResets = limits.maxResets();
 		this.peerPort = limits.peerPort();
 	}
 
@@ -46,7 +46,7 @@ final class FloodGuard {
 	 */
 	void reset() {
 		// A replica resets a forwarded call whenever one of its clients cancels.
-		if (this.resetsMax == 0 || (this.peerPort && this.connection.account().isLoggedIn())) {
+		if (this.maxResets == 0 || (this.peerPort && this.connection.account().isLoggedIn())) {
 			return;
 		}
 		long now = System.nanoTime();
@@ -54,13 +54,13 @@ final class FloodGuard {
 			this.beginNanos = now;
 			this.resets = 0;
 		}
-		if (++this.resets <= this.resetsMax) {
+		if (++this.resets <= this.maxResets) {
 			return;
 		}
 		if (this.connection.streams().count() == 0) {
 			this.connection.fail(new ConnectionError(Http2Error.ENHANCE_YOUR_CALM, "too many resets"));
 		}
-		else if (this.resets / 2 > this.resetsMax) {
+		else if (this.resets / 2 > this.maxResets) {
 			this.connection.stop();
 		}
 		else {

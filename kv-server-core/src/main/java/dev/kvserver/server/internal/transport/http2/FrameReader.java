@@ -31,7 +31,7 @@ final class FrameReader {
 
 	private final HpackDecoder decoder = new HpackDecoder();
 
-	private final int headerBytesMax;
+	private final int maxHeaderBytes;
 
 	private boolean started;
 
@@ -51,9 +51,9 @@ final class FrameReader {
 
 	private boolean blockEnds;
 
-	FrameReader(Http2Connection connection, int headerBytesMax) {
+	FrameReader(Http2Connection connection, int maxHeaderBytes) {
 		this.connection = connection;
-		this.headerBytesMax = headerBytesMax;
+		this.maxHeaderBytes = maxHeaderBytes;
 	}
 
 	/** The memory of the header table, and of an incomplete header block. */
@@ -197,8 +197,8 @@ final class FrameReader {
 		}
 		int total = this.blockLength + length;
 		this.blockFrames++;
-		if (total / 2 > this.headerBytesMax
-				|| this.blockFrames > MAX_EXTRA_FRAMES + this.headerBytesMax / Frames.MAX_PAYLOAD_BYTES) {
+		if (total / 2 > this.maxHeaderBytes
+				|| this.blockFrames > MAX_EXTRA_FRAMES + this.maxHeaderBytes / Frames.MAX_PAYLOAD_BYTES) {
 			throw new ConnectionError(Http2Error.ENHANCE_YOUR_CALM, "header block too large");
 		}
 		byte[] all = (total > before.length) ? Arrays.copyOf(before, Math.max(total, 2 * before.length)) : before;
@@ -215,7 +215,7 @@ final class FrameReader {
 
 	private void block(byte[] in, int from, int to, int id, boolean end) {
 		HeaderList fields = this.connection.worker().fields;
-		fields.begin(this.headerBytesMax);
+		fields.begin(this.maxHeaderBytes);
 		this.decoder.decode(in, from, to, fields);
 		this.connection.streams().headers(id, fields, end);
 	}

@@ -15,7 +15,7 @@ final class HeaderList {
 
 	private long sizeBytes;
 
-	private int sizeBytesMax;
+	private int maxSizeBytes;
 
 	private boolean valid;
 
@@ -23,20 +23,20 @@ final class HeaderList {
 
 	/**
 	 * Clears the list.
-	 * @param bytesMax the maximum size of the list; further fields are counted but not
+	 * @param maxBytes the maximum size of the list; further fields are counted but not
 	 * stored
 	 */
-	void begin(int bytesMax) {
+	void begin(int maxBytes) {
 		this.count = 0;
 		this.sizeBytes = 0;
-		this.sizeBytesMax = bytesMax;
+		this.maxSizeBytes = maxBytes;
 		this.valid = true;
 		this.perRequest = null;
 	}
 
 	void add(HeaderField field) {
 		this.sizeBytes += field.sizeBytes();
-		if (this.sizeBytes > this.sizeBytesMax) {
+		if (this.sizeBytes > this.maxSizeBytes) {
 			return;
 		}
 		this.valid &= field.isValid();
@@ -68,7 +68,7 @@ final class HeaderList {
 	}
 
 	boolean isTooLarge() {
-		return this.sizeBytes > this.sizeBytesMax;
+		return this.sizeBytes > this.maxSizeBytes;
 	}
 
 	/** Whether all names and values are valid. */

@@ -25,7 +25,7 @@ final class HpackDecoder {
 
 	private int tableBytes;
 
-	private int tableBytesMax = MAX_TABLE_BYTES;
+	private int maxTableBytes = MAX_TABLE_BYTES;
 
 	private final RecentBlocks recent = new RecentBlocks();
 
@@ -149,8 +149,8 @@ final class HpackDecoder {
 	/** A field that is larger than the table empties it. */
 	private void add(HeaderField field) {
 		int bytes = field.sizeBytes();
-		shrink(this.tableBytesMax - bytes);
-		if (bytes > this.tableBytesMax) {
+		shrink(this.maxTableBytes - bytes);
+		if (bytes > this.maxTableBytes) {
 			return;
 		}
 		if (this.count == this.table.length) {
@@ -171,17 +171,17 @@ final class HpackDecoder {
 		this.newest = (this.count - 1) & (larger.length - 1);
 	}
 
-	private void resize(int bytesMax) {
-		if (bytesMax > MAX_TABLE_BYTES) {
+	private void resize(int maxBytes) {
+		if (maxBytes > MAX_TABLE_BYTES) {
 			throw malformed("table size exceeds the limit");
 		}
-		this.tableBytesMax = bytesMax;
-		shrink(bytesMax);
+		this.maxTableBytes = maxBytes;
+		shrink(maxBytes);
 	}
 
 	@SuppressWarnings("NullAway") // unused elements are never read
-	private void shrink(int bytesMax) {
-		while (this.count > 0 && this.tableBytes > bytesMax) {
+	private void shrink(int maxBytes) {
+		while (this.count > 0 && this.tableBytes > maxBytes) {
 			int oldest = (this.newest - this.count + 1) & (this.table.length - 1);
 			this.tableBytes -= this.table[oldest].sizeBytes();
 			this.table[oldest] = null;

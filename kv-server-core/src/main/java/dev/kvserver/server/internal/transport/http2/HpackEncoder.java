@@ -57,7 +57,7 @@ public final class HpackEncoder {
 	 * Applies the client's limit for the table. If it is below the default size, no table
 	 * is used for the rest of the connection.
 	 */
-	void setTableBytesMax(long bytes) {
+	void setMaxTableBytes(long bytes) {
 		if (bytes < 4096 && this.hasTable) {
 			this.hasTable = false;
 			this.endsTable = true;

@@ -121,7 +121,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		this.account = account;
 		this.worker = worker;
 		this.limits = limits;
-		this.reader = new FrameReader(this, limits.headerBytesMax());
+		this.reader = new FrameReader(this, limits.maxHeaderBytes());
 		this.streams = new Http2Streams(this, requests, limits);
 		this.memory = new OutboundMemory(limits.memory().budget());
 		this.window = new ReceiveWindow(this, limits.windowBytes());
@@ -229,12 +229,12 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	}
 
 	private void writeSettings() {
-		int count = (this.limits.streamsMax() > 0) ? 3 : 2;
+		int count = (this.limits.maxStreams() > 0) ? 3 : 2;
 		int at = output().frame(Http2FrameTypes.SETTINGS, 0, 0, 6 * count);
 		writeSetting(at, 4, Frames.FIRST_WINDOW);
-		writeSetting(at + 6, 6, this.limits.headerBytesMax());
+		writeSetting(at + 6, 6, this.limits.maxHeaderBytes());
 		if (count == 3) {
-			writeSetting(at + 12, 3, this.limits.streamsMax());
+			writeSetting(at + 12, 3, this.limits.maxStreams());
 		}
 	}
 
@@ -393,7 +393,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
 	void setting(int name, long value) {
 		switch (name) {
-			case 1 -> output().fields().setTableBytesMax(value);
+			case 1 -> output().fields().setMaxTableBytes(value);
 			case 2 -> require(value <= 1, Http2Error.PROTOCOL_ERROR);
 			case Frames.INITIAL_WINDOW_SIZE -> require(value <= Integer.MAX_VALUE, Http2Error.FLOW_CONTROL_ERROR);
 			case 5 -> require(value >= Frames.MAX_PAYLOAD_BYTES && value < 1 << 24, Http2Error.PROTOCOL_ERROR);

@@ -16,11 +16,11 @@ import dev.kvserver.server.internal.support.memory.MemoryBudget;
  * the same as the former
  * @param unauthenticatedRequests the same for callers without a login, who must not delay
  * users
- * @param objectBytesMax a request is refused if its objects need more, without its keys
+ * @param maxObjectBytes a request is refused if its objects need more, without its keys
  * and values
  */
 public record Http2Memory(MemoryBudget budget, MemoryBudget requests, MemoryBudget messages,
-		MemoryBudget unauthenticatedRequests, long objectBytesMax) {
+		MemoryBudget unauthenticatedRequests, long maxObjectBytes) {
 
 	private static final long MAX_OBJECT_BYTES = 128 << 20;
 
@@ -29,12 +29,12 @@ public record Http2Memory(MemoryBudget budget, MemoryBudget requests, MemoryBudg
 	 * @param budget counts responses
 	 * @param requestBytes the limit for requests; those of unauthenticated clients get a
 	 * quarter of it in addition
-	 * @param objectBytesMax the limit for the objects of one request
+	 * @param maxObjectBytes the limit for the objects of one request
 	 * @return the memory
 	 */
-	public static Http2Memory of(MemoryBudget budget, long requestBytes, long objectBytesMax) {
+	public static Http2Memory of(MemoryBudget budget, long requestBytes, long maxObjectBytes) {
 		MemoryBudget requests = limit(requestBytes);
-		return new Http2Memory(budget, requests, requests, limit(requestBytes / 4), objectBytesMax);
+		return new Http2Memory(budget, requests, requests, limit(requestBytes / 4), maxObjectBytes);
 	}
 
 	/** Creates the memory of the client port, whose services also count responses. */

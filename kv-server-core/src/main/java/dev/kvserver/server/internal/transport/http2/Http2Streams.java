@@ -122,7 +122,7 @@ final class Http2Streams {
 	}
 
 	private void begin(int id, HeaderList fields, boolean end) {
-		int max = this.limits.streamsMax();
+		int max = this.limits.maxStreams();
 		boolean tooMany = (max > 0 && count() >= max)
 				|| (!this.connection.isAcknowledged() && count() >= MAX_UNACKNOWLEDGED);
 		if (tooMany) {

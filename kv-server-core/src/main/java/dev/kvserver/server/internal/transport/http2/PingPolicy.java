@@ -41,7 +41,7 @@ final class PingPolicy {
 	 */
 	boolean exceedsLimit(long nowNanos, boolean hasStreams) {
 		boolean idle = !hasStreams && !this.limits.pingsWithoutStream();
-		long min = idle ? MIN_IDLE_NANOS : this.limits.pingNanosMin();
+		long min = idle ? MIN_IDLE_NANOS : this.limits.minPingNanos();
 		if (this.cleared) {
 			this.cleared = false;
 			this.strikes = 0;

@@ -20,7 +20,7 @@ final class ReceiveWindow {
 
 	private final Http2Connection connection;
 
-	private final int bytesMax;
+	private final int maxBytes;
 
 	/** The size of the window. */
 	private int bytes = Frames.FIRST_WINDOW;
@@ -34,9 +34,9 @@ final class ReceiveWindow {
 	/** The initial window of streams, as last sent to the client. */
 	private int streamBytes = Frames.FIRST_WINDOW;
 
-	ReceiveWindow(Http2Connection connection, int bytesMax) {
+	ReceiveWindow(Http2Connection connection, int maxBytes) {
 		this.connection = connection;
-		this.bytesMax = bytesMax;
+		this.maxBytes = maxBytes;
 	}
 
 	void addUnread(long more) {
@@ -70,14 +70,14 @@ final class ReceiveWindow {
 	 */
 	int streamUpdate(int left) {
 		int cut = Frames.FIRST_WINDOW - this.streamBytes;
-		return (left - cut > this.streamBytes / 2) ? 0 : Math.max(this.bytesMax, Frames.FIRST_WINDOW + cut) - left;
+		return (left - cut > this.streamBytes / 2) ? 0 : Math.max(this.maxBytes, Frames.FIRST_WINDOW + cut) - left;
 	}
 
 	/** Needs no overflow check, since a frame is smaller than half of the window. */
 	void receive(int received) {
 		this.unreturned += received;
 		if (this.unreturned >= this.bytes / 2) {
-			int more = Math.min(this.bytes, this.bytesMax - this.bytes);
+			int more = Math.min(this.bytes, this.maxBytes - this.bytes);
 			this.connection.output().frame(Http2FrameTypes.WINDOW_UPDATE, 0, this.unreturned + more);
 			this.bytes += more;
 			this.unreturned = 0;

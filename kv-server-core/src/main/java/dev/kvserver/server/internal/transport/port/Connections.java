@@ -47,7 +47,7 @@ final class Connections {
 
 	private final GrpcMethods methods;
 
-	private final int messageBytesMax;
+	private final int maxMessageBytes;
 
 	private final OpenSockets sockets;
 
@@ -60,12 +60,12 @@ final class Connections {
 	Connections(PortOptions options, Http2Limits limits, GrpcMethods methods, ClientMemoryLimiter memoryLimiter,
 			EventExecutor executor) {
 		this.memoryLimiter = memoryLimiter;
-		this.sockets = new OpenSockets(memoryLimiter.connectionsMax());
+		this.sockets = new OpenSockets(memoryLimiter.maxConnections());
 		this.httpOptions = new HttpOptions(options.maxMetadataBytes(), options.httpIdleTimeout(), options.httpAccess(),
 				limits.memory().budget());
 		this.limits = limits;
 		this.methods = methods;
-		this.messageBytesMax = options.maxMessageBytes();
+		this.maxMessageBytes = options.maxMessageBytes();
 		this.all = new DefaultChannelGroup(executor, true);
 	}
 
@@ -136,7 +136,7 @@ final class Connections {
 	void serveHttp2(ChannelHandlerContext before, @Nullable SSLSession session, @Nullable HttpRoutes routes) {
 		Http2Worker worker = this.workers.computeIfAbsent(before.executor(),
 				(executor) -> new Http2Worker(executor, this.limits.memory().budget()));
-		GrpcConnection grpc = new GrpcConnection(this.methods, this.messageBytesMax,
+		GrpcConnection grpc = new GrpcConnection(this.methods, this.maxMessageBytes,
 				GrpcConnection.attributesOf(before.channel(), session), routes, this.httpOptions);
 		before.pipeline()
 			.addAfter(before.name(), null, new Http2Connection(worker, this.limits, grpc, account(before.channel())));

@@ -28,7 +28,7 @@ final class GrpcConnection implements Http2Requests {
 	private final GrpcMethods methods;
 
 	/** The maximum size of a message. */
-	private final int messageBytesMax;
+	private final int maxMessageBytes;
 
 	/** The attributes of each call. */
 	private final Attributes attributes;
@@ -39,17 +39,17 @@ final class GrpcConnection implements Http2Requests {
 	/** The options of HTTP/1 connections. */
 	private final HttpOptions httpOptions;
 
-	GrpcConnection(GrpcMethods methods, int messageBytesMax, Attributes attributes, @Nullable HttpRoutes routes,
+	GrpcConnection(GrpcMethods methods, int maxMessageBytes, Attributes attributes, @Nullable HttpRoutes routes,
 			HttpOptions httpOptions) {
 		this.methods = methods;
-		this.messageBytesMax = messageBytesMax;
+		this.maxMessageBytes = maxMessageBytes;
 		this.attributes = attributes;
 		this.routes = routes;
 		this.httpOptions = httpOptions;
 	}
 
-	int messageBytesMax() {
-		return this.messageBytesMax;
+	int maxMessageBytes() {
+		return this.maxMessageBytes;
 	}
 
 	Attributes attributes() {

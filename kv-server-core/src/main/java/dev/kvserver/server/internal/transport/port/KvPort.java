@@ -107,9 +107,9 @@ public final class KvPort implements AutoCloseable {
 	public static KvPort forPeers(PortOptions options, HttpRoutes routes, MemoryPlan plan) {
 		int connections = options.maxConnections();
 		// Both ports together must leave enough file descriptors for the store.
-		int connectionsMax = (connections > 0) ? Math.max(MIN_PEER_CONNECTIONS, connections / 4) : 0;
+		int maxConnections = (connections > 0) ? Math.max(MIN_PEER_CONNECTIONS, connections / 4) : 0;
 		return new KvPort(PortRole.PEERS, options, routes, List.of(), new CallMetrics(false), Http2Memory.ofPeers(plan),
-				new ClientMemoryLimiter(plan.bytes(MemoryShare.PEER_OPEN), connectionsMax, () -> true));
+				new ClientMemoryLimiter(plan.bytes(MemoryShare.PEER_OPEN), maxConnections, () -> true));
 	}
 
 	/**

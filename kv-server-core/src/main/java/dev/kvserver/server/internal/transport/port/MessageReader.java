@@ -33,7 +33,7 @@ final class MessageReader {
 
 	private final boolean compressed;
 
-	private final int bytesMax;
+	private final int maxBytes;
 
 	private byte[] bytes = NONE;
 
@@ -59,11 +59,11 @@ final class MessageReader {
 	/**
 	 * Creates a reader without data.
 	 * @param head defines the compression
-	 * @param bytesMax the maximum size of a message
+	 * @param maxBytes the maximum size of a message
 	 */
-	MessageReader(GrpcHead head, int bytesMax) {
+	MessageReader(GrpcHead head, int maxBytes) {
 		this.compressed = head.isCompressed();
-		this.bytesMax = bytesMax;
+		this.maxBytes = maxBytes;
 	}
 
 	/** Adds data, which must not change until {@link #keep()}. */
@@ -127,7 +127,7 @@ final class MessageReader {
 	 */
 	boolean hasNext() {
 		return this.to - this.from >= PREFIX_BYTES
-				&& (size() > this.bytesMax || this.to - this.from - PREFIX_BYTES >= size());
+				&& (size() > this.maxBytes || this.to - this.from - PREFIX_BYTES >= size());
 	}
 
 	/**
@@ -137,11 +137,11 @@ final class MessageReader {
 	 */
 	long nextHeapBytes(@Nullable MessageSizeEstimator shape) {
 		long size = size();
-		if (size > this.bytesMax) {
+		if (size > this.maxBytes) {
 			return 0;
 		}
 		if (this.bytes[this.from] != 0) {
-			return MemoryAccount.arrayBytes(Math.min(this.bytesMax, MAX_GZIP_FACTOR * size));
+			return MemoryAccount.arrayBytes(Math.min(this.maxBytes, MAX_GZIP_FACTOR * size));
 		}
 		int first = this.from + PREFIX_BYTES;
 		return MemoryAccount.arrayBytes(size)
@@ -171,9 +171,9 @@ final class MessageReader {
 	 */
 	boolean next() {
 		long size = size();
-		if (size > this.bytesMax) {
+		if (size > this.maxBytes) {
 			return refuse(Status.RESOURCE_EXHAUSTED,
-					"grpc: received message larger than max (" + size + " vs. " + this.bytesMax + ")");
+					"grpc: received message larger than max (" + size + " vs. " + this.maxBytes + ")");
 		}
 		int format = this.bytes[this.from];
 		this.message = this.bytes;
@@ -207,7 +207,7 @@ final class MessageReader {
 		}
 		boolean tooLarge;
 		try (plain) {
-			this.message = plain.readNBytes(this.bytesMax);
+			this.message = plain.readNBytes(this.maxBytes);
 			tooLarge = plain.read() >= 0;
 		}
 		catch (IOException ex) {
@@ -217,7 +217,7 @@ final class MessageReader {
 		this.start = 0;
 		this.length = this.message.length;
 		return !tooLarge || refuse(Status.RESOURCE_EXHAUSTED,
-				"grpc: received message after decompression larger than max " + this.bytesMax);
+				"grpc: received message after decompression larger than max " + this.maxBytes);
 	}
 
 	private static String reason(IOException failure, String otherwise) {

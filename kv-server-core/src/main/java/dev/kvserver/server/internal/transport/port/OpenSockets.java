@@ -19,7 +19,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 @Sharable
 final class OpenSockets extends ChannelInboundHandlerAdapter {
 
-	private final int connectionsMax;
+	private final int maxConnections;
 
 	private final AtomicInteger count = new AtomicInteger();
 
@@ -28,17 +28,17 @@ final class OpenSockets extends ChannelInboundHandlerAdapter {
 
 	/**
 	 * Creates the handler.
-	 * @param connectionsMax the limit. One more is accepted, which either displaces
+	 * @param maxConnections the limit. One more is accepted, which either displaces
 	 * another connection or is closed
 	 */
-	OpenSockets(int connectionsMax) {
-		this.connectionsMax = connectionsMax;
+	OpenSockets(int maxConnections) {
+		this.maxConnections = maxConnections;
 	}
 
 	@Override
 	@SuppressWarnings("FutureReturnValueIgnored")
 	public void channelRead(ChannelHandlerContext context, Object accepted) {
-		if (this.count.incrementAndGet() > this.connectionsMax && context.channel().config().isAutoRead()) {
+		if (this.count.incrementAndGet() > this.maxConnections && context.channel().config().isAutoRead()) {
 			context.channel().config().setAutoRead(false);
 			this.paused.add(context.channel());
 			// Check again: connections may have closed before the listener was queued.
@@ -49,7 +49,7 @@ final class OpenSockets extends ChannelInboundHandlerAdapter {
 	}
 
 	private void resumeIfRoom(int open) {
-		if (open <= this.connectionsMax) {
+		if (open <= this.maxConnections) {
 			for (Channel listening = this.paused.poll(); listening != null; listening = this.paused.poll()) {
 				listening.config().setAutoRead(true);
 			}

@@ -141,7 +141,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 				? base.withDeadlineAfter(CallTimeout.nanos(timeout), TimeUnit.NANOSECONDS, NO_TIMERS)
 				: base.withCancellation();
 		this.counted = new CountedCall<>(this.call, method.counters(), head.version());
-		this.reader = new MessageReader(head, owner.messageBytesMax());
+		this.reader = new MessageReader(head, owner.maxMessageBytes());
 	}
 
 	private static ScheduledExecutorService discardingScheduler() {
@@ -446,7 +446,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 			return true;
 		}
 		long objectBytes = this.method.objectBytes(this.reader);
-		if (objectBytes > connection().shared().objectBytesMax()) {
+		if (objectBytes > connection().shared().maxObjectBytes()) {
 			refuse(EtcdError.REQUEST_TOO_LARGE.status());
 			return true;
 		}

@@ -77,7 +77,7 @@ final class StreamingResponseCall<Q, S> extends ServiceCall<Q, S> {
 	 */
 	private boolean hasMemory(int unsentBytes) {
 		MemoryBudget budget = stream().responses();
-		if (budget.bytes() < budget.bytesMax() / 4) {
+		if (budget.bytes() < budget.maxBytes() / 4) {
 			return true;
 		}
 		if (unsentBytes > 0) {

@@ -75,8 +75,8 @@ class LogLoopTests {
 	void requestAtTheLimitPassesAndOneByteMoreIsRefused() throws Exception {
 		InternalRaftRequest request = put("key");
 		int size = request.getSerializedSize();
-		assertThat(propose(loop(LogLimits.DEFAULTS.withRequestBytesMax(size)), request).isOpen()).isTrue();
-		assertThat(propose(loop(LogLimits.DEFAULTS.withRequestBytesMax(size - 1)), request).failure)
+		assertThat(propose(loop(LogLimits.DEFAULTS.withMaxRequestBytes(size)), request).isOpen()).isTrue();
+		assertThat(propose(loop(LogLimits.DEFAULTS.withMaxRequestBytes(size - 1)), request).failure)
 			.isSameAs(EtcdError.REQUEST_TOO_LARGE.exception());
 	}
 

@@ -77,7 +77,7 @@ class LogRetentionTests {
 	@Test
 	void storeIsFlushedAfterANumberOfEntries() {
 		LogRetention limited = retention(this.log, Long.MAX_VALUE,
-				KvServerOptions.builder().logEntriesMax(10).logFilesMax(0).build());
+				KvServerOptions.builder().maxLogEntries(10).maxLogFiles(0).build());
 		for (int i = 0; i < 3; i++) {
 			appendAndStore(9);
 			assertThat(limited.doWork()).isZero();
@@ -90,7 +90,7 @@ class LogRetentionTests {
 	@Test
 	void storeIsFlushedWhenTheLogHasMoreFilesThanAllowed() {
 		LogRetention limited = retention(this.log, Long.MAX_VALUE,
-				KvServerOptions.builder().logEntriesMax(0).logFilesMax(2).build());
+				KvServerOptions.builder().maxLogEntries(0).maxLogFiles(2).build());
 		while (segments() <= 2) {
 			assertThat(limited.doWork()).isZero();
 			appendAndStore(1);
@@ -104,7 +104,7 @@ class LogRetentionTests {
 	@Test
 	void filesThatAreStillNeededDoNotCauseFlushes() {
 		LogRetention limited = retention(this.log, Long.MAX_VALUE,
-				KvServerOptions.builder().logEntriesMax(0).logFilesMax(1).build());
+				KvServerOptions.builder().maxLogEntries(0).maxLogFiles(1).build());
 		LogFixture.append(this.log, 50);
 		assertThat(segments()).isGreaterThan(1);
 		assertThat(limited.doWork()).isZero();

@@ -52,9 +52,9 @@ class MethodEffectsTests {
 		}
 	}
 
-	private static List<ByteString> keys(int lengthMax) {
+	private static List<ByteString> keys(int maxLength) {
 		List<ByteString> keys = new ArrayList<>(List.of(ByteString.EMPTY));
-		for (int i = 0; keys.get(i).size() < lengthMax; i++) {
+		for (int i = 0; keys.get(i).size() < maxLength; i++) {
 			for (byte next : new byte[] { 0, 1, (byte) 0xfe, (byte) 0xff }) {
 				keys.add(keys.get(i).concat(ByteString.copyFrom(new byte[] { next })));
 			}

@@ -220,7 +220,7 @@ final class ModelClient {
 				.filter((each) -> each.getKv().getModRevision() == event.getKv().getModRevision() && wants(each))
 				.toList();
 			int bytes = WatchResponse.newBuilder().addAllEvents(all).build().getSerializedSize();
-			return bytes > this.history.wholeBytesMax();
+			return bytes > this.history.maxWholeBytes();
 		}
 
 		/** Checks a complete response: whole revisions without a gap. */

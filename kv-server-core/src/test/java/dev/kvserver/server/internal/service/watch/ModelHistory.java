@@ -40,8 +40,8 @@ final class ModelHistory {
 		return this.events;
 	}
 
-	int wholeBytesMax() {
-		return this.fixture.options.wholeBytesMax();
+	int maxWholeBytes() {
+		return this.fixture.options.maxWholeBytes();
 	}
 
 	long revision() {

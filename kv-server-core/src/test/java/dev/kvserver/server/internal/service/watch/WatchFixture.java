@@ -54,9 +54,9 @@ final class WatchFixture {
 		return smallBounds(1 << 20);
 	}
 
-	static WatchOptions smallBounds(int wholeBytesMax) {
+	static WatchOptions smallBounds(int maxWholeBytes) {
 		return new WatchOptions(4, 2_000, 8, 4_000, 5, 6_000, 3_000, 600, 4_000, 1_000_000_000L, 1 << 20,
-				wholeBytesMax);
+				maxWholeBytes);
 	}
 
 	/** Puts a key and returns its revision. Does not run the loop. */

@@ -63,24 +63,24 @@ class MemoryPlanTests {
 		for (long bytes = MemoryPlan.SMALL_BYTES; bytes < 1L << 40; bytes += bytes / 3) {
 			MemoryPlan plan = plan(member(true), bytes);
 			WatchOptions watches = WatchOptions.of(plan);
-			assertThat(watches.queueBytesMax() + watches.historyBytesMax() + 2L * watches.chunkBytesMax())
+			assertThat(watches.maxQueueBytes() + watches.maxHistoryBytes() + 2L * watches.maxChunkBytes())
 				.isLessThanOrEqualTo(plan.bytes(MemoryShare.EVENTS));
-			assertThat(watches.watchersBytesMax()).isLessThan(plan.bytes(MemoryShare.OPEN));
+			assertThat(watches.maxWatchersBytes()).isLessThan(plan.bytes(MemoryShare.OPEN));
 			Http2Memory clients = Http2Memory.ofClients(plan, new MemoryBudget(plan.bytes(MemoryShare.RESPONSES)));
 			long reserve = Stream.of(clients, Http2Memory.ofPeers(plan))
-				.mapToLong((port) -> port.budget().bytesMax() / 4 + port.unauthenticatedRequests().bytesMax())
+				.mapToLong((port) -> port.budget().maxBytes() / 4 + port.unauthenticatedRequests().maxBytes())
 				.sum();
 			assertThat(reserve).isLessThanOrEqualTo(plan.bytes(MemoryShare.RESERVE));
-			assertThat(LogLimits.DEFAULTS.within(plan).queueBytesMax())
-				.isGreaterThan(clients.requests().bytesMax() + clients.unauthenticatedRequests().bytesMax());
+			assertThat(LogLimits.DEFAULTS.within(plan).maxQueueBytes())
+				.isGreaterThan(clients.requests().maxBytes() + clients.unauthenticatedRequests().maxBytes());
 		}
 	}
 
 	@Test
 	void forwardedWritesLeaveMemoryForTheirEntries() {
 		Http2Memory peers = Http2Memory.ofPeers(plan(member(true), MemoryPlan.SMALL_BYTES));
-		peers.requests().take(peers.requests().bytesMax());
-		assertThat(peers.messages().tryTake(peers.messages().bytesMax())).isTrue();
+		peers.requests().take(peers.requests().maxBytes());
+		assertThat(peers.messages().tryTake(peers.messages().maxBytes())).isTrue();
 	}
 
 	@Test

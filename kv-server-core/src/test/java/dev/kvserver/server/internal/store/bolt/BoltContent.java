@@ -24,10 +24,10 @@ final class BoltContent {
 		for (int i = 0; i < bucketCount; i++) {
 			Map<String, String> bucket = content.bucket("bucket" + i);
 			int entries = random.nextInt(1 << random.nextInt(1, 13));
-			int keyBytesMax = random.nextInt(8) == 0 ? 5_000 : 24;
-			int valueBytesMax = 1 << random.nextInt(1, (entries < 200) ? 16 : 9);
+			int maxKeyBytes = random.nextInt(8) == 0 ? 5_000 : 24;
+			int maxValueBytes = 1 << random.nextInt(1, (entries < 200) ? 16 : 9);
 			for (int j = 0; j < entries; j++) {
-				bucket.put(hex(random, random.nextInt(1, keyBytesMax)), hex(random, random.nextInt(valueBytesMax)));
+				bucket.put(hex(random, random.nextInt(1, maxKeyBytes)), hex(random, random.nextInt(maxValueBytes)));
 			}
 		}
 		return content;

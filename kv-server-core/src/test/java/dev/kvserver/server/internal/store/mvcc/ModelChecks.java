@@ -127,7 +127,7 @@ final class ModelChecks implements EventSink {
 			byte[] value = key.peekValue();
 			bytes += (value != null) ? ValueCache.cost(value) : 0;
 		}
-		assertThat(this.store.cache().bytes()).isEqualTo(bytes).isLessThanOrEqualTo(this.store.cache().bytesMax());
+		assertThat(this.store.cache().bytes()).isEqualTo(bytes).isLessThanOrEqualTo(this.store.cache().maxBytes());
 	}
 
 	private void checkHistory(StoreView view) {

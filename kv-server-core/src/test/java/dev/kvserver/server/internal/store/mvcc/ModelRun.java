@@ -74,7 +74,7 @@ final class ModelRun {
 	private final Deque<Runnable> background = new ArrayDeque<>();
 
 	/** Low, so that there are many checkpoints. */
-	private final int checkpointMin;
+	private final int minCheckpoint;
 
 	private SimulatedDisk disk = new SimulatedDisk();
 
@@ -91,7 +91,7 @@ final class ModelRun {
 		this.generator = new RequestGenerator(this.random, this.reference);
 		this.options = new MvccOptions(CACHE_BYTES[this.random.nextInt(CACHE_BYTES.length)],
 				BATCH_LIMITS[this.random.nextInt(BATCH_LIMITS.length)]);
-		this.checkpointMin = this.random.nextInt(1, 60);
+		this.minCheckpoint = this.random.nextInt(1, 60);
 		this.disk.createDirectories(DIRECTORY);
 		this.store = open();
 		this.checks = new ModelChecks(this.store, this.reference, this.random);
@@ -99,7 +99,7 @@ final class ModelRun {
 	}
 
 	private MvccStore open() {
-		CheckpointFile checkpoint = new CheckpointFile(this.disk, DIRECTORY.resolve("index"), this.checkpointMin);
+		CheckpointFile checkpoint = new CheckpointFile(this.disk, DIRECTORY.resolve("index"), this.minCheckpoint);
 		return MvccStore.open(this.storage, this.options, this.background::add, checkpoint);
 	}
 

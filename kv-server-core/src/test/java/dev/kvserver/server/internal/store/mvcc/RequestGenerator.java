@@ -143,8 +143,8 @@ final class RequestGenerator {
 		for (int i = this.random.nextInt(3); i > 0; i--) {
 			txn.addCompare(compare());
 		}
-		int opsMax = (depth == 0 && oneIn(10)) ? 60 : 4;
-		for (int i = this.random.nextInt(opsMax); i > 0; i--) {
+		int maxOps = (depth == 0 && oneIn(10)) ? 60 : 4;
+		for (int i = this.random.nextInt(maxOps); i > 0; i--) {
 			txn.addSuccess(op(depth));
 		}
 		for (int i = this.random.nextInt(4); i > 0; i--) {

@@ -318,8 +318,8 @@ abstract class StorageContractTests {
 		return new OpenScan(this.storage.scan(bucket, from, end), expected);
 	}
 
-	private static byte[] randomBytes(SplittableRandom random, int lengthMax, int bound) {
-		byte[] bytes = new byte[random.nextInt(lengthMax + 1)];
+	private static byte[] randomBytes(SplittableRandom random, int maxLength, int bound) {
+		byte[] bytes = new byte[random.nextInt(maxLength + 1)];
 		for (int i = 0; i < bytes.length; i++) {
 			bytes[i] = (byte) (random.nextInt(bound) * (256 / bound));
 		}

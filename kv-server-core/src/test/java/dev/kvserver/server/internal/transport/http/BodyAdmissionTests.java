@@ -31,11 +31,11 @@ class BodyAdmissionTests {
 
 	@Test
 	void onlyALargeBodyWaits() {
-		this.budget.take(this.budget.bytesMax());
+		this.budget.take(this.budget.maxBytes());
 		assertThat(post("/put", 60_000, 60_000)).contains("done");
 		assertThat(post("/put", BYTES, BYTES)).isEmpty();
 
-		this.budget.release(this.budget.bytesMax());
+		this.budget.release(this.budget.maxBytes());
 
 		assertThat(this.connection.responses()).contains("done");
 		assertThat(this.budget.bytes()).isZero();
@@ -43,7 +43,7 @@ class BodyAdmissionTests {
 
 	@Test
 	void theWaitIsLimited() {
-		this.budget.take(this.budget.bytesMax());
+		this.budget.take(this.budget.maxBytes());
 		assertThat(post("/put", BYTES, BYTES)).isEmpty();
 
 		this.connection.advance(Duration.ofSeconds(20));
@@ -54,7 +54,7 @@ class BodyAdmissionTests {
 
 	@Test
 	void aClosedConnectionNoLongerWaits() {
-		this.budget.take(this.budget.bytesMax());
+		this.budget.take(this.budget.maxBytes());
 		post("/put", BYTES, 0);
 		assertThat(this.budget.waiting()).isOne();
 

@@ -40,8 +40,8 @@ final class TestHttp1Connection implements AutoCloseable {
 		this(access, routes, 4 << 20);
 	}
 
-	TestHttp1Connection(HttpAccess access, HttpRoutes routes, long keptBytesMax) {
-		this.memoryLimiter = new ClientMemoryLimiter(keptBytesMax, 0, () -> false);
+	TestHttp1Connection(HttpAccess access, HttpRoutes routes, long maxKeptBytes) {
+		this.memoryLimiter = new ClientMemoryLimiter(maxKeptBytes, 0, () -> false);
 		this.channel.freezeTime();
 		this.account = Objects.requireNonNull(
 				this.memoryLimiter.newLoop(this.channel.eventLoop(), () -> true).connect("client", this::evict));

@@ -39,12 +39,12 @@ final class TestConnection {
 		this(made, 4 << 20);
 	}
 
-	TestConnection(Streams made, long keptBytesMax) {
-		this.memoryLimiter = new ClientMemoryLimiter(keptBytesMax, 0, () -> false);
+	TestConnection(Streams made, long maxKeptBytes) {
+		this.memoryLimiter = new ClientMemoryLimiter(maxKeptBytes, 0, () -> false);
 		this.channel.freezeTime();
 		long second = TimeUnit.SECONDS.toNanos(1);
 		Http2Limits limits = new Http2Limits(1 << 20, 1 << 16, 0, 0, false, 0, true, 0, second, second,
-				Http2Memory.of(this.memory, this.memory.bytesMax(), MEMORY_BYTES));
+				Http2Memory.of(this.memory, this.memory.maxBytes(), MEMORY_BYTES));
 		this.connection = new Http2Connection(new Http2Worker(this.channel.eventLoop(), this.memory), limits,
 				(connection, id, head, timeout) -> {
 					TestStream stream = made.make(connection, id);

@@ -236,14 +236,14 @@ class ClientMemoryPortTests {
 		KVGrpc.newBlockingStub(channel)
 			.put(PutRequest.newBuilder().setKey(LARGE.substring(0, 1)).setValue(LARGE).build());
 		MemoryBudget budget = this.engine.memory();
-		budget.take(budget.bytesMax());
+		budget.take(budget.maxBytes());
 		RawHttp2 client = connect();
 		client.call(1, "/etcdserverpb.KV/Range")
 			.message(1, RangeRequest.newBuilder().setKey(LARGE.substring(0, 1)).build().toByteArray(), true);
 		await("it waits").until(() -> budget.waiting() == 1);
 		client.close();
 		await("it is forgotten").until(() -> budget.waiting() == 0);
-		budget.release(budget.bytesMax());
+		budget.release(budget.maxBytes());
 	}
 
 	private String enableAuth() {

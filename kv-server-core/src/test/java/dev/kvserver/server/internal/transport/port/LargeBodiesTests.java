@@ -60,11 +60,11 @@ class LargeBodiesTests {
 				this.server.memoryLimiter.newLoop(Runnable::run, () -> true).connect("other", () -> {
 				}))
 			.bodyBudget();
-		budget.take(budget.bytesMax());
+		budget.take(budget.maxBytes());
 		CompletableFuture<HttpResponse<String>> response = post("https", declared);
 		await("it waits").until(() -> budget.waiting() == 1);
 
-		budget.release(budget.bytesMax());
+		budget.release(budget.maxBytes());
 
 		assertThat(response.get().version()).isEqualTo(HttpClient.Version.HTTP_2);
 		assertThat(response.get().body()).isEqualTo("1000000");

@@ -90,17 +90,17 @@ final class OpenPort implements AutoCloseable {
 	}
 
 	/** What clients keep open is counted in steps of a thousandth of its limit. */
-	OpenPort(UnaryOperator<PortOptions.Builder> options, long keptBytesMax) {
+	OpenPort(UnaryOperator<PortOptions.Builder> options, long maxKeptBytes) {
 
 		PortOptions.Builder builder = PortOptions.builder().addresses(List.of(loopback()));
 		PortOptions built = options.apply(builder).build();
 		long configured = built.maxBufferedBytes();
 		this.memory = new MemoryBudget((configured > 0) ? configured : 1 << 30);
-		this.memoryLimiter = new ClientMemoryLimiter(keptBytesMax, built.maxConnections(), () -> false);
+		this.memoryLimiter = new ClientMemoryLimiter(maxKeptBytes, built.maxConnections(), () -> false);
 		this.port = new KvPort(built, routes(),
 				List.of(this.health.bindService(), this.services.definition(), new WaitingKv().bindService(),
 						new SilentWatch().bindService()),
-				new CallMetrics(false), Http2Memory.of(this.memory, this.memory.bytesMax() / 4, 128 << 20),
+				new CallMetrics(false), Http2Memory.of(this.memory, this.memory.maxBytes() / 4, 128 << 20),
 				this.memoryLimiter);
 		this.port.start();
 	}

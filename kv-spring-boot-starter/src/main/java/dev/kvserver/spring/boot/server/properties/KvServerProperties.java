@@ -236,7 +236,7 @@ public class KvServerProperties implements KvPropertyGroup {
 					KvServerOptions.Builder::inProcessName)
 			.set("watch.progress-notify-interval", this.watch.progressNotifyInterval,
 					KvServerOptions.Builder::watchProgressNotifyInterval)
-			.set("snapshot.count", this.snapshot.count, KvServerOptions.Builder::logEntriesMax)
+			.set("snapshot.count", this.snapshot.count, KvServerOptions.Builder::maxLogEntries)
 			.set("lease.checkpoint", this.lease.checkpoint, KvServerOptions.Builder::leaseCheckpoint)
 			.set("warnings.apply-duration", this.warnings.applyDuration, KvServerOptions.Builder::slowApply)
 			.set("warnings.request-duration", this.warnings.requestDuration, KvServerOptions.Builder::slowCall);

@@ -33,7 +33,7 @@ final class BackupLoop {
 
 	private final long tickNanos;
 
-	private final long pauseMaxNanos;
+	private final long maxPauseNanos;
 
 	private final Thread thread;
 
@@ -49,11 +49,11 @@ final class BackupLoop {
 
 	private long loggedNanos;
 
-	BackupLoop(String name, String failurePrefix, Duration tick, Duration pauseMax, Task task) {
+	BackupLoop(String name, String failurePrefix, Duration tick, Duration maxPause, Task task) {
 		this.failurePrefix = failurePrefix;
 		this.task = task;
 		this.tickNanos = tick.toNanos();
-		this.pauseMaxNanos = pauseMax.toNanos();
+		this.maxPauseNanos = maxPause.toNanos();
 		this.thread = DaemonThreads.create(name, this::run);
 	}
 
@@ -88,7 +88,7 @@ final class BackupLoop {
 			boolean last = false;
 			while (!last) {
 				last = this.closed;
-				pauseNanos = attempt(last) ? this.tickNanos : Math.min(this.pauseMaxNanos, 2 * pauseNanos);
+				pauseNanos = attempt(last) ? this.tickNanos : Math.min(this.maxPauseNanos, 2 * pauseNanos);
 				if (!this.closed) {
 					this.wakeUps.tryAcquire(pauseNanos, TimeUnit.NANOSECONDS);
 				}

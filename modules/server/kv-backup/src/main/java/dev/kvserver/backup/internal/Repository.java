@@ -206,9 +206,9 @@ final class Repository implements AutoCloseable {
 		return Objects.requireNonNullElse(readText(PROBE, BUFFER_BYTES), "");
 	}
 
-	private @Nullable String readText(String name, int bytesMax) {
+	private @Nullable String readText(String name, int maxBytes) {
 		try (InputStream in = this.store.get(name)) {
-			return (in != null) ? new String(in.readNBytes(bytesMax), StandardCharsets.UTF_8) : null;
+			return (in != null) ? new String(in.readNBytes(maxBytes), StandardCharsets.UTF_8) : null;
 		}
 		catch (IOException ex) {
 			throw unreadable(ex);

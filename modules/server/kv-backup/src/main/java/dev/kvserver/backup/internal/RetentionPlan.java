@@ -40,9 +40,9 @@ record RetentionPlan(List<Manifest> timelines, List<BackupObject> snapshots) {
 	/**
 	 * Decides about a timeline and its ancestors, which are given oldest first.
 	 * @param window how far back a restore must be possible
-	 * @param stepMax more than the time between two snapshots of a server that runs
+	 * @param maxStep more than the time between two snapshots of a server that runs
 	 */
-	static RetentionPlan of(List<Manifest> ancestors, Manifest own, Instant now, Duration window, Duration stepMax) {
+	static RetentionPlan of(List<Manifest> ancestors, Manifest own, Instant now, Duration window, Duration maxStep) {
 		Manifest.Verified verified = own.verified();
 		if (verified == null) {
 			return new RetentionPlan(List.of(), List.of());
@@ -50,13 +50,13 @@ record RetentionPlan(List<Manifest> timelines, List<BackupObject> snapshots) {
 		List<BackupObject> all = new ArrayList<>();
 		ancestors.forEach((each) -> all.addAll(each.snapshots()));
 		all.addAll(own.snapshots());
-		List<BackupObject> expired = olderThan(window, all, now, stepMax);
+		List<BackupObject> expired = olderThan(window, all, now, maxStep);
 		// A timeline is needed for the time up to the first snapshot of a later one.
 		List<Manifest> ended = ancestors.stream()
 			.takeWhile((each) -> expired.stream().anyMatch((later) -> later.timeline().compareTo(each.name()) > 0))
 			.limit(MAX_DELETED)
 			.toList();
-		List<BackupObject> daily = olderThan(DAY, own.snapshots(), now, stepMax);
+		List<BackupObject> daily = olderThan(DAY, own.snapshots(), now, maxStep);
 		return new RetentionPlan(ended,
 				unneeded(own.snapshots(), verified, expired, daily, now).stream()
 					.limit(MAX_DELETED - ended.size())
@@ -88,7 +88,7 @@ record RetentionPlan(List<Manifest> timelines, List<BackupObject> snapshots) {
 	 * Returns the snapshots up to the last one of that age, which is never the newest.
 	 */
 	private static List<BackupObject> olderThan(Duration age, List<BackupObject> snapshots, Instant now,
-			Duration stepMax) {
+			Duration maxStep) {
 		Duration longestStep = Duration.ZERO;
 		Duration jumps = Duration.ZERO;
 		Instant next = now;
@@ -96,7 +96,7 @@ record RetentionPlan(List<Manifest> timelines, List<BackupObject> snapshots) {
 			Instant time = snapshots.get(i).end().time();
 			Duration step = Duration.between(time, next);
 			longestStep = Comparators.max(longestStep, step);
-			jumps = (step.compareTo(stepMax) > 0) ? jumps.plus(step) : jumps;
+			jumps = (step.compareTo(maxStep) > 0) ? jumps.plus(step) : jumps;
 			if (Duration.between(time, now).minus(Comparators.max(longestStep, jumps)).compareTo(age) >= 0) {
 				return snapshots.subList(0, i + 1);
 			}

@@ -514,7 +514,7 @@ class ArchiverTests {
 		}
 
 		@Override
-		public @Nullable Changes changes(StorePosition after, long bytesMax) {
+		public @Nullable Changes changes(StorePosition after, long maxBytes) {
 			this.meanwhile.run();
 			TimedPosition end = new TimedPosition(position(), (this.changedAt != null) ? this.changedAt : now());
 			return (after.index() >= this.released) ? new NoContent(List.of(end)) : null;

@@ -156,7 +156,7 @@ final class MemberInspection {
 			.setHistoryBytes(this.engine.store().historySize().obsoleteBytes())
 			.setQuotaBytes((space.quota() == Long.MAX_VALUE) ? 0 : space.quota())
 			.setStoreHeapBytes(this.engine.heap().bytes(limit))
-			.setStoreHeapMaxBytes(limit.bytesMax())
+			.setStoreHeapMaxBytes(limit.maxBytes())
 			.setHeapBytes(runtime.totalMemory() - runtime.freeMemory())
 			.setHeapMaxBytes(MemoryPlan.heapBytes())
 			.setLeaseCount(status.leases())

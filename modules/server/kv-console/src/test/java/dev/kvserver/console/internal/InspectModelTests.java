@@ -305,9 +305,9 @@ class InspectModelTests {
 		return this.random.nextLong(first, this.states.lastKey() + 1);
 	}
 
-	private String word(int partsMin, int partsMax) {
+	private String word(int minParts, int maxParts) {
 		StringBuilder word = new StringBuilder();
-		for (int left = this.random.nextInt(partsMin, partsMax + 1); left > 0; left--) {
+		for (int left = this.random.nextInt(minParts, maxParts + 1); left > 0; left--) {
 			word.append(pick(PARTS));
 		}
 		return word.toString();

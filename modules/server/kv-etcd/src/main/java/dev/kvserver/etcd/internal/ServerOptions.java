@@ -132,8 +132,8 @@ final class ServerOptions {
 				.compactionPause(compactionPause())
 				.sync(this.values.bool(EtcdFlag.UNSAFE_NO_FSYNC) ? SyncPolicy.NEVER : SyncPolicy.ALWAYS)
 				// Unless the flag is set, only the size of the log matters.
-				.logEntriesMax(this.values.isSet(EtcdFlag.SNAPSHOT_COUNT) ? snapshotCount(this.values) : 0)
-				.logFilesMax(number(EtcdFlag.MAX_WALS))
+				.maxLogEntries(this.values.isSet(EtcdFlag.SNAPSHOT_COUNT) ? snapshotCount(this.values) : 0)
+				.maxLogFiles(number(EtcdFlag.MAX_WALS))
 				.leaseCheckpoint(v2 || this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT))
 				.leaseCheckpointPersist(v2 || this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT_PERSIST))
 				.onFailure(FailurePolicy.EXIT)

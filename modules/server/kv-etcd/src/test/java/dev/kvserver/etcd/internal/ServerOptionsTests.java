@@ -28,11 +28,11 @@ class ServerOptionsTests {
 
 	@Test
 	void snapshotCountOfZeroIsTheDefaultOfEtcd() throws FlagException {
-		assertThat(options().logEntriesMax()).as("no limit without the flag").isZero();
+		assertThat(options().maxLogEntries()).as("no limit without the flag").isZero();
 		this.values.set(EtcdFlag.SNAPSHOT_COUNT, "0");
-		assertThat(options().logEntriesMax()).isEqualTo(10_000);
+		assertThat(options().maxLogEntries()).isEqualTo(10_000);
 		this.values.set(EtcdFlag.SNAPSHOT_COUNT, "7");
-		assertThat(options().logEntriesMax()).isEqualTo(7);
+		assertThat(options().maxLogEntries()).isEqualTo(7);
 	}
 
 	@Test

@@ -24,7 +24,7 @@ final class EntryMemory {
 	/** The memory of an entry besides its data. */
 	private static final int ENTRY_BYTES = 150;
 
-	private final long bytesMax;
+	private final long maxBytes;
 
 	private final LongSupplier storedIndex;
 
@@ -40,18 +40,18 @@ final class EntryMemory {
 	 * Creates the limit, which the last entry or message can exceed.
 	 * @param storedIndex returns the index up to which nothing waits for the disk
 	 */
-	EntryMemory(long bytesMax, LongSupplier storedIndex) {
-		this.bytesMax = bytesMax;
+	EntryMemory(long maxBytes, LongSupplier storedIndex) {
+		this.maxBytes = maxBytes;
 		this.storedIndex = storedIndex;
 	}
 
 	/** Whether the leader must not append further entries of clients now. */
 	boolean isFull() {
-		if (this.proposedBytes.get() + this.applied.bytes <= this.bytesMax) {
+		if (this.proposedBytes.get() + this.applied.bytes <= this.maxBytes) {
 			return false;
 		}
 		this.applied.release(this.storedIndex.getAsLong());
-		return this.proposedBytes.get() + this.applied.bytes > this.bytesMax;
+		return this.proposedBytes.get() + this.applied.bytes > this.maxBytes;
 	}
 
 	/**
@@ -82,7 +82,7 @@ final class EntryMemory {
 	boolean tryReceive(AppendEntriesRequest request, long appliedIndex) {
 		long before = request.getPrevLogIndex();
 		long oldest = this.received.release(Math.min(appliedIndex, this.storedIndex.getAsLong()));
-		if (this.received.bytes > this.bytesMax && oldest <= Math.min(before, request.getCommittedIndex())) {
+		if (this.received.bytes > this.maxBytes && oldest <= Math.min(before, request.getCommittedIndex())) {
 			return false;
 		}
 		long entries = request.getEntriesCount();

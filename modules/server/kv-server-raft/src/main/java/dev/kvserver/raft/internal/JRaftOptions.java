@@ -47,8 +47,8 @@ final class JRaftOptions {
 	 * A request that is too large for a message between members would stop the
 	 * replication for ever.
 	 */
-	static void requireRequestsFit(int requestBytesMax) {
-		Checks.require(requestBytesMax <= MAX_REQUEST_BYTES, "maxRequestBytes", requestBytesMax,
+	static void requireRequestsFit(int maxRequestBytes) {
+		Checks.require(maxRequestBytes <= MAX_REQUEST_BYTES, "maxRequestBytes", maxRequestBytes,
 				"at most " + MAX_REQUEST_BYTES + " in a cluster");
 	}
 

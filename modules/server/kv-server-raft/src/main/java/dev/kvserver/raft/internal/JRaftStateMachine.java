@@ -52,7 +52,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 
 	private final ProgressRecorder progress;
 
-	private final int batchBytesMax;
+	private final int maxBatchBytes;
 
 	private final EntryMemory memory;
 
@@ -72,19 +72,19 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 	 * @param leadership notified of changes of the leader
 	 * @param peers the connections to other members
 	 * @param progress records what is committed
-	 * @param batchBytesMax the maximum size of entries that are applied at once
+	 * @param maxBatchBytes the maximum size of entries that are applied at once
 	 * @param memory counts the entries
 	 * @param executor runs blocking work
 	 */
 	JRaftStateMachine(StateMachine state, PendingProposals proposals, long incarnation, Leadership leadership,
-			Peers peers, ProgressRecorder progress, int batchBytesMax, EntryMemory memory, Executor executor) {
+			Peers peers, ProgressRecorder progress, int maxBatchBytes, EntryMemory memory, Executor executor) {
 		this.state = state;
 		this.proposals = proposals;
 		this.incarnation = incarnation;
 		this.leadership = leadership;
 		this.peers = peers;
 		this.progress = progress;
-		this.batchBytesMax = batchBytesMax;
+		this.maxBatchBytes = maxBatchBytes;
 		this.memory = memory;
 		this.executor = executor;
 	}
@@ -106,7 +106,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 			}
 			proposedBytes += EntryMemory.bytesOf(entries.done());
 			entries.next();
-			if (batch.size() >= BATCH_ENTRIES || bytes >= this.batchBytesMax) {
+			if (batch.size() >= BATCH_ENTRIES || bytes >= this.maxBatchBytes) {
 				commit(batch);
 				batch = new ArrayList<>();
 				bytes = 0;

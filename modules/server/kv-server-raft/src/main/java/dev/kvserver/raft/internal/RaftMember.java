@@ -131,7 +131,7 @@ final class RaftMember implements RaftConsensus {
 	 */
 	RaftMember(ClusterMember member, StateMachine state, Executor blocking, Consumer<@Nullable PeerReceiver> receivers,
 			ClusterMetrics metrics) {
-		JRaftOptions.requireRequestsFit(member.limits().requestBytesMax());
+		JRaftOptions.requireRequestsFit(member.limits().maxRequestBytes());
 		this.memberId = member.identity().memberId();
 		this.version = member.version();
 		this.state = state;
@@ -153,7 +153,7 @@ final class RaftMember implements RaftConsensus {
 		this.snapshots = files.snapshots();
 		EntryMemory memory = new EntryMemory(member.unappliedBytes(), this.log::storedIndex);
 		JRaftStateMachine machine = new JRaftStateMachine(state, this.proposals, this.incarnation, this.leadership,
-				this.peers, this.progress, member.limits().batchBytesMax(), memory, blocking);
+				this.peers, this.progress, member.limits().maxBatchBytes(), memory, blocking);
 		this.log.onDamage(machine::fail);
 		this.node = new JRaftNode(member.identity(),
 				JRaftOptions.of(this.options, this.peers, machine,

@@ -64,7 +64,7 @@ public final class RaftProvider implements MemberLogReader {
 	 * Returns the maximum size of a request that members can send to each other.
 	 * @return the size in bytes
 	 */
-	public int requestBytesMax() {
+	public int maxRequestBytes() {
 		return JRaftOptions.MAX_REQUEST_BYTES;
 	}
 

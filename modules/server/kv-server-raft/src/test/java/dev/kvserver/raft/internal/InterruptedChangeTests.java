@@ -41,7 +41,7 @@ class InterruptedChangeTests {
 	static List<Arguments> cases() {
 		List<Arguments> cases = new ArrayList<>();
 		for (Kind kind : Kind.values()) {
-			for (int size = kind.sizeMin; size <= 5; size++) {
+			for (int size = kind.minSize; size <= 5; size++) {
 				for (int step = 0; step <= ANSWERED; step++) {
 					for (int victim = 0; victim <= size; victim++) {
 						cases.add(Arguments.of(kind, size, step, victim));
@@ -231,10 +231,10 @@ class InterruptedChangeTests {
 
 		ADD(1), ADD_LEARNER(1), PROMOTE(1), REMOVE_FOLLOWER(2), REMOVE_LEADER(2), REMOVE_DEAD(3), REMOVE_BESIDE_DEAD(4);
 
-		private final int sizeMin;
+		private final int minSize;
 
-		Kind(int sizeMin) {
-			this.sizeMin = sizeMin;
+		Kind(int minSize) {
+			this.minSize = minSize;
 		}
 
 	}

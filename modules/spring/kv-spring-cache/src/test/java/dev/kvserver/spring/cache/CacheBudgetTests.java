@@ -105,7 +105,7 @@ class CacheBudgetTests {
 
 	@Test
 	void largeValuesCountAsSeveralLocalEntries() {
-		long bytesMax = HeapLimit.BYTES / 4;
+		long maxBytes = HeapLimit.BYTES / 4;
 		Instance one = start();
 		ChangeFeed feed = new ChangeFeed(ClientInternals.of(one.client()).reader(),
 				ClientInternals.of(one.client()).scheduler(), ClientInternals.of(one.client()).lifecycle(), "other/",
@@ -115,7 +115,7 @@ class CacheBudgetTests {
 		// The parts of a concatenation take no further memory.
 		ByteString bytes = ByteString.copyFrom(new byte[1 << 16]);
 		EncodedValue value = new EncodedValue(KvCodec.of((any) -> bytes, (same) -> same),
-				ByteString.copyFrom(Collections.nCopies((int) (bytesMax / 10 / bytes.size()) + 1, bytes)));
+				ByteString.copyFrom(Collections.nCopies((int) (maxBytes / 10 / bytes.size()) + 1, bytes)));
 		for (int key = 0; key < 100; key++) {
 			copy.store(copy.miss(key, CacheKeys.id(key), epoch), value);
 		}

@@ -146,7 +146,7 @@ final class SessionCleanup {
 	 * Chooses at least one session. All have the same priority, since the next sample may
 	 * have more of that one.
 	 */
-	private List<Candidate> victims(List<Candidate> sample, Budget.Shortage shortage, int countMax) {
+	private List<Candidate> victims(List<Candidate> sample, Budget.Shortage shortage, int maxCount) {
 		double sampledPart = Math.min(1, (double) cost(sample, shortage) / shortage.usedBytes());
 		long protectedBytes = (long) (PROTECTED_SHARE * shortage.limitBytes() * sampledPart);
 		List<Candidate> segment = sample;
@@ -164,7 +164,7 @@ final class SessionCleanup {
 		do {
 			bytes -= cost(segment.get(count++), shortage);
 		}
-		while (bytes > 0 && count < Math.min(segment.size(), countMax));
+		while (bytes > 0 && count < Math.min(segment.size(), maxCount));
 		return segment.subList(0, count);
 	}
 

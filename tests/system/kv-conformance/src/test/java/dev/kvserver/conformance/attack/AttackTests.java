@@ -110,7 +110,7 @@ class AttackTests {
 	/** Fewer if the limit of open files is lower. */
 	@Test
 	void tenThousandIdleConnectionsDoNotAffectOthers() throws Exception {
-		int count = (int) Math.min(IDLE_CONNECTIONS, Target.filesMax() / 2 - 100);
+		int count = (int) Math.min(IDLE_CONNECTIONS, Target.maxFiles() / 2 - 100);
 		try (OursProcess own = new OursProcess(false, Duration.ofMinutes(10), "simple").withHeap("512m")) {
 			own.start();
 			Target target = new Target(own.port());

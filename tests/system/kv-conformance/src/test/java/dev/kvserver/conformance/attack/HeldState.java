@@ -117,8 +117,8 @@ record HeldState(String name, Ports ports, Layer layer, boolean reads, Function<
 		}
 
 		/** A part of the body. It is shorter than the maximum at the end. */
-		byte[] part(int from, int bytesMax) {
-			return Arrays.copyOfRange(this.body, from, Math.min(this.body.length, from + bytesMax));
+		byte[] part(int from, int maxBytes) {
+			return Arrays.copyOfRange(this.body, from, Math.min(this.body.length, from + maxBytes));
 		}
 
 		boolean ends() {

@@ -147,8 +147,8 @@ final class HoldingClient implements AutoCloseable {
 	 * connections are opened afterwards. Returning too early only makes the attack
 	 * weaker.
 	 */
-	void awaitHeld(Duration timeMax, Runnable check) {
-		long end = System.nanoTime() + timeMax.toNanos();
+	void awaitHeld(Duration maxTime, Runnable check) {
+		long end = System.nanoTime() + maxTime.toNanos();
 		long before;
 		do {
 			before = this.progress.get();

@@ -80,8 +80,8 @@ final class Http2Holder extends Holder {
 		return new Frames().headers(stream.id, this.script.head(stream.id), true).toBytes();
 	}
 
-	private byte[] data(Outgoing stream, int bytesMax) {
-		byte[] part = this.script.part(stream.sent, bytesMax);
+	private byte[] data(Outgoing stream, int maxBytes) {
+		byte[] part = this.script.part(stream.sent, maxBytes);
 		stream.sent += part.length;
 		this.window -= part.length;
 		boolean last = this.script.ends() && stream.sent == this.script.length();

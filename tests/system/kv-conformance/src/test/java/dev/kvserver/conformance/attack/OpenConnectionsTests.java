@@ -85,7 +85,7 @@ class OpenConnectionsTests {
 	private static final int MAX_STATES = 3;
 
 	/** This process needs some files for itself. */
-	private static final int MAX_CONNECTIONS = (int) Math.min(TIMES + 2_000, Target.filesMax() * 3 / 4);
+	private static final int MAX_CONNECTIONS = (int) Math.min(TIMES + 2_000, Target.maxFiles() * 3 / 4);
 
 	/**
 	 * Limits the connections of a state, since the kernel keeps what the server does not

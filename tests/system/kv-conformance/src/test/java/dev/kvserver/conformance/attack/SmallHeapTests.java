@@ -285,18 +285,18 @@ class SmallHeapTests {
 	/**
 	 * Puts keys up to a maximum, or until a request is rejected. Returns their number.
 	 */
-	private static long fill(Connection connection, int keysMax, ByteString value) {
-		return fill(connection, keysMax, (number) -> put(KEY.formatted(number), value));
+	private static long fill(Connection connection, int maxKeys, ByteString value) {
+		return fill(connection, maxKeys, (number) -> put(KEY.formatted(number), value));
 	}
 
-	private static long fill(Connection connection, int keysMax, IntFunction<RequestOp> put) {
+	private static long fill(Connection connection, int maxKeys, IntFunction<RequestOp> put) {
 		long keys = 0;
 		boolean refused = false;
-		for (int next = 0; next < keysMax && !refused;) {
+		for (int next = 0; next < maxKeys && !refused;) {
 			List<CompletableFuture<Outcome>> calls = new ArrayList<>();
-			for (int i = 0; i < CALLS && next < keysMax; i++) {
+			for (int i = 0; i < CALLS && next < maxKeys; i++) {
 				TxnRequest.Builder txn = TxnRequest.newBuilder();
-				for (int j = 0; j < OPERATIONS && next < keysMax; j++) {
+				for (int j = 0; j < OPERATIONS && next < maxKeys; j++) {
 					txn.addSuccess(put.apply(next++));
 				}
 				calls.add(connection.start(Call.of(KVGrpc.getTxnMethod(), txn.build())));

@@ -111,8 +111,8 @@ final class StrangeMessages {
 	}
 
 	/** The same message with unknown fields of a random depth. */
-	<T extends Message> Message withGroups(T message, int levelsMax) {
-		return message.toBuilder().setUnknownFields(groups(this.random.nextInt(levelsMax + 1))).build();
+	<T extends Message> Message withGroups(T message, int maxLevels) {
+		return message.toBuilder().setUnknownFields(groups(this.random.nextInt(maxLevels + 1))).build();
 	}
 
 	private static boolean isMessage(FieldDescriptor field) {

@@ -41,7 +41,7 @@ final class Target {
 	}
 
 	/** The limit of open files of this process, and of the servers that it starts. */
-	static long filesMax() {
+	static long maxFiles() {
 		return ((UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getMaxFileDescriptorCount();
 	}
 

@@ -181,13 +181,13 @@ class ErrorCasesTests {
 
 	/** A put of the maximum size of a request, plus some bytes. */
 	private static Call sizedPut(Recorder server, int more) {
-		int payload = payloadMax(server, 1) + more;
+		int payload = maxPayload(server, 1) + more;
 		return Call.of(KVGrpc.getPutMethod(), putOf(payload));
 	}
 
 	private static Call sizedTxn(Recorder server, int more) {
 		// The put is in an operation, which is in a list, each with a tag and a length.
-		int payload = payloadMax(server, 3) + more;
+		int payload = maxPayload(server, 3) + more;
 		return Call.of(KVGrpc.getTxnMethod(), txn(RequestOp.newBuilder().setRequestPut(putOf(payload))));
 	}
 
@@ -201,7 +201,7 @@ class ErrorCasesTests {
 	 * The maximum size of a message in this many fields. The header takes a tag of two
 	 * bytes, a length, and an id that starts with two bytes of the member id.
 	 */
-	private static int payloadMax(Recorder server, int fields) {
+	private static int maxPayload(Recorder server, int fields) {
 		RangeRequest any = RangeRequest.newBuilder().setKey(KEY).build();
 		Message answer = server.connection().run(Call.of(KVGrpc.getRangeMethod(), any)).message();
 		long member = ((RangeResponse) answer).getHeader().getMemberId();

@@ -38,11 +38,11 @@ final class BreakingProxy implements AutoCloseable {
 		}
 	}
 
-	private void copy(Socket from, Socket to, long bytesMax) {
+	private void copy(Socket from, Socket to, long maxBytes) {
 		this.threads.execute(() -> {
 			try (from; to) {
 				to.setTcpNoDelay(true);
-				ByteStreams.limit(from.getInputStream(), bytesMax).transferTo(to.getOutputStream());
+				ByteStreams.limit(from.getInputStream(), maxBytes).transferTo(to.getOutputStream());
 			}
 			catch (IOException ex) {
 				// The other direction has closed the sockets.

@@ -26,7 +26,7 @@ public final class OursProcess extends RestartableProcess {
 
 	private String heap = "1g";
 
-	private int filesMax;
+	private int maxFiles;
 
 	private boolean tls;
 
@@ -75,7 +75,7 @@ public final class OursProcess extends RestartableProcess {
 	 * @return this
 	 */
 	public OursProcess withFiles(int count) {
-		this.filesMax = count;
+		this.maxFiles = count;
 		return this;
 	}
 
@@ -146,8 +146,8 @@ public final class OursProcess extends RestartableProcess {
 
 		Path data = directory().resolve("data");
 		List<String> command = new ArrayList<>();
-		if (this.filesMax > 0) {
-			command.addAll(List.of("sh", "-c", "ulimit -n " + this.filesMax + "; exec \"$0\" \"$@\""));
+		if (this.maxFiles > 0) {
+			command.addAll(List.of("sh", "-c", "ulimit -n " + this.maxFiles + "; exec \"$0\" \"$@\""));
 		}
 		command.addAll(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx" + this.heap,
 				"-XX:MaxDirectMemorySize=" + this.heap, "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError"));

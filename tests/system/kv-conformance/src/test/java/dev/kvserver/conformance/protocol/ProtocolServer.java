@@ -21,13 +21,13 @@ final class ProtocolServer {
 	/**
 	 * Starts the server.
 	 * @param tls whether to use TLS
-	 * @param streamsMax the maximum number of concurrent calls per connection, 0 for no
+	 * @param maxStreams the maximum number of concurrent calls per connection, 0 for no
 	 * limit
 	 */
-	static KvServer open(boolean tls, int streamsMax) {
+	static KvServer open(boolean tls, int maxStreams) {
 		PortOptions.Builder port = PortOptions.builder()
 			.addresses(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))
-			.maxConcurrentStreams(streamsMax);
+			.maxConcurrentStreams(maxStreams);
 		if (tls) {
 			port.tls(TlsOptions.builder(new SelfSigned(null, Set.of("localhost"))).build());
 		}

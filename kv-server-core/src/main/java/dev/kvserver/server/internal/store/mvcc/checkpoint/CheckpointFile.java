@@ -25,12 +25,12 @@ public final class CheckpointFile {
 	 * A checkpoint is written if a start would otherwise read at least this many changes,
 	 * above 0.
 	 */
-	private final int changesMin;
+	private final int minChanges;
 
-	public CheckpointFile(Disk disk, Path path, int changesMin) {
+	public CheckpointFile(Disk disk, Path path, int minChanges) {
 		this.disk = disk;
 		this.path = path;
-		this.changesMin = changesMin;
+		this.minChanges = minChanges;
 	}
 
 	public Disk disk() {
@@ -41,8 +41,8 @@ public final class CheckpointFile {
 		return this.path;
 	}
 
-	public int changesMin() {
-		return this.changesMin;
+	public int minChanges() {
+		return this.minChanges;
 	}
 
 	Path temporary() {

@@ -89,7 +89,7 @@ public final class Checkpoints {
 
 	private boolean isDue(StoreView view, boolean compacting) {
 		long since = this.changes - this.begun.changes();
-		return since >= Math.max(this.file.changesMin(), this.sizeWritten)
+		return since >= Math.max(this.file.minChanges(), this.sizeWritten)
 				|| (!compacting && isUnusable(this.begun, view));
 	}
 
@@ -99,7 +99,7 @@ public final class Checkpoints {
 	 */
 	private boolean isUnusable(Mark mark, StoreView view) {
 		long history = view.revision() - Math.max(0, view.compactRevision());
-		return view.compactRevision() > mark.revision() && view.keyCount() + history >= this.file.changesMin();
+		return view.compactRevision() > mark.revision() && view.keyCount() + history >= this.file.minChanges();
 	}
 
 	/**
@@ -108,7 +108,7 @@ public final class Checkpoints {
 	 */
 	public void close(StoreView last) {
 		long since = this.changes - this.written.changes();
-		if (since >= this.file.changesMin() || isUnusable(this.written, last)) {
+		if (since >= this.file.minChanges() || isUnusable(this.written, last)) {
 			write(last, new Mark(this.changes, last.revision()), () -> false);
 		}
 	}

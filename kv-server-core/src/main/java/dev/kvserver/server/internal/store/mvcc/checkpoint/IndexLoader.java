@@ -54,7 +54,7 @@ public final class IndexLoader {
 				changes++;
 			}
 		}
-		if (this.file != null && base.checkpointRevision() == 0 && changes >= this.file.changesMin()) {
+		if (this.file != null && base.checkpointRevision() == 0 && changes >= this.file.minChanges()) {
 			logger.warn("There is no checkpoint of the index; read all {} changes", changes);
 		}
 		return new Loaded(editor.snapshot(), Math.max(last, this.marks.scheduled()), this.marks,

@@ -73,12 +73,12 @@ public final class TreeIndex {
 		return extent(start, end, Integer.MAX_VALUE).keys();
 	}
 
-	/** The number and size of the first {@code keysMax} live keys in a range. */
-	public Extent extent(byte[] start, byte @Nullable [] end, int keysMax) {
+	/** The number and size of the first {@code maxKeys} live keys in a range. */
+	public Extent extent(byte[] start, byte @Nullable [] end, int maxKeys) {
 		Extent before = below(start);
 		Extent upTo = (end != null) ? below(end) : new Extent(this.root.live(), this.root.bytes());
-		if (upTo.keys() - before.keys() > keysMax) {
-			upTo = first(before.keys() + keysMax);
+		if (upTo.keys() - before.keys() > maxKeys) {
+			upTo = first(before.keys() + maxKeys);
 		}
 		return upTo.without(before);
 	}

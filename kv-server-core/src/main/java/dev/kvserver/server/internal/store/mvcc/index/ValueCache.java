@@ -27,11 +27,11 @@ public final class ValueCache {
 
 	private static final int ARRAY_HEADER_BYTES = 16;
 
-	private final long bytesMax;
+	private final long maxBytes;
 
 	private volatile LongSupplier freeBytes = () -> Long.MAX_VALUE;
 
-	/** The current limit, at most {@link #bytesMax}. */
+	/** The current limit, at most {@link #maxBytes}. */
 	private volatile long limit;
 
 	private final AtomicLong bytes = new AtomicLong();
@@ -43,9 +43,9 @@ public final class ValueCache {
 
 	private volatile TreeIndex published = TreeIndex.empty();
 
-	public ValueCache(long bytesMax) {
-		this.bytesMax = bytesMax;
-		this.limit = bytesMax;
+	public ValueCache(long maxBytes) {
+		this.maxBytes = maxBytes;
+		this.limit = maxBytes;
 	}
 
 	/** Sets a source of further limits. Values that exceed them are dropped gradually. */
@@ -95,19 +95,19 @@ public final class ValueCache {
 	 */
 	public void published(TreeIndex tree, int changes) {
 		this.published = tree;
-		this.limit = Math.min(this.bytesMax, this.freeBytes.getAsLong());
+		this.limit = Math.min(this.maxBytes, this.freeBytes.getAsLong());
 		if (this.bytes.get() > this.limit - this.limit / 16) {
 			sweep(KEYS_PER_COMMIT + KEYS_PER_CHANGE * changes);
 		}
 	}
 
 	/** Runs a CLOCK eviction sweep, unless another thread is running one. */
-	private void sweep(int keysMax) {
+	private void sweep(int maxKeys) {
 		if (!this.sweeping.compareAndSet(false, true)) {
 			return;
 		}
 		try {
-			moveHand(keysMax);
+			moveHand(maxKeys);
 		}
 		finally {
 			// Reset even after an OutOfMemoryError, or eviction would stop forever.
@@ -115,10 +115,10 @@ public final class ValueCache {
 		}
 	}
 
-	private void moveHand(int keysMax) {
+	private void moveHand(int maxKeys) {
 		TreeIndex.Cursor cursor = this.published.liveCursor(this.hand);
 		KeyIndex key = null;
-		for (int i = 0; i < keysMax; i++) {
+		for (int i = 0; i < maxKeys; i++) {
 			key = cursor.next();
 			if (key == null) {
 				break;
@@ -156,8 +156,8 @@ public final class ValueCache {
 		return this.bytes.get();
 	}
 
-	public long bytesMax() {
-		return this.bytesMax;
+	public long maxBytes() {
+		return this.maxBytes;
 	}
 
 }

@@ -89,14 +89,14 @@ public final class RangeReader {
 
 	/**
 	 * Reads a part of the range in key order, up to the limit, without header and count.
-	 * It ends before the limit if keys and values exceed {@code bytesMax}.
+	 * It ends before the limit if keys and values exceed {@code maxBytes}.
 	 */
-	public RangeChunk readChunk(long bytesMax) {
+	public RangeChunk readChunk(long maxBytes) {
 		RangeResponse.Builder response = RangeResponse.newBuilder();
 		if (this.range.isSingle()) {
 			return new RangeChunk(readOne(response).clearCount(), () -> 0);
 		}
-		readMany(response, bytesMax);
+		readMany(response, maxBytes);
 		return new RangeChunk(response, () -> count(after(response.getKvs(response.getKvsCount() - 1).getKey())));
 	}
 
@@ -108,11 +108,11 @@ public final class RangeReader {
 		return Arrays.copyOf(key.toByteArray(), key.size() + 1);
 	}
 
-	private RangeResponse.Builder readMany(RangeResponse.Builder response, long bytesMax) {
+	private RangeResponse.Builder readMany(RangeResponse.Builder response, long maxBytes) {
 		long limit = (this.request.getLimit() > 0) ? this.request.getLimit() : Long.MAX_VALUE;
 		boolean cutFirst = limit < Integer.MAX_VALUE && isReadInKeyOrder(this.request);
-		List<KeyIndex> found = find(cutFirst ? limit + 1 : Long.MAX_VALUE, bytesMax);
-		if (this.foundBytes > bytesMax && found.size() > 1) {
+		List<KeyIndex> found = find(cutFirst ? limit + 1 : Long.MAX_VALUE, maxBytes);
+		if (this.foundBytes > maxBytes && found.size() > 1) {
 			limit = Math.min(limit, found.size() - 1);
 		}
 		sort(found);
@@ -174,16 +174,16 @@ public final class RangeReader {
 	 * Selects the keys that pass the filters, until there are enough keys or bytes. The
 	 * last key is then one too many, which shows that there are more.
 	 */
-	private List<KeyIndex> find(long keysMax, long bytesMax) {
+	private List<KeyIndex> find(long maxKeys, long maxBytes) {
 		List<KeyIndex> found = new ArrayList<>();
 		if (this.range.isEmpty()) {
 			return found;
 		}
-		boolean fullState = needsFullState() || bytesMax < Long.MAX_VALUE;
+		boolean fullState = needsFullState() || maxBytes < Long.MAX_VALUE;
 		TreeIndex.Cursor cursor = (this.revision == this.currentRevision) ? this.index.liveCursor(this.range.start())
 				: this.index.cursor(this.range.start());
-		for (KeyIndex key = cursor.next(); key != null && found.size() < keysMax
-				&& (this.foundBytes <= bytesMax || found.size() < 2)
+		for (KeyIndex key = cursor.next(); key != null && found.size() < maxKeys
+				&& (this.foundBytes <= maxBytes || found.size() < 2)
 				&& this.range.isBelowEnd(key.key()); key = cursor.next()) {
 			KeyIndex then = atRevision(key, fullState);
 			if (then != null && passesFilters(then)) {

@@ -43,7 +43,7 @@ public record RangeSize(long keys, long bytes) {
 		return extent.bytes() + (long) extent.keys() * KeyValues.MESSAGE_BYTES;
 	}
 
-	private static TreeIndex.Extent extent(TreeIndex index, KeyRange range, int keysMax) {
+	private static TreeIndex.Extent extent(TreeIndex index, KeyRange range, int maxKeys) {
 		if (range.isEmpty()) {
 			return TreeIndex.Extent.NONE;
 		}
@@ -51,7 +51,7 @@ public record RangeSize(long keys, long bytes) {
 			KeyIndex key = index.get(range.start());
 			return (key != null && key.isLive()) ? new TreeIndex.Extent(1, key.dataBytes()) : TreeIndex.Extent.NONE;
 		}
-		return index.extent(range.start(), range.end(), keysMax);
+		return index.extent(range.start(), range.end(), maxKeys);
 	}
 
 }

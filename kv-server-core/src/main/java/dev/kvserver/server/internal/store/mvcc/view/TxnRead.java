@@ -73,13 +73,13 @@ public abstract class TxnRead {
 	/**
 	 * Counts the keys that a read of an earlier revision visits. Visits them, too.
 	 * @param range a range with an end
-	 * @param keysMax counting ends at this number
+	 * @param maxKeys counting ends at this number
 	 * @return the number of live keys and of deleted ones that are not compacted
 	 */
-	public long countWithDeleted(KeyRange range, long keysMax) {
+	public long countWithDeleted(KeyRange range, long maxKeys) {
 		long count = 0;
 		TreeIndex.Cursor cursor = index().cursor(range.start());
-		for (KeyIndex key = cursor.next(); key != null && count < keysMax
+		for (KeyIndex key = cursor.next(); key != null && count < maxKeys
 				&& range.isBelowEnd(key.key()); key = cursor.next()) {
 			count++;
 		}

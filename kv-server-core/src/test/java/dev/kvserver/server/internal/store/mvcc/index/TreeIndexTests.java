@@ -156,9 +156,9 @@ class TreeIndexTests {
 		List<KeyIndex> within = ordered
 				? model.subMap(from, true, to, false).values().stream().filter(KeyIndex::isLive).toList() : List.of();
 		assertThat(tree.count(from, to)).isEqualTo(within.size());
-		int keysMax = random.nextInt(1, keys + 1);
-		List<KeyIndex> first = within.subList(0, Math.min(keysMax, within.size()));
-		assertThat(tree.extent(from, to, keysMax)).isEqualTo(new TreeIndex.Extent(first.size(),
+		int maxKeys = random.nextInt(1, keys + 1);
+		List<KeyIndex> first = within.subList(0, Math.min(maxKeys, within.size()));
+		assertThat(tree.extent(from, to, maxKeys)).isEqualTo(new TreeIndex.Extent(first.size(),
 				first.stream().mapToLong((key) -> key.key().length + key.modRevision() % 1_000).sum()));
 		assertThat(tree.live()).isEqualTo((int) model.values().stream().filter(KeyIndex::isLive).count());
 	}

@@ -47,7 +47,7 @@ final class ClusterOptionsMapper {
 		this.name = known.name();
 		this.storeName = known.cluster().token();
 		this.store = known.store();
-		this.snapshotEntries = known.logEntriesMax();
+		this.snapshotEntries = known.maxLogEntries();
 	}
 
 	/**

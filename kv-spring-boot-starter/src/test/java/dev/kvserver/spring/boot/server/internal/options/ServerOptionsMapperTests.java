@@ -193,7 +193,7 @@ class ServerOptionsMapperTests {
 				new Case("store.discard-history", "5f3a9c01d2e4b687-29", List.of("5f3a9c01d2e4b687-29"),
 						(options) -> options.store().discardedBranches()),
 				new Case("store.quota", "7MB", 7_340_032L, (options) -> options.store().quotaBytes()),
-				new Case("snapshot.count", "100", 100, KvServerOptions::logEntriesMax),
+				new Case("snapshot.count", "100", 100, KvServerOptions::maxLogEntries),
 				new Case("compaction.mode", "revision", new CompactionPolicy.Revisions(30),
 						(options) -> options.compactionPolicy(), Map.of("compaction.retention", "30")),
 				new Case("compaction.retention", "30m", new CompactionPolicy.Periodic(Duration.ofMinutes(30)),

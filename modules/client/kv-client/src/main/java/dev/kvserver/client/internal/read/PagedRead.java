@@ -54,7 +54,7 @@ public final class PagedRead {
 	private int pageKeys = PROBE_KEYS;
 
 	/** Falls when a page is refused, and rises slowly, since refusals are expensive. */
-	private int pageKeysMax = MAX_PAGE_KEYS;
+	private int maxPageKeys = MAX_PAGE_KEYS;
 
 	/** Prepares the read of a request without a limit or an order. */
 	public PagedRead(StoreReader reader, RangeRequest range) {
@@ -84,12 +84,12 @@ public final class PagedRead {
 	/**
 	 * Reads the next part. A failed part can be requested again. The first part starts
 	 * again by itself if its revision is compacted.
-	 * @param keysMax the maximum number of keys, above 0
+	 * @param maxKeys the maximum number of keys, above 0
 	 * @param enoughBytes the memory use after which no further page is read
 	 * @return the entries in the order of their keys; none only at the end
 	 */
-	public CompletableFuture<List<KvEntry>> next(long keysMax, long enoughBytes) {
-		Part part = new Part(keysMax, enoughBytes);
+	public CompletableFuture<List<KvEntry>> next(long maxKeys, long enoughBytes) {
+		Part part = new Part(maxKeys, enoughBytes);
 		part.continueReading();
 		return part.result;
 	}
@@ -130,7 +130,7 @@ public final class PagedRead {
 
 		private final RangeRequest.Builder request = PagedRead.this.range.toBuilder();
 
-		private final long keysMax;
+		private final long maxKeys;
 
 		private final long enoughBytes;
 
@@ -138,8 +138,8 @@ public final class PagedRead {
 
 		private int restarts;
 
-		Part(long keysMax, long enoughBytes) {
-			this.keysMax = keysMax;
+		Part(long maxKeys, long enoughBytes) {
+			this.maxKeys = maxKeys;
 			this.enoughBytes = enoughBytes;
 			begin();
 		}
@@ -165,7 +165,7 @@ public final class PagedRead {
 		 */
 		private void readPages() {
 			while (!this.result.isDone()) {
-				this.request.setLimit(Math.min(PagedRead.this.pageKeys, this.keysMax - this.entries.size()));
+				this.request.setLimit(Math.min(PagedRead.this.pageKeys, this.maxKeys - this.entries.size()));
 				CompletableFuture<RangeResponse> page = PagedRead.this.reader.rangeAsync(this.request.build());
 				if (!page.isDone()) {
 					Futures.onDone(page, (response, failure) -> {
@@ -186,8 +186,8 @@ public final class PagedRead {
 			RuntimeException cause = (failure != null) ? Futures.unwrap(failure)
 					: new IllegalStateException("no response");
 			if (CallFailures.isTooLarge(cause) && this.request.getLimit() > 1) {
-				PagedRead.this.pageKeysMax = (int) Math.max(1, this.request.getLimit() / 8);
-				PagedRead.this.pageKeys = PagedRead.this.pageKeysMax;
+				PagedRead.this.maxPageKeys = (int) Math.max(1, this.request.getLimit() / 8);
+				PagedRead.this.pageKeys = PagedRead.this.maxPageKeys;
 			}
 			else if (isRevisionLost(cause) && PagedRead.this.revision == 0 && this.restarts++ < MAX_RESTARTS) {
 				begin();
@@ -213,12 +213,12 @@ public final class PagedRead {
 			this.bytes += pageBytes + (long) keys * HeapLimit.ENTRY_BYTES;
 			if (keys > 0) {
 				this.request.setKey(Keys.after(response.getKvs(keys - 1).getKey()));
-				PagedRead.this.pageKeysMax = Math.min(MAX_PAGE_KEYS, 2 * PagedRead.this.pageKeysMax);
+				PagedRead.this.maxPageKeys = Math.min(MAX_PAGE_KEYS, 2 * PagedRead.this.maxPageKeys);
 				PagedRead.this.pageKeys = (int) Math.max(1,
-						Math.min(PagedRead.this.pageKeysMax, PAGE_BYTES * (long) keys / Math.max(1, pageBytes)));
+						Math.min(PagedRead.this.maxPageKeys, PAGE_BYTES * (long) keys / Math.max(1, pageBytes)));
 			}
 			boolean last = !response.getMore() || keys == 0;
-			if (last || this.entries.size() >= this.keysMax || this.bytes >= this.enoughBytes) {
+			if (last || this.entries.size() >= this.maxKeys || this.bytes >= this.enoughBytes) {
 				PagedRead.this.next = this.request.getKey();
 				PagedRead.this.revision = this.request.getRevision();
 				PagedRead.this.more = !last;

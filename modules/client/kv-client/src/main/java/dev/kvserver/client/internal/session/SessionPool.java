@@ -40,7 +40,7 @@ public final class SessionPool {
 
 	private final Duration timeToLive;
 
-	private final int idleMax;
+	private final int maxIdle;
 
 	/** Guarded by itself. */
 	private final Deque<Session> idle = new ArrayDeque<>();
@@ -52,17 +52,17 @@ public final class SessionPool {
 	 * @param watcher opens the watches
 	 * @param scheduler the time and the threads of the client
 	 * @param timeToLive the time to live of each lease, above 0
-	 * @param idleMax the maximum number of unused leases that are kept
+	 * @param maxIdle the maximum number of unused leases that are kept
 	 */
 	public SessionPool(StoreWriter writer, Leases leases, StoreWatcher watcher, ClientScheduler scheduler,
-			Duration timeToLive, int idleMax) {
+			Duration timeToLive, int maxIdle) {
 		Checks.require(timeToLive.compareTo(Duration.ZERO) > 0, "timeToLive", timeToLive, "above 0");
 		this.writer = writer.background();
 		this.leases = leases.background();
 		this.watcher = watcher.background();
 		this.scheduler = scheduler;
 		this.timeToLive = timeToLive;
-		this.idleMax = idleMax;
+		this.maxIdle = maxIdle;
 	}
 
 	/**
@@ -98,7 +98,7 @@ public final class SessionPool {
 	}
 
 	private Session retireLater(Session session) {
-		if (this.idleMax > 0) {
+		if (this.maxIdle > 0) {
 			this.scheduler.timer().schedule(() -> retire(session), this.timeToLive.multipliedBy(REUSED_TTLS));
 		}
 		return session;
@@ -124,7 +124,7 @@ public final class SessionPool {
 	/** Takes back a lease that certainly has no key any more. */
 	public void release(Session session) {
 		synchronized (this.idle) {
-			if (this.idle.size() < this.idleMax && !session.isRetired()) {
+			if (this.idle.size() < this.maxIdle && !session.isRetired()) {
 				this.idle.push(session);
 				return;
 			}

@@ -50,7 +50,7 @@ record ModelJournal(ModelMember member, BackupOwner owner, @Nullable String rest
 	}
 
 	@Override
-	public @Nullable Changes changes(StorePosition after, long bytesMax) {
+	public @Nullable Changes changes(StorePosition after, long maxBytes) {
 		return (after.index() >= this.member.replica.journalStart) ? now() : null;
 	}
 

@@ -110,7 +110,7 @@ final class StoreQuota {
 				approach(this.enforced.getKeyBytes(), this.quota.getKeyBytes(), false));
 		HeapQuota.Limit all = new HeapQuota.Limit(this.enforced.getBytes(), true, HeapQuota.Source.QUOTA);
 		HeapQuota.Limit keys = new HeapQuota.Limit(this.enforced.getKeyBytes(), false, HeapQuota.Source.KEY_QUOTA);
-		this.heap.limit((keys.bytesMax() < all.bytesMax()) ? List.of(all, keys) : List.of(all));
+		this.heap.limit((keys.maxBytes() < all.maxBytes()) ? List.of(all, keys) : List.of(all));
 	}
 
 	/**

@@ -162,14 +162,14 @@ public final class StoreTable {
 	/**
 	 * Fails for settings of MySQL with which a write would never succeed, or would not
 	 * reach the replicas.
-	 * @param requestBytesMax the size of the largest request
+	 * @param maxRequestBytes the size of the largest request
 	 */
-	public void checkSettings(long requestBytesMax) throws SQLException {
+	public void checkSettings(long maxRequestBytes) throws SQLException {
 		if (this.connection.dialect() != Dialect.MYSQL) {
 			return;
 		}
 		// Drivers send a byte as up to two characters.
-		long needed = 2 * (requestBytesMax + ROW_BYTES_EXTRA);
+		long needed = 2 * (maxRequestBytes + ROW_BYTES_EXTRA);
 		long allowed = this.connection.number("SELECT @@max_allowed_packet");
 		if (allowed < needed) {
 			throw new SQLException(

@@ -49,7 +49,7 @@ final class SimulatedEngine {
 		HeapQuota heap = new HeapQuota(1 << 26);
 		OpenedData data = OpenedData.disposable(storage, new MemberIdentity(1, log.memberId()), Build.CURRENT);
 		this.state = ReplicatedState.load(storage, data.format(),
-				MvccStore.open(storage, new MvccOptions(heap.bytesMax(), 1_000), Runnable::run, null),
+				MvccStore.open(storage, new MvccOptions(heap.maxBytes(), 1_000), Runnable::run, null),
 				new Lessor(2, true), Membership.load(storage, log.memberId(), List.of(), options.version()),
 				new AuthStore(TokenProvider.of(options.auth(), 1 << 20, () -> 0), false));
 		ConsensusParts parts = new ConsensusParts(options, data, this.state,

@@ -343,13 +343,13 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 				this.member.request(1);
 				return;
 			}
-			if (size > budget.bytesMax()) {
+			if (size > budget.maxBytes()) {
 				// The member has carried out the request.
 				boolean read = MethodEffects.isReadOnly(
 						ForwardedCall.this.call.getMethodDescriptor().getFullMethodName(), ForwardedCall.this.request);
-				throw read ? ResponseMemory.tooLarge(size, budget.bytesMax()) : EtcdError.RESPONSE_LOST.exception();
+				throw read ? ResponseMemory.tooLarge(size, budget.maxBytes()) : EtcdError.RESPONSE_LOST.exception();
 			}
-			long bytes = Math.min(RESPONSE_FACTOR * size, budget.bytesMax());
+			long bytes = Math.min(RESPONSE_FACTOR * size, budget.maxBytes());
 			ForwardedCall.this.waiter = budget.whenFree(bytes,
 					() -> ForwardedCall.this.serial.execute(() -> granted(bytes)));
 		}

@@ -18,21 +18,21 @@ final class RecentEntries {
 
 	private final @Nullable LogEntry[] entries = new LogEntry[COUNT];
 
-	private final long bytesMax;
+	private final long maxBytes;
 
 	private long bytes;
 
 	private @Nullable LogEntry last;
 
-	RecentEntries(long bytesMax) {
-		this.bytesMax = bytesMax;
+	RecentEntries(long maxBytes) {
+		this.maxBytes = maxBytes;
 	}
 
 	void add(LogEntry entry) {
 		this.last = entry;
 		int slot = slot(entry.getId().getIndex());
 		this.bytes -= size(this.entries[slot]);
-		this.entries[slot] = (size(entry) <= Math.min(MAX_BYTES, this.bytesMax - this.bytes)) ? entry : null;
+		this.entries[slot] = (size(entry) <= Math.min(MAX_BYTES, this.maxBytes - this.bytes)) ? entry : null;
 		this.bytes += size(this.entries[slot]);
 	}
 

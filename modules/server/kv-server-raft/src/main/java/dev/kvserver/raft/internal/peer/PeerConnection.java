@@ -79,7 +79,7 @@ final class PeerConnection {
 		byte[] message = PeerMessage.encode(kind, id, request);
 		long before = this.bytes.getAndAdd(message.length);
 		// The last message may exceed the limit, or a large one could never be sent.
-		if (streamType == StreamType.ENTRIES && before > this.peer.bytesMax().getAsLong()) {
+		if (streamType == StreamType.ENTRIES && before > this.peer.maxBytes().getAsLong()) {
 			this.bytes.addAndGet(-message.length);
 			this.metrics.sendFailures().increment();
 			callback.failed(PeerException.unreachable("too many requests are pending"));

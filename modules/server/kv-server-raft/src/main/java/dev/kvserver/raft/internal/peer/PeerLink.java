@@ -452,11 +452,11 @@ public final class PeerLink {
 	 * @param refusals receives the reasons for which the other member rejects this one
 	 * @param receiver returns the handlers of this member, {@code null} if there are none
 	 * @param metrics the metrics of the other member
-	 * @param bytesMax returns the memory for requests that have no response yet
+	 * @param maxBytes returns the memory for requests that have no response yet
 	 */
 	record Settings(long memberId, Supplier<List<String>> urls, Metadata headers, PeerCredentials credentials,
 			Executor blocking, long electionNanos, LongConsumer notTaken, Consumer<PeerRefusal> refusals,
-			Supplier<@Nullable PeerReceiver> receiver, ClusterMetrics.Peer metrics, LongSupplier bytesMax) {
+			Supplier<@Nullable PeerReceiver> receiver, ClusterMetrics.Peer metrics, LongSupplier maxBytes) {
 
 		/** Whether the link leads to the address of this member, to find a duplicate. */
 		boolean isSelf() {

@@ -18,7 +18,7 @@ final class PeerTimeout {
 	/** The timeout does not shrink below this many round trips. */
 	private static final int MIN_ROUND_TRIPS = 4;
 
-	private final long nanosMin;
+	private final long minNanos;
 
 	/** Guarded by this. */
 	private long nanos;
@@ -29,9 +29,9 @@ final class PeerTimeout {
 	/** Whether a call was ever open; guarded by this. */
 	private boolean opened;
 
-	PeerTimeout(long nanosMin) {
-		this.nanosMin = nanosMin;
-		this.nanos = nanosMin;
+	PeerTimeout(long minNanos) {
+		this.minNanos = minNanos;
+		this.nanos = minNanos;
 	}
 
 	synchronized long nanos() {
@@ -45,7 +45,7 @@ final class PeerTimeout {
 		}
 		else if (nowNanos - this.changedNanos > SHRINK_NANOS) {
 			this.changedNanos = nowNanos;
-			this.nanos = Math.max(this.nanosMin, this.nanos / 2);
+			this.nanos = Math.max(this.minNanos, this.nanos / 2);
 		}
 	}
 
@@ -54,7 +54,7 @@ final class PeerTimeout {
 	 * longest, so it gets the maximum.
 	 */
 	synchronized long handshakeNanos() {
-		return this.opened ? this.nanos : MAX_FACTOR * this.nanosMin;
+		return this.opened ? this.nanos : MAX_FACTOR * this.minNanos;
 	}
 
 	/** Called when a call is open after some time. */
@@ -67,7 +67,7 @@ final class PeerTimeout {
 	synchronized void needed(long tookNanos, long nowNanos) {
 		if (2 * tookNanos > this.nanos) {
 			this.changedNanos = nowNanos;
-			this.nanos = Math.min(MAX_FACTOR * this.nanosMin, 2 * tookNanos);
+			this.nanos = Math.min(MAX_FACTOR * this.minNanos, 2 * tookNanos);
 		}
 	}
 

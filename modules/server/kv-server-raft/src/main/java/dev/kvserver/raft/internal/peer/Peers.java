@@ -87,7 +87,7 @@ public final class Peers implements Agent, AutoCloseable {
 	private volatile long connected = 1;
 
 	/** SOFAJRaft always sends a second message before the first one has a response. */
-	private final long sentBytesMin;
+	private final long minSentBytes;
 
 	/** The estimated size of append messages, which rises at once and decays slowly. */
 	private volatile int messageBytes;
@@ -136,7 +136,7 @@ public final class Peers implements Agent, AutoCloseable {
 		this.credentials = new PeerCredentials(self.tls());
 		this.options = self.peers();
 		this.sentBytes = self.sentBytes();
-		this.sentBytesMin = 2L * self.limits().requestBytesMax();
+		this.minSentBytes = 2L * self.limits().maxRequestBytes();
 		this.electionNanos = this.options.electionTimeout().toNanos();
 		this.metrics = metrics;
 		this.notTaken = notTaken;
@@ -152,7 +152,7 @@ public final class Peers implements Agent, AutoCloseable {
 						PeerMethods.headers(this.self, this.version, this.format.build(), this.process, id),
 						this.credentials, this.blocking, this.electionNanos, this.notTaken,
 						(reason) -> this.refusals.accept(id, reason), () -> this.receiver, this.metrics.peer(id),
-						() -> Math.max(this.sentBytesMin, this.sentBytes / this.connected))));
+						() -> Math.max(this.minSentBytes, this.sentBytes / this.connected))));
 		if (this.closed) {
 			link.close();
 		}

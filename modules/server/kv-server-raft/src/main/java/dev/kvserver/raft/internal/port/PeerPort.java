@@ -61,11 +61,11 @@ public final class PeerPort implements AutoCloseable {
 
 	/** Replaces the limits and times that are meant for clients. */
 	static PortOptions adjust(PortOptions options, MemoryPlan plan) {
-		int bytesMax = Math.max(options.maxRequestBytes(), MAX_MESSAGE_BYTES);
+		int maxBytes = Math.max(options.maxRequestBytes(), MAX_MESSAGE_BYTES);
 		long window = Longs.constrainToRange(plan.bytes(MemoryShare.PEER_OPEN) / WINDOWS, MIN_WINDOW_BYTES,
 				MAX_WINDOW_BYTES);
 		return options.toBuilder()
-			.maxRequestBytes(bytesMax)
+			.maxRequestBytes(maxBytes)
 			.windowBytes((int) window)
 			.keepalive(options.keepalive().toBuilder().time(PING_INTERVAL).timeout(HANDSHAKE_TIMEOUT).build())
 			.handshakeTimeout(Collections.max(List.of(options.handshakeTimeout(), HANDSHAKE_TIMEOUT)))

@@ -38,10 +38,10 @@ final class Growth implements Agent {
 		this.raft = raft;
 		KvServerOptions options = server.options();
 		boolean wanted = options.cluster().growth() != null;
-		this.mayGrow = wanted && options.port().maxRequestBytes() <= raft.requestBytesMax();
+		this.mayGrow = wanted && options.port().maxRequestBytes() <= raft.maxRequestBytes();
 		if (wanted && !this.mayGrow) {
 			logger.warn("Other members cannot join this server, since requests can be larger than {} bytes",
-					raft.requestBytesMax());
+					raft.maxRequestBytes());
 		}
 	}
 

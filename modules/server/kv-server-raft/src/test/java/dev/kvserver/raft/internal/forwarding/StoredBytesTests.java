@@ -302,7 +302,7 @@ class StoredBytesTests {
 
 	/** Streams whose clients read only wait if the budget is exceeded. */
 	private long useUpMemory() {
-		long bytes = 2 * this.memory.bytesMax();
+		long bytes = 2 * this.memory.maxBytes();
 		this.memory.take(bytes);
 		return bytes;
 	}

@@ -117,14 +117,14 @@ export function transactions(changes) {
  * @param {(item: T) => number} bytesOf
  * @param {(item: T) => number} countOf
  */
-function batches(items, bytesOf, bytesMax = BATCH_BYTES, countOf = () => 1) {
+function batches(items, bytesOf, maxBytes = BATCH_BYTES, countOf = () => 1) {
 	/** @type {T[][]} */
 	const all = [];
 	let bytes = Infinity;
 	let count = 0;
 	for (const item of items) {
 		const added = bytesOf(item) + OPERATION_BYTES;
-		if (bytes + added > bytesMax || count + countOf(item) > session.current.max_txn_ops) {
+		if (bytes + added > maxBytes || count + countOf(item) > session.current.max_txn_ops) {
 			all.push([]);
 			bytes = 0;
 			count = 0;

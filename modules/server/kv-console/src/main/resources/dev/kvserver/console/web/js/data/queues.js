@@ -14,13 +14,13 @@ const INSTANT = /^\d{4}-\d\d-\d\dT[\d:.]+Z$/;
 /**
  * Returns a page of queues. Each has a "kind", and each of its contenders an "identity", a "mode" and "holds".
  * @param {PageRequest} request
- * @param {number} contendersMax
+ * @param {number} maxContenders
  * @param {AbortSignal} [signal]
  */
-export async function readQueues(request, contendersMax, signal) {
+export async function readQueues(request, maxContenders, signal) {
 	const page = await call('inspect/queues', request, signal);
 	/** @type {(queue: Queue) => Queue} */
-	const shorten = (queue) => ({ ...queue, contenders: queue.contenders.slice(0, contendersMax) });
+	const shorten = (queue) => ({ ...queue, contenders: queue.contenders.slice(0, maxContenders) });
 	const queues = (page.queues ?? []).map(shorten);
 	const small = queues.flatMap(({ contenders }) => contenders)
 		.filter(({ value_bytes: bytes }) => bytes && bytes <= MAX_VALUE_BYTES);

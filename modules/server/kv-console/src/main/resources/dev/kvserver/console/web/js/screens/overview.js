@@ -202,11 +202,11 @@ function space(resources) {
 	</div>`;
 }
 
-function gauge(label, bytes = 0, bytesMax, note) {
-	const share = bytes / bytesMax;
+function gauge(label, bytes = 0, maxBytes, note) {
+	const share = bytes / maxBytes;
 	return html`<div>
 		<span>${label} <small>${note}</small></span>
-		<span><b>${size(bytes)}</b> <small>${bytesMax ? `of ${size(bytesMax)}` : 'no limit'}</small></span>
+		<span><b>${size(bytes)}</b> <small>${maxBytes ? `of ${size(maxBytes)}` : 'no limit'}</small></span>
 		${bar(share, toneOf(share))}
 	</div>`;
 }
@@ -226,11 +226,11 @@ function budgets(all) {
 }
 
 function budgetGauge(budget) {
-	const { prefix = '', used_bytes: bytes, limit_bytes: bytesMax } = budget;
+	const { prefix = '', used_bytes: bytes, limit_bytes: maxBytes } = budget;
 	const { label, share, tone, state, counts } = describeBudget(budget);
 	return html`<div role="group" aria-label=${label}>
 		<span>${label} ${state ? badge(tone, state) : nothing}</span>
-		<span><b>${size(bytes)}</b> <small>of ${size(bytesMax)}</small></span>
+		<span><b>${size(bytes)}</b> <small>of ${size(maxBytes)}</small></span>
 		${bar(share, tone)}
 		<a class="key" href=${link('keys', { prefix })}>${keyText(prefix)}</a>
 		<small>${counts}</small>

@@ -126,9 +126,9 @@ export function keyLink(key, parameters = {}) {
 }
 
 /** The first keys of a list, for a dialog. */
-export function keyList(keys, shownMax) {
-	const items = keys.slice(0, shownMax).map((key) => html`<li class="key">${keyText(key)}</li>`);
-	const rest = keys.length - shownMax;
+export function keyList(keys, maxShown) {
+	const items = keys.slice(0, maxShown).map((key) => html`<li class="key">${keyText(key)}</li>`);
+	const rest = keys.length - maxShown;
 	return html`<ul class="plain">${items}</ul>
 		${rest > 0 ? html`<p class="muted">and ${count(rest, 'more key')}</p>` : nothing}`;
 }
