@@ -48,7 +48,7 @@
 
 		<java.version>17</java.version>
 		<maven.deploy.skip>false</maven.deploy.skip>
-		<!-- The usual build only runs tests without a tag. See docs/contribute/CONTRIBUTING.md -->
+		<!-- The usual build only runs tests without a tag. See docs/contribute/tests.md -->
 		<groups>none()</groups>
 		<maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 		<!-- The class archive of the command takes half a minute. -->

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applications with one template run as the pods of a simulated StatefulSet, under a load
- * whose history is checked. docs/contribute/CONTRIBUTING.md describes the system
+ * whose history is checked. docs/contribute/longer-tests.md describes the system
  * properties.
  */
 @TestInstance(Lifecycle.PER_CLASS)
