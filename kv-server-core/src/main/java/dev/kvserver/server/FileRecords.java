@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 
 /**
- * The records behind the descriptions of saved data. They have the names of their
- * interfaces, which {@code toString()} prints.
+ * The records that implement {@code KvSnapshot} and {@code SetAside}. Each record has the
+ * same name as its interface, because {@code toString()} prints that name.
  */
 final class FileRecords {
 

@@ -37,21 +37,22 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Administers the cluster from code, as operators do with {@code etcdctl}. Operations
- * work on any replica and on a single server, need no open port and no login, and pass no
- * interceptors. All but {@link #members()} are logged.
+ * work on any instance of a cluster and on a single server, need no open port and no
+ * login, and bypass interceptors. All operations except {@link #members()} are logged.
  * <p>
- * A member is given by its name or its id in hexadecimal. In a cluster without autopilot,
- * only the leader can move the leadership or back up, and a member only defragments
- * itself.
+ * A member is identified by its name or by its id in hexadecimal. In a cluster that does
+ * not use the autopilot, only the leader can transfer the leadership or make a backup,
+ * and a member can defragment only itself.
  * <p>
- * Thread-safe. All methods block, and fail with a {@link KvException}: with etcd's errors
- * as an {@link EtcdException}, and with the code UNAVAILABLE without a majority.
+ * Thread-safe. All methods block, and throw a {@link KvException} if they fail. For
+ * etcd's errors, the exception is an {@link EtcdException}. If the cluster has no
+ * majority, the exception's code is UNAVAILABLE.
  */
 public final class KvAdmin {
 
 	private static final Logger logger = LoggerFactory.getLogger(KvAdmin.class);
 
-	/** Longer than the request timeout of the members. */
+	/** The default timeout, which is longer than the members' request timeout. */
 	private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
 	/** The timeout for compactions, defragmentations and backups. */
@@ -64,7 +65,7 @@ public final class KvAdmin {
 	}
 
 	/**
-	 * Lists the members, as a majority confirms them.
+	 * Lists the members, using a linearizable read.
 	 * @return the members in the order of their names
 	 */
 	public List<KvMember> members() {
@@ -77,8 +78,8 @@ public final class KvAdmin {
 	}
 
 	/**
-	 * Removes a member. With autopilot, a replica that should vote then sets its data
-	 * aside and joins as a new member.
+	 * Removes a member. If the autopilot is used and the removed instance is configured
+	 * to vote, the instance sets its data aside and rejoins as a new member.
 	 * @param member its name or id
 	 * @return its id
 	 */
@@ -128,7 +129,8 @@ public final class KvAdmin {
 	 */
 	public long compact() {
 		return logged("compact", () -> {
-			// A linearizable read, so that the status has all acknowledged writes.
+			// Do a linearizable read first, so that the revision in the status includes
+			// all acknowledged writes.
 			list();
 			return compactTo(status().getHeader().getRevision());
 		});
@@ -149,8 +151,8 @@ public final class KvAdmin {
 	}
 
 	/**
-	 * Releases the disk space of the compacted history on one member, which continues to
-	 * serve. Returns when that is done.
+	 * Releases the disk space that the compacted history occupies on one member. The
+	 * member continues to serve requests. Blocks until the defragmentation is complete.
 	 * @param member its name or id; not a learner
 	 * @return its id
 	 */
@@ -167,7 +169,7 @@ public final class KvAdmin {
 	}
 
 	/**
-	 * Disarms all alarms. An alarm whose cause remains is raised again.
+	 * Disarms all alarms. An alarm is raised again if its cause persists.
 	 * @return the alarms that were active
 	 */
 	public List<AlarmMember> disarm() {
@@ -187,10 +189,10 @@ public final class KvAdmin {
 	}
 
 	/**
-	 * Makes the leader archive all acknowledged writes, and save a snapshot to the
-	 * location of the backups. Returns when both are there. Fails with the code
-	 * FAILED_PRECONDITION without a location, and with UNAVAILABLE if that does not work
-	 * or an earlier call is still running.
+	 * Makes the leader archive all acknowledged writes and save a snapshot to the backup
+	 * location. Blocks until both are stored. Fails with the code FAILED_PRECONDITION if
+	 * no backup location is configured, and with UNAVAILABLE if the backup fails or an
+	 * earlier call is still running.
 	 * @return the newest revision that can be restored
 	 */
 	public long backUp() {
@@ -239,7 +241,7 @@ public final class KvAdmin {
 		String text = CharMatcher.javaIsoControl().replaceFrom(operation, '?');
 		logger.info("The operation '{}' begins", text);
 		try {
-			// Without a majority, the operation would only fail after a timeout.
+			// Fail fast if there is no leader, instead of waiting for a timeout.
 			leaderId();
 			T result = work.get();
 			logger.info("The operation '{}' is done", text);

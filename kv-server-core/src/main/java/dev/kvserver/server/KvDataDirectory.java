@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Inspects a data directory without starting a server: finds out what kind of server it
  * belongs to, and saves the data of a stopped server. All methods block on the disk, and
- * change nothing in the directory. Data that needs another release is refused with an
- * exception that names both releases.
+ * change nothing in the directory. If the data requires a different release of KV Server,
+ * the exception names both that release and the running one.
  *
- * @param dataDirectory the directory, which may not exist
+ * @param dataDirectory the directory, which need not exist
  * @param walDirectory the directory of the log, {@code null} if it is in the data
  * directory
  */
@@ -58,9 +58,11 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	}
 
 	/**
-	 * Returns the format level that a release needs to open the directory. Unlike the
-	 * other methods, this works for all levels.
-	 * @return the level, from 1; 0 if the directory is new, or its level cannot be read
+	 * Returns the format level that a release must support in order to open the
+	 * directory. Unlike the other methods, this method works even if the running release
+	 * does not support that level.
+	 * @return the level, which is at least 1; 0 if the directory is new, or its level
+	 * cannot be read
 	 */
 	public int formatLevel() {
 		return DataDirectory.level(new FileDisk(), this.dataDirectory);
@@ -85,9 +87,10 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	}
 
 	/**
-	 * Saves the data of a stopped server, or data that was set aside, as a snapshot. It
-	 * has all writes in the log, including those that no majority has confirmed. Uses no
-	 * network, and needs the space for a temporary copy of the data beside the file.
+	 * Saves the data of a stopped server, or data that was set aside, as a snapshot. The
+	 * snapshot contains all writes in the log, including writes that no majority has
+	 * confirmed. This method does not use the network. It makes a temporary copy of the
+	 * data next to the target file, and needs disk space for that copy.
 	 * @param target the file, which must not exist; it is not created if saving fails
 	 * @return the snapshot, with its exact revision
 	 * @throws IOException if the data cannot be copied, or the file cannot be written
@@ -104,8 +107,8 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	}
 
 	/**
-	 * Counts the voting members of the cluster to which an etcd belongs.
-	 * @param database the file {@code member/snap/db} in the data directory of the etcd
+	 * Counts the voting members of the cluster to which an etcd server belongs.
+	 * @param database the file {@code member/snap/db} in that server's data directory
 	 * @return the number, at least 1; also 1 if the file cannot be read
 	 */
 	public static int countEtcdVoters(Path database) {
@@ -113,11 +116,13 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	}
 
 	/**
-	 * Whether {@code etcdutl snapshot restore} has prepared a directory for one of
-	 * several members, and no etcd has served clients with it. A member that restores its
-	 * database takes its ids and the other members from there.
+	 * Whether a directory was freshly restored for a member of a multi-member cluster.
+	 * This means that {@code etcdutl snapshot restore} has prepared the directory, and
+	 * etcd has not yet served clients from it. A member that restores such a database
+	 * adopts the ids and the member list that are stored there.
 	 * @param database the file {@code member/snap/db} in the directory
-	 * @return also {@code false} if the file cannot be read
+	 * @return {@code false} if the directory was not prepared in this way, or if the file
+	 * cannot be read
 	 */
 	public static boolean belongsToRestoredCluster(Path database) {
 		return DatabaseImport.belongsToRestoredCluster(database);

@@ -26,10 +26,10 @@ public final class KvInterceptors {
 	}
 
 	/**
-	 * Logs every write, login and snapshot with its user, its address, each key that it
-	 * writes, its status and its revision, in the category {@code dev.kvserver.audit}.
-	 * Values, passwords and tokens are not logged. It also logs the calls that later
-	 * interceptors refuse.
+	 * Logs every write, every login and every snapshot. The log category is
+	 * {@code dev.kvserver.audit}. An entry contains the caller's user name and address,
+	 * each written key, the status and the revision. Values, passwords and tokens are not
+	 * logged. Calls that later interceptors reject are logged as well.
 	 * @return the interceptor
 	 */
 	public static KvServerInterceptor audit() {
@@ -37,9 +37,9 @@ public final class KvInterceptors {
 	}
 
 	/**
-	 * Adds the name of the current call's caller to its line in the audit log. For an
+	 * Adds the caller's name to the audit log entry of the current call. Intended for an
 	 * interceptor that authenticates callers who are not users of the server. Has no
-	 * effect outside of a call of the server's own services.
+	 * effect outside a call to the server's own services.
 	 * @param name the name of the principal
 	 */
 	public static void auditPrincipal(String name) {
@@ -50,9 +50,9 @@ public final class KvInterceptors {
 	}
 
 	/**
-	 * Refuses all calls of etcd's services that would change something, with
-	 * {@code etcdserver: permission denied}. Reads, transactions that only read, watches,
-	 * logins, snapshots and renewals of leases pass.
+	 * Rejects every call to etcd's services that would change something. The error is
+	 * {@code etcdserver: permission denied}. Reads, read-only transactions, watches,
+	 * logins, snapshots and lease renewals are allowed.
 	 * @return the interceptor
 	 */
 	public static KvServerInterceptor readOnly() {
@@ -60,8 +60,8 @@ public final class KvInterceptors {
 	}
 
 	/**
-	 * Refuses the requests that a guard does not allow. It should follow the interceptors
-	 * that authenticate callers or change requests.
+	 * Rejects the requests that a guard does not allow. Register this interceptor after
+	 * the interceptors that authenticate callers or change requests.
 	 * @param guard the guard
 	 * @return the interceptor
 	 */
@@ -70,12 +70,13 @@ public final class KvInterceptors {
 	}
 
 	/**
-	 * Refuses methods with {@code etcdserver: permission denied}. Four methods stand for
-	 * their effect, whichever request has it: {@code Range} for reading a key,
-	 * {@code Put} for putting one, {@code DeleteRange} for deleting one or attaching it
-	 * to a lease, and {@code LeaseGrant} for creating a lease.
-	 * @param methods full names such as {@code etcdserverpb.KV/Compact}, with {@code *}
-	 * after the slash for all methods of a service; unknown ones have no effect
+	 * Rejects calls to the given methods with {@code etcdserver: permission denied}. For
+	 * four methods, any other request with the same effect is rejected as well.
+	 * {@code Range} covers reading a key, and {@code Put} covers putting a key.
+	 * {@code DeleteRange} covers deleting a key or attaching it to a lease.
+	 * {@code LeaseGrant} covers creating a lease.
+	 * @param methods full names such as {@code etcdserverpb.KV/Compact}. A {@code *}
+	 * after the slash matches all methods of a service. Unknown names have no effect
 	 * @return the interceptor
 	 */
 	public static KvServerInterceptor deny(Collection<String> methods) {
@@ -89,13 +90,13 @@ public final class KvInterceptors {
 	}
 
 	/**
-	 * Limits how many calls each caller can start, and refuses further ones with
-	 * {@code etcdserver: too many requests}. A stream counts as one call. Renewals of
-	 * leases and health checks are never limited. Each instance counts for itself.
-	 * @param callsPerSecond the sustained rate, from 0.000001 on
+	 * Limits how many calls each caller can start, and rejects further ones with
+	 * {@code etcdserver: too many requests}. A stream counts as one call. Lease renewals
+	 * and health checks are never limited. Each instance counts its calls separately.
+	 * @param callsPerSecond the sustained rate, at least 0.000001
 	 * @param burst how many calls a caller can start at once after a pause, at least 1
-	 * @param perUser whether a caller is a user of the server; otherwise, and for calls
-	 * without a user, it is an IP address
+	 * @param perUser whether to count calls per etcd user rather than per IP address;
+	 * calls without a user are always counted per IP address
 	 * @param clock measures the time
 	 * @return the interceptor
 	 * @throws IllegalArgumentException if a number is out of range

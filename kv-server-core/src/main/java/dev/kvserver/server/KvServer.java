@@ -28,11 +28,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * An etcd server in this JVM. {@link #open} starts the server, which can then be used
  * through {@link #store()}. {@link #listen()} opens the port. {@link #drain()} and
- * {@link #stopListening()} close it, and it can be opened again. {@link #close()} stops
- * the server.
+ * {@link #stopListening()} close the port, which can be reopened later. {@link #close()}
+ * stops the server.
  * <p>
- * Thread-safe. Methods other than accessors block. They must not be called on threads of
- * the server.
+ * Thread-safe. Methods other than accessors block. These blocking methods must not be
+ * called on the server's own threads.
  */
 public final class KvServer implements AutoCloseable {
 
@@ -69,9 +69,10 @@ public final class KvServer implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the store, which does not use the network. With an autopilot, it passes
-	 * calls to other members while this server has none that can serve them.
-	 * @return the store; fails all calls after {@link #close()}
+	 * Returns the embedded store, which is accessed without the network. If the autopilot
+	 * is used and this server has no local member that can serve a call, the store
+	 * forwards the call to another member.
+	 * @return the store; all calls to it fail after {@link #close()}
 	 */
 	public KvStore store() {
 		return this.runtime.store();
@@ -88,12 +89,12 @@ public final class KvServer implements AutoCloseable {
 	}
 
 	/**
-	 * Opens the port like {@link #listen()}, with extensions of the application. If the
-	 * application was still {@linkplain KvServerExtensions#starting() starting}, this has
-	 * to be called again with all handlers and services.
+	 * Opens the port like {@link #listen()}, with the application's extensions. If the
+	 * extensions are marked as {@linkplain KvServerExtensions#starting() starting}, call
+	 * this method again with all handlers and services once the application has started.
 	 * @param added the extensions
 	 * @throws IllegalArgumentException if two services have the same name or two handlers
-	 * the same path
+	 * have the same path
 	 */
 	public void listen(KvServerExtensions added) {
 		this.runtime.ports().listen(added);
@@ -101,7 +102,7 @@ public final class KvServer implements AutoCloseable {
 
 	/**
 	 * Returns the addresses for gRPC.
-	 * @return the addresses as configured, with real port numbers; unresolved
+	 * @return the configured addresses, unresolved and with the actual port numbers
 	 * @throws IllegalStateException if the port is not open
 	 */
 	public List<InetSocketAddress> addresses() {
@@ -110,7 +111,7 @@ public final class KvServer implements AutoCloseable {
 
 	/**
 	 * Returns the addresses that only serve HTTP/1.
-	 * @return the addresses as configured, with real port numbers; unresolved
+	 * @return the configured addresses, unresolved and with the actual port numbers
 	 * @throws IllegalStateException if the port is not open
 	 */
 	public List<InetSocketAddress> httpAddresses() {
@@ -119,7 +120,7 @@ public final class KvServer implements AutoCloseable {
 
 	/**
 	 * Returns the addresses that only serve metrics and health.
-	 * @return the addresses as configured, with real port numbers; unresolved
+	 * @return the configured addresses, unresolved and with the actual port numbers
 	 * @throws IllegalStateException if the port is not open
 	 */
 	public List<InetSocketAddress> metricsAddresses() {
@@ -127,8 +128,8 @@ public final class KvServer implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the addresses for other members.
-	 * @return the addresses in the order of the options, with real port numbers
+	 * Returns the addresses to which other members connect.
+	 * @return the addresses in the configured order, with the actual port numbers
 	 * @throws IllegalStateException if there is no port for other members
 	 */
 	public List<SocketAddress> peerAddresses() {
@@ -161,13 +162,13 @@ public final class KvServer implements AutoCloseable {
 	}
 
 	/**
-	 * Adds a listener for changes of the leader of the cluster
-	 * ({@link KvServerStatus#leaderId()}, or {@link KvClusterStatus#leaderId()} on a
-	 * replica that is not a member). The leader of a single server only changes while it
-	 * is reopened.
+	 * Adds a listener that is called when the cluster's leader changes. The leader is
+	 * reported by {@link KvServerStatus#leaderId()}, or by
+	 * {@link KvClusterStatus#leaderId()} on an instance that is not a member. On a single
+	 * server, the leader changes only while the server is being reopened.
 	 * @param listener called after a change, on a thread that applies writes; must not
 	 * block or read the status
-	 * @return removes the listener
+	 * @return a callback that removes the listener
 	 */
 	public Runnable onLeaderChange(Runnable listener) {
 		return this.runtime.engine().onLeaderChange(listener);
@@ -175,20 +176,21 @@ public final class KvServer implements AutoCloseable {
 
 	/**
 	 * Reloads keys and certificates for new connections. Existing connections are not
-	 * affected. Has no effect if the port is closed, since they are loaded when it is
-	 * opened, or if it does not use TLS.
-	 * @throws dev.kvserver.server.failure.TlsException if they cannot be used; the
-	 * current ones stay in use
+	 * affected. Has no effect if the port does not use TLS or is closed. A closed port
+	 * loads its keys and certificates when it is opened.
+	 * @throws dev.kvserver.server.failure.TlsException if the new keys or certificates
+	 * cannot be used; the current ones stay in use
 	 */
 	public void reloadTls() {
 		this.runtime.ports().reloadTls();
 	}
 
 	/**
-	 * Returns the current status. Any thread; can block on the disk.
+	 * Returns the current status. Can be called from any thread, and may block on disk
+	 * I/O.
 	 * @return the status
-	 * @throws IllegalStateException if the server is closed or being reopened, or is a
-	 * replica that is not a member, see {@link #cluster()}
+	 * @throws IllegalStateException if the server is closed or being reopened, or if this
+	 * instance is not a member (see {@link #cluster()})
 	 */
 	public KvServerStatus status() {
 		return this.runtime.engine()
@@ -196,18 +198,19 @@ public final class KvServer implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the cluster as the autopilot sees it, also on a replica that is not a
-	 * member. Any thread; does not block.
-	 * @return the status, {@code null} without autopilot
+	 * Returns the cluster as the autopilot sees it, even on an instance that is not a
+	 * member. Can be called from any thread, and does not block.
+	 * @return the status, {@code null} if the autopilot is not used
 	 */
 	public @Nullable KvClusterStatus cluster() {
 		return this.runtime.status().cluster();
 	}
 
 	/**
-	 * Returns the state of the backups. Any thread; does not block.
-	 * @return the state; {@code null} without backups, and while the server is closed,
-	 * being reopened or not a member
+	 * Returns the state of the backups. Can be called from any thread, and does not
+	 * block.
+	 * @return the state; {@code null} if backups are not configured, or if the server is
+	 * closed, is being reopened or is not a member
 	 */
 	public @Nullable KvBackupStatus backupStatus() {
 		Engine current = this.runtime.engine().get();
@@ -216,17 +219,17 @@ public final class KvServer implements AutoCloseable {
 
 	/**
 	 * Saves a snapshot of the current data to a file, as {@code etcdctl snapshot save}
-	 * does, and verifies the file. Writes continue meanwhile. Blocks until the file is
-	 * complete.
+	 * does, and verifies the file. The server keeps accepting writes. Blocks until the
+	 * file is complete.
 	 * @param target the file, which must not exist; it is not created if saving fails
 	 * @return the snapshot
 	 * @throws IOException if the file cannot be written
 	 * @throws dev.kvserver.server.failure.RestoreException if the verification fails
-	 * @throws IllegalStateException if the server is closed or being reopened, or is a
-	 * member that has not caught up with a leader since its start, and does not within
-	 * the timeout of a request
-	 * @throws java.util.concurrent.CancellationException if the server is closed
-	 * meanwhile
+	 * @throws IllegalStateException if the server is closed or being reopened, or if the
+	 * request timeout expires while this member is waiting to catch up with a leader for
+	 * the first time since startup
+	 * @throws java.util.concurrent.CancellationException if the server is closed while
+	 * the snapshot is being saved
 	 */
 	public KvSnapshot saveSnapshot(Path target) throws IOException {
 		Engine current = this.runtime.engine().require();
@@ -256,7 +259,8 @@ public final class KvServer implements AutoCloseable {
 	}
 
 	/**
-	 * Closes the port and all its connections. Has no effect if it is closed.
+	 * Closes the port and all its connections. Has no effect if the port is already
+	 * closed.
 	 */
 	public void stopListening() {
 		this.runtime.ports().stopListening();
@@ -264,7 +268,7 @@ public final class KvServer implements AutoCloseable {
 
 	/**
 	 * Returns the implementation behind this server, for the other modules of this
-	 * project. Its type is internal, and can change in every release.
+	 * project. Its type is internal, and can change in any release.
 	 * @param <T> the type of the implementation
 	 * @param type its class
 	 * @return the implementation

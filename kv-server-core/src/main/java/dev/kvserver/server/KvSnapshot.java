@@ -15,7 +15,7 @@ public interface KvSnapshot {
 
 	/**
 	 * The revision of the store when saving began; the snapshot can also contain later
-	 * ones.
+	 * revisions.
 	 */
 	long revision();
 

@@ -16,8 +16,9 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Ticker;
 
 /**
- * The newest features of gRPC and Netty that a server needs. Each jar is checked, since
- * Maven chooses the version of each one separately.
+ * Checks that gRPC and Netty are recent enough, by probing for the newest features that
+ * the server uses. Each jar is checked, since Maven chooses the version of each one
+ * separately.
  */
 final class ServerLibraries {
 

@@ -1,23 +1,24 @@
 package dev.kvserver.server.backup;
 
 /**
- * The settings of the backups of a server. The module {@code kv-backup} has the
- * implementation, {@code BackupOptions}; applications do not write their own. Instances
- * are a part of the options, so they are immutable and compare by value.
+ * A server's backup settings. The module {@code kv-backup} provides the implementation,
+ * {@code BackupOptions}; applications do not implement this interface. The settings are
+ * part of the server's options, so they are immutable and compared by value.
  */
 public interface KvBackup {
 
 	/**
-	 * Whether a server without data, or a cluster in which no member has any, starts with
-	 * its newest backup.
-	 * @return {@code true} if it restores by itself
+	 * Whether the newest backup is restored at startup if the server has no data. In a
+	 * cluster, this happens only if no member has data.
+	 * @return {@code true} if the backup is restored automatically
 	 */
 	boolean restoresIfEmpty();
 
 	/**
-	 * Whether the server only restores from the location. Such a server does not own the
-	 * location, and does not compare its data with the backups there.
-	 * @return {@code true} if it never writes there
+	 * Whether the server uses the backup location only to restore from it. In that case,
+	 * the server does not own the location, and does not compare its data with the
+	 * backups there.
+	 * @return {@code true} if the server never writes to the backup location
 	 */
 	boolean readOnly();
 

@@ -1,5 +1,5 @@
 /**
- * What the options of a server know about its backups.
+ * The backup settings that are part of a server's options.
  * <p>
  * Public: applications may use these types.
  */

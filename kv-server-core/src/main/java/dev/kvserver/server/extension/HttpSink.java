@@ -8,20 +8,20 @@ import com.google.protobuf.ByteString;
 public interface HttpSink {
 
 	/**
-	 * Whether the client keeps up. Data that is written while it does not is buffered in
-	 * memory.
-	 * @return {@code false} when too much data is waiting to be sent, until
-	 * {@link HttpStream#ready()} is called
+	 * Whether the client is reading the response fast enough. Data that is written while
+	 * this method returns {@code false} is buffered in memory.
+	 * @return {@code false} if too much data is waiting to be sent. The result then stays
+	 * {@code false} until {@link HttpStream#ready()} is called
 	 */
 	boolean isWritable();
 
 	/**
-	 * Sends a part at once, as one chunk in HTTP/1.1.
+	 * Sends a part immediately, as one chunk in HTTP/1.1.
 	 * @param piece the bytes, may be empty
 	 */
 	void write(ByteString piece);
 
-	/** Ends the response. Nothing may be written after it. */
+	/** Ends the response. Nothing may be written afterwards. */
 	void end();
 
 }

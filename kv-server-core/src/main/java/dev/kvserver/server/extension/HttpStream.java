@@ -1,8 +1,8 @@
 package dev.kvserver.server.extension;
 
 /**
- * Provides the body of a response in parts. Its methods are called one at a time. Only
- * the stream of a {@link KvHttpHandler} may block.
+ * Provides the body of a response in parts. The stream's methods are called one at a
+ * time. They may block only if the stream was returned by a {@link KvHttpHandler}.
  */
 public interface HttpStream {
 
@@ -16,15 +16,16 @@ public interface HttpStream {
 	void ready();
 
 	/**
-	 * Called when the client has disconnected, and for HEAD in place of {@link #start}.
-	 * What is still sent is discarded.
+	 * Called when the client has disconnected. For a HEAD request, this method is called
+	 * instead of {@link #start}. Any data written afterwards is discarded.
 	 */
 	void abandon();
 
 	/**
-	 * Whether the body is finite, so that only a slow client can delay its end.
-	 * @return {@code true} to go on if the client has only closed its output, which
-	 * otherwise counts as a disconnection
+	 * Whether the body is finite, which means that the response ends as soon as the
+	 * client has read all of it.
+	 * @return {@code true} to keep sending after the client has half-closed the
+	 * connection; {@code false} to treat a half-close as a disconnect
 	 */
 	default boolean isFinite() {
 		return false;

@@ -6,20 +6,22 @@ import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 
 /**
- * What a request of a client can do, whatever its method. A lock, an election or a
- * request of the v2 API reads, puts and deletes keys like any other request, and the
- * revocation of a lease deletes its keys. Both branches of a transaction count, as they
- * do for etcd's roles.
+ * Describes what a client request can do, regardless of its method. Lock requests,
+ * election requests and v2 API requests are described by the keys that they read, put and
+ * delete, like any other request. Revoking a lease counts as deleting the lease's keys.
+ * The effect of a transaction includes both of its branches, as in etcd's permission
+ * checks.
  * <p>
- * The user and the keys of a lease are looked up when they are first needed. That can
- * block, and throw a {@link dev.kvserver.api.KvException} for an invalid token or a
- * missing leader, which then ends the call. Not thread-safe.
+ * The calling user and the keys attached to a lease are looked up when they are first
+ * needed. The lookup can block. If the token is invalid or there is no leader, the lookup
+ * throws a {@link dev.kvserver.api.KvException}, which fails the call. Not thread-safe.
  */
 public interface KvEffect {
 
 	/**
-	 * Returns the user of the server who makes the request.
-	 * @return the name; empty without a login, and while authentication is disabled
+	 * Returns the etcd user who is making the request.
+	 * @return the name; empty if the caller is not logged in or authentication is
+	 * disabled
 	 */
 	String user();
 
@@ -31,8 +33,8 @@ public interface KvEffect {
 
 	/**
 	 * Returns the keys to which the request can apply an operation. If a lease has more
-	 * than 1,000 keys, or more than 128 KB of their names, they are one range from the
-	 * first to the last.
+	 * than 1,000 keys, or its key names total more than 128 KB, the keys are reported as
+	 * a single range from the first key to the last.
 	 * @param operation the operation
 	 * @return the ranges in the order of the request, empty for none; they can overlap
 	 */
@@ -40,20 +42,22 @@ public interface KvEffect {
 
 	/**
 	 * Returns the cost of the request as etcd counts it for the quota: its keys and
-	 * values, 256 bytes for each put and 64 for a lease. A value that a put keeps with
-	 * {@code ignore_value} is not part of the request, and only the quota counts it.
+	 * values, 256 bytes for each put and 64 for a lease. A put with {@code ignore_value}
+	 * keeps the existing value. That value counts toward the quota, but is not included
+	 * here, since it is not part of the request.
 	 * @return bytes, 0 if the request stores nothing
 	 */
 	long storedBytes();
 
 	/**
 	 * Whether the request creates a lease.
-	 * @return also {@code true} for a lock or an election that is given no lease
+	 * @return {@code true} for a lease grant, and for a lock or election request that
+	 * specifies no lease
 	 */
 	boolean grantsLease();
 
 	/**
-	 * Whether the request changes nothing, except that it may renew a lease.
+	 * Whether the request changes nothing. Renewing a lease does not count as a change.
 	 * @return {@code false} if it can change keys, leases, users or the cluster
 	 */
 	boolean isReadOnly();
@@ -61,23 +65,27 @@ public interface KvEffect {
 	/**
 	 * Whether the request concerns the whole server: it reads or changes users and roles,
 	 * changes members or alarms, or compacts, defragments, hashes or saves the store.
-	 * @return {@code false} for keys and leases, the status and the list of members
+	 * @return {@code false} for requests that access keys or leases, read the status or
+	 * list the members
 	 */
 	boolean isAdministrative();
 
 	/**
-	 * Whether the request can read a key with a prefix.
+	 * Whether the request can read a key that has the given prefix.
 	 * @param prefix the prefix in UTF-8, empty for all keys
-	 * @return also {@code true} for a range that contains other keys, too
+	 * @return {@code true} even if the request's range also contains keys without the
+	 * prefix
 	 */
 	default boolean reads(String prefix) {
 		return overlaps(prefix, Operation.READ);
 	}
 
 	/**
-	 * Whether the request can put or delete a key with a prefix, or use its lease.
+	 * Whether the request can put or delete a key that has the given prefix, or use the
+	 * lease of such a key.
 	 * @param prefix the prefix in UTF-8, empty for all keys
-	 * @return also {@code true} for a range that contains other keys, too
+	 * @return {@code true} even if the request's range also contains keys without the
+	 * prefix
 	 */
 	default boolean writes(String prefix) {
 		return overlaps(prefix, Operation.PUT, Operation.DELETE, Operation.ATTACH, Operation.USE_LEASE);
@@ -92,7 +100,8 @@ public interface KvEffect {
 	 * Whether the request is not {@linkplain #isAdministrative() administrative}, and
 	 * each of its ranges is within one of these prefixes.
 	 * @param prefixes the prefixes in UTF-8
-	 * @return also {@code true} for a request without keys, such as for a new lease
+	 * @return {@code true} if both conditions hold, even for a request without keys, such
+	 * as a lease grant
 	 */
 	default boolean isWithin(String... prefixes) {
 		List<ByteString> allowed = Stream.of(prefixes).map(ByteString::copyFromUtf8).toList();
@@ -108,7 +117,8 @@ public interface KvEffect {
 	enum Operation {
 
 		/**
-		 * Reveals the key, its value or its revisions, also by a comparison or a watch.
+		 * Reads the key, its value or its revisions. This includes comparisons and
+		 * watches.
 		 */
 		READ,
 
@@ -119,14 +129,16 @@ public interface KvEffect {
 		DELETE,
 
 		/**
-		 * Attaches the key to a lease, whose end deletes it. A directory of the v2 API
-		 * with a time to live does that to all keys below it.
+		 * Attaches the key to a lease, so that the key is deleted when the lease expires
+		 * or is revoked. In the v2 API, a time to live on a directory has this effect on
+		 * all keys below the directory.
 		 */
 		ATTACH,
 
 		/**
-		 * Renews the lease of the key, or attaches another key to that lease. The latter
-		 * affects this key, since renewing a lease requires access to all of its keys.
+		 * Renews the lease of the key, or attaches another key to that lease. Attaching
+		 * another key affects this key, since a caller can renew a lease only if the
+		 * caller has access to all of the lease's keys.
 		 */
 		USE_LEASE
 

@@ -4,12 +4,13 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * An HTTP handler of the application on the client port, like etcd's user handlers. It
- * and its {@link HttpStream} may block, on the threads of {@link KvServerInterceptor}s.
- * The response can be completed on any thread. Callers are not authenticated.
+ * An HTTP handler that the application adds to the client port, like etcd's user
+ * handlers. The handler and its {@link HttpStream} run on the thread pool for
+ * {@link KvServerInterceptor}s and may block. The response can be completed on any
+ * thread. Callers are not authenticated.
  * <p>
- * If several handlers match, the one with the longest path is called. Paths of the
- * server, such as {@code /version}, cannot be used.
+ * If several handlers match, the one with the longest path is called. The server's own
+ * paths, such as {@code /version}, cannot be used.
  */
 public interface KvHttpHandler {
 
@@ -28,8 +29,8 @@ public interface KvHttpHandler {
 	CompletionStage<KvHttpResponse> handle(KvHttpRequest request);
 
 	/**
-	 * Returns the HTTP methods of the handler. Requests with other methods get status
-	 * 405. The server responds to OPTIONS.
+	 * Returns the HTTP methods that the handler accepts. Requests with other methods get
+	 * status 405. The server itself responds to OPTIONS requests.
 	 * @return the methods in upper case, not empty
 	 */
 	default Set<String> methods() {

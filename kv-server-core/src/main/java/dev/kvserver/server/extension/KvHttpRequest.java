@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 public interface KvHttpRequest {
 
 	/**
-	 * Creates a complete request without a remote address, whose target is its path, for
-	 * tests of a handler.
+	 * Creates a complete request for testing a handler. The request has no remote
+	 * address, and {@link #target()} returns the path.
 	 * @param method the method, as sent by the client
 	 * @param path the path, percent-decoded, starting with '/'
 	 * @param parameters the query parameters, decoded, in order
@@ -45,8 +45,8 @@ public interface KvHttpRequest {
 	@Nullable SocketAddress remoteAddress();
 
 	/**
-	 * The path and the query as the client has sent them, with one character for each
-	 * byte.
+	 * The path and the query exactly as the client sent them. Each character represents
+	 * one byte.
 	 */
 	String target();
 

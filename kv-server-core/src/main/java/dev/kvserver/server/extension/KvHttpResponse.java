@@ -48,8 +48,8 @@ public record KvHttpResponse(int status, Map<String, String> headers, ByteString
 	}
 
 	/**
-	 * An error in the format of Go's HTTP server: plain text with a newline, which
-	 * browsers must not interpret as anything else.
+	 * An error in the format of Go's HTTP server: plain text that ends with a newline. A
+	 * header tells browsers not to guess a different content type.
 	 * @param status the HTTP status
 	 * @param text the text without newline
 	 * @return the response

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.Keys;
 
 /**
- * One key or a range of keys, in the form of etcd's requests. Immutable.
+ * One key or a range of keys, in the form that etcd's requests use. Immutable.
  *
  * @param key the key, or the inclusive start of the range
  * @param rangeEnd empty for one key; one zero byte for a range without an end; otherwise
@@ -14,7 +14,7 @@ import dev.kvserver.api.internal.Keys;
 public record KvKeyRange(ByteString key, ByteString rangeEnd) {
 
 	/**
-	 * Creates the range of the keys with a prefix.
+	 * Creates the range of all keys that have the given prefix.
 	 * @param prefix the prefix, empty for all keys
 	 * @return the range
 	 */
@@ -23,7 +23,7 @@ public record KvKeyRange(ByteString key, ByteString rangeEnd) {
 	}
 
 	/**
-	 * Whether this range can contain a key with a prefix.
+	 * Whether this range can contain a key that has the given prefix.
 	 * @param prefix the prefix, empty for all keys
 	 * @return {@code false} if it has no such key
 	 */
@@ -32,9 +32,9 @@ public record KvKeyRange(ByteString key, ByteString rangeEnd) {
 	}
 
 	/**
-	 * Whether all keys of this range have a prefix.
+	 * Whether all keys in this range have the given prefix.
 	 * @param prefix the prefix, empty for all keys
-	 * @return {@code false} if it can contain another key
+	 * @return {@code false} if the range can contain a key without the prefix
 	 */
 	public boolean isWithin(ByteString prefix) {
 		ByteString end = ofPrefix(prefix).rangeEnd;

@@ -9,10 +9,10 @@ import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extensions of the application for the client port. Immutable.
+ * The application's extensions to the client port. Immutable.
  * <p>
  * Interceptors and the authenticator must be known when the port is opened, since they
- * apply from the first call on. Handlers and services can be added later.
+ * apply to every call, including the first. Handlers and services can be added later.
  */
 public final class KvServerExtensions extends KvOptions<KvServerExtensions.Builder> {
 
@@ -28,41 +28,41 @@ public final class KvServerExtensions extends KvOptions<KvServerExtensions.Build
 		return new Builder();
 	}
 
-	/** HTTP handlers with different paths. */
+	/** The HTTP handlers. No two of them may have the same path. */
 	public List<KvHttpHandler> httpHandlers() {
 		return this.values.httpHandlers;
 	}
 
 	/**
-	 * Further gRPC services, like etcd's {@code ServiceRegister}, each with the
-	 * interceptors that it needs. They may block, on the threads of
-	 * {@link KvServerInterceptor}s. The server does not authenticate their callers. None
-	 * may have the name of a service of the server.
+	 * Additional gRPC services, like etcd's {@code ServiceRegister}, each with the
+	 * interceptors that it needs. The services run on the thread pool for
+	 * {@link KvServerInterceptor}s and may block. The server does not authenticate their
+	 * callers. Their names must differ from the names of the server's own services.
 	 */
 	public List<ServerServiceDefinition> services() {
 		return this.values.services;
 	}
 
 	/**
-	 * Interceptors for all calls of the server's own services, called in this order; see
-	 * {@link KvServerInterceptor} for their threads.
+	 * The interceptors for all calls to the server's own services, in the order in which
+	 * they run. See {@link KvServerInterceptor} for the threads that they run on.
 	 */
 	public List<ServerInterceptor> interceptors() {
 		return this.values.interceptors;
 	}
 
 	/**
-	 * Determines the users of calls, {@code null} to use only tokens and certificates as
-	 * in etcd.
+	 * The authenticator that determines which user is making a call. If it is
+	 * {@code null}, only tokens and certificates are used, as in etcd.
 	 */
 	public @Nullable KvAuthenticator authenticator() {
 		return this.values.authenticator;
 	}
 
 	/**
-	 * Whether the application is still starting and will add handlers and services; until
-	 * then, calls of unknown services fail with UNAVAILABLE, and unknown paths get status
-	 * 503.
+	 * Whether the application is still starting and will add handlers and services later.
+	 * While it is starting, calls to unknown services fail with UNAVAILABLE, and unknown
+	 * paths get status 503.
 	 */
 	public boolean starting() {
 		return this.values.starting;

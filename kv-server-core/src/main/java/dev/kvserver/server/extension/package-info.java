@@ -1,6 +1,6 @@
 /**
- * What an application can add to the client port: HTTP handlers, gRPC services,
- * interceptors, and its own authentication.
+ * Extensions that an application can add to the client port: HTTP handlers, gRPC
+ * services, interceptors, and its own authentication.
  * <p>
  * Public: applications may use these types.
  */

@@ -32,7 +32,7 @@ public final class PortException extends RuntimeException {
 	/**
 	 * Creates the exception for the peer port, to which other members connect.
 	 * @param name the name of the member
-	 * @param failure the failure of the port
+	 * @param failure the exception that was thrown when opening the port
 	 * @return the exception
 	 */
 	public static PortException forPeerPort(String name, PortException failure) {
@@ -42,7 +42,7 @@ public final class PortException extends RuntimeException {
 	}
 
 	/**
-	 * Creates an exception with the message of the root cause.
+	 * Creates an exception whose message includes the root cause's message.
 	 * @param message the address
 	 * @param failure the cause
 	 * @return the exception
@@ -50,7 +50,7 @@ public final class PortException extends RuntimeException {
 	public static PortException of(String message, Throwable failure) {
 		Throwable cause = Throwables.getRootCause(failure);
 		String reason = (cause.getMessage() != null) ? cause.getMessage() : cause.getClass().getSimpleName();
-		// Java has one exception for all errors of bind(2), with the system's text.
+		// Java throws the same exception for all bind(2) errors, so check the message.
 		return new PortException(message + ": " + reason, failure, false, reason.contains("in use"));
 	}
 
@@ -73,7 +73,7 @@ public final class PortException extends RuntimeException {
 
 	/**
 	 * Whether the failed port is the peer port, to which other members connect.
-	 * @return {@code false} for a port for clients
+	 * @return {@code false} for a client port
 	 */
 	public boolean isPeerPort() {
 		return this.peerPort;

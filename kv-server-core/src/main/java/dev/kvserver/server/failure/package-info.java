@@ -1,5 +1,5 @@
 /**
- * Exceptions for failures of the server and of its start.
+ * Exceptions for server failures, including startup failures.
  * <p>
  * Public: applications may use these types.
  */

@@ -10,35 +10,36 @@ import java.util.stream.Stream;
 import dev.kvserver.api.internal.Checks;
 
 /**
- * Users and roles that the server creates, changes and deletes itself, and whether auth
- * is enabled. No client is served without auth while it is declared as enabled. Clients
- * cannot change what is declared, and other users and roles are left alone.
+ * Declares whether auth is enabled, and which users and roles the server manages. The
+ * server creates, changes and deletes these users and roles. While auth is declared as
+ * enabled, no client is served without authentication. Clients cannot change the declared
+ * users, roles and auth setting. The server does not modify any other users and roles.
  * <p>
- * In a cluster, a declaration takes effect when the majority of the members that have one
- * was started with it.
+ * In a cluster, a declaration takes effect once a majority of the members have been
+ * started with that same declaration. Members without any declaration are not counted.
  *
- * @param enabled whether auth is enabled. If not, the server disables the auth that a
- * declaration has enabled, and ignores the users and roles
+ * @param enabled whether auth is enabled. If {@code false}, the server ignores the users
+ * and roles, and disables auth if an earlier declaration enabled it
  * @param users the users by name, including {@code root} if auth is enabled. That user
  * always has the role {@code root}
  * @param roles the roles by name, without the built-in role {@code root}
  */
 public record AuthDeclaration(boolean enabled, Map<String, DeclaredUser> users, Map<String, DeclaredRole> roles) {
 
-	/** The name of the user and of the role with all permissions. */
+	/** The name of both the root user and the root role, which have all permissions. */
 	public static final String ROOT = "root";
 
-	/** Enables auth, with {@code root} as the only user, who has no password. */
+	/** Enables auth. The only user is {@code root}, who has no password. */
 	public static final AuthDeclaration ENABLED = new AuthDeclaration(true, Map.of(ROOT, DeclaredUser.NO_PASSWORD),
 			Map.of());
 
-	/** Disables the auth that an earlier declaration has enabled. */
+	/** Disables auth if an earlier declaration enabled it. */
 	public static final AuthDeclaration DISABLED = new AuthDeclaration(false, Map.of(), Map.of());
 
 	private static final int MAX_NAME_CHARS = 1_000;
 
 	/**
-	 * Checks that the names are valid, and that all roles of the users exist.
+	 * Checks that the names are valid, and that every role assigned to a user exists.
 	 */
 	public AuthDeclaration {
 		Checks.require(!enabled || users.containsKey(ROOT), "users", users.keySet(), "a user 'root'");
@@ -56,7 +57,7 @@ public record AuthDeclaration(boolean enabled, Map<String, DeclaredUser> users, 
 		roles = Collections.unmodifiableMap(new TreeMap<>(roles));
 	}
 
-	/** Returns a copy that also has a role, in place of one with the same name. */
+	/** Returns a copy with the given role, which replaces any role with the same name. */
 	public AuthDeclaration withRole(String name, DeclaredRole role) {
 		Map<String, DeclaredRole> all = new TreeMap<>(this.roles);
 		all.put(name, role);
@@ -64,8 +65,8 @@ public record AuthDeclaration(boolean enabled, Map<String, DeclaredUser> users, 
 	}
 
 	/**
-	 * Returns a copy that also has a user, in place of one with the same name. Its roles
-	 * have to be added before.
+	 * Returns a copy with the given user, which replaces any user with the same name. The
+	 * user's roles must be added first.
 	 */
 	public AuthDeclaration withUser(String name, DeclaredUser user) {
 		Map<String, DeclaredUser> all = new TreeMap<>(this.users);

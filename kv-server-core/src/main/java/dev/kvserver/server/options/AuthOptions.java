@@ -31,9 +31,9 @@ public final class AuthOptions extends KvOptions<AuthOptions.Builder> {
 	}
 
 	/**
-	 * The type of tokens, as in etcd's {@code --auth-token}: {@code simple}, or
-	 * {@code jwt} with the options {@code sign-method}, {@code priv-key}, {@code pub-key}
-	 * and {@code ttl}, separated by commas.
+	 * The token type, as in etcd's {@code --auth-token}: {@code simple} or {@code jwt}.
+	 * The {@code jwt} type takes the options {@code sign-method}, {@code priv-key},
+	 * {@code pub-key} and {@code ttl}, separated by commas.
 	 */
 	public String token() {
 		return this.values.token;
@@ -44,7 +44,7 @@ public final class AuthOptions extends KvOptions<AuthOptions.Builder> {
 		return this.values.tokenTimeToLive;
 	}
 
-	/** The cost of hashing passwords, 4 to 31. */
+	/** The bcrypt cost factor for hashing passwords, from 4 to 31. */
 	public int bcryptCost() {
 		return this.values.bcryptCost;
 	}

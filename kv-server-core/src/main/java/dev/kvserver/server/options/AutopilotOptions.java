@@ -8,15 +8,15 @@ import dev.kvserver.api.KvOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of a cluster that changes its members by itself. The replicas in
- * {@link PeerOptions#initialMembers()} should vote at any time, and not only at the first
- * start. A server that is not among them is a client of those, and needs no data
- * directory. If it is not among the spares either, both lists only say where to look for
- * the cluster.
+ * The options of a cluster that manages its membership automatically. With the autopilot,
+ * {@link PeerOptions#initialMembers()} lists the instances that should be voting members
+ * at all times, not only at the first startup. An instance that is not in that list
+ * forwards its calls to the members, and needs no data directory. If the instance is not
+ * in {@link #spares()} either, it uses the two lists only to discover the cluster.
  */
 public final class AutopilotOptions extends KvOptions<AutopilotOptions.Builder> {
 
-	/** The highest number of voting members that pods of a StatefulSet can have. */
+	/** The maximum number of voting members among the pods of a StatefulSet. */
 	public static final int MAX_SIZE = 9;
 
 	private AutopilotOptions(Builder builder) {
@@ -29,9 +29,9 @@ public final class AutopilotOptions extends KvOptions<AutopilotOptions.Builder> 
 	}
 
 	/**
-	 * The names and peer URLs of replicas that should not vote. They need not exist.
-	 * Those that do are asked for data before a cluster is formed, and are removed if
-	 * they are members.
+	 * The names and peer URLs of instances that should not vote. These instances need not
+	 * exist. Before a cluster is formed, the autopilot asks the existing spares whether
+	 * they have data. A spare that is a member is removed from the cluster.
 	 */
 	public Map<String, List<String>> spares() {
 		return this.values.spares;
@@ -39,8 +39,8 @@ public final class AutopilotOptions extends KvOptions<AutopilotOptions.Builder> 
 
 	/**
 	 * The name of the member that continues alone after the majority was lost,
-	 * {@code null} for none. Takes effect once, and not while the cluster has a leader.
-	 * Used instead of {@link PeerOptions#forceNewCluster()}.
+	 * {@code null} for none. The setting takes effect only once, and never while the
+	 * cluster has a leader. It is used instead of {@link PeerOptions#forceNewCluster()}.
 	 */
 	public @Nullable String forcedMember() {
 		return this.values.forcedMember;

@@ -10,9 +10,9 @@ import dev.kvserver.server.internal.support.url.PeerUrls;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster that the server belongs to. At the first start, the ids of the cluster and
- * of its members are computed from the URLs and the token, as in etcd. Afterwards they
- * are kept in the data directory.
+ * The cluster that the server belongs to. At the first startup, the ids of the cluster
+ * and of its members are computed from the URLs and the token, as in etcd. Afterwards
+ * they are kept in the data directory.
  */
 public final class ClusterOptions extends KvOptions<ClusterOptions.Builder> {
 
@@ -20,7 +20,7 @@ public final class ClusterOptions extends KvOptions<ClusterOptions.Builder> {
 
 	private static final PortOptions NOWHERE = PortOptions.builder().listenAddresses(List.of()).build();
 
-	/** etcd's defaults, but without a port. */
+	/** etcd's defaults, except that no peer port is opened. */
 	public static final ClusterOptions DEFAULTS = builder().build();
 
 	private ClusterOptions(Builder builder) {
@@ -50,23 +50,25 @@ public final class ClusterOptions extends KvOptions<ClusterOptions.Builder> {
 	}
 
 	/**
-	 * The port for other members; has no address by default, so that it is not opened.
+	 * The peer port, to which other members connect. By default it has no address and is
+	 * therefore not opened.
 	 */
 	public PortOptions port() {
 		return this.values.port;
 	}
 
 	/**
-	 * The options of a member of a cluster, {@code null} for a single server. Requires a
-	 * port, a data directory and the module {@code kv-server-raft}.
+	 * The options for running as a cluster member; {@code null} for a single server. A
+	 * cluster member requires a peer port, a data directory and the module
+	 * {@code kv-server-raft}.
 	 */
 	public @Nullable PeerOptions peers() {
 		return this.values.peers;
 	}
 
 	/**
-	 * The maximum number of learners, above which this member refuses to add others while
-	 * it leads. Default is 1.
+	 * The maximum number of learners. While this member is the leader, it rejects
+	 * requests that would exceed this number. Default is 1.
 	 */
 	public int maxLearners() {
 		return this.values.maxLearners;
@@ -74,8 +76,8 @@ public final class ClusterOptions extends KvOptions<ClusterOptions.Builder> {
 
 	/**
 	 * The options that a single server switches to when a second member joins it. With
-	 * {@code null}, it remains a single server, and added members only appear in its
-	 * member list. Requires the same as {@code peers}.
+	 * {@code null}, the server remains a single server, and added members only appear in
+	 * its member list. Has the same requirements as {@link #peers()}.
 	 */
 	public @Nullable PeerOptions growth() {
 		return this.values.growth;
@@ -83,20 +85,21 @@ public final class ClusterOptions extends KvOptions<ClusterOptions.Builder> {
 
 	/**
 	 * Whether clients may enable authentication. Set it to {@code false} if anyone could
-	 * bypass the users through {@code port}. Default is {@code true}, as in etcd.
+	 * bypass authentication through the peer port, {@link #port()}. Default is
+	 * {@code true}, as in etcd.
 	 */
 	public boolean authAllowed() {
 		return this.values.authAllowed;
 	}
 
-	/** Whether other servers can reach this one, now or once they have joined. */
+	/** Whether this server is a cluster member, can become one, or has a peer port. */
 	public boolean hasPeers() {
 		return peers() != null || growth() != null || !port().listenAddresses().isEmpty();
 	}
 
 	/**
-	 * Returns the options of a single server after another member has joined.
-	 * @return options with {@link #growth()} as {@link #peers()}
+	 * Returns the options that a single server uses after a second member has joined.
+	 * @return a copy in which {@link #peers()} is set to the value of {@link #growth()}
 	 */
 	public ClusterOptions grown() {
 		return toBuilder().peers(growth()).growth(null).build();
@@ -119,7 +122,7 @@ public final class ClusterOptions extends KvOptions<ClusterOptions.Builder> {
 	}
 
 	/**
-	 * Whether to reject changes of members after which too few members would be running.
+	 * Whether to reject membership changes that would leave too few running members.
 	 * @return {@code true} for a single server
 	 */
 	public boolean strictReconfigCheck() {
@@ -127,9 +130,8 @@ public final class ClusterOptions extends KvOptions<ClusterOptions.Builder> {
 	}
 
 	/**
-	 * Returns the shortest time to live of leases: 1.5 election timeouts, rounded up, as
-	 * in etcd.
-	 * @return seconds
+	 * Returns the minimum lease TTL: 1.5 election timeouts, rounded up, as in etcd.
+	 * @return the TTL in seconds
 	 */
 	public long minLeaseTtlSeconds() {
 		return (3 * electionTimeout().toMillis() / 2 + 999) / 1_000;

@@ -11,11 +11,11 @@ import dev.kvserver.api.internal.Checks;
 public sealed interface CompactionPolicy {
 
 	/**
-	 * Returns the policy of an application that has not set a retention. It keeps the
-	 * history of an hour, and all history while that is smaller than 16 MB, so that the
-	 * watchers of a quiet store can always resume. With a copy directory, it keeps five
-	 * minutes, since the heap does not limit the history there, and each snapshot and
-	 * each start has to process all of it.
+	 * Returns the policy that applies if the application has not set a retention. The
+	 * policy keeps one hour of history, and compacts nothing while the history is smaller
+	 * than 16 MB, so that the watchers of a quiet store can always resume. With a copy
+	 * directory, the policy keeps only five minutes. In that setup the heap does not
+	 * limit the history, and every snapshot and every startup has to process all of it.
 	 * @param store the location of the data
 	 * @return the policy
 	 */
@@ -28,8 +28,9 @@ public sealed interface CompactionPolicy {
 	 * Parses a retention as etcd does. A period without a unit is in hours.
 	 * @param retention the retention; empty or 0 disables automatic compaction
 	 * @param revisions whether the retention is a number of revisions, not a period
-	 * @param durations parses the retention if it is not a number. If revisions are kept,
-	 * the nanoseconds of the result are their number
+	 * @param durations parses the retention if it is not a number. If {@code revisions}
+	 * is {@code true}, the parsed duration in nanoseconds is used as the number of
+	 * revisions
 	 * @return the policy
 	 * @throws IllegalArgumentException if the retention is out of range
 	 */
@@ -41,17 +42,18 @@ public sealed interface CompactionPolicy {
 		if (revisions) {
 			return new Revisions(number ? Long.parseLong(retention) : durations.apply(retention).toNanos());
 		}
-		// More hours than an int can hold are out of range as well.
+		// Cap the hours to avoid an overflow. The capped value is still rejected as out
+		// of range.
 		return new Periodic(number ? Duration.ofHours(Math.min(Long.parseLong(retention), Integer.MAX_VALUE))
 				: durations.apply(retention));
 	}
 
 	/**
-	 * Keeps the history of a period.
+	 * Keeps the history for a fixed period.
 	 *
-	 * @param retention the period, from a second to 100 years of 365 days
-	 * @param minHistoryBytes the stored size that all earlier values and deletions must
-	 * have before the schedule compacts any of them; 0 or more
+	 * @param retention the period, from one second to 100 years (36,500 days)
+	 * @param minHistoryBytes the total stored size that old values and deletions must
+	 * reach before periodic compaction removes any of them; 0 or more
 	 */
 	record Periodic(Duration retention, long minHistoryBytes) implements CompactionPolicy {
 
@@ -83,7 +85,7 @@ public sealed interface CompactionPolicy {
 	/**
 	 * Keeps a number of revisions.
 	 *
-	 * @param retention how many, above 0
+	 * @param retention the number of revisions to keep; above 0
 	 */
 	record Revisions(long retention) implements CompactionPolicy {
 

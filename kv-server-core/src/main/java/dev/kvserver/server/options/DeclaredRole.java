@@ -25,7 +25,10 @@ public record DeclaredRole(Set<String> read, Set<String> write) {
 				"a prefix to read or to write; [\"\"] for all keys");
 	}
 
-	/** Rejects an empty prefix among others, so a stray comma cannot grant all keys. */
+	/**
+	 * Rejects a set that contains both the empty prefix and other prefixes. Otherwise a
+	 * stray comma could grant access to all keys.
+	 */
 	private static Set<String> checked(Set<String> prefixes, String option) {
 		Checks.require(prefixes.size() == 1 || !prefixes.contains(""), option, "an empty prefix beside others",
 				"the empty prefix alone, since it stands for all keys");

@@ -10,9 +10,9 @@ import dev.kvserver.api.internal.Checks;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user of an {@link AuthDeclaration}. Without a password and a hash, it cannot log in,
- * and is only identified by other means, such as a certificate. Neither of them appears
- * in {@link #toString()} or in an exception.
+ * A user of an {@link AuthDeclaration}. A user with neither a password nor a password
+ * hash cannot log in, and can only be identified by other means, such as a certificate.
+ * The password and the hash never appear in {@link #toString()} or in an exception.
  *
  * @param password the password, 1 to 72 bytes in UTF-8; {@code null} for none
  * @param passwordHash the bcrypt hash of the password, in place of the password;

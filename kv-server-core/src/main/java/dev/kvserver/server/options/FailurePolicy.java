@@ -1,6 +1,6 @@
 package dev.kvserver.server.options;
 
-/** What a server does when one of its threads or its disk has failed. */
+/** What a server does when its disk or one of its threads has failed. */
 public enum FailurePolicy {
 
 	/** Reopens the server with the same data, and retries until this succeeds. */
@@ -10,7 +10,7 @@ public enum FailurePolicy {
 	STAY,
 
 	/**
-	 * Shuts the JVM down with exit code 1, or with 0 if the member was removed from its
+	 * Shuts the JVM down. The exit code is 1, or 0 if the member was removed from its
 	 * cluster.
 	 */
 	EXIT

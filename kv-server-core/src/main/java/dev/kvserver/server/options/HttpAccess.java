@@ -7,10 +7,10 @@ import java.util.Set;
  * Which web pages may send requests to the server, and under which host names the server
  * responds.
  * <p>
- * Browsers send requests of any page to any server, including one on localhost, and only
- * withhold the response from the page. Therefore requests of pages from other origins are
- * refused before they have an effect, unless the origin is allowed. Clients other than
- * browsers are not affected.
+ * A browser lets any page send requests to any server, even on localhost, and only hides
+ * the response from the page. Cross-origin requests are therefore rejected before they
+ * have an effect, unless the origin is allowed. Clients other than browsers are not
+ * affected.
  *
  * @param origins allowed origins besides the server's own; {@code *} allows all, as etcd
  * does
@@ -25,7 +25,7 @@ public record HttpAccess(Set<String> origins, Set<String> hosts) {
 	/** Allows everything, which is etcd's default. */
 	public static final HttpAccess ANY = new HttpAccess(Set.of(ALL), Set.of(ALL));
 
-	/** Allows pages of the server itself, and all clients other than browsers. */
+	/** Allows pages from the server's own origin, and all non-browser clients. */
 	public static final HttpAccess SAME_ORIGIN = new HttpAccess(Set.of(), Set.of(ALL));
 
 	/** Copies the sets. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpEndpoints extends KvOptions<HttpEndpoints.Builder> {
 
-	/** The defaults of etcd. */
+	/** etcd's defaults. */
 	public static final HttpEndpoints DEFAULTS = builder().build();
 
 	private HttpEndpoints(Builder builder) {
@@ -50,7 +50,7 @@ public final class HttpEndpoints extends KvOptions<HttpEndpoints.Builder> {
 	}
 
 	/**
-	 * Whether clients can request the format OpenMetrics, which etcd does not support.
+	 * Whether clients can request the OpenMetrics format, which etcd does not support.
 	 */
 	public boolean openMetrics() {
 		return this.values.openMetrics;
@@ -67,9 +67,9 @@ public final class HttpEndpoints extends KvOptions<HttpEndpoints.Builder> {
 	}
 
 	/**
-	 * Sets the level of the root logger ({@code TRACE} to {@code ERROR}), on any thread
-	 * and without blocking, for {@code /config/local/log}; {@code null} to disable this
-	 * path.
+	 * The callback through which {@code /config/local/log} sets the root logger's level
+	 * ({@code TRACE} to {@code ERROR}); {@code null} to disable this path. The callback
+	 * can be invoked on any thread and must not block.
 	 */
 	public @Nullable Consumer<String> logLevels() {
 		return this.values.logLevels;

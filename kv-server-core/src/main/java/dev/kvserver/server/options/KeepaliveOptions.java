@@ -7,16 +7,16 @@ import java.util.List;
 import dev.kvserver.api.KvOptions;
 
 /**
- * Pings on HTTP/2 connections, in both directions. Times are at most 100 years.
- * <pre>{@code
+ * The options for the pings that the server and its clients send on HTTP/2 connections.
+ * All durations are at most 100 years. <pre>{@code
  * KeepaliveOptions.builder().permitTime(Duration.ofSeconds(1)).build();
  * }</pre>
  */
 public final class KeepaliveOptions extends KvOptions<KeepaliveOptions.Builder> {
 
 	/**
-	 * etcd's defaults, except that clients without calls may send pings: idle clients of
-	 * jetcd do.
+	 * etcd's defaults, except that clients may send pings while they have no active
+	 * calls. Idle jetcd clients send such pings.
 	 */
 	public static final KeepaliveOptions DEFAULTS = builder().build();
 
@@ -33,14 +33,14 @@ public final class KeepaliveOptions extends KvOptions<KeepaliveOptions.Builder> 
 	}
 
 	/**
-	 * The shortest time between pings of a client. A client that sends them more often is
-	 * disconnected; 0 allows any number.
+	 * The minimum interval between a client's pings; 0 for no limit. A client that pings
+	 * more often is disconnected.
 	 */
 	public Duration permitTime() {
 		return this.values.permitTime;
 	}
 
-	/** Whether clients may send pings while they have no call. */
+	/** Whether clients may send pings while they have no active calls. */
 	public boolean permitWithoutCalls() {
 		return this.values.permitWithoutCalls;
 	}

@@ -44,8 +44,8 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 		Checks.require(backup == null || !backup.restoresIfEmpty() || peers == null || peers.autopilot() != null,
 				"backup", backup, "an automatic restore only for a single server, or with the autopilot");
 		if (backup != null && backup.restoresIfEmpty() && peers == null) {
-			// Disable growth: after losing its data, a member that had grown would
-			// restore a backup without knowing of its peers.
+			// Do not let this server grow into a cluster. If it later lost its data, it
+			// would restore a backup without knowing about its peers.
 			this.values.cluster = cluster().toBuilder().growth(null).build();
 		}
 		Checks.require(memoryBytes() > 0, "memoryBytes", memoryBytes(), "above 0");
@@ -80,25 +80,31 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 		return this.values.version;
 	}
 
-	/** Determines the ids of cluster and member. */
+	/** The cluster options, which determine the cluster id and the member id. */
 	public ClusterOptions cluster() {
 		return this.values.cluster;
 	}
 
-	/** Where and how to listen; its limit for requests also applies to embedded use. */
+	/**
+	 * Where and how to listen. The port's request size limit also applies to the embedded
+	 * store.
+	 */
 	public PortOptions port() {
 		return this.values.port;
 	}
 
 	/**
-	 * The name by which gRPC channels in the same JVM reach the services while the port
-	 * is open, {@code null} for none.
+	 * The in-process server name; {@code null} for none. While the port is open, gRPC
+	 * channels in the same JVM can reach the services under this name.
 	 */
 	public @Nullable String inProcessName() {
 		return this.values.inProcessName;
 	}
 
-	/** The client URLs to advertise; empty for the addresses of the port. */
+	/**
+	 * The client URLs to advertise; if the list is empty, the port's addresses are
+	 * advertised.
+	 */
 	public List<String> advertisedUrls() {
 		return this.values.advertisedUrls;
 	}
@@ -108,16 +114,20 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 		return this.values.store;
 	}
 
-	/** When the write-ahead log is synced to the disk. By default for each write. */
+	/**
+	 * When the write-ahead log is synced to the disk. By default, it is synced for each
+	 * write.
+	 */
 	public SyncPolicy sync() {
 		return this.values.sync;
 	}
 
 	/**
-	 * The number of log entries after which the store is flushed, so that the log before
-	 * can be deleted; 0, the default, for no limit. The store is always flushed after 64
-	 * MiB of log, which a start replays in seconds. Small numbers, even etcd's 10,000,
-	 * create many small files under load, which the store has to merge.
+	 * The number of log entries after which the store is flushed. A flush allows the
+	 * earlier part of the log to be deleted. The default, 0, means no limit. The store is
+	 * always flushed after 64 MiB of log, an amount that takes seconds to replay at
+	 * startup. Under load, a low limit creates many small files that the store has to
+	 * merge. This is true even for etcd's default of 10,000.
 	 */
 	public int maxLogEntries() {
 		return this.values.maxLogEntries;
@@ -152,7 +162,7 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 	/**
 	 * Whether history is also compacted when it fills the quota or the heap. The quota
 	 * then only limits the current keys and values, the database is defragmented as
-	 * needed, and the alarm NOSPACE ends when there is space again.
+	 * needed, and the NOSPACE alarm is cleared when there is space again.
 	 */
 	public boolean earlyCompaction() {
 		return this.values.earlyCompaction;
@@ -167,9 +177,9 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 	}
 
 	/**
-	 * Whether the remaining time of leases is also stored with the data. Otherwise it is
-	 * lost when the log is truncated. Always the case if the reported version is 3.6 or
-	 * later, as in etcd. Requires {@link #leaseCheckpoint()}.
+	 * Whether the remaining time of leases is also stored with the data. Otherwise the
+	 * remaining time is lost when the log is truncated. It is always stored if the
+	 * reported version is 3.6 or later, as in etcd. Requires {@link #leaseCheckpoint()}.
 	 */
 	public boolean leaseCheckpointPersist() {
 		return this.values.leaseCheckpointPersist;
@@ -181,7 +191,7 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 	}
 
 	/**
-	 * Whether {@code grpc.health.v1.Health} is available, as it is by default. Calls of a
+	 * Whether {@code grpc.health.v1.Health} is available, as it is by default. Calls to a
 	 * disabled service fail with UNIMPLEMENTED over gRPC, and with status 404 over the
 	 * JSON gateway.
 	 */
@@ -213,7 +223,7 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 	}
 
 	/**
-	 * What to do when a thread of the server or its disk has failed. By default, the
+	 * What to do when the disk or one of the server's threads has failed. By default, the
 	 * server is reopened.
 	 */
 	public FailurePolicy onFailure() {
@@ -230,9 +240,10 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 	}
 
 	/**
-	 * How long it can take to apply a request before it is counted and logged as slow;
-	 * above 0. Only reads, logins and writes of keys and leases are logged, by the member
-	 * that has received them. Default 100 ms.
+	 * The time that applying a request may take before the request is counted and logged
+	 * as slow; above 0. Logging is limited to read requests, logins, and requests that
+	 * change keys or leases. Only the member that received a request logs it. Default 100
+	 * ms.
 	 */
 	public Duration slowApply() {
 		return this.values.slowApply;
@@ -259,17 +270,18 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 	}
 
 	/**
-	 * The heap that the server may use, which it divides into shares; by default half of
-	 * the heap.
+	 * The amount of heap that the server may use; by default half of the heap. The server
+	 * divides this amount into shares.
 	 */
 	public long memoryBytes() {
 		return this.values.memoryBytes;
 	}
 
 	/**
-	 * The highest format level that this member lets its cluster activate, even if the
-	 * previous deployment cannot read it; 0, the default, for the highest level that the
-	 * previous deployment can read. It does not lower a level that is active.
+	 * The highest format level that this member allows its cluster to activate. An
+	 * explicit level applies even if the previous deployment cannot read it. The default,
+	 * 0, selects the highest level that the previous deployment can read. This setting
+	 * never lowers the active level.
 	 */
 	public int maxFormatLevel() {
 		return this.values.maxFormatLevel;
@@ -539,8 +551,9 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 		}
 
 		/**
-		 * Sets {@link KvServerOptions#store()}. Options without a data directory keep the
-		 * directory and the snapshot that were set before.
+		 * Sets {@link KvServerOptions#store()}. If the given options have no data
+		 * directory, the builder keeps its current data directory, log directory and
+		 * restore options.
 		 * @param value the options
 		 * @return this builder
 		 */
@@ -556,7 +569,8 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 		}
 
 		/**
-		 * Stores the data in a directory; shorthand for the option of {@link #store}.
+		 * Stores the data in a directory. This is a shortcut for setting
+		 * {@link StoreOptions#dataDirectory()}.
 		 * @param value the data directory, {@code null} for memory
 		 * @return this builder
 		 */
@@ -569,8 +583,9 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 		}
 
 		/**
-		 * Creates the data from a snapshot if the data directory is empty; shorthand for
-		 * the option of {@link #store}. Only after a data directory has been set.
+		 * Creates the data from a snapshot if the data directory is empty. This is a
+		 * shortcut for setting {@link StoreOptions#restore()}. Call this method only
+		 * after setting a data directory.
 		 * @param value the snapshot, {@code null} for none
 		 * @return this builder
 		 */
@@ -580,8 +595,8 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 		}
 
 		/**
-		 * Makes backups; shorthand for the option of {@link #store}.
-		 * @param value makes the backups, {@code null} for none
+		 * Enables backups. This is a shortcut for setting {@link StoreOptions#backup()}.
+		 * @param value the backup settings, {@code null} for none
 		 * @return this builder
 		 */
 		public Builder backup(@Nullable KvBackup value) {

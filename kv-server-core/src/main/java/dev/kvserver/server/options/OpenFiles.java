@@ -5,9 +5,9 @@ import java.lang.management.ManagementFactory;
 import com.sun.management.UnixOperatingSystemMXBean;
 
 /**
- * The default limit for connections, which depends on how many files the process can
- * open, since each connection is a file. Half of the files are reserved for the log, the
- * database and the application.
+ * The default connection limit. Each connection uses a file descriptor, so the limit
+ * depends on how many files the process can open. Half of the file descriptors are
+ * reserved for the log, the database and the application.
  */
 final class OpenFiles {
 
@@ -22,8 +22,8 @@ final class OpenFiles {
 	}
 
 	/**
-	 * Returns the limit for connections. If the argument is not above 0, the number of
-	 * files is unlimited.
+	 * Returns the limit for connections. A {@code maxFiles} of 0 or less means that the
+	 * number of open files is unlimited.
 	 */
 	static int connections(long maxFiles) {
 		return (maxFiles > 0) ? (int) Math.min(MAX_CONNECTIONS, Math.max(1, maxFiles / 2)) : MAX_CONNECTIONS;

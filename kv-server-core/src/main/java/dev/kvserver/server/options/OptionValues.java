@@ -8,7 +8,7 @@ import java.util.TreeMap;
 
 import dev.kvserver.api.internal.Checks;
 
-/** Checks and copies the values of the options of a server. */
+/** Checks and copies the server's option values. */
 final class OptionValues {
 
 	/** Durations are converted to nanoseconds, which must not overflow. */
@@ -17,7 +17,7 @@ final class OptionValues {
 	private OptionValues() {
 	}
 
-	/** Copies the URLs of members, in the order of their names. */
+	/** Copies the members' URLs, sorted by member name. */
 	static Map<String, List<String>> copy(Map<String, List<String>> members) {
 		Map<String, List<String>> copy = new TreeMap<>(members);
 		copy.replaceAll((name, urls) -> List.copyOf(urls));

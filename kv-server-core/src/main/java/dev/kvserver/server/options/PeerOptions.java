@@ -10,7 +10,7 @@ import dev.kvserver.api.internal.Checks;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of a member of a cluster, as etcd's flags for clustering.
+ * The options of a cluster member, which correspond to etcd's clustering flags.
  */
 public final class PeerOptions extends KvOptions<PeerOptions.Builder> {
 
@@ -45,8 +45,8 @@ public final class PeerOptions extends KvOptions<PeerOptions.Builder> {
 	}
 
 	/**
-	 * Whether this member joins an existing cluster, to which it was added; only used by
-	 * a member that starts without data.
+	 * Whether this member joins an existing cluster to which it has already been added.
+	 * The setting only applies if the member starts without data.
 	 */
 	public boolean existing() {
 		return this.values.existing;
@@ -54,8 +54,9 @@ public final class PeerOptions extends KvOptions<PeerOptions.Builder> {
 
 	/**
 	 * Whether a majority of the initial members forms a new cluster if the others do not
-	 * respond for two election timeouts. Otherwise, all of them must respond. This is
-	 * safer, since a missing one may have data that the others do not know.
+	 * respond for two election timeouts. Otherwise, all initial members must respond.
+	 * Waiting for all of them is safer, since a missing member may have data that the
+	 * others lack.
 	 */
 	public boolean startWithMajority() {
 		return this.values.startWithMajority;
@@ -77,20 +78,20 @@ public final class PeerOptions extends KvOptions<PeerOptions.Builder> {
 	}
 
 	/**
-	 * Whether to reject changes of members after which too few members would be running.
+	 * Whether to reject membership changes that would leave too few running members.
 	 */
 	public boolean strictReconfigCheck() {
 		return this.values.strictReconfigCheck;
 	}
 
 	/**
-	 * How often the data of this member is compared with that of the leader, 0 for never.
+	 * How often this member's data is compared with the leader's, 0 for never.
 	 */
 	public Duration corruptCheckInterval() {
 		return this.values.corruptCheckInterval;
 	}
 
-	/** Whether it is also compared when this member has started. */
+	/** Whether this member's data is also compared with the leader's after startup. */
 	public boolean initialCorruptCheck() {
 		return this.values.initialCorruptCheck;
 	}
@@ -103,23 +104,23 @@ public final class PeerOptions extends KvOptions<PeerOptions.Builder> {
 	}
 
 	/**
-	 * How many log entries the leader keeps for a member that is behind. One that needs
-	 * older entries receives the whole state, which takes longer.
+	 * How many log entries the leader keeps for a member that is behind. A member that
+	 * needs older entries receives the whole state, which takes longer.
 	 */
 	public int catchUpEntries() {
 		return this.values.catchUpEntries;
 	}
 
 	/**
-	 * How the cluster changes its members by itself, {@code null} if only clients change
-	 * them, as in etcd.
+	 * How the cluster manages its membership automatically; {@code null} if only clients
+	 * change the membership, as in etcd.
 	 */
 	public @Nullable AutopilotOptions autopilot() {
 		return this.values.autopilot;
 	}
 
 	/**
-	 * Returns the same options for a member that joins an existing cluster.
+	 * Returns a copy of these options for a member that joins an existing cluster.
 	 * @param members the value for {@link #initialMembers()}
 	 * @return the options
 	 */

@@ -37,10 +37,16 @@ public record PortAddress(SocketAddress address, Serves serves, Encryption encry
 	/** What is available at an address. */
 	public enum Serves {
 
-		/** gRPC, and HTTP/1 unless it is disabled or has addresses of its own. */
+		/**
+		 * Both gRPC and HTTP/1. HTTP/1 is not served here if it is disabled or has
+		 * dedicated addresses.
+		 */
 		ALL,
 
-		/** HTTP/1 only. The addresses for gRPC do not serve HTTP/1 then. */
+		/**
+		 * HTTP/1 only. If a port has an address of this kind, its gRPC addresses do not
+		 * serve HTTP/1.
+		 */
 		HTTP,
 
 		/** Only metrics and health, over HTTP/1. */

@@ -49,20 +49,20 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 	}
 
 	/**
-	 * Where to listen; port 0 chooses a free one. Unix sockets need epoll. The file of a
-	 * unix socket is replaced if no process listens on it, and deleted when the port is
-	 * closed. Default {@code localhost:2379}.
+	 * Where to listen; port 0 selects a free port. Unix sockets need epoll. A unix socket
+	 * file is replaced if no process listens on it, and deleted when the port is closed.
+	 * Default {@code localhost:2379}.
 	 */
 	public List<PortAddress> listenAddresses() {
 		return this.values.listenAddresses;
 	}
 
-	/** Whether HTTP/1 is served at the addresses for gRPC. Default {@code true}. */
+	/** Whether the gRPC addresses also serve HTTP/1. Default {@code true}. */
 	public boolean http() {
 		return this.values.http;
 	}
 
-	/** Which requests of browsers are allowed. Default {@link HttpAccess#SAME_ORIGIN}. */
+	/** Which browser requests are allowed. Default {@link HttpAccess#SAME_ORIGIN}. */
 	public HttpAccess httpAccess() {
 		return this.values.httpAccess;
 	}
@@ -73,14 +73,16 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 	}
 
 	/**
-	 * Size of the largest request; messages can be {@link #MESSAGE_OVERHEAD_BYTES}
-	 * larger. Default 1.5 MiB.
+	 * The maximum request size. A gRPC message may exceed this size by
+	 * {@link #MESSAGE_OVERHEAD_BYTES}. Default 1.5 MiB.
 	 */
 	public int maxRequestBytes() {
 		return this.values.maxRequestBytes;
 	}
 
-	/** Size of the largest request metadata or HTTP/1 head. Default 64 KiB. */
+	/**
+	 * The maximum size of a request's gRPC metadata or HTTP/1 headers. Default 64 KiB.
+	 */
 	public int maxMetadataBytes() {
 		return this.values.maxMetadataBytes;
 	}
@@ -91,27 +93,30 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 	}
 
 	/**
-	 * Concurrent connections; a further one displaces one without a login, or is closed
-	 * if there is none; 0 for no limit. Default half of the files that the process can
-	 * open, at most 16,384.
+	 * The maximum number of concurrent connections; 0 for no limit. At the limit, a new
+	 * connection evicts an unauthenticated connection. If there is none to evict, the new
+	 * connection is closed. The default is half of the process's open file limit, at most
+	 * 16,384.
 	 */
 	public int maxConnections() {
 		return this.values.maxConnections;
 	}
 
 	/**
-	 * Unanswered calls that a connection can reset within 30 seconds before it gets no
-	 * further calls; 0 for no limit. A stream that has had a response, such as a watch,
-	 * does not count. Default 10,000: clients reset that many when all their deadlines
-	 * pass at once, and an attack is above that within a moment.
+	 * The maximum number of unanswered calls that a client may reset on one connection
+	 * within 30 seconds; 0 for no limit. Above the limit, the connection accepts no new
+	 * calls. A stream that has had a response, such as a watch, does not count. The
+	 * default is 10,000, because a legitimate client can reset that many calls when all
+	 * its deadlines expire at once. An attack exceeds that number almost immediately.
 	 */
 	public int maxResets() {
 		return this.values.maxResets;
 	}
 
 	/**
-	 * Memory for responses in transit, in place of the share that the server gives them;
-	 * the share of the data changes accordingly. 0, the default, leaves it to the plan.
+	 * The memory for responses in flight. A value above 0 overrides the share of the
+	 * server's memory that is reserved for responses, and the share for data changes
+	 * accordingly. With 0, the default, the server chooses the share.
 	 */
 	public long maxBufferedBytes() {
 		return this.values.maxBufferedBytes;
@@ -122,7 +127,7 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 		return this.values.windowBytes;
 	}
 
-	/** Pings on HTTP/2 connections. */
+	/** The options for pings on HTTP/2 connections. */
 	public KeepaliveOptions keepalive() {
 		return this.values.keepalive;
 	}
@@ -137,19 +142,19 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 
 	/**
 	 * Whether to set {@code SO_REUSEADDR}, so that an address can be used while
-	 * connections of an earlier process are in state TIME_WAIT. Default {@code true}, as
-	 * in etcd.
+	 * connections from an earlier process are in the TIME_WAIT state. Default
+	 * {@code true}, as in etcd.
 	 */
 	public boolean reuseAddress() {
 		return this.values.reuseAddress;
 	}
 
-	/** Whether the JVM can end while the port is open. Default {@code false}. */
+	/** Whether the JVM can exit while the port is open. Default {@code false}. */
 	public boolean daemon() {
 		return this.values.daemon;
 	}
 
-	/** The implementation of sockets. */
+	/** The socket implementation. */
 	public PortTransport transport() {
 		return this.values.transport;
 	}
@@ -160,17 +165,17 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 	}
 
 	/**
-	 * How long a client can take until its protocol is known and its HTTP/2 settings have
-	 * arrived; with TLS, also for the TLS handshake before that. Above 0. Default 10
-	 * seconds.
+	 * How long the server waits for a new connection to reveal its protocol and send its
+	 * HTTP/2 settings. With TLS, the same timeout also applies to the preceding TLS
+	 * handshake. Above 0. Default 10 seconds.
 	 */
 	public Duration handshakeTimeout() {
 		return this.values.handshakeTimeout;
 	}
 
 	/**
-	 * How long an HTTP/1 connection can take from a response to the end of the next
-	 * request; above 0. Default 5 minutes.
+	 * How long the server waits for the next complete request on an HTTP/1 connection,
+	 * measured from the previous response; above 0. Default 5 minutes.
 	 */
 	public Duration httpIdleTimeout() {
 		return this.values.httpIdleTimeout;
@@ -203,7 +208,7 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 	/**
 	 * Whether TLS is available at an address.
 	 * @param address one of the addresses
-	 * @return also {@code true} if clients can choose
+	 * @return {@code true} even if the address accepts both TLS and plaintext
 	 */
 	public boolean acceptsTls(PortAddress address) {
 		return tls() != null && address.encryption() != Encryption.NONE;
@@ -212,7 +217,7 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 	/**
 	 * Whether clients without TLS are served at an address.
 	 * @param address one of the addresses
-	 * @return also {@code true} if clients can choose
+	 * @return {@code true} even if the address accepts both TLS and plaintext
 	 */
 	public boolean acceptsPlaintext(PortAddress address) {
 		return tls() == null || tls().allowPlaintext() || address.encryption() != Encryption.DEFAULT;
@@ -221,14 +226,15 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 	/**
 	 * Whether only clients with a trusted certificate are served at an address.
 	 * @param address one of the addresses
-	 * @return {@code false} if anyone is
+	 * @return {@code false} if clients without a certificate are also served
 	 */
 	public boolean requiresCertificate(PortAddress address) {
 		return tls() != null && tls().clientAuth() == ClientAuthentication.REQUIRE && !acceptsPlaintext(address);
 	}
 
 	/**
-	 * Whether any address serves clients without a certificate, if only on this machine.
+	 * Whether any address serves clients without a certificate, even if that address is
+	 * reachable only from this machine.
 	 * @return {@code false} if there is no address
 	 */
 	public boolean acceptsClientsWithoutCertificate() {
@@ -236,7 +242,7 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 	}
 
 	/**
-	 * The addresses for gRPC to which other machines can connect without a certificate.
+	 * The gRPC addresses to which other machines can connect without a certificate.
 	 * @return the addresses in their order
 	 */
 	public List<InetSocketAddress> unprotectedAddresses() {
@@ -248,8 +254,8 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 	}
 
 	/**
-	 * Whether HTTP/1 is served at the addresses for gRPC.
-	 * @return {@code false} if HTTP/1 is disabled or has addresses of its own
+	 * Whether the gRPC addresses also serve HTTP/1.
+	 * @return {@code false} if HTTP/1 is disabled or has dedicated addresses
 	 */
 	public boolean servesHttpBesideGrpc() {
 		return http() && listenAddresses(Serves.HTTP).isEmpty();

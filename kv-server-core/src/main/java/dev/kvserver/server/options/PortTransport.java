@@ -1,7 +1,7 @@
 package dev.kvserver.server.options;
 
 /**
- * The implementation of sockets.
+ * The socket implementation.
  */
 public enum PortTransport {
 
@@ -10,7 +10,8 @@ public enum PortTransport {
 	/** The sockets of the JDK. */
 	NIO,
 	/**
-	 * Netty's native library on Linux. The port cannot be opened if it is not available.
+	 * Netty's native library on Linux. The port cannot be opened if the library is not
+	 * available.
 	 */
 	EPOLL
 

@@ -9,7 +9,7 @@ import dev.kvserver.api.internal.Checks;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshot from which the data is created at the first start.
+ * The snapshot from which the data is created at the first startup.
  */
 public final class RestoreOptions extends KvOptions<RestoreOptions.Builder> {
 
@@ -28,23 +28,24 @@ public final class RestoreOptions extends KvOptions<RestoreOptions.Builder> {
 		return builder(file).build();
 	}
 
-	/** A snapshot or database file of etcd. */
+	/** An etcd snapshot or database file. */
 	public Path from() {
 		return this.values.from;
 	}
 
 	/**
 	 * How much the revision is increased, so that it is above all revisions that clients
-	 * have seen. The earlier history is compacted then. 0 to keep the revision.
+	 * have seen. Increasing the revision also compacts the earlier history. 0 keeps the
+	 * revision.
 	 */
 	public long bumpRevision() {
 		return this.values.bumpRevision;
 	}
 
 	/**
-	 * Set by the server if it has fetched the file from its backups: the name of that
-	 * backup. Only a file with such a name can be restored into memory. Default
-	 * {@code null}.
+	 * The name of the backup that the file comes from. The server sets it when it fetches
+	 * the file from the backup location. A file can be restored into memory only if this
+	 * name is set. Default {@code null}.
 	 */
 	public @Nullable String backup() {
 		return this.values.backup;

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 
 	static {
-		// Checked here, since every server loads this class before any generated one.
+		// Checked here, since every server loads this class before any generated
+		// protobuf class.
 		Libraries.requireProtobuf();
 	}
 
@@ -54,8 +55,8 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 	}
 
 	/**
-	 * Rejects a tiny quota, which usually means a forgotten unit. It would evict the
-	 * sessions of all instances.
+	 * Rejects a tiny quota, which usually means a forgotten unit. A quota that small
+	 * would cause the sessions of all instances to be evicted.
 	 */
 	private static void requireUsableQuota(long bytes, String name) {
 		Checks.require(bytes == 0 || bytes >= 1 << 20, name, bytes,
@@ -73,8 +74,8 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 	}
 
 	/**
-	 * The database that has the data, which all servers that use it share; {@code null},
-	 * the default, for none. Each of them keeps a copy of the data, in memory or in its
+	 * The database that stores the data, shared by all servers that use it; {@code null},
+	 * the default, for none. Each server keeps a copy of the data, in memory or in its
 	 * {@link #copyDirectory()}.
 	 */
 	public @Nullable KvDatabase database() {
@@ -82,11 +83,11 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 	}
 
 	/**
-	 * The directory in which a server on a {@link #database()} keeps its copy of the
-	 * values, so that only the keys take heap; {@code null}, the default, keeps them in
-	 * memory. It needs RocksDB. The copy is built anew at each start, and deleted at the
-	 * end. The start fails if the directory has other files, or if another server uses
-	 * it.
+	 * The directory in which a server that uses a {@link #database()} keeps its copy of
+	 * the values. Only the keys are then kept on the heap. The default, {@code null},
+	 * keeps the values in memory. A copy directory requires RocksDB. The copy is rebuilt
+	 * at each startup and deleted at shutdown. Startup fails if the directory contains
+	 * other files, or if another server uses it.
 	 */
 	public @Nullable Path copyDirectory() {
 		return this.values.copyDirectory;
@@ -98,8 +99,8 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 	}
 
 	/**
-	 * The directory of the write-ahead log; {@code null}, the default, for one in the
-	 * data directory.
+	 * The directory for the write-ahead log. The default, {@code null}, keeps the log
+	 * inside the data directory.
 	 */
 	public @Nullable Path walDirectory() {
 		return this.values.walDirectory;
@@ -114,55 +115,58 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 	}
 
 	/**
-	 * The space the data can use before writes are refused with NOSPACE; 0, the default,
+	 * The space the data can use before writes are rejected with NOSPACE; 0, the default,
 	 * for etcd's 2 GiB; negative for no limit.
 	 * <p>
-	 * A {@link #database()} stores its quota, and 0 keeps the stored value. That is
-	 * initially 44 MiB, and at least 1 MiB. This quota counts the heap that the data and
-	 * its history take in memory. The lowest setting of the running servers applies, once
-	 * all of them can hold it. A server does not start if it would lower the quota so far
-	 * that the live data takes more than two thirds of it.
+	 * With a {@link #database()}, the quota is stored in the database, and a setting of 0
+	 * keeps the stored value. The stored quota is initially 44 MiB, and must be at least
+	 * 1 MiB. The quota limits the heap that the data and its history use. The lowest
+	 * setting among the running servers applies, as soon as every server has room for
+	 * that much data. A server does not start if its setting would lower the quota so far
+	 * that the live data would take more than two thirds of the quota.
 	 */
 	public long quotaBytes() {
 		return this.values.quotaBytes;
 	}
 
 	/**
-	 * The part of the quota of a {@link #database()} that the data can use without its
-	 * values. A server with a {@link #copyDirectory()} only needs heap for this part. It
-	 * is stored and changed like the quota; 0, the default, adopts the stored one, which
-	 * is the whole quota at first. A server without a directory ignores this setting, and
-	 * the stored one only applies while a server has a directory.
+	 * The key quota, which is the part of a {@link #database()}'s quota that is available
+	 * for everything except the values. A server with a {@link #copyDirectory()} needs
+	 * heap only for this part. The key quota is stored and changed in the same way as the
+	 * quota. The default, 0, keeps the stored key quota, which initially equals the whole
+	 * quota. A server without a copy directory ignores this setting. The stored key quota
+	 * applies only while at least one server has a copy directory.
 	 */
 	public long keyQuotaBytes() {
 		return this.values.keyQuotaBytes;
 	}
 
 	/**
-	 * Memory of RocksDB's block cache, outside of the heap. The default is a sixteenth of
+	 * The size of RocksDB's block cache, which is off-heap. The default is a sixteenth of
 	 * the maximum heap, up to 64 MiB.
 	 */
 	public long blockCacheBytes() {
 		return this.values.blockCacheBytes;
 	}
 
-	/** Makes the backups; {@code null}, the default, for none. */
+	/** The backup settings; {@code null}, the default, for none. */
 	public @Nullable KvBackup backup() {
 		return this.values.backup;
 	}
 
 	/**
-	 * The branches of the history whose writes may be discarded if two copies of the data
-	 * have diverged. The server logs their names when it finds the conflict. Default
-	 * none.
+	 * The history branches whose writes may be discarded. A history has branches if two
+	 * copies of the data have diverged. The server logs the branch names when it finds
+	 * the conflict. Default none.
 	 */
 	public List<String> discardedBranches() {
 		return this.values.discardedBranches;
 	}
 
 	/**
-	 * Whether a server without data starts with its newest backup.
-	 * @return {@code false} if it does not, or if a {@link #restore()} comes first
+	 * Whether a server without data restores its newest backup at startup.
+	 * @return always {@code false} if {@link #restore()} is set, since that option takes
+	 * precedence
 	 */
 	public boolean restoresBackup() {
 		return backup() != null && backup().restoresIfEmpty() && restore() == null;

@@ -13,10 +13,12 @@ public sealed interface SyncPolicy {
 	/** Syncs before writes are acknowledged. */
 	SyncPolicy ALWAYS = new Always();
 
-	/** Leaves it to the operating system when to write. */
+	/** Lets the operating system decide when to flush writes to the disk. */
 	SyncPolicy NEVER = new Never();
 
-	/** Syncs before writes are acknowledged. They survive a power failure. */
+	/**
+	 * Syncs before writes are acknowledged. Acknowledged writes survive a power failure.
+	 */
 	record Always() implements SyncPolicy {
 	}
 
@@ -44,8 +46,8 @@ public sealed interface SyncPolicy {
 	}
 
 	/**
-	 * Leaves it to the operating system when to write. A power failure can lose recent
-	 * writes, and can damage the data so that the server does not start.
+	 * Lets the operating system decide when to flush writes to the disk. A power failure
+	 * can lose recent writes, and can damage the data so that the server does not start.
 	 */
 	record Never() implements SyncPolicy {
 	}

@@ -1,5 +1,5 @@
 /**
- * Options of the server by concern, for
+ * The server's options, grouped by topic. The entry point is
  * {@link dev.kvserver.server.options.KvServerOptions}.
  * <p>
  * Public: applications may use these types.

@@ -7,15 +7,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of the backups, as one member sees it. A member that does not lead reads it
- * from the location, so its view can be an interval behind.
+ * The state of the backups, as one member sees it. A follower reads the state from the
+ * backup location, so its view can lag by one backup interval.
  */
 public interface KvBackupStatus {
 
-	/** Where the backups are, as it is configured. */
+	/** The backup location, as configured. */
 	String location();
 
-	/** Whether this member makes them. */
+	/** Whether this member writes the backups. */
 	boolean uploading();
 
 	/** The name of the current timeline; empty until it is known. */
@@ -33,7 +33,7 @@ public interface KvBackupStatus {
 	@Nullable Instant lastSnapshot();
 
 	/**
-	 * When a restored backup was last equal to the live data; {@code null} for never.
+	 * When a test restore of a backup last matched the live data; {@code null} for never.
 	 */
 	@Nullable Instant lastVerified();
 
@@ -43,7 +43,7 @@ public interface KvBackupStatus {
 	 */
 	long failures();
 
-	/** What is wrong now, as sentences for users; empty if nothing is. */
+	/** The current problems, as human-readable sentences; empty if there are none. */
 	List<String> problems();
 
 }

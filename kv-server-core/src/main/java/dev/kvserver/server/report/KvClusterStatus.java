@@ -3,53 +3,59 @@ package dev.kvserver.server.report;
 import java.util.List;
 
 /**
- * A cluster with autopilot, as one of its replicas has last seen it. About a second old.
+ * The status of a cluster with autopilot, as last seen by one of its instances. The
+ * status is about a second old.
  */
 public interface KvClusterStatus {
 
-	/** What this replica does. */
+	/** What this instance does. */
 	Role role();
 
 	/** The id of the cluster, 0 if it is not known. */
 	long clusterId();
 
-	/** The id of the leader, 0 without a majority. */
+	/** The id of the leader; 0 if the cluster has no majority. */
 	long leaderId();
 
 	/** The members in the order of their names; empty if no member responds. */
 	List<MemberStatus> members();
 
 	/**
-	 * How many more voting members can fail before the majority is lost; -1 without a
-	 * majority.
+	 * How many more voting members can fail before the majority is lost; -1 if it is
+	 * already lost.
 	 */
 	int failuresTolerated();
 
 	/**
-	 * Whether all replicas that should vote do so and have caught up, and no other member
-	 * is missing.
+	 * Whether the cluster is complete. This requires that every instance configured to
+	 * vote is a voting member and has caught up, and that no other member is missing.
 	 */
 	boolean complete();
 
 	/**
-	 * Whether the autopilot has stopped, since its next step could lose writes. The
-	 * warnings say how to decide.
+	 * Whether the autopilot has stopped because its next step could lose writes. The
+	 * {@link #warnings()} explain the decision that the operator has to make.
 	 */
 	boolean decisionNeeded();
 
 	/** What needs attention, and what to do; empty if all is well. */
 	List<String> warnings();
 
-	/** What a replica does. */
+	/** What an instance does. */
 	enum Role {
 
 		/** It is a voting member. */
 		VOTER,
 
-		/** It should vote, and waits for the cluster or receives its data. */
+		/**
+		 * It is configured to vote, but is still waiting for the cluster or receiving the
+		 * cluster's data.
+		 */
 		JOINING,
 
-		/** It has no part in the majority, and passes its calls to the members. */
+		/**
+		 * It does not count toward the majority, and forwards its calls to the members.
+		 */
 		CLIENT
 
 	}
@@ -62,7 +68,7 @@ public interface KvClusterStatus {
 		/** Its id. */
 		long id();
 
-		/** Its name; empty until it has run. */
+		/** Its name; empty until the member has started for the first time. */
 		String name();
 
 		/** Its peer URLs. */
@@ -71,7 +77,7 @@ public interface KvClusterStatus {
 		/** Its client URLs. */
 		List<String> clientUrls();
 
-		/** Whether it does not vote yet. */
+		/** Whether the member is a learner, which does not vote yet. */
 		boolean learner();
 
 		/** Whether it responds, and has caught up with the leader. */

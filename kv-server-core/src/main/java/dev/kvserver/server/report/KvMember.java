@@ -10,7 +10,7 @@ public interface KvMember {
 	/** Its id; etcd's tools show it in hexadecimal. */
 	long id();
 
-	/** Its name; empty until it has run. */
+	/** Its name; empty until the member has started for the first time. */
 	String name();
 
 	/** Its peer URLs. */
@@ -19,7 +19,7 @@ public interface KvMember {
 	/** Its client URLs. */
 	List<String> clientUrls();
 
-	/** Whether it does not vote yet. */
+	/** Whether the member is a learner, which does not vote yet. */
 	boolean learner();
 
 	/** Whether it leads. */

@@ -9,26 +9,28 @@ import dev.kvserver.server.options.FailurePolicy;
 public interface KvServerHealth {
 
 	/**
-	 * {@code false} after a failure of a thread or the disk, until the server was
-	 * reopened; all writes are rejected meanwhile. Also while a write to the disk or the
-	 * apply thread hangs.
+	 * Whether the server is up. After a thread or the disk has failed, this is
+	 * {@code false} and all writes are rejected until the server has been reopened. It is
+	 * also {@code false} while a disk write or the apply thread hangs.
 	 */
 	boolean up();
 
 	/**
-	 * Whether reads are possible, which is also the case if only the disk has failed.
+	 * Whether the server can serve reads. It still can if only the disk has failed.
 	 */
 	boolean readable();
 
 	/**
-	 * {@code false} if the server has been down for longer than its {@link FailurePolicy}
-	 * allows, so that the application should be restarted.
+	 * Whether the server is live. This is {@code false} if the server has been down for
+	 * longer than its {@link FailurePolicy} allows. The application should then be
+	 * restarted.
 	 */
 	boolean live();
 
 	/**
-	 * The failure. If the server is up, but its cluster has no leader, the members that
-	 * it waits for. Also not empty while a member catches up after its start.
+	 * A description of the failure. If the server is up but its cluster has no leader,
+	 * the text names the members that the server is waiting for. The text is also
+	 * non-empty while a member catches up after startup.
 	 */
 	String reason();
 

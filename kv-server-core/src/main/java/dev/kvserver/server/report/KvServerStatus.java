@@ -52,14 +52,15 @@ public interface KvServerStatus {
 	List<Member> members();
 
 	/**
-	 * How many committed entries of the log each member is behind, by its id. The leader
-	 * knows this of all members that have responded to it, the others only of themselves.
+	 * The lag of each member in committed log entries, keyed by member id. The leader
+	 * reports the lag of every member that has responded to it. Other members report only
+	 * their own lag.
 	 */
 	Map<Long, Long> lags();
 
 	/**
-	 * The ids of this member and of those that have responded to it within the election
-	 * timeout, if it leads; otherwise empty.
+	 * The ids of the members that have responded to the leader within the election
+	 * timeout, plus the leader's own id. Empty unless this member is the leader.
 	 */
 	Set<Long> responding();
 
@@ -90,7 +91,7 @@ public interface KvServerStatus {
 		/** The number of watchers that are behind. */
 		int slowWatchers();
 
-		/** The number of events sent since the start, counted for each watcher. */
+		/** The number of events sent since startup, counted for each watcher. */
 		long eventsSent();
 
 	}
@@ -101,9 +102,9 @@ public interface KvServerStatus {
 	interface Space {
 
 		/**
-		 * The allocated size, to which the quota applies unless history is compacted
-		 * early. For a store in a database, it is what counts against the quota, wherever
-		 * the instance keeps its copy.
+		 * The allocated size. The quota applies to this size unless early compaction is
+		 * enabled. For a store in a database, this is the size that counts against the
+		 * quota, whether the instance keeps its copy in memory or in a directory.
 		 */
 		long size();
 

@@ -5,7 +5,7 @@ public enum ClientAuthentication {
 
 	/** No certificates are requested. */
 	NONE,
-	/** Clients can have a certificate. If they do, it must be valid. */
+	/** Clients may present a certificate. If they do, it must be valid. */
 	OPTIONAL,
 	/** Clients need a valid certificate. */
 	REQUIRE

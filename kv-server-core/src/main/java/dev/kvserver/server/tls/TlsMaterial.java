@@ -13,9 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param keys the initialized factory with the key and the certificate of the server
  * @param trust the initialized factory with the CA certificates for clients, or
  * {@code null} if no client certificates are requested
- * @param protocols the JDK's names of the allowed versions; empty to only use the options
+ * @param protocols the JDK's names of the allowed versions; if empty, only the
+ * {@link TlsOptions} restrict the versions
  * @param ciphers the allowed ciphers, with the same names as in
- * {@link TlsOptions#ciphers()}; empty to only use the options
+ * {@link TlsOptions#ciphers()}; if empty, only the {@link TlsOptions} restrict the
+ * ciphers
  * @param clientKeys the initialized factory with the key and the certificate for
  * connections to other members
  */
@@ -29,7 +31,7 @@ public record TlsMaterial(KeyManagerFactory keys, @Nullable TrustManagerFactory 
 	}
 
 	/**
-	 * Creates material with the same key for connections in both directions.
+	 * Creates material that uses the same key for incoming and outgoing connections.
 	 * @param keys the initialized factory with the key and the certificate of the server
 	 * @param trust the initialized factory with the CA certificates for clients, or
 	 * {@code null}
@@ -42,7 +44,7 @@ public record TlsMaterial(KeyManagerFactory keys, @Nullable TrustManagerFactory 
 	}
 
 	/**
-	 * Returns the same material with another key for connections to other members.
+	 * Returns a copy that uses a different key for connections to other members.
 	 * @param value the initialized factory with the key and its certificate
 	 * @return the material
 	 */
@@ -51,7 +53,7 @@ public record TlsMaterial(KeyManagerFactory keys, @Nullable TrustManagerFactory 
 	}
 
 	/**
-	 * Creates material without restrictions of versions and ciphers.
+	 * Creates material that does not restrict versions or ciphers.
 	 * @param keys the initialized factory with the key and the certificate of the server
 	 * @param trust the initialized factory with the CA certificates for clients, or
 	 * {@code null}

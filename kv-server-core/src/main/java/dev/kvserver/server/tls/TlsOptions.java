@@ -55,7 +55,7 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 		return this.values.source;
 	}
 
-	/** The TLS implementation. Default is that of the JDK. */
+	/** The TLS implementation. Default is {@link TlsProvider#JDK}. */
 	public TlsProvider provider() {
 		return this.values.provider;
 	}
@@ -69,10 +69,11 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 	}
 
 	/**
-	 * Whether the common name of a client's certificate is its user (etcd:
-	 * {@code --client-cert-auth}). If not, a certificate only admits the connection, and
-	 * the client logs in with a password, also at the JSON gateway. Has no effect unless
-	 * {@link #clientAuth()} requests certificates. Default is {@code true}.
+	 * Whether the common name of a client's certificate is used as the user name (etcd:
+	 * {@code --client-cert-auth}). If not, the certificate only allows the client to
+	 * connect, and the client logs in with a password. This applies to both gRPC and the
+	 * JSON gateway. Has no effect unless {@link #clientAuth()} requests certificates.
+	 * Default is {@code true}.
 	 */
 	public boolean commonNameAsUser() {
 		return this.values.commonNameAsUser;
@@ -85,15 +86,15 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 
 	/**
 	 * The allowed host names and IP addresses of client certificates; empty for all.
-	 * Cannot be combined with common names.
+	 * Cannot be combined with {@link #allowedCommonNames()}.
 	 */
 	public List<String> allowedHostnames() {
 		return this.values.allowedHostnames;
 	}
 
 	/**
-	 * A file with certificate revocation lists in PEM or DER, which is read again after a
-	 * change; {@code null} for none.
+	 * A file with certificate revocation lists in PEM or DER format; {@code null} for
+	 * none. The file is reloaded when it changes.
 	 */
 	public @Nullable Path revocationList() {
 		return this.values.revocationList;
@@ -117,36 +118,38 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 	}
 
 	/**
-	 * The cipher suites of TLS 1.2, with the names of the JDK or of Go; empty for those
-	 * that HTTP/2 recommends. The ciphers of TLS 1.3 cannot be configured.
+	 * The TLS 1.2 cipher suites, named as in the JDK or in Go. If the list is empty, the
+	 * suites that HTTP/2 recommends are used. TLS 1.3 cipher suites cannot be configured.
 	 */
 	public List<String> ciphers() {
 		return this.values.ciphers;
 	}
 
 	/**
-	 * Whether the certificate of a client must be for its address, as etcd requires it of
-	 * other members. Default is {@code false}.
+	 * Whether a client's certificate must be valid for the address that the client
+	 * connects from, as etcd requires for peers. Default is {@code false}.
 	 */
 	public boolean verifyClientAddress() {
 		return this.values.verifyClientAddress;
 	}
 
 	/**
-	 * Whether a member also uses TLS to connect to {@code http} URLs of others, see
-	 * {@link #urlsOfMember}. Default is {@code false}, as in etcd.
+	 * Whether a member also uses TLS to connect to {@code http} URLs of other members;
+	 * see {@link #urlsOfMember}. Default is {@code false}, as in etcd.
 	 */
 	public boolean tlsForAllUrls() {
 		return this.values.tlsForAllUrls;
 	}
 
 	/**
-	 * Returns how to connect to another member. Whoever accepts a connection can send
-	 * requests over it, so a connection without TLS is as open as a port without TLS.
+	 * Returns the URLs to use for connecting to another member. The side that accepts a
+	 * connection can also send requests over it, so an outgoing connection without TLS
+	 * exposes this member as much as a port without TLS does.
 	 * @param tls the options of the peer port, {@code null} for none
 	 * @param url a peer URL of the other member
-	 * @return the URLs to try. With {@link #tlsForAllUrls()}, {@code https} replaces
-	 * {@code http}, or comes before it if the port also accepts connections without TLS
+	 * @return the URLs to try. If {@link #tlsForAllUrls()} is enabled, an {@code http}
+	 * URL is changed to {@code https}. If the port also accepts connections without TLS,
+	 * the original URL follows as a fallback
 	 */
 	public static List<String> urlsOfMember(@Nullable TlsOptions tls, String url) {
 		String secure = url.replaceFirst("^(?i)http:", "https:");
@@ -157,11 +160,11 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 	}
 
 	/**
-	 * Creates the context for connections to other members of the cluster. Certificates
-	 * that members create themselves are not verified, as in etcd. Blocks to load the
-	 * keys and certificates.
+	 * Creates the context for connections to other members of the cluster. Self-signed
+	 * certificates that members generate automatically are not verified, as in etcd.
+	 * Blocks to load the keys and certificates.
 	 * @param tls the options of the peer port; with {@code null}, the member has no
-	 * certificate and trusts the authorities of the JVM
+	 * certificate and trusts the JVM's default certificate authorities
 	 * @return the context
 	 * @throws TlsException if the keys or certificates cannot be loaded
 	 */

@@ -10,10 +10,11 @@ import dev.kvserver.server.failure.TlsException;
 public interface TlsSource {
 
 	/**
-	 * Loads the current keys and certificates. Any thread; may block.
+	 * Loads the current keys and certificates. Can be called from any thread, and may
+	 * block.
 	 * @return the material
-	 * @throws TlsException if they cannot be used. A port that is open then keeps its
-	 * previous ones
+	 * @throws TlsException if the keys or certificates cannot be used, in which case an
+	 * open port keeps its previous ones
 	 */
 	TlsMaterial load();
 

@@ -3,22 +3,21 @@ package dev.kvserver.api;
 import java.time.Instant;
 
 /**
- * The only source of time. Code that changes the state does not use it, but receives
- * times as arguments.
+ * The only source of time. Code that changes the store's state does not read the clock.
+ * It receives the time as an argument instead.
  */
 public interface Clock {
 
 	/**
-	 * The current time, which is monotonic. It can only be compared with other times of
-	 * the same clock.
+	 * The current time, which is monotonic. It can only be compared with other readings
+	 * from the same clock.
 	 * @return nanoseconds from an arbitrary origin
 	 */
 	long nanoTime();
 
 	/**
-	 * The time of day, which other machines can have set differently. Members of a
-	 * cluster only compare it to warn about such a difference. Clients use it for the
-	 * deadlines of values.
+	 * The wall-clock time, which can differ between machines. Cluster members compare it
+	 * only to warn about clock skew. Clients use it to determine when values expire.
 	 * @return the current time of this machine
 	 */
 	default Instant now() {
@@ -26,12 +25,12 @@ public interface Clock {
 	}
 
 	/**
-	 * Registers a listener for jumps of the time, which only occur in tests. Threads that
-	 * sleep until a deadline need it to wake up after a jump. The system clock does not
-	 * call listeners.
+	 * Registers a listener for time jumps, which only occur in tests. Threads that sleep
+	 * until a deadline need a listener to wake them after a jump. The system clock does
+	 * not call listeners.
 	 * @param listener called after each jump, on the thread that has changed the time;
 	 * must not block
-	 * @return removes the listener when it is run
+	 * @return a callback that removes the listener
 	 */
 	default Runnable onMove(Runnable listener) {
 		return () -> {

@@ -13,7 +13,8 @@ public enum EtcdError {
 	/** No key in a Range, Put, DeleteRange, Txn operation or compare. */
 	EMPTY_KEY(Status.Code.INVALID_ARGUMENT, "etcdserver: key is not provided"),
 	/**
-	 * {@code ignore_value} or {@code ignore_lease} on an absent key; an empty operation.
+	 * A Put sets {@code ignore_value} or {@code ignore_lease} for a key that does not
+	 * exist, or a Txn contains an empty operation.
 	 */
 	KEY_NOT_FOUND(Status.Code.INVALID_ARGUMENT, "etcdserver: key not found"),
 	/** {@code ignore_value} together with a value. */
@@ -22,7 +23,7 @@ public enum EtcdError {
 	LEASE_PROVIDED(Status.Code.INVALID_ARGUMENT, "etcdserver: lease is provided"),
 	/** More operations in a txn than allowed. */
 	TOO_MANY_OPS(Status.Code.INVALID_ARGUMENT, "etcdserver: too many operations in txn request"),
-	/** A key put twice, or put and deleted, by one branch of a txn. */
+	/** One branch of a txn puts a key twice, or both puts and deletes it. */
 	DUPLICATE_KEY(Status.Code.INVALID_ARGUMENT, "etcdserver: duplicate key given in txn request"),
 	/** A sort order or target that does not exist. */
 	INVALID_SORT_OPTION(Status.Code.INVALID_ARGUMENT, "etcdserver: invalid sort option"),
@@ -32,21 +33,24 @@ public enum EtcdError {
 	COMPACTED(Status.Code.OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted"),
 	/** The requested revision is above the current one. */
 	FUTURE_REV(Status.Code.OUT_OF_RANGE, "etcdserver: mvcc: required revision is a future revision"),
-	/** A Put or revoke names a lease that does not exist. */
+	/** A Put or LeaseRevoke request refers to a lease that does not exist. */
 	LEASE_NOT_FOUND(Status.Code.NOT_FOUND, "etcdserver: requested lease not found"),
-	/** A grant names a lease that exists already. */
+	/** A LeaseGrant request uses the id of an existing lease. */
 	LEASE_EXISTS(Status.Code.FAILED_PRECONDITION, "etcdserver: lease already exists"),
 	/** The TTL of a lease is above 9,000,000,000 seconds. */
 	LEASE_TTL_TOO_LARGE(Status.Code.OUT_OF_RANGE, "etcdserver: too large lease TTL"),
-	/** The quota is exceeded, or the alarm NOSPACE is active. */
+	/** The quota is exceeded, or the NOSPACE alarm is active. */
 	NO_SPACE(Status.Code.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded"),
-	/** The alarm CORRUPT is active, since the data of a member differs. */
+	/** The CORRUPT alarm is active, since one member's data differs from the others'. */
 	CORRUPT(Status.Code.DATA_LOSS, "etcdserver: corrupt cluster"),
 	/** The target of a leadership transfer cannot become the leader. */
 	BAD_LEADER_TRANSFEREE(Status.Code.FAILED_PRECONDITION, "etcdserver: bad leader transferee"),
 	/** The target version of a downgrade is malformed. */
 	WRONG_DOWNGRADE_VERSION_FORMAT(Status.Code.INVALID_ARGUMENT, "etcdserver: wrong downgrade target version format"),
-	/** The target version of a downgrade is not one minor version below. */
+	/**
+	 * The target version of a downgrade is not exactly one minor version below the
+	 * current version.
+	 */
 	INVALID_DOWNGRADE_TARGET_VERSION(Status.Code.INVALID_ARGUMENT, "etcdserver: invalid downgrade target version"),
 	/** A downgrade is already enabled. */
 	DOWNGRADE_IN_PROCESS(Status.Code.FAILED_PRECONDITION, "etcdserver: cluster has a downgrade job in progress"),
@@ -54,18 +58,21 @@ public enum EtcdError {
 	UNKNOWN_METHOD(Status.Code.UNKNOWN, "etcdserver: unknown method"),
 	/** There is no such member. */
 	MEMBER_NOT_FOUND(Status.Code.NOT_FOUND, "etcdserver: member not found"),
-	/** Members were added at the same URLs within a second. */
+	/**
+	 * The member id is already in use, for example because two members were added with
+	 * the same URLs within one second.
+	 */
 	MEMBER_EXIST(Status.Code.FAILED_PRECONDITION, "etcdserver: member ID already exist"),
 	/** A member with that peer URL exists. */
 	PEER_URL_EXISTS(Status.Code.FAILED_PRECONDITION, "etcdserver: Peer URLs already exists"),
-	/** A URL of a member is malformed. */
+	/** A member URL is malformed. */
 	MEMBER_BAD_URLS(Status.Code.INVALID_ARGUMENT, "etcdserver: given member URLs are invalid"),
 	/** The member to promote is not a learner. */
 	MEMBER_NOT_LEARNER(Status.Code.FAILED_PRECONDITION, "etcdserver: can only promote a learner member"),
-	/** The learner to promote does not have all of the log. */
+	/** The learner to promote has not caught up with the leader's log. */
 	LEARNER_NOT_READY(Status.Code.FAILED_PRECONDITION,
 			"etcdserver: can only promote a learner member which is in sync with leader"),
-	/** The cluster already has a learner. */
+	/** The cluster already has the maximum number of learners. */
 	TOO_MANY_LEARNERS(Status.Code.FAILED_PRECONDITION, "etcdserver: too many learner members in cluster"),
 	/**
 	 * Too few started members would remain. etcd lists FailedPrecondition but sends
@@ -75,12 +82,12 @@ public enum EtcdError {
 			"etcdserver: re-configuration failed due to not enough started members"),
 	/** Too few voters are connected for another member to be added. */
 	UNHEALTHY(Status.Code.UNAVAILABLE, "etcdserver: unhealthy cluster"),
-	/** The client cancelled its Watch call. */
+	/** The client canceled its Watch call. */
 	WATCH_CANCELED(Status.Code.CANCELLED, "etcdserver: watch canceled"),
 	/** The encoded request exceeds the limit. */
 	REQUEST_TOO_LARGE(Status.Code.INVALID_ARGUMENT, "etcdserver: request is too large"),
 	/**
-	 * Too many requests have not been applied yet. etcd lists ResourceExhausted but sends
+	 * Too many requests are waiting to be applied. etcd lists ResourceExhausted but sends
 	 * Unknown (section 3.2).
 	 */
 	TOO_MANY_REQUESTS(Status.Code.UNKNOWN, "etcdserver: too many requests"),
@@ -90,7 +97,7 @@ public enum EtcdError {
 	ROOT_ROLE_NOT_EXIST(Status.Code.FAILED_PRECONDITION, "etcdserver: root user does not have root role"),
 	/** The user to add already exists. */
 	USER_ALREADY_EXIST(Status.Code.FAILED_PRECONDITION, "etcdserver: user name already exists"),
-	/** A user without a name; also any call without credentials while auth is enabled. */
+	/** The user name is empty, or a call has no credentials while auth is enabled. */
 	USER_EMPTY(Status.Code.INVALID_ARGUMENT, "etcdserver: user name is empty"),
 	/** There is no such user. */
 	USER_NOT_FOUND(Status.Code.FAILED_PRECONDITION, "etcdserver: user name not found"),
@@ -102,7 +109,7 @@ public enum EtcdError {
 	ROLE_EMPTY(Status.Code.INVALID_ARGUMENT, "etcdserver: role name is empty"),
 	/** A login with an unknown user or a wrong password. */
 	AUTH_FAILED(Status.Code.INVALID_ARGUMENT, "etcdserver: authentication failed, invalid user ID or password"),
-	/** A grant without a permission. */
+	/** A request to grant a permission does not specify the permission. */
 	PERMISSION_NOT_GIVEN(Status.Code.INVALID_ARGUMENT, "etcdserver: permission not given"),
 	/** The user does not have the required permission. */
 	PERMISSION_DENIED(Status.Code.PERMISSION_DENIED, "etcdserver: permission denied"),
@@ -119,7 +126,8 @@ public enum EtcdError {
 	/** Users or roles have changed since the caller was authenticated. */
 	AUTH_OLD_REVISION(Status.Code.INVALID_ARGUMENT, "etcdserver: revision of auth store is old"),
 	/**
-	 * A login with a password for a user without one. etcd has no code for it.
+	 * A login supplies a password for a user who has no password. etcd defines no gRPC
+	 * code for this error.
 	 */
 	NO_PASSWORD_USER(Status.Code.UNKNOWN, "auth: authentication failed, password was given for no password user"),
 	/** A login on a server that only has the public key and cannot sign tokens. */
@@ -127,27 +135,28 @@ public enum EtcdError {
 	/** A password with more bytes than bcrypt supports. */
 	PASSWORD_TOO_LONG(Status.Code.UNKNOWN, "bcrypt: password length exceeds 72 bytes"),
 	/**
-	 * The messages of a request are nested too deeply to be read from the log. Not an
-	 * error of etcd, which rejects such requests when it decodes them.
+	 * The messages in a request are nested too deeply to be read back from the log. etcd
+	 * does not have this error, since it rejects these requests while decoding them.
 	 */
 	NESTED_TOO_DEEP(Status.Code.INVALID_ARGUMENT, "kvserver: the request is nested more than 100 levels deep"),
 	/**
-	 * A response needs more memory than the limit for all responses. Not an error of
-	 * etcd, which has no such limit.
+	 * A single response would exceed the memory limit that all responses share. etcd has
+	 * neither this limit nor this error.
 	 */
 	RESPONSE_TOO_LARGE(Status.Code.RESOURCE_EXHAUSTED, "kvserver: the response would be too large"),
 	/**
-	 * A request was applied, but its response could not be created. Not an error of etcd.
+	 * A request was applied, but its response could not be created. etcd does not have
+	 * this error.
 	 */
 	RESPONSE_LOST(Status.Code.UNKNOWN, "kvserver: the request was carried out, but there is no response to it"),
 	/**
 	 * A lease was not revoked, since its keys have changed after a guard checked them.
-	 * Not an error of etcd.
+	 * etcd does not have this error.
 	 */
 	LEASE_KEYS_CHANGED(Status.Code.UNAVAILABLE, "kvserver: the keys of the lease have changed meanwhile; try again"),
 	/**
-	 * The call changes the members or the leader of a Raft cluster, but the servers share
-	 * a database. Not an error of etcd.
+	 * The call would change the members or the leader of a Raft cluster, but the servers
+	 * share a database instead of using Raft. etcd does not have this error.
 	 */
 	NOT_SUPPORTED_WITH_DATABASE(Status.Code.FAILED_PRECONDITION,
 			"kvserver: the store is in a database, so instances join, leave and lead by themselves"),
@@ -155,7 +164,7 @@ public enum EtcdError {
 	NO_LEADER(Status.Code.UNAVAILABLE, "etcdserver: no leader"),
 	/** Only the leader supports the request. */
 	NOT_LEADER(Status.Code.FAILED_PRECONDITION, "etcdserver: not leader"),
-	/** Another member has become the leader meanwhile. */
+	/** The leader changed while the request was in flight. */
 	LEADER_CHANGED(Status.Code.UNAVAILABLE, "etcdserver: leader changed"),
 	/** The request was not applied in time. It may still be applied. */
 	TIMEOUT(Status.Code.UNAVAILABLE, "etcdserver: request timed out"),
@@ -212,7 +221,8 @@ public enum EtcdError {
 	}
 
 	/**
-	 * The exception with the error's own text. It is shared and has no stack trace.
+	 * Returns the exception with this error's standard text. The exception is shared and
+	 * has no stack trace.
 	 * @return the exception
 	 */
 	public EtcdException exception() {

@@ -3,8 +3,8 @@ package dev.kvserver.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An error of etcd in response to a request. It has no stack trace. All of etcd's
- * timeouts are a {@link KvTimeoutException}.
+ * An etcd error that is returned in response to a request. It has no stack trace. Each of
+ * etcd's timeout errors is represented by a {@link KvTimeoutException}.
  */
 public sealed class EtcdException extends KvException permits KvTimeoutException {
 
@@ -29,7 +29,8 @@ public sealed class EtcdException extends KvException permits KvTimeoutException
 	}
 
 	/**
-	 * The text that the client receives: that of the error, or a more specific one.
+	 * The text that the client receives: the error's standard text, or a more specific
+	 * one.
 	 * @return the text
 	 */
 	public String text() {

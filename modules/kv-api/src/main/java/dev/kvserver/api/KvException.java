@@ -7,10 +7,11 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call of the store has failed. All exceptions of {@link KvStore} and of the clients on
- * top of it have this type, with an embedded server and with an external one. Subclasses
- * are for the reasons that callers usually handle. This class itself is for all others,
- * such as a refusal by an interceptor or a proxy, or an interrupt.
+ * Thrown when a call to the store fails. All exceptions from {@link KvStore} and from the
+ * clients built on it have this type, whether the server is embedded or external.
+ * Subclasses represent the failures that callers usually handle. This class itself
+ * represents all other failures, such as a rejection by an interceptor or a proxy, or an
+ * interrupt.
  */
 public class KvException extends RuntimeException {
 
@@ -44,9 +45,10 @@ public class KvException extends RuntimeException {
 	}
 
 	/**
-	 * Creates the exception for a failed call that is not one of etcd's errors.
+	 * Creates the exception for a call that has failed with something other than an etcd
+	 * error.
 	 * @param status the status of the call
-	 * @return the exception, whose cause is gRPC's
+	 * @return the exception, with gRPC's exception as its cause
 	 */
 	public static KvException of(Status status) {
 		RuntimeException cause = status.asRuntimeException();
@@ -54,8 +56,8 @@ public class KvException extends RuntimeException {
 	}
 
 	/**
-	 * Creates the exception for a thread that was interrupted while it waited, and sets
-	 * its interrupt flag again.
+	 * Creates the exception for a thread that was interrupted while waiting, and restores
+	 * the thread's interrupt flag.
 	 * @param cause the interrupt
 	 * @return the exception, with the code CANCELLED
 	 */
@@ -74,8 +76,8 @@ public class KvException extends RuntimeException {
 	}
 
 	/**
-	 * Whether a write may have been applied in spite of the failure, or may still be. It
-	 * must then not be repeated, unless it can safely be applied twice.
+	 * Whether a write may have been applied in spite of the failure, or may still be
+	 * applied. If so, retry the write only if it is idempotent.
 	 * @return {@code false} if the call has certainly changed nothing
 	 */
 	public boolean isOutcomeUnknown() {

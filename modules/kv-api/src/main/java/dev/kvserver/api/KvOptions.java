@@ -7,15 +7,17 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The base of immutable options that are made with a builder, so that later releases can
- * add settings. Options are equal if all their settings are. Applications do not extend
- * this class.
+ * Base class for immutable options. Options are created with a builder, so that later
+ * releases can add settings. Options are equal if all their settings are. Applications do
+ * not extend this class.
  *
  * @param <B> the type of the builder
  */
 public abstract class KvOptions<B extends KvOptions.AbstractBuilder> {
 
-	/** A copy of the builder, which must not change after the constructor has ended. */
+	/**
+	 * A copy of the builder. The copy must not change after the constructor has returned.
+	 */
 	protected final B values;
 
 	/** Copies the values of a builder. */
@@ -57,7 +59,7 @@ public abstract class KvOptions<B extends KvOptions.AbstractBuilder> {
 		return text.toString();
 	}
 
-	/** The base of the builders. Their fields only hold immutable values. */
+	/** Base class for builders. A builder's fields hold only immutable values. */
 	public abstract static class AbstractBuilder implements Cloneable {
 
 		/** Creates a builder. */
@@ -65,9 +67,10 @@ public abstract class KvOptions<B extends KvOptions.AbstractBuilder> {
 		}
 
 		/**
-		 * Creates the options. The builder can be used further.
+		 * Creates the options. The builder can be reused afterwards.
 		 * @return the options
-		 * @throws IllegalArgumentException naming an invalid setting and its value
+		 * @throws IllegalArgumentException if a setting is invalid; the message names the
+		 * setting and its value
 		 */
 		public abstract KvOptions<?> build();
 

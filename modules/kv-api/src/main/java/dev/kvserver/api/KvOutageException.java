@@ -1,10 +1,10 @@
 package dev.kvserver.api;
 
 /**
- * The majority of the cluster's members, or the database that keeps the store, is down or
- * cannot be reached from here, so calls fail without waiting for their timeout. They
- * succeed again when it has returned. A write that was already in progress has an
- * {@linkplain #isOutcomeUnknown() unknown outcome}.
+ * Thrown when this instance cannot reach a majority of the cluster's members, or cannot
+ * reach the database that holds the store. Calls fail without waiting for their timeout,
+ * and succeed again once the majority or the database is available. A write that was
+ * already in progress has an {@linkplain #isOutcomeUnknown() unknown outcome}.
  */
 public final class KvOutageException extends KvUnavailableException {
 

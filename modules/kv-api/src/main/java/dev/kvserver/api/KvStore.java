@@ -29,17 +29,16 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key-value store with the API of etcd. The store of an embedded server does not use
- * the network, and has the same checks, order and guarantees as over gRPC.
+ * A key-value store with etcd's API. Calls to an embedded server's store do not use the
+ * network, but have the same checks, ordering and guarantees as calls over gRPC.
  * <p>
  * Thread-safe. The asynchronous methods do not block, except that a read may access the
- * disk. Dependent stages of their futures never run on a thread of the server, so they
- * may block. Futures can complete in a different order than the calls were made. They
- * fail with an {@link EtcdException} for each error that etcd returns, and with a
- * {@link KvOutageException} while the majority of a cluster, or the database of the
- * store, is known to be unavailable. The methods with a {@code timeout} block. When it
- * expires, they throw a {@link KvTimeoutException}, and it is unknown whether a write was
- * applied.
+ * disk. Stages that depend on the returned futures never run on a server thread, so those
+ * stages may block. Futures can complete in a different order than the calls were made. A
+ * future fails with an {@link EtcdException} for any etcd error. It fails with a
+ * {@link KvOutageException} while the cluster's majority or the store's database is known
+ * to be unavailable. The methods with a {@code timeout} block. When the timeout expires,
+ * they throw a {@link KvTimeoutException}, and it is unknown whether a write was applied.
  */
 public interface KvStore {
 
@@ -100,7 +99,7 @@ public interface KvStore {
 	CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(long id);
 
 	/**
-	 * Reads the remaining and the granted time of a lease, without renewing it.
+	 * Reads a lease's remaining and granted time to live, without renewing the lease.
 	 * @param id the lease id
 	 * @return etcd's response, in seconds and without keys; a time to live of -1 means
 	 * that the lease does not exist
@@ -108,7 +107,7 @@ public interface KvStore {
 	CompletableFuture<LeaseTimeToLiveResponse> leaseTimeToLive(long id);
 
 	/**
-	 * Watches keys until the watch is closed or cancelled by the server.
+	 * Watches keys until the caller closes the watch or the server cancels it.
 	 * @param request etcd's request
 	 * @param listener receives the responses in order
 	 * @return the watch
@@ -151,7 +150,7 @@ public interface KvStore {
 	}
 
 	/**
-	 * Blocks until the future of a call is done.
+	 * Blocks until the future that a call has returned is done.
 	 * @param <T> the type of the response
 	 * @param future the future
 	 * @param timeout how long to wait at most, not negative
@@ -198,25 +197,27 @@ public interface KvStore {
 	}
 
 	/**
-	 * Receives the responses of a watch, one at a time, and never on a thread of the
-	 * server. A listener that blocks only delays its own watch.
+	 * Receives a watch's responses one at a time. The listener is never called on a
+	 * server thread. If the listener blocks, only its own watch is delayed.
 	 */
 	@FunctionalInterface
 	interface WatchListener {
 
 		/**
-		 * Called for each response of etcd. The first one has {@code created} set, and
-		 * one with {@code canceled} set is the last. One with {@code fragment} set is
-		 * continued by the next. That only happens if the request has set it. Otherwise
-		 * an embedded store cancels the watch at a revision of many megabytes, as if that
-		 * were compacted.
+		 * Called for each watch response. The first response has {@code created} set, and
+		 * a response with {@code canceled} set is the last. A response with
+		 * {@code fragment} set is continued by the next response. Responses are
+		 * fragmented only if the request has set {@code fragment}. Without that flag, an
+		 * embedded store cannot deliver a revision whose events take many megabytes. The
+		 * store then cancels the watch as if that revision had been compacted.
 		 * @param response the response
 		 */
 		void onResponse(WatchResponse response);
 
 		/**
-		 * Whether the listener can receive more responses. After {@code false}, only a
-		 * few more follow until {@link Watch#ready()} is called. No event is lost.
+		 * Whether the listener can receive more responses. After this method returns
+		 * {@code false}, only a few more responses are delivered until
+		 * {@link Watch#ready()} is called. No event is lost.
 		 * @return {@code true} unless the listener is behind
 		 */
 		default boolean isReady() {

@@ -3,9 +3,9 @@ package dev.kvserver.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call has taken too long, for the client or for the server. It is unknown whether a
- * write was applied. The {@link #error()} is {@link EtcdError#DEADLINE_EXCEEDED} if the
- * client has stopped waiting.
+ * Thrown when a call times out, either in the client or in the server. It is unknown
+ * whether a write was applied. The {@link #error()} is
+ * {@link EtcdError#DEADLINE_EXCEEDED} if the client has stopped waiting.
  */
 public final class KvTimeoutException extends EtcdException {
 

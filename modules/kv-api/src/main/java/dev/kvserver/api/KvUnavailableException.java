@@ -4,8 +4,9 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * No server could be reached, or the connection was lost before there was a response. It
- * is unknown whether a write was applied, unless {@link #isOutcomeUnknown()} is false.
+ * Thrown when no server can be reached, or when the connection is lost before a response
+ * arrives. It is unknown whether a write was applied, unless {@link #isOutcomeUnknown()}
+ * is false.
  */
 public sealed class KvUnavailableException extends KvException permits KvOutageException {
 

@@ -1,6 +1,6 @@
 /**
- * Public: the contract that the server, its clients and applications share: the store,
- * the errors of etcd and the source of time.
+ * Public: the contract shared by the server, its clients and applications. It consists of
+ * the store, etcd's errors and the clock.
  */
 @NullMarked
 package dev.kvserver.api;

@@ -31,14 +31,15 @@ public final class KvSnapshotFiles {
 	 * history, no members and no alarms. Needs up to 100 bytes of the heap for each key,
 	 * besides the leases and users.
 	 * @param snapshot the snapshot, whose checksum is not verified
-	 * @param changes passes the changes after the snapshot to its argument, those of each
-	 * table in order; called twice
-	 * @param revision the revision of the result, at least that of the last change
-	 * @param formatLevel the format level of the changes; the result has this one or that
-	 * of the snapshot, whichever is higher
-	 * @param history the history with which a server begins that restores the result;
-	 * {@code null} if the revision is not a {@linkplain EpochHistory#safeRevision safe}
-	 * one
+	 * @param changes a source that passes the changes after the snapshot to the given
+	 * consumer, in order within each table; called twice
+	 * @param revision the revision of the result, at least the revision of the last
+	 * change
+	 * @param formatLevel the format level of the changes; the result has this level or
+	 * the snapshot's level, whichever is higher
+	 * @param history the initial epoch history of a server that is restored from the
+	 * result; {@code null} if the revision is not a {@linkplain EpochHistory#safeRevision
+	 * safe} one
 	 * @param target the file to create
 	 * @param progress called often with the number of bytes that were read since its last
 	 * call; may throw to end the work

@@ -62,8 +62,8 @@ public final class KvTestControls {
 			List<Long> before = expired;
 			expired = expiredLeases();
 			if (!expired.isEmpty() && expired.equals(before)) {
-				// The lease thread waits for its next tick, which a stopped clock never
-				// reaches.
+				// Revoke the leases here: the lease thread waits for its next tick, which
+				// a stopped clock never reaches.
 				new ProposingLeaseRevoker(this.engine.get().proposer())
 					.revoke(expired.stream().mapToLong(Long::longValue).toArray());
 			}

@@ -18,8 +18,9 @@ public final class SecurityInterceptors {
 	}
 
 	/**
-	 * Refuses calls of the services for other gRPC servers with PERMISSION_DENIED if they
-	 * lack the TLS or the certificate that the client port demands.
+	 * Returns an interceptor for etcd's services on another gRPC server. It rejects a
+	 * call with PERMISSION_DENIED if the call lacks the TLS or the client certificate
+	 * that the client port requires.
 	 * @param demanded the options of the client port
 	 * @return the interceptor
 	 */
@@ -28,9 +29,10 @@ public final class SecurityInterceptors {
 	}
 
 	/**
-	 * Limits guesses at the credentials that the application checks, and refuses further
-	 * calls of their address with {@code etcdserver: too many requests}.
-	 * @param failuresPerSecond the sustained rate, from 0.000001 on
+	 * Limits failed attempts at the application's own authentication. Above the limit,
+	 * further calls from the same address are rejected with
+	 * {@code etcdserver: too many requests}.
+	 * @param failuresPerSecond the sustained rate, at least 0.000001
 	 * @param burst how many calls can fail at once after a pause, at least 1
 	 * @param clock measures the time
 	 * @return the limit, whose interceptors share their counts

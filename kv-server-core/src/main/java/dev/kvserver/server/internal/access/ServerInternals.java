@@ -37,8 +37,8 @@ import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the other modules of this project need of a {@link KvServer} beyond its API.
- * Thread-safe.
+ * Gives the other modules of this project access to a {@link KvServer} beyond its public
+ * API. Thread-safe.
  */
 public final class ServerInternals {
 
@@ -56,18 +56,17 @@ public final class ServerInternals {
 	}
 
 	/**
-	 * Creates a pool for the short tasks of another gRPC server, which may also block.
-	 * Its threads end when they are idle. It is never closed, since that server's event
-	 * loop would then run the last events of its calls.
+	 * Creates a thread pool for the short, possibly blocking tasks of another gRPC
+	 * server. Idle threads time out. The pool is never shut down, since that server's
+	 * event loop would then have to run the last callbacks of its calls.
 	 */
 	public static Executor newCallThreads() {
 		return new CallbackThreads("kv-grpc", Integer.MAX_VALUE);
 	}
 
 	/**
-	 * Loads the classes that a server needs, so that the first one opens faster. For that
-	 * purpose, an empty server in memory listens on a free port of the loopback interface
-	 * for a moment. Blocks.
+	 * Loads the classes that a server needs, so that the first server opens faster. To do
+	 * so, it briefly runs an empty in-memory server on a free loopback port. Blocks.
 	 * @param durable whether to load RocksDB's native library, too, which servers with a
 	 * data directory need
 	 * @throws dev.kvserver.server.failure.StorageException if the library cannot be
@@ -93,7 +92,7 @@ public final class ServerInternals {
 	}
 
 	/**
-	 * Loads the keys for JSON web tokens, as the start of a server does. Blocks.
+	 * Loads the keys for JSON web tokens, as a server does at startup. Blocks.
 	 * @param options the options
 	 * @throws IllegalArgumentException if a key cannot be used
 	 */
@@ -102,7 +101,7 @@ public final class ServerInternals {
 	}
 
 	/**
-	 * Loads the keys and certificates for TLS, as the start of a server does. Blocks.
+	 * Loads the keys and certificates for TLS, as a server does at startup. Blocks.
 	 * @param options the options
 	 * @throws dev.kvserver.server.failure.TlsException if a key, certificate or
 	 * revocation list cannot be used
@@ -123,7 +122,7 @@ public final class ServerInternals {
 	 * Replaces the options by equal ones that refer to other objects, for example to the
 	 * keys and certificates of an application context that was restarted. Takes effect
 	 * when the port is opened the next time.
-	 * @param same options that are equal to those of this server
+	 * @param same options that are equal to this server's options
 	 * @throws IllegalArgumentException if they are not equal
 	 */
 	public void replaceOptions(KvServerOptions same) {
@@ -137,8 +136,8 @@ public final class ServerInternals {
 	 * @param authenticator determines the users of calls, {@code null} to use only tokens
 	 * and certificates as in etcd
 	 * @param onCallerThread whether the interceptors may block the thread on which the
-	 * other server delivers a unary call, which saves a change of threads. They never get
-	 * a response on a thread of this server that must not block
+	 * other server delivers a unary call, which saves a thread switch. Responses are
+	 * never passed to the interceptors on one of this server's non-blocking threads
 	 * @return the services, which can be used until they or the server are closed
 	 */
 	public ServiceDefinitions grpcServices(List<? extends ServerInterceptor> interceptors,
@@ -150,14 +149,17 @@ public final class ServerInternals {
 
 	/**
 	 * Sets the URLs at which other gRPC servers offer the {@link #grpcServices services}.
-	 * The list of members has them after the client URLs of this server's own port.
+	 * The member list shows them after the client URLs of this server's own port.
 	 * @param urls the URLs, which replace those of an earlier call; empty for none
 	 */
 	public void advertiseOtherServers(List<String> urls) {
 		this.runtime.ports().advertiseOtherServers(urls);
 	}
 
-	/** Sets what the client port serves for other modules when it is next opened. */
+	/**
+	 * Sets the HTTP content that the client port serves for other modules. Takes effect
+	 * when the port is next opened.
+	 */
 	public void setHttpModules(HttpModules modules) {
 		this.runtime.ports().setHttpModules(modules);
 	}
@@ -171,12 +173,12 @@ public final class ServerInternals {
 	}
 
 	/**
-	 * Checks that this member of a cluster did not have to leave it, for example because
-	 * another process has its identity. This can only be known when the members have
-	 * connected. A release that does not support the format level of the cluster is
-	 * refused with an exception that names both releases.
-	 * @throws dev.kvserver.server.internal.shared.failure.MembershipException if it had
-	 * to; the server then rejects all calls until it is closed
+	 * Checks that this member has not been excluded from its cluster, for example because
+	 * another process has the same identity. An exclusion is only detected once the
+	 * members have connected. If this release does not support the cluster's format
+	 * level, the exception names both releases.
+	 * @throws dev.kvserver.server.internal.shared.failure.MembershipException if the
+	 * member was excluded; the server then rejects all calls until it is closed
 	 */
 	public void requireMember() {
 		RuntimeException exclusion = this.runtime.status().exclusion();
@@ -197,7 +199,7 @@ public final class ServerInternals {
 	/**
 	 * Adds a listener for changes of {@link KvServerHealth#live()}.
 	 * @param listener called with the new value on a thread of the server; must not block
-	 * @return removes the listener
+	 * @return a callback that removes the listener
 	 */
 	public Runnable onLiveChange(Consumer<Boolean> listener) {
 		return this.runtime.engine().liveness().onChange(listener);
@@ -227,8 +229,8 @@ public final class ServerInternals {
 	}
 
 	/**
-	 * Passes each duration and size that is measured from now on to a listener, also
-	 * after the server was reopened.
+	 * Passes each duration and size that is measured from now on to a listener, even
+	 * after the server is reopened.
 	 * @param listener the listener
 	 * @return a function that removes the listener
 	 */
@@ -237,8 +239,8 @@ public final class ServerInternals {
 	}
 
 	/**
-	 * Returns the active format level and the releases that the members run, also on a
-	 * replica that is not a member. Any thread; does not block.
+	 * Returns the active format level and the releases that the members run. Also works
+	 * on a forwarding instance. Any thread; does not block.
 	 * @return the status
 	 */
 	public KvFormatStatus formats() {
@@ -246,7 +248,7 @@ public final class ServerInternals {
 	}
 
 	/**
-	 * Returns the memory plan and its use, also on a replica that is not a member. Any
+	 * Returns the memory plan and its use. Also works on a forwarding instance. Any
 	 * thread; does not block.
 	 * @return the plan and its use
 	 */

@@ -7,8 +7,9 @@ import io.grpc.ServerServiceDefinition;
 
 /**
  * etcd's services for a gRPC server of the application, in addition to the client port.
- * Users, permissions and metrics are the same. Limits and keepalive are those of the
- * other server. Does not contain the services for health and reflection.
+ * They share users, permissions and metrics with the client port, but use the limits and
+ * keepalive settings of the application's server. Does not contain the services for
+ * health and reflection.
  * <p>
  * Call {@link #resume()} when that server has started, and {@link #drain()} before it
  * stops, since watches and other streams do not end by themselves. Thread-safe.
@@ -33,8 +34,8 @@ public final class ServiceDefinitions implements AutoCloseable {
 	}
 
 	/**
-	 * Ends all streams with {@code etcdserver: server stopped}, including later ones.
-	 * Does not wait.
+	 * Ends all streams with {@code etcdserver: server stopped}, including streams that
+	 * are opened later. Does not wait.
 	 */
 	public void drain() {
 		this.services.drain();

@@ -30,10 +30,12 @@ public final class StoreReset {
 	 * @param members the controls of all running servers, including the leader
 	 */
 	public static void run(KvStore store, List<KvTestControls> members) {
-		// As in etcd, a waiting candidate would win when the keys are deleted.
+		// Cancel waiting calls first: as in etcd, a waiting candidate would win when the
+		// keys are deleted.
 		members.forEach((member) -> member.cancelAcquisitions(TIMEOUT));
 		disarm(members, AlarmType.CORRUPT);
-		// First, since ending one lease after the other would pass locks on to waiters.
+		// Delete the keys before the leases, since revoking the leases one by one would
+		// pass locks on to waiters.
 		long revision = KvStore.await(store.deleteRange(Requests.deletePrefix(ByteString.EMPTY)), TIMEOUT)
 			.getHeader()
 			.getRevision();
@@ -41,7 +43,7 @@ public final class StoreReset {
 			awaitIgnoring(EtcdError.LEASE_NOT_FOUND, store.leaseRevoke(Requests.leaseRevoke(lease)));
 		}
 		if (members.stream().anyMatch((member) -> member.hasAlarm(AlarmType.NOSPACE))) {
-			// The history would raise the alarm again.
+			// Compact first, or the size of the history would raise the alarm again.
 			compact(store, revision);
 			disarm(members, AlarmType.NOSPACE);
 		}
@@ -59,7 +61,10 @@ public final class StoreReset {
 		}
 	}
 
-	/** The error says that the request has nothing left to do. */
+	/**
+	 * Waits for a response, and ignores the given error, which means that the request had
+	 * nothing left to do.
+	 */
 	private static void awaitIgnoring(EtcdError harmless, CompletableFuture<?> response) {
 		try {
 			KvStore.await(response, TIMEOUT);

@@ -1,6 +1,6 @@
 /**
- * What the other modules can do with a server beyond its API. It stands above the layers,
- * which they do not see.
+ * Gives the other modules access to a server beyond its public API. This package sits on
+ * top of the server's internal layers, and hides them from those modules.
  * <p>
  * Internal: may change in every release.
  */

@@ -92,8 +92,8 @@ public final class AuthComponents {
 	}
 
 	/**
-	 * The interceptor that determines the caller, first by the application's
-	 * authenticator if there is one.
+	 * Returns the interceptor that identifies the caller. It asks the application's
+	 * authenticator first, if there is one.
 	 */
 	public AuthInterceptor interceptor(@Nullable KvAuthenticator authenticator) {
 		return (authenticator != null) ? this.interceptor.withUsers(authenticator::user) : this.interceptor;

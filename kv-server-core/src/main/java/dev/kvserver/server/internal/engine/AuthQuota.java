@@ -14,9 +14,9 @@ import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 
 /**
- * Rejects new users, roles and permissions if the heap quota is exhausted. They can
- * always use a sixteenth of the quota, so that an administrator can work while keys fill
- * the rest. Thread-safe; no method blocks.
+ * Rejects new users, roles and permissions if the heap quota is exhausted. Users, roles
+ * and permissions can always use a sixteenth of the quota, so that an administrator can
+ * work while keys fill the rest. Thread-safe; no method blocks.
  */
 final class AuthQuota {
 
@@ -34,7 +34,7 @@ final class AuthQuota {
 		this.store = store;
 	}
 
-	/** Proposes a request of the service Auth, or fails it with {@code NO_SPACE}. */
+	/** Proposes a request of the Auth service, or fails it with {@code NO_SPACE}. */
 	void propose(Proposer proposer, HeapQuota heap, InternalRaftRequest request, Completion completion) {
 		if (!addsData(request)) {
 			proposer.propose(request, completion);

@@ -30,8 +30,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Proposes the {@link DeclarationSteps} of this member, one at a time. A single server
- * does that while it is opened. A member of a cluster does it on a thread of its own:
- * before its start gate opens, and after each change of users, roles or members.
+ * proposes them while its engine is being opened. A cluster member proposes them on a
+ * separate thread: before its start gate opens, and after each change of users, roles or
+ * members.
  */
 final class DeclaredAuth implements Agent {
 
@@ -41,7 +42,10 @@ final class DeclaredAuth implements Agent {
 
 	private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-	/** How long the start gate waits for members that start with the same change. */
+	/**
+	 * How long the start gate waits for a majority of the members to start with the same
+	 * declaration.
+	 */
 	private static final long MAJORITY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
 	private final DeclarationSteps steps;
@@ -52,10 +56,10 @@ final class DeclaredAuth implements Agent {
 
 	private final Clock clock;
 
-	/** The reads of the start gate that have caught up, and wait for the last step. */
+	/** The start gate's reads that have caught up and are waiting for the last step. */
 	private final Queue<Reader> waiting = new ConcurrentLinkedQueue<>();
 
-	/** What was changed and is not logged yet. */
+	/** Descriptions of the changes that have not been logged yet. */
 	private final Set<String> changed = new LinkedHashSet<>();
 
 	private volatile Runnable wakeUp = () -> {
@@ -103,8 +107,9 @@ final class DeclaredAuth implements Agent {
 	}
 
 	/**
-	 * Lets a member without a declaration withdraw its earlier one. It must not do that
-	 * when it is only opened for its data, before its options are complete. Can block.
+	 * Allows a member without a declaration to withdraw its earlier declaration. This
+	 * must not happen sooner, because a server may be opened just to read its data,
+	 * before its options are complete. Can block.
 	 */
 	synchronized void beforeClients() {
 		if (!this.active) {
@@ -116,7 +121,10 @@ final class DeclaredAuth implements Agent {
 		}
 	}
 
-	/** Sets how to wake up the thread of a member. Called before entries are applied. */
+	/**
+	 * Sets the callback that wakes up this agent's thread on a cluster member. Called
+	 * before entries are applied.
+	 */
 	void onWork(Runnable listener) {
 		this.wakeUp = listener;
 		this.state.auth().onChange(listener);
@@ -192,7 +200,7 @@ final class DeclaredAuth implements Agent {
 			}
 			return false;
 		}
-		// This member may be behind, and others may have taken the step meanwhile.
+		// This member may be behind, and another member may already have taken the step.
 		CompletableFuture<Boolean> read = new CompletableFuture<>();
 		this.consensus.readIndex(Reader.of(() -> read.complete(true), read::completeExceptionally));
 		KvStore.await(read, TIMEOUT);

@@ -8,9 +8,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Rejects requests that need space while the disk is almost full, so that there is space
  * left for the log, the database and deletions. A single server reports a NOSPACE alarm,
- * which ends by itself. A member of a cluster also has to store the writes of the others,
- * so it raises the alarm for all, unless the leader decides that. Used by one thread;
- * blocks on the disk.
+ * which clears automatically. A cluster member also has to store the writes that other
+ * members accept, so it raises the alarm for the whole cluster, unless the leader is in
+ * charge of the alarm. Used by one thread; blocks on the disk.
  */
 public final class DiskAlarm {
 
@@ -45,7 +45,7 @@ public final class DiskAlarm {
 		this.byLeader = byLeader;
 	}
 
-	/** Checks the free space, and raises or ends the alarm. */
+	/** Checks the free space, and raises or clears the alarm. */
 	public void check() {
 		this.quota.refresh();
 		long free = this.freeSpace.bytes();
@@ -81,8 +81,9 @@ public final class DiskAlarm {
 	}
 
 	/**
-	 * Whether the disk is so full that a write failure is expected. If the leader
-	 * decides, the other members keep accepting writes while this disk fills up.
+	 * Whether the disk is so full that a write failure is expected. If the leader is in
+	 * charge of the alarm, the other members keep accepting writes while this disk fills
+	 * up.
 	 */
 	public boolean expectsFailure() {
 		return this.byLeader && !hasSpaceToOpen();

@@ -56,16 +56,16 @@ import dev.kvserver.server.report.KvBackupStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything of a server except its ports. An engine is built from the bottom up, and
- * each part receives the parts that it needs:
+ * All parts of a server except its ports. An engine is built from the bottom up, and each
+ * part receives the parts that it needs:
  * <ol>
  * <li>the data: the database and the log, on disk or in memory;</li>
  * <li>the state that was last stored: keys, leases, alarms, members and users;</li>
  * <li>the replication, which orders writes and applies them to the state;</li>
- * <li>what serves requests: watches, limits of space, and the KV requests.</li>
+ * <li>the parts that serve requests: watches, space limits, and the KV requests.</li>
  * </ol>
- * New entries are only applied when all parts exist. The parts are closed in the reverse
- * order, even if a later one cannot be opened.
+ * New entries are only applied when all parts exist. The parts are closed in reverse
+ * order. If a part cannot be opened, the parts before it are closed, too.
  */
 public final class Engine implements AutoCloseable {
 
@@ -135,8 +135,9 @@ public final class Engine implements AutoCloseable {
 				this.space.quota(), resources.workers().readers(), resources.memory(), this.auth.authorizer(),
 				this.state.receipts());
 		if (options.earlyCompaction() || !(options.compactionPolicy() instanceof CompactionPolicy.None)) {
-			// The store does not record who has started a compaction. One that a client
-			// has requested on another member, or before a restart, counts as automatic.
+			// The store does not record who has started a compaction. A compaction that a
+			// client has requested on another member, or before a restart, counts as
+			// automatic.
 			this.watches.compacted().reportIf((revision) -> revision != this.requests.requestedCompactRevision());
 		}
 
@@ -147,7 +148,7 @@ public final class Engine implements AutoCloseable {
 	/**
 	 * Opens an engine with the existing data, and starts it. Blocks on the disk.
 	 * @param onFailure called after a failure, on the thread that failed; must not
-	 * allocate memory. Another thread has to call {@link #shutDown} then
+	 * allocate memory. Another thread must then call {@link #shutDown}
 	 */
 	public static Engine open(KvServerOptions options, DataOpener opener, LogProvider log, Runnable onFailure) {
 		EngineResources resources = new EngineResources(options, new EngineFailure(onFailure));
@@ -186,12 +187,12 @@ public final class Engine implements AutoCloseable {
 		return new WatchLoop(store::view, headers::withoutRevision, watchOptions, options.clock(), memberId);
 	}
 
-	/** Ends all watches at any failure, so that they continue on another server. */
+	/** Ends all watches on any failure, so that clients resume them on another server. */
 	public void endWatchesOnFailure() {
 		failure().onDown(this.watchThread::close);
 	}
 
-	/** None for data in memory. */
+	/** Returns the disk alarm, or {@code null} if the data is in memory. */
 	public @Nullable DiskAlarm diskAlarm() {
 		return this.space.diskAlarm();
 	}
@@ -207,7 +208,7 @@ public final class Engine implements AutoCloseable {
 		return failure().cause() == null;
 	}
 
-	/** Returns the state of failure. */
+	/** Returns the failure state of this engine. */
 	public EngineFailure failure() {
 		return this.resources.failure();
 	}
@@ -237,7 +238,7 @@ public final class Engine implements AutoCloseable {
 		return this.backups;
 	}
 
-	/** Returns the writes that this engine has applied. */
+	/** Returns the history that identifies which writes this engine has applied. */
 	public EpochHistory history() {
 		return this.state.epochs().published().history();
 	}
@@ -265,8 +266,8 @@ public final class Engine implements AutoCloseable {
 	}
 
 	/**
-	 * Continues above the revisions of another history, unless this cluster turns out to
-	 * contain it. Blocks.
+	 * Proposes a recovery that continues above the revisions of another history, unless
+	 * this cluster already contains that history after catching up. Blocks.
 	 * @throws CompletionException if there is no majority
 	 */
 	public void recover(EpochHistory other, StartAdmission.Recovery recovery) {
@@ -296,12 +297,15 @@ public final class Engine implements AutoCloseable {
 				membership().version().now().toString(), this.data.format().build());
 	}
 
-	/** Returns the size with the history, which the alerts compare with the quota. */
+	/**
+	 * Returns the store's size including its history. Alerts compare this size with the
+	 * quota.
+	 */
 	long sizeBytes() {
 		return (heap().quota() != null) ? heap().replicatedBytes(true) : this.data.storage().sizeBytes();
 	}
 
-	/** Returns the part of that size which no defragmentation frees. */
+	/** Returns the part of {@link #sizeBytes()} that defragmentation cannot free. */
 	long sizeInUseBytes() {
 		return (this.data instanceof OpenedData.OnDisk) ? store().sizeInUseBytes() : sizeBytes();
 	}
@@ -315,7 +319,7 @@ public final class Engine implements AutoCloseable {
 		return this.dataStart;
 	}
 
-	/** Returns the work that the log adds to that of every server. */
+	/** Returns the additional tasks that the log implementation provides. */
 	public MemberTasks tasks() {
 		return this.replication.log().tasks();
 	}
@@ -354,7 +358,7 @@ public final class Engine implements AutoCloseable {
 		return consensus().proposer();
 	}
 
-	/** Returns the parts between a request and the state. */
+	/** Returns the components that order writes and apply them to the state. */
 	public Replication replication() {
 		return this.replication;
 	}
@@ -389,7 +393,9 @@ public final class Engine implements AutoCloseable {
 		return this.resources.heap();
 	}
 
-	/** Lets responses wait for {@link #memory()}. */
+	/**
+	 * Returns a helper that makes large responses wait for the {@link #memory()} budget.
+	 */
 	public LargeResponses largeResponses() {
 		return new LargeResponses(memory(), workers().readers());
 	}

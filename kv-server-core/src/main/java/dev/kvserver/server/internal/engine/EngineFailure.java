@@ -36,8 +36,9 @@ public final class EngineFailure {
 	}
 
 	/**
-	 * Reports the failure of a thread. A later failure only replaces it if it is worse.
-	 * Does not allocate memory, since the failure can be a lack of memory.
+	 * Reports the failure of a thread. A later failure only replaces the first one if it
+	 * is more severe. Does not allocate memory, since the failure can be a lack of
+	 * memory.
 	 */
 	public void report(String failedThread, Throwable failure) {
 		set(failedThread, failure);
@@ -61,12 +62,15 @@ public final class EngineFailure {
 		this.onReport.run();
 	}
 
-	/** Returns that reason; empty if the engine can stay. */
+	/** Returns why the engine has to be replaced, or an empty string if it does not. */
 	public String outdated() {
 		return this.outdated;
 	}
 
-	/** Sets what runs as soon as the state may be wrong. It must not allocate memory. */
+	/**
+	 * Sets the action to run as soon as the state may be wrong. It must not allocate
+	 * memory.
+	 */
 	void onBroken(Runnable action) {
 		this.onBroken = action;
 		if (isBroken()) {
@@ -76,7 +80,7 @@ public final class EngineFailure {
 
 	/**
 	 * Adds a listener that is called on any thread when the failed engine is shut down.
-	 * If the engine has already failed, it is called at once.
+	 * If the engine has already failed, the listener is called immediately.
 	 * @return removes the listener
 	 */
 	public Runnable onDown(Runnable listener) {

@@ -1,6 +1,9 @@
 package dev.kvserver.server.internal.engine;
 
-/** Uses one engine of a server after the other. Called under the lock of the server. */
+/**
+ * A component that uses a server's current engine, and is notified when that engine is
+ * replaced. Called under the server's lock.
+ */
 @FunctionalInterface
 public interface EngineListener {
 

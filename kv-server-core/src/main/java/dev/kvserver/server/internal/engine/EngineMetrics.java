@@ -115,7 +115,7 @@ public final class EngineMetrics {
 		version.seen().forEach((seen) -> sink.add(seen.equals(now) ? 1 : 0, "cluster_version", seen.label()));
 	}
 
-	/** Includes this member, and removed members with the value 0. */
+	/** Includes this member. Removed members are reported with the value 0. */
 	private void peers(SampleSink sink) {
 		for (Member peer : this.engine.membership().members()) {
 			sink.add(1, "Local", member(), "Remote", Long.toHexString(peer.getID()));
@@ -248,8 +248,8 @@ public final class EngineMetrics {
 	}
 
 	/**
-	 * A missing time counts from 1970, since some registries drop infinite values. One in
-	 * the future must not look recent.
+	 * A missing time counts as 1970, since some registries drop infinite values. The age
+	 * is an absolute value, so that a time in the future does not look recent.
 	 */
 	private double ageSeconds(@Nullable Instant time) {
 		return seconds(Duration.between((time != null) ? time : Instant.EPOCH, this.engine.clock().now()).abs());

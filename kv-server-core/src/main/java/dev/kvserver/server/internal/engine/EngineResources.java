@@ -10,8 +10,8 @@ import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.options.KvServerOptions;
 
 /**
- * What all parts of an engine share: its threads, its memory, its failure, and the list
- * of what has to be closed.
+ * The resources that all parts of an engine share: threads, memory, the failure state,
+ * and the list of resources to close.
  */
 final class EngineResources {
 
@@ -43,12 +43,12 @@ final class EngineResources {
 		this.scheduler = new Scheduler(this.clock, this.closer, failure::report);
 	}
 
-	/** Returns the time of the server. */
+	/** Returns the server's clock. */
 	Clock clock() {
 		return this.clock;
 	}
 
-	/** Returns what receives the failures of threads. */
+	/** Returns the failure state, to which threads report their failures. */
 	EngineFailure failure() {
 		return this.failure;
 	}
@@ -68,17 +68,20 @@ final class EngineResources {
 		return this.workers;
 	}
 
-	/** Returns what closes all other parts. */
+	/** Returns the closer for all other parts. */
 	Closer closer() {
 		return this.closer;
 	}
 
-	/** Returns what is closed after the last entry was applied, and before the store. */
+	/**
+	 * Returns the closer for components that are closed after the last entry has been
+	 * applied, but before the store.
+	 */
 	Closer lastReaders() {
 		return this.lastReaders;
 	}
 
-	/** Returns what runs the agents. */
+	/** Returns the scheduler that runs the agents. */
 	Scheduler scheduler() {
 		return this.scheduler;
 	}

@@ -26,7 +26,10 @@ import dev.kvserver.server.options.KvServerOptions;
 
 import static java.util.Objects.requireNonNull;
 
-/** What an engine offers to the {@link LogProvider} that opens its log. */
+/**
+ * The options and resources that an engine passes to the {@link LogProvider} that opens
+ * its log.
+ */
 public final class LogContext {
 
 	private final KvServerOptions options;
@@ -64,21 +67,25 @@ public final class LogContext {
 	}
 
 	/**
-	 * Returns what closes resources in the reverse order of their addition, when the
-	 * engine is closed or cannot be opened.
+	 * Returns the closer that closes the added resources in reverse order when the engine
+	 * is closed or cannot be opened.
 	 */
 	public Closer closer() {
 		return this.resources.closer();
 	}
 
-	/** Returns the data directory, which the options must have. */
+	/**
+	 * Returns the context for opening the data directory. The options must specify a data
+	 * directory.
+	 */
 	public DirectoryOpener.Context directory() {
 		return new DirectoryOpener.Context(this.options, this.start, requireNonNull(this.opener.files(this.options)),
 				disk(), closer());
 	}
 
 	/**
-	 * Returns a storage that all engines of the server get, and that is empty at first.
+	 * Returns the in-memory storage, which is initially empty and is shared by all
+	 * engines of the server.
 	 */
 	MemoryStorage memory() {
 		return this.opener.memory();
@@ -89,7 +96,7 @@ public final class LogContext {
 	 * @param data the opened data, into which a snapshot has been restored if the
 	 * {@link #start()} has one
 	 * @param members the members in that data
-	 * @return the state, and what applies the later entries of the log to it
+	 * @return the state, and the apply loop that applies later log entries to it
 	 */
 	public ConsensusParts load(OpenedData data, Membership members) {
 		this.opener.restored(this.start);
@@ -119,7 +126,8 @@ public final class LogContext {
 	}
 
 	/**
-	 * Returns what processes the calls for the leader, once the consensus has started.
+	 * Returns the handler for calls to the leader. It can be used once the consensus has
+	 * started.
 	 */
 	public LeaderCallHandler leaderCalls() {
 		return this.leaderCalls;
@@ -138,7 +146,7 @@ public final class LogContext {
 	/**
 	 * Asks for a new engine although this one has not failed, so that the log is opened
 	 * again. Any thread; does not block.
-	 * @param reason completes "The server is being reopened:"
+	 * @param reason the text that follows "The server is being reopened:" in messages
 	 */
 	public void reopen(String reason) {
 		this.resources.failure().reportOutdated(reason);

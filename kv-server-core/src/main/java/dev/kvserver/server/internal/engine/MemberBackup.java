@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
-/** Connects an engine with the backups of its server: it is the engine as they see it. */
+/** Adapts an engine to the {@link BackupSource} interface that the backups use. */
 final class MemberBackup implements BackupSource {
 
 	private final KvServerOptions options;

@@ -41,11 +41,12 @@ import dev.kvserver.server.options.KvServerOptions;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Saves the files of a server that does not run as a snapshot.
+ * Creates a snapshot from the files of a stopped server.
  * <p>
- * The obvious way is to open a copy as a forced member. But a member that was removed
- * refuses to start, one that starts contacts the members in its log, and its leases
- * expire. So only the state of a copy is loaded, and the log is applied to it.
+ * The obvious approach would be to start a copy of the files as a forced new cluster. But
+ * a removed member would fail to start, and any other member would contact the members in
+ * its log and let its leases expire. So this class only loads the state from a copy, and
+ * applies the log to that state.
  */
 public final class OfflineSnapshot {
 
@@ -56,7 +57,7 @@ public final class OfflineSnapshot {
 	 * Saves the snapshot, with a temporary copy of the files beside it. Blocks.
 	 * @param source the files, with absolute paths
 	 * @param target the file, which must not exist
-	 * @return its revision
+	 * @return the snapshot's revision
 	 * @throws StorageException if the files are in use, incomplete or damaged
 	 */
 	public static long save(OfflineFiles source, Path target) throws IOException {
@@ -88,7 +89,7 @@ public final class OfflineSnapshot {
 		}));
 		try {
 			MemberData files = DataOpener.files(new UnsyncedDisk(new FileDisk()), DataLayout.of(copy, null));
-			// The directory is not new, so it has its own ids.
+			// The ids are placeholders, since an existing directory has its own.
 			DataDirectory directory = resources.closer()
 				.add(DataDirectory.open(files.disk(), copy, null, new MemberIdentity(0, 0), Build.CURRENT));
 			Storage storage = resources.closer()

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /** The log of a single server, in its data directory or in memory. */
 public enum OwnLog implements LogProvider {
 
-	/** The only instance, since the engine has all state. */
+	/** The singleton instance. It is stateless, since the engine holds all state. */
 	INSTANCE;
 
 	@Override
@@ -79,7 +79,7 @@ public enum OwnLog implements LogProvider {
 
 	/** Loads the members from the data of a single server. Blocks on the disk. */
 	public static Membership members(KvServerOptions options, OpenedData data) {
-		// The entry of this member may still be only in the log.
+		// This member's entry may be in the log, but not in the storage yet.
 		return Membership.load(data.storage(), data.memberId(), ClusterOptions.DEFAULTS.peerUrls(), options.version());
 	}
 
@@ -110,7 +110,10 @@ public enum OwnLog implements LogProvider {
 		return new OpenedLog(parts, consensus, MemberTasks.NONE, SpaceAuthority.SERVER);
 	}
 
-	/** A single server does not know the builds of members that were added to it. */
+	/**
+	 * Raises the format level, unless other members have been added, since a single
+	 * server does not know their builds.
+	 */
 	private static void raiseFormat(Log log, ConsensusParts parts, boolean fresh) {
 		FormatLevel format = parts.state().format();
 		InternalRaftRequest rise;

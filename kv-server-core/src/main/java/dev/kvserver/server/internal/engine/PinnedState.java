@@ -17,7 +17,7 @@ import dev.kvserver.server.internal.store.snapshot.StateHasher;
 import dev.kvserver.server.internal.store.storage.Storage;
 
 /**
- * The stored state and the index at the same entry of the log.
+ * The stored state and the key index, both pinned at the same log entry.
  */
 final class PinnedState implements BackupSource.State {
 
@@ -26,7 +26,7 @@ final class PinnedState implements BackupSource.State {
 	/** The stored state. */
 	private final Storage.Pinned pin;
 
-	/** The index. */
+	/** The key index. */
 	private final StoreView view;
 
 	/** The description of this member for a snapshot. */
@@ -38,7 +38,10 @@ final class PinnedState implements BackupSource.State {
 		this.member = member;
 	}
 
-	/** Pins the current state. Retries until storage and view are at the same index. */
+	/**
+	 * Pins the current state. Retries until storage and view are at the same applied
+	 * index.
+	 */
 	static PinnedState of(Storage storage, BackupJournal journal, SnapshotMember member) {
 		while (!Thread.currentThread().isInterrupted()) {
 			Storage.Pinned pin = storage.pin();

@@ -35,7 +35,9 @@ final class QuotaAlarm implements Runnable {
 	/** Whether a change of the alarm was proposed and not applied yet. */
 	private final AtomicBoolean changing = new AtomicBoolean();
 
-	/** Whether a lack of space has raised the alarm, and not a client. */
+	/**
+	 * Whether the alarm was raised because of a lack of space, rather than by a client.
+	 */
 	private volatile boolean own;
 
 	QuotaAlarm(AlarmStore alarms, Proposer proposer, long memberId, boolean selfEnding) {
@@ -60,7 +62,10 @@ final class QuotaAlarm implements Runnable {
 		}
 	}
 
-	/** Takes over an alarm from before the start. Called when the state is up to date. */
+	/**
+	 * Takes over an alarm that was raised before startup. Called when the state is up to
+	 * date.
+	 */
 	void adopt() {
 		if (this.alarms.isStored(member())) {
 			this.own = true;
@@ -71,7 +76,7 @@ final class QuotaAlarm implements Runnable {
 		}
 	}
 
-	/** Ends the alarm of this member, unless a client has raised it. */
+	/** Disarms this member's alarm, unless a client has raised it. */
 	void disarm() {
 		if (this.own && this.alarms.isStored(member()) && this.changing.compareAndSet(false, true)) {
 			logger.info("There is space again. The NOSPACE alarm is disarmed");

@@ -32,14 +32,14 @@ final class RecoveryProposer {
 	private RecoveryProposer() {
 	}
 
-	/** Waits until this member has applied all that is committed. */
+	/** Waits until this member has applied all committed entries. */
 	static void catchUp(Consensus consensus) {
 		CompletableFuture<Boolean> done = new CompletableFuture<>();
 		consensus.readIndex(ReadBarrier.Reader.of(() -> done.complete(true), done::completeExceptionally));
 		done.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
 	}
 
-	/** Returns {@code false} if the recovery of another member has come first. */
+	/** Returns {@code false} if another member's recovery was applied first. */
 	static boolean propose(EpochHistory own, StartAdmission.Recovery recovery, ReplicatedState state,
 			Consensus consensus, Clock clock) {
 		RecoveryRequest request = recovery.request(own, new SecureRandom().nextLong(), clock.now());

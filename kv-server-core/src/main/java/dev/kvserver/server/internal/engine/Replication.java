@@ -61,19 +61,22 @@ public final class Replication {
 
 	private final DeclaredAuth declared;
 
-	/** None for a single server. */
+	/** {@code null} for a single server. */
 	private final @Nullable AgentRunner declaredRunner;
 
 	private final StartCheck check;
 
 	private final StartGate gate;
 
-	/** Does not wait for declared users, which the application does not need. */
+	/**
+	 * The gate for the embedded store. It does not wait for the declared users, since the
+	 * application does not need them.
+	 */
 	private final StartGate embeddedGate;
 
 	private final MemberTasks tasks;
 
-	/** None for a single server. */
+	/** {@code null} for a single server. */
 	private @Nullable LeaderInterceptor leader;
 
 	private final LeaderCalls leaderCalls;
@@ -124,10 +127,11 @@ public final class Replication {
 	}
 
 	/**
-	 * Starts to apply new entries. This member can become the leader from now on. A
-	 * single server has its declared users when this returns.
+	 * Starts to apply new entries. After this call, this member can become the leader. On
+	 * a single server, the declared users exist when this method returns.
 	 * @param events receives the changes of keys
-	 * @param sentRevision returns up to which revision they were sent to watchers
+	 * @param sentRevision returns the revision up to which the changes have been sent to
+	 * watchers
 	 * @param space counts the writes of other members
 	 * @param times the times of revisions, for periodic compaction
 	 */
@@ -146,7 +150,8 @@ public final class Replication {
 		}
 		this.tasks.start();
 		this.consensus.start();
-		// Closed before everything that receives entries and events.
+		// Add the consensus again, so that it is closed before the components that
+		// receive its entries and events.
 		this.resources.closer().add(this.consensus);
 		if (this.consensus.leadership().isStandalone()) {
 			this.check.complete();
@@ -166,7 +171,10 @@ public final class Replication {
 		}
 	}
 
-	/** Returns the runner, which is woken up by the write that makes it necessary. */
+	/**
+	 * Sets up early compaction and returns its runner, which is woken up when a write
+	 * makes a compaction necessary.
+	 */
 	private AgentRunner compactEarly(EventSink events, LongSupplier sentRevision, SpaceLimits space) {
 		MvccStore store = this.state.store();
 		HeapQuota heap = this.resources.heap();

@@ -47,7 +47,7 @@ public final class SnapshotSave {
 		if (Files.exists(target)) {
 			throw new FileAlreadyExistsException(target.toString());
 		}
-		// A unique name, since a killed process can have left a file behind.
+		// Use a unique name, since a killed process may have left a file behind.
 		Path part = Files.createTempFile(target.toAbsolutePath().getParent(), target.getFileName() + ".", ".part",
 				OwnerOnly.FILE.attributes(target));
 		try {

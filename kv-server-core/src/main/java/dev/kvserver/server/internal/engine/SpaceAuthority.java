@@ -4,12 +4,12 @@ package dev.kvserver.server.internal.engine;
 public enum SpaceAuthority {
 
 	/**
-	 * The server is alone, or all have the same limits. So a full disk or heap needs no
-	 * alarm in the log.
+	 * Each server decides for itself, because it is a single server or all servers have
+	 * the same limits. A full disk or heap therefore needs no alarm in the log.
 	 */
 	SERVER,
 
-	/** Each member raises the alarm for all, as in etcd. */
+	/** Each member raises the alarm for the whole cluster, as in etcd. */
 	EACH_MEMBER,
 
 	/** Members only report their shortage, and the leader raises the alarm. */

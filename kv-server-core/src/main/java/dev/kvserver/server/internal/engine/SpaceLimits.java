@@ -23,9 +23,9 @@ record SpaceLimits(SpaceQuota quota, QuotaAlarm alarm, @Nullable DiskAlarm diskA
 
 	/**
 	 * Creates the limits. A single server reports NOSPACE only while its disk or heap is
-	 * full. A cluster member raises the alarm for the whole cluster, unless the leader
-	 * decides that. With early compaction, history does not count toward the quota, since
-	 * it is compacted to make room for writes.
+	 * full. A cluster member raises the alarm for the whole cluster, unless the leader is
+	 * in charge of the alarm. With early compaction, history does not count toward the
+	 * quota, since it is compacted to make room for writes.
 	 */
 	static SpaceLimits of(KvServerOptions options, OpenedData data, long segmentBytes, ReplicatedState state,
 			Consensus consensus, HeapQuota heap, SpaceAuthority authority) {
@@ -36,7 +36,7 @@ record SpaceLimits(SpaceQuota quota, QuotaAlarm alarm, @Nullable DiskAlarm diskA
 		boolean byLeader = authority == SpaceAuthority.LEADER;
 		Runnable noAlarm = () -> {
 		};
-		// The quota of a store in a database is a limit of the heap.
+		// For a store in a database, the quota is enforced as a heap limit.
 		SpaceQuota quota = new SpaceQuota((heap.quota() != null) ? -1 : options.store().quotaBytes(), size,
 				byLeader ? noAlarm : alarm, heap);
 		BooleanSupplier reported = switch (authority) {

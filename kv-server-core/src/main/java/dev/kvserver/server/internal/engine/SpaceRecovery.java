@@ -52,14 +52,17 @@ final class SpaceRecovery implements Agent {
 		if (!now.removing() && !this.defragmenting && now.compactRevision() != this.checkedRevision) {
 			defragmentLater(now.compactRevision());
 		}
-		// With less room, the next writes would raise the alarm again.
+		// Require some headroom, or the next writes would raise the alarm again.
 		if (now.liveBytes() < this.quota.maxBytes() - this.quota.maxBytes() / 16 && !this.quota.isOutOfSpace()) {
 			this.alarm.disarm();
 		}
 		return 0;
 	}
 
-	/** Even the size of the database is read under a lock that can wait for the disk. */
+	/**
+	 * Hands the work to the maintenance executor, since even reading the database size
+	 * takes a lock that can block on the disk.
+	 */
 	private void defragmentLater(long compactRevision) {
 		this.defragmenting = true;
 		try {

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps an engine from serving until its data has passed the {@link StartAdmission}, and
- * makes the recovery that this asks for. A member of a cluster votes meanwhile, since
- * only a leader knows which writes the cluster has.
+ * performs the recovery if the admission requires one. A cluster member already votes
+ * during the check, since only a leader knows which writes the cluster has.
  */
 final class StartCheck implements Agent {
 
@@ -86,7 +86,7 @@ final class StartCheck implements Agent {
 		return this.passed;
 	}
 
-	/** Returns why the engine does not serve, or nothing. Any thread. */
+	/** Returns why the engine does not serve, or an empty string. Any thread. */
 	String reason() {
 		return this.reason;
 	}
@@ -96,7 +96,7 @@ final class StartCheck implements Agent {
 		return this.refused;
 	}
 
-	/** Returns linearizable reads that also wait for this check. */
+	/** Wraps a linearizable read so that it also waits for this check. */
 	Consumer<ReadBarrier.Reader> before(Consumer<ReadBarrier.Reader> read) {
 		return (reader) -> {
 			if (this.passed) {
@@ -128,7 +128,7 @@ final class StartCheck implements Agent {
 
 	/**
 	 * Checks a single server. Blocks.
-	 * @throws HistoryConflictException if its data is refused
+	 * @throws HistoryConflictException if its data is rejected
 	 */
 	void complete() {
 		while (!this.passed) {
@@ -144,7 +144,7 @@ final class StartCheck implements Agent {
 			return 0;
 		}
 		try {
-			// The member must be at least as current as the view of the location.
+			// The member must be at least as up to date as the backup location view.
 			BackupLocationView view = this.location.view();
 			if (!view.pending()) {
 				RecoveryProposer.catchUp(this.consensus);
@@ -167,7 +167,7 @@ final class StartCheck implements Agent {
 	}
 
 	private StartAdmission decide(EpochPosition position, BackupLocationView view) {
-		// An earlier process may have restored the file, and ended before it served.
+		// An earlier process may have restored the file, and exited without serving.
 		boolean neverServed = this.fromFile || (position.state().getRecoveryDue() && !this.forced);
 		if (neverServed && view.unreachable()) {
 			return StartAdmission.withoutData(view);

@@ -54,7 +54,7 @@ public final class StatusReader {
 				pendingRevisions(engine));
 	}
 
-	/** Returns the active level and the builds of the members. Does not block. */
+	/** Returns the active format level and the builds of the members. Does not block. */
 	public static KvFormatStatus formats(Engine engine) {
 		FormatLevel format = engine.data().format();
 		Map<Long, KvBuild> members = new HashMap<>();

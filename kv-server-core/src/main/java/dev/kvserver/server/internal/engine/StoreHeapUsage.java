@@ -8,8 +8,9 @@ import dev.kvserver.server.internal.support.memory.HeapQuota;
  * The heap usage of the store as the {@link HeapQuota} counts it.
  * <p>
  * As in etcd, a compaction keeps the tombstones at its own revision. If that is the
- * current revision and they fill the quota, another write is needed before a compaction
- * can remove them. So enough of them are exempted to let such writes pass. Any thread.
+ * current revision and the tombstones fill the quota, another write is needed before a
+ * compaction can remove them. So enough tombstones are exempted from the quota to admit
+ * that write. Any thread.
  */
 final class StoreHeapUsage {
 

@@ -49,7 +49,7 @@ public final class Workers implements AutoCloseable {
 
 	private final GatewayJobs gatewayJobs;
 
-	/** Creates the pools, whose large jobs count in the budget for responses. */
+	/** Creates the pools. Their large jobs count against the response budget. */
 	public Workers(MemoryPlan plan, MemoryBudget memory) {
 		this.readers = new WorkerPool("kv-reader", READERS, (int) (plan.bytes(MemoryShare.READS) / READ_BYTES))
 			.slowingCallers();
@@ -57,7 +57,7 @@ public final class Workers implements AutoCloseable {
 				plan.bytes(MemoryShare.ABANDONED));
 	}
 
-	/** Runs large reads, and those of values on the disk. */
+	/** Runs large reads, and reads that load values from the disk. */
 	public Executor readers() {
 		return this.readers.executor();
 	}
@@ -72,7 +72,7 @@ public final class Workers implements AutoCloseable {
 		return this.scrapes.executor();
 	}
 
-	/** Runs the calls of the service Inspect, which must not delay other reads. */
+	/** Runs the calls of the Inspect service, which must not delay other reads. */
 	public Executor inspection() {
 		return this.inspection.executor();
 	}
@@ -94,7 +94,7 @@ public final class Workers implements AutoCloseable {
 		return this.snapshots.executor();
 	}
 
-	/** Runs what the application has added to the client port. */
+	/** Runs the extensions that the application has added to the client port. */
 	public ExtensionThreads extensions() {
 		return this.extensions;
 	}

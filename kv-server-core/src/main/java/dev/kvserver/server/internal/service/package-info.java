@@ -1,6 +1,6 @@
 /**
- * etcd's services. They check a request, pass it to the replication or read the store,
- * and build the response.
+ * etcd's services. They check a request, pass it to the replication layer or read the
+ * store, and build the response.
  * <p>
  * Internal: may change in every release.
  */

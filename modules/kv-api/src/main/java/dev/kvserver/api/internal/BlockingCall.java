@@ -11,28 +11,36 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs an asynchronous operation for a caller that blocks. With an embedded store, the
- * waiting thread processes the response and observes the timeout, which saves a thread
+ * waiting thread processes the response and enforces the timeout, which saves a thread
  * switch and a timer.
  * <p>
- * The thread only accepts a task while it is idle. At any other time, the task goes to
- * the usual executor. So an operation may block, and may outlast an interrupted caller.
- * Requests that other callers share must be {@link Futures#detached detached}, or their
- * dependent stages would run on this thread. Code of the application must run
- * {@link #outside}, since only {@link Futures#await} keeps the timeout while it blocks.
+ * The waiting thread accepts a task only while it is idle. At any other time, the task
+ * goes to the usual executor. An operation may therefore block, and may continue after
+ * its caller was interrupted. Requests that other callers share must be
+ * {@link Futures#detached detached}, or their dependent stages would run on the waiting
+ * thread. Application code must be run through {@link #outside}, because that code may
+ * block. A blocked thread does not enforce the timeout, unless it is blocked in
+ * {@link Futures#await}.
  */
 public final class BlockingCall {
 
-	/** The call whose operation the thread is starting. */
+	/** The call whose operation the current thread is starting. */
 	private static final ThreadLocal<@Nullable BlockingCall> STARTING = new ThreadLocal<>();
 
 	@SuppressWarnings("UnnecessaryLambda") // a value that wakes the thread
 	private static final Runnable NO_TASK = () -> {
 	};
 
-	/** Only incomplete while the thread is idle. */
+	/**
+	 * Hands the next task to the waiting thread. This future is incomplete only while
+	 * that thread is idle.
+	 */
 	private volatile CompletableFuture<Runnable> nextTask = CompletableFuture.completedFuture(NO_TASK);
 
-	/** The future whose timeout has no timer yet. */
+	/**
+	 * The future whose timeout the waiting thread enforces. No timer has been started for
+	 * this future yet.
+	 */
 	private @Nullable CompletableFuture<?> limited;
 
 	private long deadlineNanos;
@@ -40,14 +48,14 @@ public final class BlockingCall {
 	private BlockingCall() {
 	}
 
-	/** Starts an operation, and has the outcome of {@link Futures#await} for it. */
+	/** Starts an operation, and waits for its result as {@link Futures#await} does. */
 	public static <T extends @Nullable Object> T run(Supplier<CompletableFuture<T>> operation) {
 		return Futures.await(drive(operation));
 	}
 
 	/**
-	 * Starts an operation, and returns its future when that is done or the thread is
-	 * interrupted. The caller decides what an interrupt means.
+	 * Starts an operation, and returns its future once the future is done or the thread
+	 * is interrupted. The caller decides what an interrupt means.
 	 */
 	public static <T extends @Nullable Object> CompletableFuture<T> drive(Supplier<CompletableFuture<T>> operation) {
 		BlockingCall call = new BlockingCall();
@@ -55,7 +63,8 @@ public final class BlockingCall {
 			CompletableFuture<T> result = startFor(call, operation);
 			if (!result.isDone()) {
 				beforeWait();
-				// An outer call cannot observe the timeouts of what the tasks send.
+				// Run the tasks outside any enclosing BlockingCall, which could not
+				// enforce timeouts for the requests that the tasks send.
 				outside(() -> {
 					call.runTasksUntil(result);
 					return true;
@@ -68,7 +77,10 @@ public final class BlockingCall {
 		}
 	}
 
-	/** Runs a part of an operation whose requests the caller does not wait for. */
+	/**
+	 * Runs part of an operation outside the current blocking call. The caller does not
+	 * wait for the requests that this part sends.
+	 */
 	public static <T> T outside(Supplier<T> part) {
 		return startFor(null, part);
 	}
@@ -84,7 +96,10 @@ public final class BlockingCall {
 		}
 	}
 
-	/** Returns the executor for the response to a request that this thread sends now. */
+	/**
+	 * Returns the executor that should process the response to the request that the
+	 * current thread is about to send.
+	 */
 	public static Executor executor(Executor usual) {
 		BlockingCall call = STARTING.get();
 		return (call == null) ? usual : (task) -> {
@@ -106,7 +121,10 @@ public final class BlockingCall {
 		}
 	}
 
-	/** Sets the timer of an operation that blocks, since its thread cannot observe it. */
+	/**
+	 * Starts the timeout timer of an operation that is about to block, since a blocked
+	 * thread cannot enforce the timeout itself.
+	 */
 	static void beforeWait() {
 		BlockingCall call = STARTING.get();
 		if (call != null) {
@@ -119,7 +137,8 @@ public final class BlockingCall {
 		while (!result.isDone() && !Thread.currentThread().isInterrupted()) {
 			CompletableFuture<Runnable> task = new CompletableFuture<>();
 			this.nextTask = task;
-			// The result may have completed the previous future.
+			// Check again: if the result has just arrived, its callback may have
+			// completed the previous nextTask future instead of the new one.
 			if (!result.isDone()) {
 				waitFor(task);
 			}
@@ -148,7 +167,7 @@ public final class BlockingCall {
 		}
 	}
 
-	/** Has no effect on a future that is done. */
+	/** Starts the timeout timer, unless the future is already done. */
 	private void startTimer() {
 		if (this.limited != null) {
 			var unused = this.limited.orTimeout(this.deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);

@@ -1,12 +1,12 @@
 package dev.kvserver.api.internal;
 
-/** What the server may assume about the budgets of our client. */
+/** Bounds that the server can rely on for the budgets that {@code KvClient} uses. */
 public final class BudgetBounds {
 
-	/** The part of each limit within which all budgets of a client have to stay. */
+	/** The fraction of each store limit that a client's budgets must stay within. */
 	public static final double BUDGETED_SHARE = 0.9;
 
-	/** While live data stays within this part of each limit, no session gives way. */
+	/** No session is evicted while live data stays within this fraction of each limit. */
 	public static final double EVICTION_FREE_SHARE = 2.0 / 3;
 
 	private BudgetBounds() {

@@ -8,7 +8,9 @@ public final class Checks {
 	private Checks() {
 	}
 
-	/** Throws an exception that names the option and its value, unless it is valid. */
+	/**
+	 * Throws an exception that names the option and its value if the value is invalid.
+	 */
 	public static void require(boolean valid, String option, @Nullable Object value, String expected) {
 		if (!valid) {
 			throw new InvalidOptionException(option, option + ": " + value, expected, null);

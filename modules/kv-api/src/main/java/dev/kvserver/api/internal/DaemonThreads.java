@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 public final class DaemonThreads {
 
 	/**
-	 * Takes the place of the default executor of {@code CompletableFuture}. That is the
-	 * common pool, which the application can occupy: on JDK 25 and two cores, with one
-	 * task.
+	 * The executor to use instead of the common pool, which is the default for
+	 * {@code CompletableFuture}. The application can exhaust the common pool: on JDK 25
+	 * with two cores, a single task is enough.
 	 */
 	public static final Executor ASYNC = cachedPool("kv-async");
 
@@ -36,20 +36,26 @@ public final class DaemonThreads {
 		return cachedPool((task) -> create(name, task));
 	}
 
-	/** Returns such a pool with threads from a factory. */
+	/**
+	 * Returns a pool that has a thread for each running task. The given factory creates
+	 * the threads.
+	 */
 	public static ExecutorService cachedPool(ThreadFactory threads) {
 		return new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(),
 				threads);
 	}
 
 	/**
-	 * Returns a pool with up to the given number of threads, and a queue without a limit.
+	 * Returns a pool with up to the given number of threads, and an unbounded queue.
 	 */
 	public static ThreadPoolExecutor pool(String name, int threads) {
 		return pool(name, threads, Integer.MAX_VALUE);
 	}
 
-	/** Returns a pool that rejects tasks while {@code maxWaiting} are in its queue. */
+	/**
+	 * Returns a pool that rejects tasks while its queue already holds {@code maxWaiting}
+	 * tasks.
+	 */
 	public static ThreadPoolExecutor pool(String name, int threads, int maxWaiting) {
 		ThreadPoolExecutor pool = new ThreadPoolExecutor(threads, threads, IDLE_SECONDS, TimeUnit.SECONDS,
 				new LinkedBlockingQueue<>(maxWaiting), (task) -> create(name, task));

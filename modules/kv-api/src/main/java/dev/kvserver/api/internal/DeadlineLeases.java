@@ -5,20 +5,22 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ids of leases that end at a fixed time.
+ * The ids of leases that expire at a fixed time.
  * <p>
- * A lease gets its time to live again after a restart or a change of the leader, so a
- * reader also has to know the deadline of a value. In the value, that would disturb other
- * readers, and a second key would double all requests. But a client can choose the id of
- * a lease, and each key comes with that id. So the id contains the deadline:
+ * A lease's time to live is reset after a restart or a leader change, so a reader cannot
+ * rely on the lease alone and has to know a value's deadline. Storing the deadline in the
+ * value would break other readers, and storing it in a second key would double all
+ * requests. However, a client can choose the id of a lease, and every key is returned
+ * with its lease id. The deadline is therefore encoded in the id:
  *
  * <pre>
  * | 0 | seconds since 1970: 33 bits | any number: 10 bits | checksum: 20 bits |
  * </pre>
  *
- * The checksum tells these leases from all others. An id has no room for a format level,
- * so another layout needs another checksum. Its values then expire with their leases
- * here.
+ * The checksum distinguishes these leases from all others. An id has no room for a format
+ * level, so a future layout must use a different checksum. This release would find no
+ * deadline in an id with the future layout, so a value with that id would expire only
+ * when its lease does.
  */
 public final class DeadlineLeases {
 
@@ -32,7 +34,10 @@ public final class DeadlineLeases {
 	/** The multiplier of the hash: the product's high bits depend on all input bits. */
 	private static final long FACTOR = 0x9e3779b97f4a7c15L;
 
-	/** Small ids, which people choose, never have a deadline. */
+	/**
+	 * The earliest deadline. This minimum ensures that a small, manually chosen id is
+	 * never read as having a deadline.
+	 */
 	private static final long MIN_SECONDS = 1L << 30;
 
 	private DeadlineLeases() {
@@ -40,10 +45,10 @@ public final class DeadlineLeases {
 
 	/**
 	 * Returns the id of a lease.
-	 * @param deadline its end, between the years 2005 and 2240; fractions of a second are
-	 * dropped
-	 * @param number distinguishes leases with the same end, from 0 to below
-	 * {@link #NUMBERS}
+	 * @param deadline the expiration time, between the years 2005 and 2240; fractions of
+	 * a second are dropped
+	 * @param number distinguishes leases with the same deadline, from 0 (inclusive) to
+	 * {@link #NUMBERS} (exclusive)
 	 * @return the id, above 0
 	 * @throws IllegalArgumentException if the deadline is out of range
 	 */
@@ -57,9 +62,9 @@ public final class DeadlineLeases {
 	}
 
 	/**
-	 * Returns the end of a lease.
+	 * Returns the deadline of a lease.
 	 * @param id the id of any lease, or 0
-	 * @return the end, or {@code null} if the id has none
+	 * @return the deadline, or {@code null} if the id has none
 	 */
 	public static @Nullable Instant deadline(long id) {
 		long content = id >> CHECKSUM_BITS;

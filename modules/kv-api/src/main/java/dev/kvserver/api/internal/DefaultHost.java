@@ -8,8 +8,8 @@ import java.net.InetSocketAddress;
 import java.util.List;
 
 /**
- * The address by which other machines reach this one if a server listens on all
- * interfaces: the address of the interface with the default route, as in etcd.
+ * Finds the address at which other machines can reach a server that listens on all
+ * interfaces. As in etcd, this is the address of the interface with the default route.
  */
 public final class DefaultHost {
 
@@ -23,7 +23,7 @@ public final class DefaultHost {
 
 	/**
 	 * Determines the address according to the current routes.
-	 * @return the address, or that of the loopback interface if there is no default route
+	 * @return the address, or the loopback address if there is no default route
 	 */
 	public static InetAddress address() {
 		for (String target : REMOTE_ADDRESSES) {
@@ -35,7 +35,7 @@ public final class DefaultHost {
 				}
 			}
 			catch (IOException | UncheckedIOException ex) {
-				// There is no route for this protocol version.
+				// There is no route for this IP version.
 			}
 		}
 		return InetAddress.getLoopbackAddress();

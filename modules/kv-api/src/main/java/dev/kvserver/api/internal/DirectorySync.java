@@ -13,7 +13,7 @@ public final class DirectorySync {
 	/**
 	 * Blocks until the entries of a directory are on the disk. Does nothing on Windows,
 	 * where Java cannot open a directory.
-	 * @throws IOException if the system supports the sync, and it fails
+	 * @throws IOException if the system supports syncing a directory, but the sync fails
 	 */
 	public static void sync(Path directory) throws IOException {
 		if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {

@@ -27,7 +27,10 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import io.grpc.MethodDescriptor;
 
-/** A store that passes all unary calls to another one in the same way. */
+/**
+ * A store that forwards all unary calls to another store through a single method,
+ * {@link #call}.
+ */
 public abstract class ForwardingKvStore implements KvStore {
 
 	/** Handles a call by applying {@code send} to the other store, now or later. */

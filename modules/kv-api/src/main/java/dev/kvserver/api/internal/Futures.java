@@ -13,13 +13,13 @@ import io.grpc.Context;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for the futures of calls, and examines their failures. */
+/** Utilities for waiting on futures and examining their failures. */
 public final class Futures {
 
 	private Futures() {
 	}
 
-	/** Blocks until a future with a timeout is done. */
+	/** Blocks until a future is done. The future must have its own timeout. */
 	public static <T> T await(CompletableFuture<T> future) {
 		if (!future.isDone()) {
 			BlockingCall.beforeWait();
@@ -36,7 +36,7 @@ public final class Futures {
 		}
 	}
 
-	/** Passes the outcome of a future to a receiver, which must not fail. */
+	/** Passes the outcome of a future to a callback, which must not throw. */
 	@SuppressWarnings("FutureReturnValueIgnored") // the receiver handles both outcomes
 	public static <T> void onDone(CompletableFuture<T> future, BiConsumer<@Nullable T, @Nullable Throwable> receiver) {
 		future.whenComplete(receiver);
@@ -44,8 +44,9 @@ public final class Futures {
 
 	/**
 	 * Sends a request outside of the caller's gRPC context. The caller may be a gRPC
-	 * service whose own call was cancelled, which would cancel this request as well. The
-	 * response is not processed by the thread of a {@link BlockingCall} either.
+	 * service whose own call was canceled, which would cancel this request as well. The
+	 * request is also detached from any {@link BlockingCall}, so the waiting thread does
+	 * not process the response.
 	 */
 	public static <T> T detached(Supplier<T> request) {
 		Context previous = Context.ROOT.attach();
@@ -78,14 +79,14 @@ public final class Futures {
 				: new KvException(Status.Code.UNKNOWN, cause.toString(), cause);
 	}
 
-	/** Continues with another call if one fails with an error of etcd. */
+	/** Falls back to {@code next} if the call fails with the given etcd error. */
 	public static <T> CompletableFuture<T> recover(CompletableFuture<T> call, EtcdError error,
 			Supplier<CompletableFuture<T>> next) {
 		return call.exceptionallyCompose(
 				(failure) -> failedWith(failure, error) ? next.get() : CompletableFuture.failedFuture(failure));
 	}
 
-	/** Whether a call or its future has failed with an error of etcd. */
+	/** Whether a call or its future has failed with the given etcd error. */
 	public static boolean failedWith(Throwable failure, EtcdError error) {
 		return unwrap(failure) instanceof EtcdException etcd && etcd.error() == error;
 	}

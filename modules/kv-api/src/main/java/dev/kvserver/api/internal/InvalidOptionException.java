@@ -2,7 +2,9 @@ package dev.kvserver.api.internal;
 
 import org.jspecify.annotations.Nullable;
 
-/** Thrown for an invalid option or argument. Has the parts of its message. */
+/**
+ * Thrown for an invalid option or argument. Exposes the parts of its message separately.
+ */
 public final class InvalidOptionException extends IllegalArgumentException {
 
 	private static final long serialVersionUID = 1L;

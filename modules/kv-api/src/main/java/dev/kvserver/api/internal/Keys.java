@@ -2,10 +2,10 @@ package dev.kvserver.api.internal;
 
 import com.google.protobuf.ByteString;
 
-/** Keys and ends of ranges, by etcd's rules. */
+/** Builds keys and range ends according to etcd's rules. */
 public final class Keys {
 
-	/** The end of a range without a limit. */
+	/** The range end that means "no upper bound". */
 	public static final ByteString OPEN_END = ByteString.copyFrom(new byte[] { 0 });
 
 	private static final int MAX_BYTE = 0xff;
@@ -18,12 +18,12 @@ public final class Keys {
 		return ByteString.copyFromUtf8(key);
 	}
 
-	/** The start of the range of all keys with a prefix. */
+	/** Returns the start of the range that covers all keys with the given prefix. */
 	public static ByteString prefixStart(ByteString prefix) {
 		return prefix.isEmpty() ? OPEN_END : prefix;
 	}
 
-	/** The exclusive end of the range of all keys with a prefix. */
+	/** Returns the exclusive end of the range that covers all keys with the prefix. */
 	public static ByteString prefixEnd(ByteString prefix) {
 		int last = prefix.size() - 1;
 		while (last >= 0 && (prefix.byteAt(last) & MAX_BYTE) == MAX_BYTE) {

@@ -5,8 +5,9 @@ import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 
 /**
- * The keys of elections and locks, and requests for them. Each candidate has a key below
- * the name, and the one with the oldest key leads or holds the lock.
+ * Builds the keys and requests for elections and locks. Each candidate has a key that is
+ * prefixed with the election or lock name. The candidate with the oldest key is the
+ * leader or the lock holder.
  */
 public final class LockKeys {
 
@@ -14,7 +15,7 @@ public final class LockKeys {
 	}
 
 	/**
-	 * The prefix of all keys of an election or a lock.
+	 * The prefix shared by all keys that belong to an election or a lock.
 	 * @param name the name of the election or the lock
 	 * @return the prefix, which ends in a slash
 	 */
@@ -23,7 +24,8 @@ public final class LockKeys {
 	}
 
 	/**
-	 * The key of one session: its lease in hexadecimal digits, as Go prints a number.
+	 * The key of one session: the prefix followed by the lease id in hexadecimal,
+	 * formatted as in Go.
 	 * @param prefix see {@link #prefix}
 	 * @param lease the id of the lease
 	 * @return the key
@@ -34,7 +36,8 @@ public final class LockKeys {
 	}
 
 	/**
-	 * Reads the oldest key with a prefix, which is that of the leader or holder.
+	 * Reads the oldest key with a prefix. That key belongs to the leader or the lock
+	 * holder.
 	 * @param prefix see {@link #prefix}
 	 * @return the request
 	 */
@@ -47,7 +50,8 @@ public final class LockKeys {
 	}
 
 	/**
-	 * Reads the newest keys that were created before a revision, without values.
+	 * Reads the newest keys that were created before a revision. Their values are not
+	 * read.
 	 * @param prefix see {@link #prefix}
 	 * @param createRevision the revision, above 0
 	 * @param limit the maximum number of keys, above 0

@@ -9,10 +9,11 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.proto.mvccpb.KeyValue;
 
 /**
- * The key by which a counter records what it is. A client writes it in the transaction
- * that creates the counter, and a restore reads it. It is the last key in the range of
- * the counter's cells, so it shares their namespace and their permissions, and it adds
- * nothing to their sum.
+ * The key that marks a group of keys as a counter. A client writes the marker in the
+ * transaction that creates the counter, and the marker is read when a backup is restored.
+ * A counter's value is the sum of several keys, called cells. The marker is the last key
+ * in the cells' range, so it shares their namespace and permissions. Its value is 0, so
+ * it does not affect the sum.
  */
 public final class Marker {
 
@@ -20,7 +21,7 @@ public final class Marker {
 
 	private static final ByteString VALUE = ByteString.copyFromUtf8("0");
 
-	/** What follows the path of a counter in the keys of its cells. */
+	/** The suffix that follows a counter's path in the keys of its cells. */
 	private static final Pattern CELL = Pattern.compile("(/cell-([0-5]\\d|6[0-3]))?\\z");
 
 	private Marker() {
@@ -36,12 +37,14 @@ public final class Marker {
 		return path.concat(SUFFIX);
 	}
 
-	/** Whether an entry is a marker, by both its key and its value. */
+	/** Whether an entry has both the key and the value of a marker. */
 	public static boolean matches(KeyValue entry) {
 		return isPossibleAt(entry.getKey()) && entry.getValue().equals(VALUE);
 	}
 
-	/** Returns where the marker would be if a key belonged to a counter. */
+	/**
+	 * Returns the possible marker keys, assuming that the given key belongs to a counter.
+	 */
 	public static Stream<ByteString> candidatesFor(ByteString key) {
 		return CELL.matcher(key.toString(StandardCharsets.ISO_8859_1))
 			.results()

@@ -8,7 +8,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
- * The permissions of new files that only their owner may access. Windows has no POSIX
+ * The permissions that restrict access to a new file to its owner. Windows has no POSIX
  * permissions, and a file there inherits the access rules of its directory.
  */
 public enum OwnerOnly {
@@ -16,7 +16,7 @@ public enum OwnerOnly {
 	/** A file that can be read and written. */
 	FILE("rw-------"),
 
-	/** A directory that can also be entered. */
+	/** A directory that can be read, written and entered. */
 	DIRECTORY("rwx------");
 
 	private final String permissions;
@@ -25,7 +25,10 @@ public enum OwnerOnly {
 		this.permissions = permissions;
 	}
 
-	/** Returns the attributes with which to create a path, which may be none. */
+	/**
+	 * Returns the attributes with which to create a path; empty if the file system has no
+	 * POSIX permissions.
+	 */
 	public FileAttribute<?>[] attributes(Path path) {
 		if (!hasPermissions(path)) {
 			return new FileAttribute<?>[0];
@@ -35,8 +38,9 @@ public enum OwnerOnly {
 	}
 
 	/**
-	 * Whether a path has the {@link #attributes}, as any path has if there are none. Does
-	 * not follow a link.
+	 * Whether a path has the permissions that {@link #attributes} returns. Always
+	 * {@code true} if the file system has no POSIX permissions. Does not follow symbolic
+	 * links.
 	 */
 	public boolean matches(Path path) throws IOException {
 		return !hasPermissions(path) || Files.getPosixFilePermissions(path, LinkOption.NOFOLLOW_LINKS)

@@ -22,14 +22,15 @@ import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.proto.mvccpb.KeyValue;
 
 /**
- * Waits until fewer keys with a prefix are older than the caller's key than there are
- * permits; with one permit, until there is none. As many of the newest older keys as
- * there are permits are watched, since one of these has to go first. So the release of a
- * lock wakes up one waiter and not all of them.
+ * Waits until the caller's key has fewer predecessors than there are permits. A
+ * predecessor is an older key with the same prefix. With one permit, the wait ends when
+ * no predecessor is left. With n permits, only the n newest predecessors are watched,
+ * since one of them must be deleted before the wait can end. Releasing a lock therefore
+ * wakes up one waiter rather than all of them.
  * <p>
  * The caller's own key can expire during the wait. The transaction that reads the older
- * keys therefore also checks that key, and a single read follows the release of a lock.
- * Thread-safe.
+ * keys therefore also checks the caller's key, so that only one read is needed after a
+ * lock is released. Thread-safe.
  */
 public final class PredecessorWait {
 
@@ -73,9 +74,10 @@ public final class PredecessorWait {
 
 	/**
 	 * Starts to wait; called once.
-	 * @return the last transaction, which has only succeeded if the caller's key still
-	 * exists. Completes on a thread of the store; fails if a request fails, or with the
-	 * reason of {@link #abort}
+	 * @return the response to the last transaction. Its {@code succeeded} flag is set
+	 * only if the caller's key still exists. The future completes on one of the store's
+	 * threads. The future fails if a request fails. It also fails with the given reason
+	 * if {@link #abort} is called
 	 */
 	public CompletableFuture<TxnResponse> await() {
 		findOlder();
@@ -152,7 +154,10 @@ public final class PredecessorWait {
 			}
 		}
 
-		/** If the watch is not assigned yet, {@link #await} closes it. */
+		/**
+		 * Closes the watch. If the watch is still being opened, {@link #await} closes it
+		 * afterwards.
+		 */
 		void end() {
 			this.ended = true;
 			KvStore.Watch open = this.watch;
@@ -163,7 +168,8 @@ public final class PredecessorWait {
 
 		/**
 		 * A watch that was canceled by a compaction may have missed the deletion, so the
-		 * keys are read again. A watch that was rejected would be rejected again.
+		 * keys are read again. If the server has rejected the watch, the wait fails,
+		 * since a new watch would be rejected too.
 		 */
 		@Override
 		public void onResponse(WatchResponse response) {

@@ -49,7 +49,10 @@ public final class Requests {
 			.build();
 	}
 
-	/** Grants a lease for a time above 0, which is rounded up to seconds. */
+	/**
+	 * Grants a lease. The time to live must be positive, and is rounded up to whole
+	 * seconds.
+	 */
 	public static LeaseGrantRequest leaseGrant(Duration timeToLive) {
 		if (timeToLive.isNegative() || timeToLive.isZero()) {
 			throw new IllegalArgumentException("timeToLive: " + timeToLive + " (expected: above 0)");
@@ -76,27 +79,39 @@ public final class Requests {
 		return TxnRequest.newBuilder().addCompare(condition).addSuccess(operation).build();
 	}
 
-	/** Requires the revision that created a key; 0 if the key must not exist. */
+	/**
+	 * Requires that a key was created at the given revision. Pass 0 to require that the
+	 * key does not exist.
+	 */
 	public static Compare createdAt(ByteString key, long revision) {
 		return Compare.newBuilder().setKey(key).setTarget(CompareTarget.CREATE).setCreateRevision(revision).build();
 	}
 
-	/** Requires the revision of the last change; 0 if the key must not exist. */
+	/**
+	 * Requires that a key was last modified at the given revision. Pass 0 to require that
+	 * the key does not exist.
+	 */
 	public static Compare modifiedAt(ByteString key, long revision) {
 		return Compare.newBuilder().setKey(key).setTarget(CompareTarget.MOD).setModRevision(revision).build();
 	}
 
-	/** Requires that a key was not set after a revision, or does not exist. */
+	/**
+	 * Requires that a key either does not exist or was last modified at or before the
+	 * given revision.
+	 */
 	public static Compare notModifiedAfter(ByteString key, long revision) {
 		return modifiedAt(key, revision + 1).toBuilder().setResult(Compare.CompareResult.LESS).build();
 	}
 
-	/** Requires that a key exists with a value. */
+	/** Requires that a key exists and has the given value. */
 	public static Compare hasValue(ByteString key, ByteString value) {
 		return Compare.newBuilder().setKey(key).setTarget(CompareTarget.VALUE).setValue(value).build();
 	}
 
-	/** Requires the lease of a key; 0 if the key must have none, or not exist. */
+	/**
+	 * Requires that a key is attached to the given lease. Pass 0 to require that the key
+	 * has no lease or does not exist.
+	 */
 	public static Compare hasLease(ByteString key, long lease) {
 		return Compare.newBuilder().setKey(key).setTarget(CompareTarget.LEASE).setLease(lease).build();
 	}
@@ -116,22 +131,22 @@ public final class Requests {
 		return op(delete(key));
 	}
 
-	/** Makes a read an operation of a transaction. */
+	/** Wraps a read as a transaction operation. */
 	public static RequestOp op(RangeRequest request) {
 		return RequestOp.newBuilder().setRequestRange(request).build();
 	}
 
-	/** Makes a put an operation of a transaction. */
+	/** Wraps a put as a transaction operation. */
 	public static RequestOp op(PutRequest request) {
 		return RequestOp.newBuilder().setRequestPut(request).build();
 	}
 
-	/** Makes a deletion an operation of a transaction. */
+	/** Wraps a deletion as a transaction operation. */
 	public static RequestOp op(DeleteRangeRequest request) {
 		return RequestOp.newBuilder().setRequestDeleteRange(request).build();
 	}
 
-	/** Makes a nested transaction an operation of a transaction. */
+	/** Wraps a transaction so that it can be nested in another transaction. */
 	public static RequestOp op(TxnRequest request) {
 		return RequestOp.newBuilder().setRequestTxn(request).build();
 	}

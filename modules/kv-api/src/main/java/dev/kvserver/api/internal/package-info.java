@@ -1,11 +1,11 @@
 /**
- * What the server, the client and the other modules share. Internal.
+ * Internal utilities shared by the server, the client and the other modules.
  * <p>
  * All modules build requests with {@code Requests} and {@code Keys}, and wrap stores with
  * {@code ForwardingKvStore}.
  * <p>
- * The deadline of an expiring value is in the id of its lease ({@code DeadlineLeases}),
- * so each reader knows it, and the value stays plain.
+ * An expiring value's deadline is encoded in its lease id ({@code DeadlineLeases}). Every
+ * reader therefore knows the deadline, and nothing has to be added to the value itself.
  */
 @NullMarked
 package dev.kvserver.api.internal;

@@ -31,7 +31,10 @@ public final class EmbeddedWatches {
 
 	private final WatchAuthorizer authorizer;
 
-	/** The call for which the watches are kept; none for those of the application. */
+	/**
+	 * The call that the watches' memory is counted for, or {@code null} for the
+	 * application's own watches.
+	 */
 	private final @Nullable CallMemoryTracker call;
 
 	public EmbeddedWatches(WatchLoop loop, WatchAuthorizer authorizer, @Nullable CallMemoryTracker call) {
@@ -148,7 +151,7 @@ public final class EmbeddedWatches {
 				notifyEnd();
 				this.closed = true;
 			}
-			// The application can keep the watch, which must not keep the engine in
+			// The application may hold on to the watch, which must not keep the engine in
 			// memory.
 			this.stream = null;
 		}

@@ -15,9 +15,9 @@ import dev.kvserver.server.internal.service.rpc.LateWatch;
 import io.grpc.MethodDescriptor;
 
 /**
- * The embedded store of a member that has not caught up after its start. Calls wait at
- * the gate. Writes do so as well, so that they do not overtake a watch that was opened
- * before them.
+ * The embedded store of a member that has not yet caught up after startup. All calls wait
+ * at the gate, including writes, so that a write cannot overtake a watch that was opened
+ * before it.
  */
 public final class GatedKvStore extends ForwardingKvStore {
 

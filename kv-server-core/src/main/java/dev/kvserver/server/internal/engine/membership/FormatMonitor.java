@@ -19,8 +19,8 @@ import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.KvServerOptions;
 
 /**
- * Raises the format level of a cluster when all of its members, including learners, are
- * connected and ready for a higher one, and {@link FormatLevel} allows it. Runs on the
+ * Raises the cluster's format level if {@link FormatLevel} allows it. All members,
+ * including learners, must be connected and ready for the higher level. Runs on the
  * leader.
  */
 public final class FormatMonitor implements Agent {
@@ -44,7 +44,8 @@ public final class FormatMonitor implements Agent {
 	private long dueNanos;
 
 	/**
-	 * Whether this member has formed the cluster, and has not compared its builds yet.
+	 * Whether this member has formed the cluster, and has not compared the members'
+	 * builds yet.
 	 */
 	private boolean fresh;
 
@@ -69,7 +70,8 @@ public final class FormatMonitor implements Agent {
 		for (long id : this.membership.ids()) {
 			Build build = (id == this.membership.memberId()) ? this.format.build() : this.consensus.build(id);
 			if (build == null || !this.consensus.peer(id).active()) {
-				// A member that is down can return with any build.
+				// Wait for all members, since a member that is down may come back with a
+				// different build.
 				return 0;
 			}
 			builds.add(build);

@@ -14,8 +14,8 @@ import dev.kvserver.server.internal.support.loop.CompositeAgent;
 import dev.kvserver.server.options.KvServerOptions;
 
 /**
- * The periodic work of a member. The leader revokes expired leases, writes their
- * checkpoints and updates the version of the cluster. All members remove expired tokens.
+ * The periodic work of a member. The leader revokes expired leases, writes lease
+ * checkpoints and updates the cluster version. All members remove expired tokens.
  */
 public final class LeaderAgent implements Agent {
 
@@ -25,7 +25,7 @@ public final class LeaderAgent implements Agent {
 
 	private final long extensionNanos;
 
-	/** Whether the time of leases also runs while another member leads. */
+	/** Whether lease timers also run while this member is a follower. */
 	private final boolean alwaysCounting;
 
 	private final LeaseCheckpoints checkpoints;
@@ -34,7 +34,10 @@ public final class LeaderAgent implements Agent {
 
 	private final Agent followerTasks;
 
-	/** The tasks are run after each update of the term. */
+	/**
+	 * Creates the agent. In each turn, it updates {@code term} before it runs the given
+	 * tasks.
+	 */
 	public LeaderAgent(KvServerOptions options, Consensus consensus, ReplicatedState state, LeaderTerm term,
 			List<Agent> tasks) {
 		this.term = term;
@@ -58,7 +61,9 @@ public final class LeaderAgent implements Agent {
 		}
 	}
 
-	/** Registers how to wake up the thread that runs this when there may be work. */
+	/**
+	 * Registers the callback that wakes up this agent's thread when there may be work.
+	 */
 	public static void wake(Runnable wakeUp, Consensus consensus, ReplicatedState state) {
 		state.lessor().onChange(wakeUp);
 		state.membership().version().onChange(wakeUp);
@@ -80,7 +85,9 @@ public final class LeaderAgent implements Agent {
 			this.checkpoints.lead();
 		}
 		if (this.alwaysCounting) {
-			// The term refuses the revocations of a follower, which keeps proposing them.
+			// Lease timers run on every member, so they need no reset. A follower keeps
+			// proposing to revoke expired leases, but LeaderTerm rejects these proposals
+			// until the member becomes the leader.
 			return;
 		}
 		if (this.term.isLeading()) {

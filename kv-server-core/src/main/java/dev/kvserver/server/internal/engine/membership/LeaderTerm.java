@@ -7,9 +7,10 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 
 /**
- * The term in which this member is the leader, as of the last call of
- * {@link #hasChanged()}. Proposals are only accepted in this term, so that a replaced
- * leader that does not know it yet cannot change anything. Used by one thread.
+ * The term in which this member is the leader, as of the last call to
+ * {@link #hasChanged()}. Proposals are only accepted in this term, so a former leader
+ * cannot change anything, even before it learns that it has been replaced. Used by one
+ * thread.
  */
 public final class LeaderTerm implements Proposer {
 

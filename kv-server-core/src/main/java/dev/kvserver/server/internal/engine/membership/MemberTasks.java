@@ -9,7 +9,7 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.support.loop.Agent;
 
 /**
- * The work of a server that shares its log with others, beyond that of a single server.
+ * The additional work that a server does when it shares its log with other servers.
  */
 public interface MemberTasks extends LeaderCallHandler {
 
@@ -26,27 +26,30 @@ public interface MemberTasks extends LeaderCallHandler {
 	default void start() {
 	}
 
-	/** Sets the client URLs of this member, for the others to list. Any thread. */
+	/**
+	 * Sets the client URLs that other servers show for this member in their member list.
+	 * Any thread.
+	 */
 	default void advertise(List<String> clientUrls) {
 	}
 
 	/**
-	 * Completes a call about members on the confirmed leader. A change of members has
-	 * already passed the checks of every server.
+	 * Handles a membership call on the leader, after its leadership has been confirmed. A
+	 * membership change has already passed the checks that are common to all servers.
 	 */
 	@Override
 	default void handle(LeaderCall call, Message request, Completion response) {
 		response.done(call.emptyResponse());
 	}
 
-	/** Returns why there is no leader, for the operator. Any thread. */
+	/** Returns a message that tells the operator why there is no leader. Any thread. */
 	default String missingLeader() {
 		return "The cluster has no leader";
 	}
 
 	/**
-	 * Returns the evidence that no leader can be found, as a message for callers. Only
-	 * asked while there is no leader. Any thread.
+	 * Returns a message that tells callers why no leader can be elected. Only called
+	 * while there is no leader. Any thread.
 	 * @return an empty string if an election can still succeed
 	 */
 	default String outage() {

@@ -6,7 +6,7 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.support.loop.Agent;
 
-/** Expires unused tokens, in steps of a second, while auth is enabled. */
+/** Expires unused tokens once per second while auth is enabled. */
 final class TokenExpiry implements Agent {
 
 	private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -20,7 +20,10 @@ final class TokenExpiry implements Agent {
 
 	private long nextNanos;
 
-	/** Whether auth was enabled in the last turn. Earlier time does not count. */
+	/**
+	 * Whether auth was enabled in the last turn. Tokens do not age while auth is
+	 * disabled.
+	 */
 	private boolean enabled;
 
 	TokenExpiry(AuthStore auth, Clock clock) {
@@ -47,7 +50,10 @@ final class TokenExpiry implements Agent {
 		return ticks;
 	}
 
-	/** The thread is woken up when auth is enabled. */
+	/**
+	 * No polling is needed while auth is disabled, since enabling auth wakes up the
+	 * thread.
+	 */
 	@Override
 	public long idleNanos() {
 		return this.auth.state().enabled() ? Math.max(1, this.nextNanos - this.clock.nanoTime()) : Long.MAX_VALUE;

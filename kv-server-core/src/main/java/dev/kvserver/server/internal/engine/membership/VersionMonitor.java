@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the version of the cluster when a downgrade was enabled or cancelled, or when
- * the lowest version of the members has changed: at once at the start, otherwise after
- * the interval in which etcd's leader checks this.
+ * Updates the cluster version when a downgrade is enabled or cancelled, or when the
+ * lowest version among the members changes. At startup, the change is proposed
+ * immediately. Later changes are delayed by the interval at which etcd's leader checks
+ * the versions.
  */
 final class VersionMonitor implements Agent {
 
@@ -62,7 +63,7 @@ final class VersionMonitor implements Agent {
 			this.dueNanos = nowNanos + DELAY_NANOS;
 		}
 		if (propose) {
-			// A change that has failed is proposed again.
+			// If the proposal fails, a later turn proposes the change again.
 			this.proposer.propose(request, Completion.of((response) -> logVersion(),
 					(failure) -> logger.warn("The version of the cluster could not be changed", failure)));
 		}
@@ -89,8 +90,8 @@ final class VersionMonitor implements Agent {
 	}
 
 	/**
-	 * The thread is woken up when the plan or the version of the cluster changes, but not
-	 * when another member does.
+	 * The thread is woken up when the downgrade plan or the cluster version changes, but
+	 * not when another member's version changes, so a cluster member has to poll.
 	 */
 	@Override
 	public long idleNanos() {

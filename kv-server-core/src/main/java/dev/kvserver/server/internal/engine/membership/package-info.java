@@ -1,6 +1,6 @@
 /**
- * What a server does as a member: the periodic tasks of its leader, and those that its
- * log adds.
+ * The periodic tasks of a member: the leader's tasks, and the additional tasks that the
+ * log implementation provides.
  * <p>
  * Start reading at {@code LeaderAgent} and {@code MemberTasks}.
  * <p>

@@ -31,7 +31,8 @@ public final class ServerContext {
 	}
 
 	/**
-	 * Returns the server that only uses its own engine, and reopens it after failures.
+	 * Returns a server that uses only its local engine, and reopens that engine after a
+	 * failure.
 	 */
 	public StartedServer local() {
 		return new StartedServer(new LocalStoreServer(this.engine), new LocalStatus(this.engine),
@@ -43,17 +44,20 @@ public final class ServerContext {
 		return this.engine.options();
 	}
 
-	/** Returns what opens the engines. It has none at first. */
+	/** Returns the holder that opens the engines. Initially, no engine is open. */
 	public CurrentEngine engine() {
 		return this.engine;
 	}
 
-	/** Returns the ports. The one for clients is opened after the start. */
+	/** Returns the ports. The client port is only opened after startup. */
 	public ServerPorts ports() {
 		return this.ports;
 	}
 
-	/** Returns what closes resources after the last engine, even if the start fails. */
+	/**
+	 * Returns the closer that releases resources after the last engine has been closed,
+	 * even if startup fails.
+	 */
 	public Closer closer() {
 		return this.closer;
 	}

@@ -29,9 +29,9 @@ import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ways into a server: its client port, which is opened again with each engine, the
- * services for gRPC servers of the application, and the port for other members.
- * Thread-safe. Methods may block unless they say otherwise.
+ * A server's entry points: the client port, which is reopened with each engine, the
+ * services for the application's gRPC servers, and the peer port. Thread-safe. Methods
+ * may block unless they say otherwise.
  */
 public final class ServerPorts implements EngineListener {
 
@@ -44,14 +44,17 @@ public final class ServerPorts implements EngineListener {
 	private volatile @Nullable ClientPort port;
 
 	/**
-	 * The extensions of the open port; none if it is closed or draining. Guarded by the
-	 * lock.
+	 * The extensions of the open port; {@code null} if the port is closed or draining.
+	 * Guarded by the lock.
 	 */
 	private @Nullable KvServerExtensions extensions;
 
 	private volatile HttpModules httpModules = HttpModules.NONE;
 
-	/** The last addresses, to use the same port numbers again. Written under the lock. */
+	/**
+	 * The addresses that were last bound, so that the port is reopened with the same port
+	 * numbers. Written under the lock.
+	 */
 	private volatile @Nullable ListenAddresses bound;
 
 	/** Whether the port should be open. Written under the lock. */
@@ -60,7 +63,7 @@ public final class ServerPorts implements EngineListener {
 	/** The services for gRPC servers of the application. */
 	private final List<AttachedServices> grpcServices = new CopyOnWriteArrayList<>();
 
-	/** The client URLs of those servers. Written under the lock. */
+	/** The client URLs of the application's gRPC servers. Written under the lock. */
 	private volatile List<String> otherUrls = List.of();
 
 	/** The metrics of a replica that is not a member, while its port is closed. */
@@ -69,13 +72,19 @@ public final class ServerPorts implements EngineListener {
 	/** Guarded by the lock. */
 	private final List<MetricListener> metricListeners = new ArrayList<>();
 
-	/** Incomplete while the port is only closed for a new engine. Guarded by the lock. */
+	/**
+	 * Pending while the port is temporarily closed to replace the engine. Guarded by the
+	 * lock.
+	 */
 	private CompletableFuture<Boolean> reopened = CompletableFuture.completedFuture(true);
 
-	/** None if no other member can connect. */
+	/** The peer port, or {@code null} if no other member can connect. */
 	private volatile @Nullable KvPort peerPort;
 
-	/** The server is first asked for when a port or services are opened. */
+	/**
+	 * The {@code server} supplier is not called until a port is opened or services are
+	 * added.
+	 */
 	ServerPorts(CurrentEngine engine, Supplier<StoreServer> server, Object lock) {
 		this.engine = engine;
 		this.server = server;
@@ -83,7 +92,8 @@ public final class ServerPorts implements EngineListener {
 	}
 
 	/**
-	 * Opens the client port, or completes the extensions of an application that starts.
+	 * Opens the client port. If it was already opened while the application was starting,
+	 * adds the application's complete extensions instead.
 	 */
 	public void listen(KvServerExtensions added) {
 		synchronized (this.lock) {
@@ -120,7 +130,8 @@ public final class ServerPorts implements EngineListener {
 	}
 
 	/**
-	 * Creates services for a gRPC server of the application, which follow the engines.
+	 * Creates services for one of the application's gRPC servers. They are attached to
+	 * each new engine.
 	 */
 	public AttachedServices addServices(List<ServerInterceptor> added, @Nullable KvAuthenticator authenticator,
 			boolean onCallerThread) {
@@ -136,7 +147,7 @@ public final class ServerPorts implements EngineListener {
 		}
 	}
 
-	/** Closes services of {@link #addServices}. */
+	/** Closes services that {@link #addServices} has created. */
 	public void removeServices(AttachedServices services) {
 		synchronized (this.lock) {
 			this.grpcServices.remove(services);
@@ -169,7 +180,7 @@ public final class ServerPorts implements EngineListener {
 		return addresses;
 	}
 
-	/** Returns the client URLs, also without an engine. Does not block. */
+	/** Returns the client URLs, even if there is no engine. Does not block. */
 	public List<String> clientUrls() {
 		ClientPort current = this.port;
 		return withOtherUrls((current != null) ? current.advertisedUrls() : this.engine.options().advertisedUrls());
@@ -193,7 +204,10 @@ public final class ServerPorts implements EngineListener {
 		return peers.addresses();
 	}
 
-	/** Takes the keys and certificates for other members from the current options. */
+	/**
+	 * Replaces the peer port's keys and certificates with the ones in the current
+	 * options.
+	 */
 	void replacePeerTls() {
 		KvPort peers = this.peerPort;
 		if (peers != null) {
@@ -240,7 +254,10 @@ public final class ServerPorts implements EngineListener {
 		return (portMetrics != null) ? portMetrics : this.replicaMetrics;
 	}
 
-	/** Adds a listener to all later metrics. Returns a function that removes it. */
+	/**
+	 * Adds a listener to the current metrics and to the metrics of all later engines.
+	 * Returns a function that removes it.
+	 */
 	public Runnable addMetricListener(MetricListener listener) {
 		changeMetricListeners(() -> this.metricListeners.add(listener));
 		return () -> changeMetricListeners(() -> this.metricListeners.remove(listener));
@@ -313,7 +330,10 @@ public final class ServerPorts implements EngineListener {
 		}
 	}
 
-	/** The thread of the port can be the only one that is not a daemon. */
+	/**
+	 * Keeps the JVM alive while the port is closed, since the port's thread may be the
+	 * only non-daemon thread.
+	 */
 	private void keepJvmRunning() {
 		if (this.port != null) {
 			this.reopened = new CompletableFuture<>();

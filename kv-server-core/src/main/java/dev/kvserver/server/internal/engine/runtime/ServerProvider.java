@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 public interface ServerProvider {
 
 	/**
-	 * Returns the provider on the class path for a database, or for servers that reach
-	 * each other if there is none.
+	 * Returns the provider on the class path that supports the database, or the provider
+	 * for clusters if the database is {@code null}.
 	 */
 	static Optional<ServerProvider> find(@Nullable KvDatabase database) {
 		return ServiceLoader.load(ServerProvider.class, ServerProvider.class.getClassLoader())
@@ -31,7 +31,7 @@ public interface ServerProvider {
 	}
 
 	/**
-	 * Returns what starts a server with these options.
+	 * Returns the function that starts a server with these options.
 	 * @throws MissingLibraryException if it needs a module that is missing
 	 * @throws IllegalArgumentException if no provider supports the database
 	 */
@@ -52,8 +52,8 @@ public interface ServerProvider {
 	}
 
 	/**
-	 * Whether this provider is the one for a database, or for servers with a peer port if
-	 * that is {@code null}.
+	 * Whether this provider supports the database or, if the database is {@code null},
+	 * servers with a peer port.
 	 */
 	boolean supports(@Nullable KvDatabase database);
 

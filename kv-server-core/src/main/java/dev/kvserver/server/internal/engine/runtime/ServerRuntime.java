@@ -37,7 +37,7 @@ public final class ServerRuntime implements AutoCloseable {
 	/** Held while the engine or a port changes. */
 	private final Object lock = new Object();
 
-	/** Closes what outlives the engines. */
+	/** Closes the resources that outlive the engines. */
 	private final Closer closer = new Closer();
 
 	private final AtomicBoolean closed = new AtomicBoolean();
@@ -56,7 +56,10 @@ public final class ServerRuntime implements AutoCloseable {
 	/** Written under the lock. */
 	private volatile KvServerOptions options;
 
-	/** None during the start. Its first turn finds what has happened until then. */
+	/**
+	 * The supervisor thread, {@code null} during startup. No wake-up is lost, since its
+	 * first iteration detects everything that has happened before.
+	 */
 	private volatile @Nullable LoopThread supervision;
 
 	/** Starts the server, without opening the client port. Blocks. */
@@ -114,7 +117,10 @@ public final class ServerRuntime implements AutoCloseable {
 		thread.start();
 	}
 
-	/** Lets an agent share the thread, which has to outlive all failures. */
+	/**
+	 * Logs an agent's failures and retries it, since the shared supervisor thread has to
+	 * survive all failures.
+	 */
 	private static Agent guarded(Agent agent) {
 		return agent.retrying(Throwable.class,
 				(failure) -> logger.warn("The KV server could not be checked. This is tried again", failure));
@@ -148,22 +154,27 @@ public final class ServerRuntime implements AutoCloseable {
 		return this.store;
 	}
 
-	/** Returns the threads on which the application is called. */
+	/** Returns the executor that runs the application's callbacks. */
 	public Executor callbacks() {
 		return this.callbacks;
 	}
 
-	/** Returns how the calls of an operator reach a member. */
+	/** Returns the means of sending an operator's calls to a member. */
 	public AdminCalls admin() {
 		return server().admin(this.ports::clientUrls);
 	}
 
-	/** Returns the metrics of the engine, or none without one. Can block on the disk. */
+	/**
+	 * Returns the engine's metrics, or an empty list if there is no engine. Can block on
+	 * the disk.
+	 */
 	public List<MetricFamily> metrics() {
 		return this.engine.read((current) -> current.metrics().registry().gather(), List.of());
 	}
 
-	/** Replaces the options by equal ones that refer to other objects. */
+	/**
+	 * Replaces the options with an equal instance, which may refer to different objects.
+	 */
 	public void replaceOptions(KvServerOptions same) {
 		synchronized (this.lock) {
 			if (!this.options.equals(same)) {

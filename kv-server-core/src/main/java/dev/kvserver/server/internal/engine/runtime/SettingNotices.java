@@ -22,14 +22,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares the settings with what the server has done, and logs once which of them have
- * no effect, and why. The code that acts on a setting thus need not report each way in
- * which it does not. Runs with each check of the {@link Supervisor}.
+ * no effect, and why. The code that applies a setting therefore does not have to report
+ * each case in which it ignores the setting. Runs with each check of the
+ * {@link Supervisor}.
  */
 final class SettingNotices implements Agent {
 
 	private static final Logger logger = LoggerFactory.getLogger(SettingNotices.class);
 
-	/** How long missing members can still make a setting apply before it is reported. */
+	/**
+	 * How long to wait for missing members, whose arrival could make a setting take
+	 * effect, before the setting is reported.
+	 */
 	private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
 	private final CurrentEngine server;
@@ -38,12 +42,17 @@ final class SettingNotices implements Agent {
 
 	private final long beginNanos = System.nanoTime();
 
-	/** They are kept, since an application can start its log later than the server. */
+	/**
+	 * The notices so far. They are kept because an application may initialize its logging
+	 * after the server has started.
+	 */
 	private final Set<String> notices = new LinkedHashSet<>();
 
 	private int logged;
 
-	/** Whether the start has ended, so that later changes are not blamed on a setting. */
+	/**
+	 * Whether startup has finished, so that later changes are not blamed on a setting.
+	 */
 	private boolean done;
 
 	SettingNotices(CurrentEngine server, StatusSource status) {
@@ -110,8 +119,9 @@ final class SettingNotices implements Agent {
 	}
 
 	/**
-	 * Reports the histories to discard that name no conflict.
-	 * @param conflicts the current messages, which offer the names that would apply
+	 * Reports the {@code discard-history} values that do not match any conflict.
+	 * @param conflicts the current conflict messages, which contain the values that would
+	 * match
 	 */
 	void compareBranches(@Nullable Engine engine, String conflicts) {
 		Epochs epochs = ((engine != null) ? engine.history() : EpochHistory.BLANK).epochs();

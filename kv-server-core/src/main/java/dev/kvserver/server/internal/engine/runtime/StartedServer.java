@@ -9,8 +9,8 @@ import dev.kvserver.server.internal.support.loop.Agent;
  *
  * @param server serves the calls
  * @param status reports the state
- * @param supervision the work for the thread that replaces engines, in the order of its
- * turns
+ * @param supervision the agents for the thread that replaces engines, in the order in
+ * which they run
  */
 public record StartedServer(StoreServer server, StatusSource status, List<Agent> supervision) {
 

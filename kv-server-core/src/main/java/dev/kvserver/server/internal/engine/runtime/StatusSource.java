@@ -25,7 +25,9 @@ public interface StatusSource {
 	/** Returns the active format level and the builds of the members. */
 	KvFormatStatus formats();
 
-	/** Returns the state of all servers; {@code null} if this one does not ask for it. */
+	/**
+	 * Returns the state of all servers; {@code null} if this server does not collect it.
+	 */
 	@Nullable KvClusterStatus cluster();
 
 }

@@ -37,7 +37,7 @@ public interface StoreServer extends AutoCloseable {
 	AttachedServices services(List<ServerInterceptor> added, @Nullable KvAuthenticator authenticator,
 			boolean onCallerThread, Supplier<List<String>> clientUrls);
 
-	/** Returns how the calls of an operator reach a member. */
+	/** Returns the means of sending an operator's calls to a member. */
 	AdminCalls admin(Supplier<List<String>> clientUrls);
 
 	/** Stops serving, and closes the engine. Blocks. Closing again has no effect. */

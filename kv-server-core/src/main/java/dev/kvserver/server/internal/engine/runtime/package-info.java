@@ -1,6 +1,7 @@
 /**
- * Puts a server together: its ports use a {@code StoreServer}, which is the local one or
- * a decorator around it, and the local one uses the current engine.
+ * Assembles a server. The ports use a {@code StoreServer}, which is either the {@code
+ * LocalStoreServer} or a decorator around it. The {@code LocalStoreServer} uses the
+ * current engine.
  * <p>
  * Start reading at {@code ServerRuntime} and {@code ServerProvider}.
  * <p>

@@ -15,7 +15,8 @@ import io.grpc.inprocess.InProcessChannelBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls etcd's services of a member with all permissions. For rare calls. Thread-safe.
+ * Calls etcd's services on a member, with all permissions. Intended for infrequent calls.
+ * Thread-safe.
  */
 public interface AdminCalls {
 
@@ -29,7 +30,7 @@ public interface AdminCalls {
 	 */
 	<Q, A> A call(long memberId, MemberCall<Q, A> call);
 
-	/** Calls the local engine, and refuses the calls for other members. */
+	/** Calls the local engine, and rejects calls for other members. */
 	final class Local implements AdminCalls {
 
 		private final KvServerOptions options;

@@ -37,10 +37,10 @@ public class AttachedServices implements EngineListener {
 	private Runnable unregister = () -> {
 	};
 
-	/** None while there is no engine. Guarded by this. */
+	/** The attached engine, or {@code null} while there is none. Guarded by this. */
 	private @Nullable Engine engine;
 
-	/** None while there is no engine. */
+	/** The attached engine's services, or {@code null} while there is no engine. */
 	private volatile @Nullable Running running;
 
 	/** Guarded by this. */
@@ -128,7 +128,7 @@ public class AttachedServices implements EngineListener {
 		return this.definitions;
 	}
 
-	/** Ends all streams, including later ones. */
+	/** Ends all streams, including streams that are opened later. */
 	public synchronized void drain() {
 		this.drained = true;
 		endStreams();
@@ -151,7 +151,10 @@ public class AttachedServices implements EngineListener {
 		advertise();
 	}
 
-	/** Updates the client URLs in the list of members, if they are advertised yet. */
+	/**
+	 * Updates the client URLs in the list of members, unless advertising has not begun
+	 * yet.
+	 */
 	public synchronized void advertise() {
 		Running now = this.running;
 		if (this.advertised && now != null) {

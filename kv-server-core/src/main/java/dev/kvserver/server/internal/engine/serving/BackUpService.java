@@ -15,8 +15,8 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 
 /**
- * The method BackUp of the service Inspect, which {@code KvAdmin} also needs without the
- * console.
+ * Implements the Inspect service's {@code BackUp} method, which {@code KvAdmin} needs
+ * even without the console.
  */
 public class BackUpService extends InspectGrpc.InspectImplBase {
 

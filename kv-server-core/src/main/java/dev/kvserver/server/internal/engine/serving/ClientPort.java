@@ -78,7 +78,10 @@ public final class ClientPort implements AutoCloseable {
 	/** Whether all handlers and services of the application are known. */
 	private volatile boolean complete;
 
-	/** Creates the port. The function gets the port's client URLs. */
+	/**
+	 * Creates the port. The {@code backend} function receives a supplier of the port's
+	 * client URLs.
+	 */
 	public ClientPort(KvServerOptions options, PortOptions portOptions, KvServerExtensions added, HttpModules modules,
 			Function<Supplier<List<String>>, PortBackend> backend) {
 		this.options = options;
@@ -101,7 +104,7 @@ public final class ClientPort implements AutoCloseable {
 		this.port = new KvPort(portOptions, this.routes, KvPort.intercept(services, interceptors), calls,
 				Http2Memory.ofClients(plan, this.backend.memory()), new ClientMemoryLimiter(
 						plan.bytes(MemoryShare.OPEN), portOptions.maxConnections(), this.backend::requiresLogin));
-		// Created now, since there may be no memory for it later.
+		// Allocated in advance, since the heap may be full when the thread fails.
 		Throwable failure = new IllegalStateException("a thread that serves connections has ended");
 		this.port.onFailure(() -> this.backend.fail(failure));
 		String name = options.inProcessName();
@@ -247,7 +250,7 @@ public final class ClientPort implements AutoCloseable {
 			.toList();
 	}
 
-	/** Returns the metrics, or {@code null} if they are those of an engine. */
+	/** Returns the port's own metrics, or {@code null} if it uses an engine's metrics. */
 	public @Nullable MetricRegistry ownMetrics() {
 		return this.backend.ownMetrics();
 	}

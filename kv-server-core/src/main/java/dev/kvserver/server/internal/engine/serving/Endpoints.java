@@ -65,7 +65,7 @@ final class Endpoints {
 		return routes;
 	}
 
-	/** The version of the storage is always that of the cluster. */
+	/** The storage version always equals the cluster version. */
 	private VersionRoute.Versions versions() {
 		String cluster = this.engine.membership().version().now().toString();
 		return new VersionRoute.Versions(this.options.version(), cluster, cluster);

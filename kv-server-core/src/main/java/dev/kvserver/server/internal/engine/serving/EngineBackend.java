@@ -17,7 +17,9 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
-/** An engine behind the client port. A subclass can let others serve some calls. */
+/**
+ * An engine behind the client port. A subclass can let other servers handle some calls.
+ */
 public class EngineBackend implements PortBackend {
 
 	private final KvServerOptions options;

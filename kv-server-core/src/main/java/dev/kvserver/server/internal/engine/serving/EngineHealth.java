@@ -39,7 +39,7 @@ public final class EngineHealth implements HealthCheck {
 	/** Whether the application is still starting. */
 	private final BooleanSupplier starting;
 
-	/** Adds what is known about other servers to the reason of the engine. */
+	/** Adds what is known about other servers to the reason that the engine reports. */
 	private final UnaryOperator<String> explain;
 
 	public EngineHealth(KvServerOptions options, Engine engine, BooleanSupplier starting,
@@ -86,7 +86,7 @@ public final class EngineHealth implements HealthCheck {
 
 	/**
 	 * A server that rejects writes is not healthy, even if reads still work. It is live
-	 * unless the application should be restarted, or its work hangs.
+	 * unless the application should be restarted, or the server has stalled.
 	 */
 	@Override
 	public CompletionStage<String> readError(boolean serializable) {

@@ -30,7 +30,10 @@ import dev.kvserver.server.internal.transport.http.PendingReply;
 /** Routes to the application's own handlers, which are never called on an event loop. */
 final class ExtensionRoutes {
 
-	/** The segments "." and "..". Only encoded ones are left when a route is chosen. */
+	/**
+	 * Matches the path segments "." and "..". By the time a route is chosen, they can
+	 * only occur if the client has percent-encoded them.
+	 */
 	private static final Pattern DOTS = Pattern.compile("[/\\\\]\\.\\.?([/\\\\]|$)");
 
 	private final List<KvHttpHandler> handlers;
@@ -106,7 +109,7 @@ final class ExtensionRoutes {
 			.thenApply((reply) -> streamingOn(executor, reply));
 	}
 
-	/** Moves the calls of the stream of a response, if it has one, to the executor. */
+	/** Makes a response's stream, if there is one, run its callbacks on the executor. */
 	private static KvHttpResponse streamingOn(Executor executor, KvHttpResponse reply) {
 		HttpStream stream = reply.stream();
 		if (stream == null) {
@@ -145,7 +148,7 @@ final class ExtensionRoutes {
 
 	}
 
-	/** The routes for all paths below a path, by their methods in order. */
+	/** The routes for all paths below a path, sorted by HTTP method. */
 	private static final class Subtree implements HttpTree {
 
 		private final String prefix;
@@ -163,8 +166,8 @@ final class ExtensionRoutes {
 		}
 
 		/**
-		 * Rejects paths that leave the subtree by encoded dots, with which a handler that
-		 * serves files could be made to read others.
+		 * Rejects paths that escape the subtree with percent-encoded dots, which could
+		 * trick a handler that serves files into reading other files.
 		 */
 		@Override
 		public HttpRoute find(String method, String path) {

@@ -12,12 +12,15 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
 
 /**
- * Creates the service Inspect. It is found by {@link ServiceLoader}, and implemented by
- * the module {@code kv-console}.
+ * Creates the Inspect service. The provider is found by {@link ServiceLoader}, and
+ * implemented by the module {@code kv-console}.
  */
 public interface InspectProvider {
 
-	/** Returns the provider on the class path, or one that only has the method BackUp. */
+	/**
+	 * Returns the provider on the class path, or a default whose service only implements
+	 * {@code BackUp}.
+	 */
 	static InspectProvider find() {
 		return ServiceLoader.load(InspectProvider.class, InspectProvider.class.getClassLoader())
 			.findFirst()

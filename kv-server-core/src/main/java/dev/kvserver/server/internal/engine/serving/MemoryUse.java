@@ -19,7 +19,10 @@ public final class MemoryUse {
 	private MemoryUse() {
 	}
 
-	/** Returns the plan and its use. A part that is missing now uses nothing. */
+	/**
+	 * Returns the plan and its use. A component that is currently absent counts as using
+	 * no memory.
+	 */
 	public static KvMemoryStatus read(MemoryPlan plan, @Nullable Engine engine, @Nullable ClientPort port,
 			@Nullable KvPort peerPort) {
 		KvPort.Usage clients = (port != null) ? port.usage() : new KvPort.Usage(0, 0, 0);

@@ -34,15 +34,15 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does for the calls on a gRPC server of the application what the client port does for
- * its own: it limits the size of requests and the memory of unread responses, and
- * provides the common names of certificates. Thread-safe.
+ * Applies the client port's rules to calls on one of the application's gRPC servers: it
+ * limits the size of requests and the memory of unread responses, and provides the common
+ * names of certificates. Thread-safe.
  * <p>
- * gRPC's API cannot discard what a client does not read. If such responses kept memory of
- * the engine's budget, one suspended client could make the application wait for any time.
- * So they have a budget of their own, and nothing waits for it: while it is used up, a
- * large response ends its call with a status after which clients try again. Watchers fall
- * behind before that ({@link WatchThrottle}).
+ * gRPC's API cannot discard responses that a client does not read. If they counted toward
+ * the engine's budget, one suspended client could block the application indefinitely.
+ * Unread responses therefore have a separate budget, for which nothing waits: while it is
+ * used up, a large response ends its call with a status that makes clients retry.
+ * Watchers are throttled before that happens ({@link WatchThrottle}).
  */
 final class OtherServerInterceptor implements ServerInterceptor {
 
@@ -61,7 +61,7 @@ final class OtherServerInterceptor implements ServerInterceptor {
 
 	private final WatchThrottle watches;
 
-	/** None unless the client port asks for certificates. */
+	/** Reads common names; {@code null} unless the client port asks for certificates. */
 	private final @Nullable CertifiedNames names;
 
 	private final boolean commonNameAsUser;
@@ -75,7 +75,10 @@ final class OtherServerInterceptor implements ServerInterceptor {
 		this.commonNameAsUser = tls != null && tls.commonNameAsUser();
 	}
 
-	/** Returns what prepares each service for one gRPC server of the application. */
+	/**
+	 * Returns the function that adds the interceptors to each service of one of the
+	 * application's gRPC servers.
+	 */
 	static UnaryOperator<ServerServiceDefinition> adapter(KvServerOptions options) {
 		List<ServerInterceptor> interceptors = List.of(new OtherServerInterceptor(options),
 				new ClosedCallInterceptor());
@@ -107,7 +110,10 @@ final class OtherServerInterceptor implements ServerInterceptor {
 		return ((MessageLite) message).getSerializedSize();
 	}
 
-	/** It has a lock, since a request can end it while the service sends. */
+	/**
+	 * A call that counts its unread responses. It is synchronized, since an oversized
+	 * request can close the call while the service is sending.
+	 */
 	private final class LimitedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
 		private final Attributes attributes;
@@ -175,8 +181,9 @@ final class OtherServerInterceptor implements ServerInterceptor {
 		}
 
 		/**
-		 * A single response is only flushed at the end, so readiness says nothing about
-		 * it.
+		 * Releases the memory of responses that the client has read. A unary response is
+		 * only flushed when the call ends, so {@code isReady()} does not show whether it
+		 * was read.
 		 */
 		void releaseIfRead() {
 			if (this.unreadBytes.get() > 0

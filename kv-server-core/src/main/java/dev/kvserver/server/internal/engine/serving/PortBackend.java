@@ -19,14 +19,15 @@ public interface PortBackend extends AutoCloseable {
 	List<ServerServiceDefinition> services();
 
 	/**
-	 * Returns the service Inspect, without interceptors. It is not one of the
+	 * Returns the Inspect service, without interceptors. It is not one of the
 	 * {@link #services()}, and the first call of this method loads its classes.
 	 */
 	ServerServiceDefinition inspect();
 
 	/**
-	 * Returns the interceptors of all services, in the order in which they are passed.
-	 * @param more follow those of the application, whoever serves a call
+	 * Returns the interceptors of all services, in the order in which a call passes them.
+	 * @param more additional interceptors, which run after the application's interceptors
+	 * regardless of which server handles the call
 	 */
 	List<ServerInterceptor> interceptors(List<ServerInterceptor> more);
 
@@ -35,7 +36,9 @@ public interface PortBackend extends AutoCloseable {
 
 	CallMetrics calls();
 
-	/** Returns the metrics, or {@code null} if they are those of an engine. */
+	/**
+	 * Returns the backend's own metrics, or {@code null} if it uses an engine's metrics.
+	 */
 	default @Nullable MetricRegistry ownMetrics() {
 		return null;
 	}
@@ -52,7 +55,7 @@ public interface PortBackend extends AutoCloseable {
 	/** Reports the failure of a thread of the port. Must not allocate memory. */
 	void fail(Throwable failure);
 
-	/** Called before the port opens, with what to run after a failure of the engine. */
+	/** Called before the port opens, with the callback to run if the engine fails. */
 	default void begin(Runnable onDown) {
 	}
 
@@ -60,7 +63,7 @@ public interface PortBackend extends AutoCloseable {
 	default void advertise() {
 	}
 
-	/** Ends all streams, and all later ones when they begin. */
+	/** Ends all streams. Streams that are opened later end immediately. */
 	void endStreams();
 
 	@Override

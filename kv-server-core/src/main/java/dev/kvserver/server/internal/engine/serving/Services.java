@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * etcd's services and their interceptors, for one engine and one gRPC server. Every call
- * passes the {@link #interceptors}, first those of the application, and then reaches a
- * service of {@link #bind()}. New services are needed after {@link #endStreams()}.
+ * passes the {@link #interceptors}, starting with the application's, and then reaches a
+ * service from {@link #bind()}. New services are needed after {@link #endStreams()}.
  */
 public final class Services {
 
@@ -102,7 +102,7 @@ public final class Services {
 		return KvPort.intercept(services.bind(), List.of(ofEmbedder(engine)));
 	}
 
-	/** Adds a service to those of etcd, before {@link #bind()}. */
+	/** Adds a service besides etcd's. Must be called before {@link #bind()}. */
 	public void add(ServerServiceDefinition service) {
 		this.others.add(service);
 	}
@@ -142,9 +142,9 @@ public final class Services {
 	}
 
 	/**
-	 * Creates the service Inspect, without interceptors. Clients do not get it with
+	 * Creates the Inspect service, without interceptors. It is not part of
 	 * {@link #bind()}, so its classes are only loaded if this method is called. Each
-	 * instance limits the calls of a user for itself.
+	 * instance of the service has its own limit on a user's calls.
 	 * @param cluster returns the state of all servers, {@code null} if it is not known
 	 */
 	public ServerServiceDefinition inspect(Supplier<@Nullable KvClusterStatus> cluster) {
@@ -171,7 +171,8 @@ public final class Services {
 		List<ServerInterceptor> delaying = engine.replication().interceptors();
 		interceptors.addAll(delaying);
 		if (authenticator != null && !delaying.isEmpty()) {
-			// A call that has waited continues on a thread of the server.
+			// A delayed call resumes on a server thread, so move it back to the extension
+			// threads, where the authenticator may block.
 			interceptors.addAll(engine.workers().extensions().around(List.of()));
 		}
 		interceptors.add(auth);
@@ -187,7 +188,7 @@ public final class Services {
 			return pooled;
 		}
 		if (onCallerThread) {
-			// The responses of a stream could occupy the caller's thread without end.
+			// The responses of a stream could occupy the caller's thread indefinitely.
 			return new Choice(
 					(call, headers) -> LeaseLookup.isNeededBy(call)
 							|| call.getMethodDescriptor().getType() != MethodType.UNARY,
@@ -222,7 +223,7 @@ public final class Services {
 		this.engine.replication().advertise(urls);
 	}
 
-	/** Ends all streams, and all later ones when they begin. */
+	/** Ends all streams. Streams that are opened later end immediately. */
 	public void endStreams() {
 		this.coordination.drain();
 		this.leases.drain();

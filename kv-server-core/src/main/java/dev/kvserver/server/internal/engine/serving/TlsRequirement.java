@@ -17,8 +17,8 @@ import io.grpc.inprocess.InProcessSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses a call on another gRPC server if the client port would have refused its
- * connection. Calls within the process have none. Immutable.
+ * Rejects a call on another gRPC server if the client port would have rejected its
+ * connection. In-process calls have no connection and always pass. Immutable.
  */
 public final class TlsRequirement implements KvServerInterceptor, KvBuiltInInterceptor {
 

@@ -21,9 +21,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the backup location for a starting server, and finds out whether its owners run.
- * It compares no clocks: an owner is alive if its timeline changes after a probe. That
- * finding never expires, or a refused server would take over when the owner is restarted.
- * Thread-safe. Methods do not block unless they say so.
+ * It compares no clocks: an owner is alive if its timeline changes after a probe. Once an
+ * owner has been found alive, it counts as alive forever. Otherwise a rejected server
+ * would take over while the owner restarts. Thread-safe. Methods do not block unless they
+ * say so.
  */
 public final class BackupLocationReader {
 
@@ -42,25 +43,28 @@ public final class BackupLocationReader {
 
 	private final Executor executor;
 
-	/** By timeline. Used by one reading at a time. */
+	/** The probes by timeline name. Used by one read at a time. */
 	private final Map<String, Probe> probes = new HashMap<>();
 
 	private BackupLocationView view = BackupLocationView.PENDING;
 
-	/** The last view with a living owner; none if there has never been one. */
+	/** The last view with a live owner, or {@code null} if there has never been one. */
 	private volatile @Nullable BackupLocationView owned;
 
 	private boolean reading;
 
-	/** When the last reading has begun or ended. */
+	/** When the last read began or ended. */
 	private long readNanos;
 
 	private String warning = "";
 
-	/** The first failure of a probe. Later ones name other temporary files. */
+	/**
+	 * The first failure of a probe. Its message is reused, since each later failure names
+	 * another temporary file and would be logged as a new warning.
+	 */
 	private String probeFailure = "";
 
-	/** Takes {@code null} for a server without backups. */
+	/** Creates a reader. {@code backup} is {@code null} for a server without backups. */
 	public BackupLocationReader(@Nullable KvBackup backup, BackupOwner self, Clock clock, Executor executor) {
 		this.backup = (backup != null && !backup.readOnly()) ? BackupDriver.of(backup) : null;
 		this.self = self;
@@ -84,8 +88,8 @@ public final class BackupLocationReader {
 	}
 
 	/**
-	 * Reads the location again, unless it was just read. Owners are probed from the
-	 * second reading on, which a usual start does not need.
+	 * Reads the location again, unless it was just read. The first read does not probe
+	 * the owners, since a normal startup needs no probe. Later reads do.
 	 */
 	public synchronized void refresh() {
 		boolean probing = !view().pending();
@@ -99,8 +103,8 @@ public final class BackupLocationReader {
 	}
 
 	/**
-	 * Reads the location until a single server can go on. Blocks.
-	 * @param decision decides with each view
+	 * Reads the location until a single server can continue its startup. Blocks.
+	 * @param decision makes the decision for each view
 	 * @return the decision, which is neither pending nor a refusal
 	 * @throws HistoryConflictException for a refusal, or if the thread is interrupted
 	 */
@@ -161,7 +165,7 @@ public final class BackupLocationReader {
 			return BackupLocationView.Presence.GONE;
 		}
 		if (probing && (last == null || !last.sent)) {
-			// A probe that is late gives the owner its whole time again.
+			// If the probe is only sent on a retry, the owner's timeout starts again.
 			boolean sent = probe(location);
 			if (last == null || sent) {
 				this.probes.put(head.name(), new Probe(head.sequence(), this.clock.nanoTime(), sent));
@@ -170,7 +174,10 @@ public final class BackupLocationReader {
 		return BackupLocationView.Presence.UNKNOWN;
 	}
 
-	/** At a location that is read-only, an owner only shows itself if it has changes. */
+	/**
+	 * Sends a probe, and returns whether that succeeded. If the location is not writable,
+	 * a running owner is only detected when it archives a change.
+	 */
 	private boolean probe(BackupDriver location) {
 		try {
 			location.probe(this.self);

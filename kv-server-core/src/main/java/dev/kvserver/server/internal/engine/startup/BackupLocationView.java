@@ -8,7 +8,8 @@ import dev.kvserver.server.internal.shared.backup.TimelineHead;
  * What a starting server knows of its backup location.
  *
  * @param pending whether the location has neither responded nor failed yet
- * @param unreachable whether it could not be read, so that it may have any backups
+ * @param unreachable whether the location could not be read, so that its backups are
+ * unknown
  * @param owners its owners; none if it is empty, unreachable or not configured
  */
 public record BackupLocationView(boolean pending, boolean unreachable, List<Owner> owners) {
@@ -23,7 +24,8 @@ public record BackupLocationView(boolean pending, boolean unreachable, List<Owne
 	public static final BackupLocationView UNREACHABLE = new BackupLocationView(false, true, List.of());
 
 	/**
-	 * A server or cluster whose history ends at the location.
+	 * A server or cluster that owns the location, because no other timeline continues its
+	 * timeline.
 	 *
 	 * @param head the end of its timeline
 	 * @param presence whether it still runs

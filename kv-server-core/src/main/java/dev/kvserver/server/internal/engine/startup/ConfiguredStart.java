@@ -2,23 +2,26 @@ package dev.kvserver.server.internal.engine.startup;
 
 import dev.kvserver.server.internal.store.storage.MemberData;
 
-/** How a server begins that has only its options and its own files to go by. */
+/** How a server starts if it decides only from its options and its own files. */
 public enum ConfiguredStart {
 
-	/** Opens what is there, or what the options say to restore. */
+	/** Opens the existing data, or restores the snapshot that the options name. */
 	OPEN,
 
 	/**
-	 * Begins without data, although there may be backups. If they refuse that, the new
-	 * files are removed again, as the advice in the error assumes.
+	 * Starts without data, although there may be backups. If the check against the
+	 * backups rejects this start, the new files are deleted again, as the advice in the
+	 * error message assumes.
 	 */
 	BEGIN_EMPTY,
 
-	/** Restores the newest backup. A refusal is treated as in {@link #BEGIN_EMPTY}. */
+	/**
+	 * Restores the newest backup. A rejected start is handled as in {@link #BEGIN_EMPTY}.
+	 */
 	RESTORE_BACKUP;
 
 	/**
-	 * Decides the start. A pure function.
+	 * Decides how to start. A pure function.
 	 * @param hasBackups whether there is a location for backups
 	 * @param restores whether a server without data starts with its newest backup
 	 * @param found what the data directory contains; empty for data in memory

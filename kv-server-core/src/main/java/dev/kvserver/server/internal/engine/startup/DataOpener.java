@@ -23,9 +23,9 @@ import dev.kvserver.server.options.KvServerOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the successive engines of a server open their data from: the disk, the backup
- * location, and how the next one starts. Data in memory is kept here, so that it survives
- * the failure of an engine. Used by one thread at a time.
+ * Holds what a server's successive engines need to open their data: the disk, the backup
+ * location, and the {@link DataStart} of the next engine. Data in memory is kept here, so
+ * that it survives the failure of an engine. Used by one thread at a time.
  */
 public final class DataOpener implements AutoCloseable {
 
@@ -36,7 +36,7 @@ public final class DataOpener implements AutoCloseable {
 
 	private final MemoryStorage memory = new MemoryStorage();
 
-	/** For the next engine; none until it is known. */
+	/** How the next engine starts, or {@code null} until that is known. */
 	private volatile @Nullable DataStart start;
 
 	private @Nullable BackupLocationReader location;
@@ -62,7 +62,8 @@ public final class DataOpener implements AutoCloseable {
 	}
 
 	/**
-	 * Refuses a data directory that needs another release or RocksDB. Changes nothing.
+	 * Rejects a data directory that requires another release, or for which the RocksDB
+	 * library is missing or too old. Changes nothing.
 	 */
 	public void requireSupport(KvServerOptions options) {
 		Path directory = options.store().dataDirectory();
@@ -72,12 +73,12 @@ public final class DataOpener implements AutoCloseable {
 		}
 	}
 
-	/** Sets how the next engine begins, in place of its options. */
+	/** Sets how the next engine starts, overriding its options. */
 	public void setStart(DataStart next) {
 		this.start = next;
 	}
 
-	/** Returns how the next engine begins. */
+	/** Returns how the next engine starts. */
 	public DataStart start(KvServerOptions options) {
 		DataStart next = this.start;
 		return (next != null) ? next : DataStart.of(options);
@@ -116,8 +117,9 @@ public final class DataOpener implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the failure of a start with the remedy for a member, if the data belongs to
-	 * one. Each part of an engine can be the first to find damage.
+	 * Adds the recovery advice for cluster members to a startup failure, if the data
+	 * belongs to a member. This is done here because any part of an engine can be the
+	 * first to detect corruption.
 	 */
 	public StorageException withRemedy(KvServerOptions options, StorageException failure) {
 		MemberData files = files(options);

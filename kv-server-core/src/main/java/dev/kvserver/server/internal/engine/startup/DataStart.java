@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * How an engine starts from its data.
  *
  * @param restore the snapshot for an empty directory, {@code null} for none
- * @param forced whether the data continues without others that may have later writes, so
- * that its revision has to be raised
+ * @param forced whether this member continues without other members that may have later
+ * writes, so that the revision has to be raised
  * @param admitted whether the data needs no {@link StartAdmission}, since it is being
  * served
  */
@@ -21,7 +21,10 @@ public record DataStart(@Nullable RestoreOptions restore, boolean forced, boolea
 		return new DataStart(options.store().restore(), false, false);
 	}
 
-	/** Returns the start of a server without data; {@code null} if it has no backup. */
+	/**
+	 * Returns the start of a server without data, which restores the given backup unless
+	 * it is {@code null}.
+	 */
 	public static DataStart restoring(BackupDriver.@Nullable Fetched backup) {
 		return new DataStart(
 				(backup != null) ? RestoreOptions.builder(backup.file()).backup(backup.name()).build() : null, false,

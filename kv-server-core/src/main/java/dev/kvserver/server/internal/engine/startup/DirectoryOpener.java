@@ -37,7 +37,7 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * Opens the data directory of a single server, or creates it from a snapshot. A subclass
- * opens that of a server with another log.
+ * opens the directory of a server that uses another kind of log.
  */
 public class DirectoryOpener {
 
@@ -140,7 +140,9 @@ public class DirectoryOpener {
 		}
 	}
 
-	/** Returns the ids for restored data, or refuses it before any file is changed. */
+	/**
+	 * Returns the ids for restored data, or rejects the data before any file is changed.
+	 */
 	protected MemberIdentity identity(DatabaseImport restored, RestoreOptions source) {
 		return MemberIdentity.of(this.options.cluster());
 	}
@@ -152,8 +154,8 @@ public class DirectoryOpener {
 	}
 
 	/**
-	 * Writes requests that are not in the database to the new log, from where the start
-	 * replays them.
+	 * Writes requests that are not in the database to the new log, from which they are
+	 * replayed at startup.
 	 */
 	private void writeLog(List<InternalRaftRequest> requests, DataDirectory directory, Storage storage) {
 		Membership self = Membership.load(storage, directory.identity().memberId(), ClusterOptions.DEFAULTS.peerUrls(),
@@ -194,8 +196,7 @@ public class DirectoryOpener {
 	}
 
 	/**
-	 * Deletes the history of a member. Unless it is kept up to date, it would mislead a
-	 * later start.
+	 * Deletes a member's history file, since a stale file would mislead a later startup.
 	 */
 	public void deleteHistory() {
 		Path path = this.files.layout().path(DataFile.HISTORY);

@@ -12,7 +12,8 @@ import dev.kvserver.server.internal.store.storage.UnsyncedDisk;
  * @param disk the disk
  * @param segmentBytes the size of log segments, and the size of the log after which the
  * database is flushed
- * @param build says which formats are read and written; tests invent other releases
+ * @param build determines which formats are read and written; tests use it to simulate
+ * other releases
  */
 public record DiskOptions(Disk disk, long segmentBytes, Build build) {
 

@@ -13,8 +13,8 @@ import dev.kvserver.proto.etcdserverpb.RequestHeader;
  * </pre>
  *
  * The encoded id has up to ten bytes, depending on the member's id. The log of this
- * server does not contain it, but the limit has to be the same. Corresponds to etcd's
- * {@code pkg/idutil}.
+ * server does not contain the id, but the limit has to be the same as in etcd.
+ * Corresponds to etcd's {@code pkg/idutil}.
  */
 final class RequestSizes {
 

@@ -11,8 +11,8 @@ import dev.kvserver.server.internal.shared.backup.TimelineHead;
 
 /**
  * The result of checking local data against the backup location, which happens at every
- * start. A server must not serve if the backups have writes of clients that it lacks, nor
- * take the place of an owner that still runs.
+ * start. A server must not serve if the backups contain client writes that it lacks, and
+ * must not replace an owner that is still running.
  */
 public sealed interface StartAdmission {
 
@@ -25,8 +25,9 @@ public sealed interface StartAdmission {
 	}
 
 	/**
-	 * Whether the operator has named exactly the writes that another history lacks. Data
-	 * that is further behind would give up more than that.
+	 * Whether the operator has agreed to discard exactly the writes of {@code history}
+	 * that {@code kept} lacks. The match has to be exact, since keeping data that is
+	 * further behind would lose more writes than the operator has accepted.
 	 */
 	static boolean discards(Collection<String> branches, EpochHistory history, EpochHistory kept) {
 		return !branches.isEmpty() && !kept.contains(history) && branches.contains(history.branch(kept));
@@ -34,8 +35,8 @@ public sealed interface StartAdmission {
 
 	/**
 	 * Checks the local history against the backup location.
-	 * @param own the writes of the data
-	 * @param lastWrite the time of the last of them; {@link Instant#EPOCH} if unknown
+	 * @param own the history of the local data
+	 * @param lastWrite the time of the last local write; {@link Instant#EPOCH} if unknown
 	 * @param recovering whether the data was forced or restored, and needs a recovery
 	 * @param discarded the branches whose loss the operator has accepted
 	 * @param location what is known of the location
@@ -46,7 +47,8 @@ public sealed interface StartAdmission {
 		if (recovering || heads.stream()
 			.map(TimelineHead::history)
 			.noneMatch((each) -> each.id() == own.id() && own.contains(each))) {
-			// Beside a living owner, both would acknowledge writes to the same store.
+			// This server and a live owner would both acknowledge writes to the same
+			// store.
 			StartAdmission takeOver = ofTakeOver(location);
 			boolean yields = recovering || own.isBlank()
 					|| !heads.stream().allMatch((each) -> each.history().isBlank());
@@ -55,7 +57,8 @@ public sealed interface StartAdmission {
 			}
 		}
 		List<EpochHistory> replaced = new ArrayList<>();
-		// With competing timelines, having one suffices. Backups report the conflict.
+		// If timelines compete, it suffices to be up to date with one of them. The
+		// backups report the conflict.
 		boolean current = heads.isEmpty();
 		boolean loss = recovering;
 		for (TimelineHead head : heads) {
@@ -77,8 +80,9 @@ public sealed interface StartAdmission {
 	}
 
 	/**
-	 * Decides whether a server without data may begin, empty or with a file. Only the
-	 * location can tell whether the store has later writes, so it has to be read first.
+	 * Decides whether a server without data may start, either empty or from a snapshot
+	 * file. Only the location can tell whether the store has later writes, so it has to
+	 * be read first.
 	 */
 	static StartAdmission withoutData(BackupLocationView location) {
 		if (location.unreachable()) {
@@ -121,7 +125,7 @@ public sealed interface StartAdmission {
 					keepBoth + ". To continue with the backup, restore that timeline by hand" + discard);
 		}
 		if (theirs.lacksClientWritesOf(own)) {
-			// A file in etcd's format does not say which writes it has.
+			// A file in etcd's format does not record which writes it contains.
 			return new Refused(
 					lacked + ". The " + here + " is not known to be a part of that backup: it has other writes, "
 							+ "or it comes from a snapshot file",
@@ -137,7 +141,7 @@ public sealed interface StartAdmission {
 	/**
 	 * The location has to be read again.
 	 *
-	 * @param reason what is waited for
+	 * @param reason what the server is waiting for
 	 */
 	record Pending(String reason) implements StartAdmission {
 	}
@@ -165,7 +169,7 @@ public sealed interface StartAdmission {
 	 */
 	record Recovery(List<EpochHistory> replaced, long knownRevision, boolean loss) implements StartAdmission {
 
-		/** Returns the entry of the log, which begins the epoch with a random id. */
+		/** Returns the log entry that begins a new epoch with the given random id. */
 		public RecoveryRequest request(EpochHistory own, long id, Instant now) {
 			return RecoveryRequest.newBuilder()
 				.setPreviousId(own.id())

@@ -8,8 +8,9 @@
  * location, before its {@code StartGate} opens. {@code StartCheck} runs it after the
  * member has caught up, since the files of a follower can lack committed writes.
  * <p>
- * A snapshot of the leader ends the engine with a {@code NewerSnapshotException}. The
- * next engine verifies all checksums and opens the new database.
+ * Receiving a snapshot from the leader stops the engine with a {@code
+ * NewerSnapshotException}. The next engine verifies all checksums and opens the new
+ * database.
  * <p>
  * Internal: may change in every release.
  */

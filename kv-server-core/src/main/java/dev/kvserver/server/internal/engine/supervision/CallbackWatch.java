@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A watch whose listener is called on other threads than that of the watches, one call at
- * a time. If the listener is slow, only a few responses wait here. The watcher then falls
- * behind like that of a slow client.
+ * A watch whose listener is called on callback threads instead of the watch loop's
+ * thread, one call at a time. If the listener is slow, only a few responses are buffered
+ * here, and the watcher falls behind as a slow client's watcher does.
  */
 final class CallbackWatch implements Watch, WatchListener {
 

@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 /**
- * The current engine of a server. The {@link Supervisor} replaces it by a new one on the
- * same log after a failure, and when it is outdated. Thread-safe, but only one thread at
- * a time opens and removes engines: first the one that starts the server, and then that
- * of the supervisor.
+ * The current engine of a server. The {@link Supervisor} replaces it with a new engine on
+ * the same log after a failure, or when it is outdated. Thread-safe, but only one thread
+ * at a time opens and removes engines: first the thread that starts the server, and later
+ * the supervisor thread.
  */
 public final class CurrentEngine implements AutoCloseable {
 
@@ -62,7 +62,7 @@ public final class CurrentEngine implements AutoCloseable {
 	/** The log of the next engine. */
 	private LogProvider log = OwnLog.INSTANCE;
 
-	/** Derives the options of the next engine from those that are configured. */
+	/** Derives the options of the next engine from the configured options. */
 	private UnaryOperator<KvServerOptions> adjustment = UnaryOperator.identity();
 
 	/** Whether an engine was opened, and the server has not left its log since. */
@@ -71,7 +71,10 @@ public final class CurrentEngine implements AutoCloseable {
 	/** Held while the engine is used by {@link #read}, and while it is removed. */
 	private final Object reading = new Object();
 
-	/** None while a new engine is being opened. Written under the lock. */
+	/**
+	 * The engine, or {@code null} while a new engine is being opened. Written under the
+	 * lock.
+	 */
 	private volatile @Nullable Engine engine;
 
 	/** Set under the lock. */
@@ -103,7 +106,7 @@ public final class CurrentEngine implements AutoCloseable {
 		this.supervisor = new Supervisor(this, first.onFailure(), this.liveness, Clock.system());
 	}
 
-	/** Adds a listener for later engines. The last one is the first to be detached. */
+	/** Adds a listener for later engines. Listeners are detached in reverse order. */
 	public void addListener(EngineListener listener) {
 		this.listeners.add(listener);
 	}
@@ -120,7 +123,8 @@ public final class CurrentEngine implements AutoCloseable {
 		}
 		PeerOptions peers = first.cluster().peers();
 		if (start == ConfiguredStart.BEGIN_EMPTY && (peers == null || !peers.existing())) {
-			// Before any file is written, or the next start would be one with data.
+			// Check before any file is written. Otherwise the next startup would find
+			// data and skip this check.
 			this.opener.location(first).await(StartAdmission::withoutData);
 		}
 		try (BackupDriver.Fetched backup = restoring
@@ -143,7 +147,7 @@ public final class CurrentEngine implements AutoCloseable {
 	}
 
 	/**
-	 * Makes the supervisor replace the engine by one on another log.
+	 * Makes the supervisor replace the engine with one that uses another log.
 	 * @param adjusted derives the options of later engines from the configured ones
 	 * @param reason completes "The server is being reopened:"
 	 */
@@ -156,7 +160,7 @@ public final class CurrentEngine implements AutoCloseable {
 		}
 	}
 
-	/** Closes the engine, if there is one, and continues without. Blocks. */
+	/** Closes the engine, if there is one, and continues without an engine. Blocks. */
 	public void leave() {
 		Engine current = this.engine;
 		if (current != null) {
@@ -235,8 +239,8 @@ public final class CurrentEngine implements AutoCloseable {
 	}
 
 	/**
-	 * Like {@link #require()}, but waits while a new engine is being opened. Called under
-	 * the lock, which other threads can use meanwhile.
+	 * Like {@link #require()}, but waits while a new engine is being opened. Must be
+	 * called with the lock held, and releases the lock while it waits.
 	 */
 	public Engine await() {
 		long begin = System.nanoTime();
@@ -251,7 +255,9 @@ public final class CurrentEngine implements AutoCloseable {
 		return require();
 	}
 
-	/** Calls a function with the engine, which is not closed meanwhile. */
+	/**
+	 * Calls a function with the engine. The engine is not closed while the function runs.
+	 */
 	public <T> T read(Function<Engine, T> reader) {
 		synchronized (this.reading) {
 			return reader.apply(require());
@@ -271,7 +277,10 @@ public final class CurrentEngine implements AutoCloseable {
 		return this.liveness;
 	}
 
-	/** Closes the engine, and opens no further one. Closing again has no effect. */
+	/**
+	 * Closes the engine, and prevents new engines from being opened. Closing again has no
+	 * effect.
+	 */
 	@Override
 	public void close() {
 		synchronized (this.lock) {
@@ -324,7 +333,7 @@ public final class CurrentEngine implements AutoCloseable {
 		}
 	}
 
-	/** Under the lock. */
+	/** Must be called with the lock held. */
 	private void closeEngine() {
 		detach();
 		Engine current;

@@ -39,7 +39,7 @@ public final class CurrentKvStore extends ForwardingKvStore {
 				: CompletableFuture.failedFuture(EtcdError.STOPPED.exception());
 	}
 
-	/** Returns a future with the same outcome, which a task of an executor completes. */
+	/** Returns a future with the same outcome that is completed on the given executor. */
 	@SuppressWarnings("FutureReturnValueIgnored") // only the action matters
 	public static <T> CompletableFuture<T> completedBy(Executor executor, CompletableFuture<T> future) {
 		if (future.isDone()) {

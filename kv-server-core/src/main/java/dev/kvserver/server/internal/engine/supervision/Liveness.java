@@ -97,7 +97,7 @@ public final class Liveness {
 		}
 	}
 
-	/** Ends the current check, so that a closed server is not reported as down. */
+	/** Cancels the pending check, so that a closed server is not reported as down. */
 	synchronized void close() {
 		this.changes += 2;
 	}

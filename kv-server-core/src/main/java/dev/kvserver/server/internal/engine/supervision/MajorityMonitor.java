@@ -22,20 +22,27 @@ import dev.kvserver.server.internal.support.loop.Agent;
 import io.grpc.MethodDescriptor;
 
 /**
- * Decides that the majority is lost, and then fails the calls of the application. That
- * takes evidence and time: there is no leader, and too many voters have been unreachable
- * for two election timeouts. So an election among connected members can take any time. A
- * database that keeps the log stands for the majority. The agent has to be woken up when
- * the leader changes. Thread-safe, except for the methods of the agent.
+ * Detects that the majority is lost, and then fails the application's calls. The majority
+ * counts as lost if there is no leader and too many voters have been unreachable for two
+ * election timeouts. An election among connected members therefore fails no calls,
+ * however long it takes. If the log is kept in a database, the database takes the place
+ * of the majority. The agent has to be woken up when the leader changes. Thread-safe,
+ * except for the methods of the agent.
  */
 public final class MajorityMonitor implements Agent {
 
 	private static final Duration INTERVAL = Duration.ofMillis(100);
 
-	/** Lost connections are restored once a second, whatever the election timeout is. */
+	/**
+	 * The minimum grace period, since lost connections are only retried once a second,
+	 * regardless of the election timeout.
+	 */
 	private static final Duration MIN_GRACE = Duration.ofSeconds(2);
 
-	/** Added until the first leader is seen, since the others may still be starting. */
+	/**
+	 * Added to the grace period until the first leader is seen, since the other members
+	 * may still be starting.
+	 */
 	private static final Duration START_GRACE = Duration.ofSeconds(10);
 
 	private final BooleanSupplier hasLeader;
@@ -94,7 +101,7 @@ public final class MajorityMonitor implements Agent {
 		if (isSerializable(request)) {
 			return send.apply(store);
 		}
-		// Checked again, so that the first call after the return of a member is served.
+		// Checked again, so that the first call after a member has returned is served.
 		String evidence = this.lost ? this.evidence.get() : "";
 		if (!evidence.isEmpty()) {
 			return CompletableFuture.failedFuture(new KvOutageException(evidence, false));

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the problems behind the alert rules in {@code docs/monitoring/alerts.yml} that no
- * single event shows. It reads the same metrics every five minutes, so requests pay
- * nothing for it.
+ * Logs warnings for the alert rules in {@code docs/monitoring/alerts.yml} whose
+ * conditions cannot be detected from a single event. It reads the same metrics as those
+ * rules every five minutes, so it adds no cost to requests.
  */
 public final class MetricWarnings implements Agent {
 
@@ -52,7 +52,7 @@ public final class MetricWarnings implements Agent {
 
 	private long dueNanos = System.nanoTime() + INTERVAL_NANOS;
 
-	/** Takes the source of the metrics, which has none while there is no engine. */
+	/** Creates the agent. The supplier returns an empty list while there is no engine. */
 	public MetricWarnings(Supplier<List<MetricFamily>> metrics) {
 		this.metrics = metrics;
 	}
@@ -113,7 +113,10 @@ public final class MetricWarnings implements Agent {
 			families.forEach((family) -> this.families.put(family.name(), family.samples()));
 		}
 
-		/** Rounds the limit down to a bucket, so that each alert also has a warning. */
+		/**
+		 * Rounds the threshold down to a bucket boundary, so that a warning is logged
+		 * whenever the alert would fire.
+		 */
 		void latency(String name, String by, double maxSeconds, String what) {
 			Map<String, TreeMap<Double, Long>> groups = new TreeMap<>();
 			for (MetricSample sample : samples(name)) {
@@ -164,7 +167,9 @@ public final class MetricWarnings implements Agent {
 			}
 		}
 
-		/** An alarm can be older than the process. */
+		/**
+		 * Reports active alarms, which may have been raised before this process started.
+		 */
 		void alarms() {
 			samples("etcd_debugging_server_alarms").stream()
 				.filter((sample) -> sample.value() > 0)

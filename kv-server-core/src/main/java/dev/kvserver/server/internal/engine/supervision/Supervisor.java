@@ -17,13 +17,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Replaces the engine of a server after a failure, as a restart of the process would do,
- * and when it is outdated. The first attempt is made at once. Further attempts, and those
- * after an engine that failed again soon, are delayed by increasing pauses. The server
- * only counts as up again when its new engine has been running for as long as the last
- * pause.
+ * and when it is outdated. The first attempt is made at once. Further attempts are
+ * delayed by increasing pauses, even if the previous attempt opened an engine that soon
+ * failed again. The server only counts as up again when its new engine has been running
+ * for as long as the last pause.
  * <p>
- * The engine can have failed because of a lack of memory, so nothing here may refer to it
- * while a new one is opened.
+ * The old engine may have run out of memory, so this class must not hold a reference to
+ * it while a new engine is opened.
  */
 public final class Supervisor implements Agent {
 
@@ -48,8 +48,8 @@ public final class Supervisor implements Agent {
 
 	/**
 	 * Whether the engine has to be replaced without a failure: the leader has sent a
-	 * snapshot, or it is outdated. Also if it waits for space instead of ending the
-	 * process.
+	 * snapshot, or it is outdated. Also set while the server waits for disk space instead
+	 * of exiting the process.
 	 */
 	private boolean planned;
 
@@ -98,7 +98,7 @@ public final class Supervisor implements Agent {
 	/**
 	 * Checks the engine, and replaces it if that is due. Blocks.
 	 * @return a new failure of the engine, or of the attempt to open one, which the
-	 * caller has to mend or pass to {@link #handle}; {@code null} if there is none
+	 * caller has to resolve or pass to {@link #handle}; {@code null} if there is none
 	 */
 	public @Nullable Throwable check() {
 		this.idleNanos = MIN_PAUSE_NANOS;
@@ -136,7 +136,10 @@ public final class Supervisor implements Agent {
 		}
 	}
 
-	/** Takes the place of a check while the server is meant to have no engine. */
+	/**
+	 * Called instead of {@link #check()} while the server is not supposed to have an
+	 * engine.
+	 */
 	public void rest() {
 		this.idleNanos = MIN_PAUSE_NANOS;
 		this.down = false;
@@ -214,8 +217,8 @@ public final class Supervisor implements Agent {
 	}
 
 	/**
-	 * Exits on another thread, since shutdown hooks close the server, which waits for
-	 * this one.
+	 * Exits on another thread, since shutdown hooks close the server, and closing waits
+	 * for the supervisor thread.
 	 */
 	private static void exit(int code) {
 		logger.error("The process exits with code {}, since the KV server has stopped", code);
@@ -232,7 +235,10 @@ public final class Supervisor implements Agent {
 		return disk == null || disk.allowsOpening();
 	}
 
-	/** Returns the failure, if there is one. A new engine wakes up this agent again. */
+	/**
+	 * Replaces the engine, and returns the failure if that does not succeed. A new engine
+	 * wakes up this agent again.
+	 */
 	private @Nullable Throwable reopen() {
 		this.down = true;
 		logger.info("Reopening the KV server with the same data");

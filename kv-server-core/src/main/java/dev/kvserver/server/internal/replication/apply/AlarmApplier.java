@@ -7,9 +7,9 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects requests while an alarm is active: all changes with CORRUPT, and those that
- * need space with NOSPACE, unless they use the reserve for locks. Alarms can always be
- * disarmed (etcd-contract section 2.12).
+ * Rejects requests while an alarm is active. CORRUPT blocks all changes. NOSPACE blocks
+ * the requests that need space, unless they use the space that {@link SpaceQuota}
+ * reserves for locks. Alarms can always be disarmed (etcd-contract section 2.12).
  */
 final class AlarmApplier implements Applier {
 

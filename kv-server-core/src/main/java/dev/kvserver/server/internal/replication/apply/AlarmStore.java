@@ -33,7 +33,7 @@ public final class AlarmStore {
 	/** Supplies the temporary alarm of this member, which is never stored. */
 	private volatile Supplier<@Nullable AlarmMember> temporary = () -> null;
 
-	/** All alarms that were active since the start. */
+	/** All alarms that have been active since startup. */
 	private volatile List<AlarmMember> seen = List.of();
 
 	/**
@@ -55,7 +55,7 @@ public final class AlarmStore {
 		return alarms;
 	}
 
-	/** The log entry that raises or disarms an alarm of a member. */
+	/** The log entry that raises or disarms an alarm for a member. */
 	public static InternalRaftRequest request(AlarmRequest.AlarmAction action, AlarmType type, long memberId) {
 		return InternalRaftRequest.newBuilder()
 			.setAlarm(AlarmRequest.newBuilder().setAction(action).setAlarm(type).setMemberID(memberId))
@@ -76,8 +76,9 @@ public final class AlarmStore {
 	}
 
 	/**
-	 * Whether an alarm was raised by a log entry, on any member. Requests that are
-	 * applied can depend on such alarms, since a replay finds them again. Any thread.
+	 * Whether a log entry has raised an alarm of this type for any member. It is safe to
+	 * let such an alarm decide how a request is applied, since replaying the log raises
+	 * the same alarm again. Any thread.
 	 */
 	public boolean isStored(AlarmType type) {
 		List<AlarmMember> all = this.active;
@@ -89,15 +90,18 @@ public final class AlarmStore {
 		return false;
 	}
 
-	/** Whether a log entry has raised this alarm of a member. Any thread. */
+	/**
+	 * Whether a log entry has raised exactly this alarm, with the same type and member.
+	 * Any thread.
+	 */
 	public boolean isStored(AlarmMember alarm) {
 		return this.active.contains(alarm);
 	}
 
 	/**
-	 * Sets a temporary alarm of this member. It is reported like others, but clients
-	 * cannot disarm it. Requests must be rejected because of it before they are logged.
-	 * Any thread.
+	 * Sets a temporary alarm for this member. It is reported like other alarms, but
+	 * clients cannot disarm it. The alarm is not replicated, so any request that it
+	 * blocks must be rejected before the request is logged. Any thread.
 	 * @param alarm returns the alarm, {@code null} while there is none; called by any
 	 * thread, must not block
 	 */
@@ -114,7 +118,7 @@ public final class AlarmStore {
 	}
 
 	/**
-	 * Returns all alarms that were active since the start. Any thread.
+	 * Returns all alarms that have been active since startup. Any thread.
 	 * @return the alarms, disarmed or not, each once
 	 */
 	public List<AlarmMember> seen() {

@@ -11,12 +11,13 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 
 import static java.util.Objects.requireNonNull;
 
-/** Adds the ids of cluster and member and the term to response headers. */
+/** Adds the cluster id, the member id and the term to response headers. */
 record AppliedHeaders(long clusterId, long memberId) {
 
 	Message complete(Message.Builder response, long term) {
 		if (response instanceof PutResponse.Builder put) {
-			// Puts are frequent, and nested builders are slower.
+			// Puts are frequent, so build the header directly. A nested builder would be
+			// slower.
 			put.setHeader(ResponseHeader.newBuilder()
 				.setClusterId(this.clusterId)
 				.setMemberId(this.memberId)
@@ -46,8 +47,8 @@ record AppliedHeaders(long clusterId, long memberId) {
 	}
 
 	/**
-	 * Sets the revision in a response of any type. Uses reflection, so only for rare
-	 * requests.
+	 * Sets the revision in a response of any type. Uses reflection, so it is only meant
+	 * for rare requests.
 	 */
 	static Message.Builder withRevision(Message.Builder response, long revision) {
 		Descriptors.FieldDescriptor field = requireNonNull(response.getDescriptorForType().findFieldByName("header"));

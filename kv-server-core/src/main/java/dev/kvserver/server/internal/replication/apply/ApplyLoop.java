@@ -29,24 +29,32 @@ import dev.kvserver.server.internal.support.metrics.ApplyMetrics;
 import dev.kvserver.server.internal.support.metrics.Histogram;
 
 /**
- * The single writer. It applies committed entries in batches and in order. When a batch
- * is applied, it publishes the new state and the events, and then sends the responses. So
- * a client that has a response can read its write, and only durable writes can be read.
+ * The single writer. It applies committed entries in batches and in order. After applying
+ * a batch, the loop publishes the new state and the events, and then sends the responses.
+ * So a client that has a response can read its write, and only durable writes can be
+ * read.
  * <p>
  * Between batches it removes compacted revisions, in small steps.
  */
 public final class ApplyLoop implements Agent, CommitSink {
 
-	/** Limits the memory of changes that are not written to the storage yet. */
+	/**
+	 * Limits the memory used by changes that have not been written to the storage yet.
+	 */
 	private static final int CHANGES_PER_WRITE = 2_000;
 
-	/** A small request can write much: a copied value, deletions, or a whole role. */
+	/**
+	 * Limits the unwritten changes by size as well, since a small request can write a lot
+	 * of data: a copied value, many deletions, or a whole role.
+	 */
 	private static final int BYTES_PER_WRITE = 1 << 20;
 
-	/** The most that a storage needs for an entry besides its key and value. */
+	/** The maximum storage overhead per entry, in addition to its key and value. */
 	private static final long ENTRY_BYTES = 128;
 
-	/** The steps of a removal between two batches while space is short. */
+	/**
+	 * The maximum number of compaction steps between two batches while space is short.
+	 */
 	private static final int URGENT_STEPS = 32;
 
 	/** Entries that the log has committed in this turn of the thread. */
@@ -74,7 +82,9 @@ public final class ApplyLoop implements Agent, CommitSink {
 	private LongConsumer spaceUsed = (bytes) -> {
 	};
 
-	/** The bytes stored since the last report by requests without a local caller. */
+	/**
+	 * The bytes that requests without a local caller have stored since the last report.
+	 */
 	private long unreportedBytes;
 
 	private CompactionThrottle throttle = CompactionThrottle.UNPAUSED;
@@ -83,7 +93,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 
 	private BooleanSupplier unthrottled = () -> false;
 
-	/** Callers of physical compactions that have not removed all revisions yet. */
+	/** The callers that wait for a physical compaction to remove its revisions. */
 	private final Set<Completion> awaitingRemoval = new HashSet<>();
 
 	/** The index of the entry that is being applied. */
@@ -117,7 +127,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 	}
 
 	/**
-	 * Sets the listener for the number of bytes that requests of other members have
+	 * Sets the listener for the number of bytes that requests from other members have
 	 * stored. Requests that only delete do not count. Called before the first entry.
 	 */
 	public void onSpaceUsed(LongConsumer listener) {
@@ -144,9 +154,9 @@ public final class ApplyLoop implements Agent, CommitSink {
 	}
 
 	/**
-	 * Sets the condition under which compacted revisions are removed without pauses and
-	 * in more steps between two batches, which slows down the writers. Called before the
-	 * first entry.
+	 * Sets the condition that makes removing compacted revisions urgent. While it holds,
+	 * the loop skips the pauses and runs more removal steps between two batches. This
+	 * slows down the writers. Called before the first entry.
 	 */
 	public void unthrottleWhile(BooleanSupplier urgent) {
 		this.urgent = urgent;
@@ -189,7 +199,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 	}
 
 	/**
-	 * Applies entries on the calling thread. Used for the replay at the start and for
+	 * Applies entries on the calling thread. Used for the replay at startup and for
 	 * members of a cluster.
 	 * @param batch at least one entry, in order
 	 */
@@ -219,8 +229,9 @@ public final class ApplyLoop implements Agent, CommitSink {
 	}
 
 	/**
-	 * Replicated and replayed entries may have been admitted because a compaction had
-	 * freed memory. If this member is short of memory, it first catches up on compaction.
+	 * Reports the bytes stored by replicated and replayed entries. If this member is
+	 * short of memory, it first removes its compacted revisions, since the entries may
+	 * have been admitted only because a compaction had freed memory.
 	 */
 	private void reportStored() {
 		if (this.unreportedBytes > 0) {
@@ -233,15 +244,16 @@ public final class ApplyLoop implements Agent, CommitSink {
 	}
 
 	/**
-	 * Returns the builder of the response, the failure, or null if the response is sent
-	 * later.
+	 * Returns either the response builder or the failure. Returns null if the response is
+	 * sent later.
 	 */
 	private @Nullable Object apply(LogEntry entry) {
 		if (entry.index() <= this.store.view().appliedIndex()) {
 			return null;
 		}
 		if (!EntryLevels.isKnown(entry.request())) {
-			// Checked first, since a denied permission would skip the entry.
+			// Check this before the permissions. Otherwise an unknown entry could be
+			// skipped as "permission denied".
 			throw BackendApplier.unknownEntry(this.build);
 		}
 		this.applyingIndex = entry.index();
@@ -276,7 +288,8 @@ public final class ApplyLoop implements Agent, CommitSink {
 	private void count(LogEntry entry, boolean success, long begin) {
 		RequestKind kind = RequestKind.of(entry.request());
 		if (kind.isCounted()) {
-			// No caller waits for an entry that is replayed, or that another member got.
+			// An entry has no completion if it is being replayed, or if another member
+			// received its request.
 			boolean logged = entry.completion() != null && RequestKind.isClientRequest(entry.request());
 			this.metrics.applied(kind.number(), success, begin, RequestKind.count(entry.request()), logged);
 		}

@@ -26,7 +26,7 @@ import dev.kvserver.server.internal.store.storage.WriteBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies changes of users and roles. Apply thread only.
+ * Applies changes to users and roles. Apply thread only.
  */
 final class AuthRequests {
 

@@ -107,7 +107,8 @@ final class BackendApplier implements Applier {
 			return checkpoint(request.getLeaseCheckpoint());
 		}
 		if (request.hasLeaseRenew()) {
-			// The deadline is not replicated state; the log restarts it.
+			// Only clears the lease's checkpoint. The deadline is not replicated state,
+			// so the database log resets it separately.
 			this.lessor.checkpoint(request.getLeaseRenew().getID(), 0, this.store.batch());
 			return EmptyResponse.newBuilder();
 		}
@@ -147,8 +148,9 @@ final class BackendApplier implements Applier {
 	}
 
 	/**
-	 * Values can have grown since the transaction was admitted. The limit is in the
-	 * entry, so that all members decide alike.
+	 * Checks the size of the copied values again, since they may have grown after the
+	 * transaction was admitted. The limit is part of the entry, so that all members reach
+	 * the same decision.
 	 */
 	private static void checkCopies(WriteTxn txn, InternalRaftRequest request) {
 		long maxBytes = request.getHeader().getMaxCopiedBytes();
@@ -170,8 +172,8 @@ final class BackendApplier implements Applier {
 	}
 
 	/**
-	 * Deletes the keys of a lease in one revision, and then the lease. In this order, a
-	 * backup of the previous revision still contains the lease.
+	 * Deletes the keys of a lease in one revision, and then the lease. This order ensures
+	 * that a backup taken at the previous revision still contains the lease.
 	 */
 	private void revoke(long id) {
 		if (!this.lessor.exists(id)) {
@@ -190,7 +192,7 @@ final class BackendApplier implements Applier {
 		this.lessor.revoke(id, this.store.batch());
 	}
 
-	/** Revokes expired leases, except those that were revoked meanwhile. */
+	/** Revokes expired leases, skipping any that have already been revoked. */
 	private LeaseRevokeResponse.Builder expire(LeaseExpireRequest request) {
 		for (int i = 0; i < request.getIDsCount(); i++) {
 			if (this.lessor.exists(request.getIDs(i))) {

@@ -17,13 +17,14 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 /**
- * The version of the cluster and its planned downgrade (etcd-contract section 2.12). It
- * is the lowest minor version of the members, or the one before while a downgrade is
- * enabled. It only imitates etcd for clients: no format depends on it. The apply thread
- * changes it, any thread can read it.
+ * The version of the cluster and its planned downgrade (etcd-contract section 2.12). The
+ * cluster version is the lowest minor version among the members, or the preceding minor
+ * version while a downgrade is enabled. It exists only for compatibility with etcd
+ * clients: no format depends on it. The apply thread changes it, any thread can read it.
  * <p>
  * Enabling a downgrade does not change the version by itself: {@link #due} returns the
- * request that has to be proposed for this, as etcd's {@code version.Monitor} does.
+ * request that must be proposed to change the version, as etcd's {@code version.Monitor}
+ * does.
  */
 public final class ClusterVersion {
 
@@ -35,12 +36,12 @@ public final class ClusterVersion {
 
 	private volatile DowngradeInfo plan;
 
-	/** The versions since the start, the current one last. */
+	/** The versions seen since startup, ending with the current one. */
 	private volatile List<MinorVersion> seen;
 
 	/**
-	 * Whether the log contains a version. The version is the last entry with which a new
-	 * cluster begins.
+	 * Whether the log contains a version. Setting the version is the last of the entries
+	 * that bootstrap a new cluster.
 	 */
 	private volatile boolean decided;
 
@@ -73,8 +74,8 @@ public final class ClusterVersion {
 
 	/**
 	 * Returns the current version. Any thread.
-	 * @return the version; at most that of this member, which can be older than at the
-	 * last start
+	 * @return the version, capped at this member's own version, because the member may
+	 * have been downgraded after its last run
 	 */
 	public MinorVersion now() {
 		return bounded(this.seen.get(this.seen.size() - 1));
@@ -89,7 +90,7 @@ public final class ClusterVersion {
 	}
 
 	/**
-	 * Returns the versions since the start. Any thread.
+	 * Returns the versions seen since startup. Any thread.
 	 * @return the versions without duplicates, including the current one
 	 */
 	public List<MinorVersion> seen() {
@@ -106,7 +107,7 @@ public final class ClusterVersion {
 
 	/**
 	 * Sets the listener for changes. Called once, after the log was replayed, so that
-	 * {@link #seen()} does not contain the versions of earlier starts.
+	 * {@link #seen()} does not contain the versions of earlier runs.
 	 * @param listener called on the apply thread; must not block
 	 */
 	public void onChange(Runnable listener) {
@@ -115,8 +116,8 @@ public final class ClusterVersion {
 	}
 
 	/**
-	 * Returns the request to propose if the version does not match the plan and the
-	 * servers. Any thread.
+	 * Returns the request to propose if the cluster version is out of step with the
+	 * downgrade plan or with the members' versions. Any thread.
 	 * @param servers the versions of all members; empty for a single server
 	 * @return the request, {@code null} if there is nothing to do
 	 */

@@ -3,7 +3,9 @@ package dev.kvserver.server.internal.replication.apply;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 
-/** Follows all writes of an {@link ApplyLoop}, also those of the replay. Apply thread. */
+/**
+ * Observes all writes of an {@link ApplyLoop}, including replayed writes. Apply thread.
+ */
 public interface CommitListener {
 
 	/** Wraps the batch to which leases, users and other non-key state are written. */
@@ -12,10 +14,15 @@ public interface CommitListener {
 	/** Called before an entry is applied. */
 	void applying(long index);
 
-	/** Called before the changes up to an entry are stored; may add to the batch. */
+	/**
+	 * Called before the changes of all entries up to the given index are stored. The
+	 * listener may add writes to the batch.
+	 */
 	void committing(long index);
 
-	/** Called after the changes are stored, before a new compaction removes anything. */
+	/**
+	 * Called after the changes are stored, and before a new compaction removes anything.
+	 */
 	void committed(StoreView view);
 
 }

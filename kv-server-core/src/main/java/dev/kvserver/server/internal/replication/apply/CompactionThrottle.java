@@ -5,9 +5,9 @@ import java.time.Duration;
 import dev.kvserver.api.Clock;
 
 /**
- * Pauses between the steps in which compacted revisions are removed. The pauses do not
- * affect the state, only when callers of physical compactions get their response, so the
- * use of a clock is allowed. Apply thread only.
+ * Pauses between the steps in which compacted revisions are removed. Using a clock is
+ * safe here, since the pauses do not affect the state. They only delay the responses to
+ * physical compactions. Apply thread only.
  */
 public final class CompactionThrottle {
 

@@ -29,13 +29,13 @@ import dev.kvserver.server.internal.store.mvcc.view.TxnRead;
  * The keys and leases that a request can read and write, and its {@link RequestCost}.
  * <p>
  * Neither the method nor the size of a request says what it does: a few bytes can copy
- * megabytes, and a lock writes keys like a put. So this class walks a request, and
- * everything that judges requests uses the result: roles, the quota, the limits for
- * memory and work, guards and the audit log. Both branches of a transaction count, and
- * the more expensive one for the cost.
+ * megabytes, and a lock writes keys like a put. So this class analyzes a request, and all
+ * checks use the result. This applies to roles, the quota, the memory and work limits,
+ * guards and the audit log. For a transaction, the keys of both branches are included,
+ * and the cost is based on the more expensive branch.
  * <p>
- * The keys only depend on the request, so they are the same on a replica without data.
- * Not thread-safe while operations are added; no method blocks.
+ * The keys depend only on the request, so a forwarding instance, which has no data, finds
+ * the same keys. Not thread-safe while operations are added; no method blocks.
  */
 public final class Effect {
 
@@ -51,12 +51,18 @@ public final class Effect {
 	private static final Pattern WITHOUT_TTL = Pattern
 		.compile("\\{\"action\":\"\\w+\",\"time\":\\d+,\"ttl\":-\\d,\"createdIndex\":\\d+,\"refresh\":\\w+}");
 
-	/** Only set during the walk, so that a waiting request does not keep an old index. */
+	/**
+	 * Set only while the request is being analyzed, so that a waiting request does not
+	 * keep an old key index in memory.
+	 */
 	private @Nullable TxnRead state;
 
 	private final List<KeyAccess> keys = new ArrayList<>(2);
 
-	/** A transaction can name a lease with many keys many times. */
+	/**
+	 * A set, since a transaction can repeatedly name the same lease, which may have many
+	 * keys.
+	 */
 	private final Set<LeaseAccess> leases = new LinkedHashSet<>();
 
 	private RequestCost cost = RequestCost.NONE;
@@ -86,10 +92,11 @@ public final class Effect {
 	}
 
 	/**
-	 * Describes a request with its whole cost.
+	 * Describes a request, including the part of its cost that depends on the store.
 	 * @param request the request; it need not be valid, but its nesting must be limited
 	 * @param state the store, of which only the index is read
-	 * @param maxSteps steps above this number may not be counted, since that takes time
+	 * @param maxSteps the number of steps after which counting may stop, since counting
+	 * itself takes time
 	 * @return the effect
 	 */
 	public static Effect of(InternalRaftRequestOrBuilder request, TxnRead state, long maxSteps) {
@@ -138,7 +145,10 @@ public final class Effect {
 		return this;
 	}
 
-	/** Adds a put of an unknown key of a range, which is attached to a lease. */
+	/**
+	 * Adds a put that has a lease. The exact key is unknown, but lies within the given
+	 * range.
+	 */
 	public Effect addLeasedPut(KvKeyRange range, ByteString value) {
 		add(Operation.PUT, range).add(Operation.ATTACH, range);
 		return count(RequestCost.ofPut(PutRequest.newBuilder().setKey(range.key()).setValue(value).build()));
@@ -225,12 +235,18 @@ public final class Effect {
 		return (this.state != null) ? this.state.size(KeyRange.of(range.key(), range.rangeEnd())) : RangeSize.NONE;
 	}
 
-	/** Returns the keys that the request names, in its order. Must not be changed. */
+	/**
+	 * Returns the keys in the order in which the request names them. The list must not be
+	 * modified.
+	 */
 	public List<KeyAccess> keys() {
 		return this.keys;
 	}
 
-	/** Returns the leases that the request names, in its order. Must not be changed. */
+	/**
+	 * Returns the leases in the order in which the request names them. The set must not
+	 * be modified.
+	 */
 	public Set<LeaseAccess> leases() {
 		return this.leases;
 	}
@@ -239,7 +255,10 @@ public final class Effect {
 		return this.cost;
 	}
 
-	/** Whether each key that the request can put gets a lease, and so ends with it. */
+	/**
+	 * Whether every put in the request has a lease, so that all written keys expire with
+	 * their leases.
+	 */
 	public boolean putsOnlyWithLeases() {
 		return !this.putsWithoutLease;
 	}

@@ -13,9 +13,9 @@ import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.StoredEpochs;
 
 /**
- * The {@link EpochHistory} of the replicated state. The first entry of each term has a
- * random number in its field {@code ID}, which begins an epoch. The apply thread changes
- * it, and any thread can read it.
+ * The {@link EpochHistory} of the replicated state. The first entry of each term carries
+ * a random epoch id, which begins a new epoch. The apply thread changes the history, and
+ * any thread can read it.
  */
 public final class EpochStore {
 
@@ -27,7 +27,7 @@ public final class EpochStore {
 
 	private long term;
 
-	/** The revision plus {@link #otherWrites}, as of before the current entry. */
+	/** The revision plus {@link #otherWrites}, before the current entry was applied. */
 	private long endBefore;
 
 	private volatile EpochPosition published;
@@ -35,7 +35,7 @@ public final class EpochStore {
 	private Consumer<EpochPosition> listener = (position) -> {
 	};
 
-	/** Loads the epochs, after the keys. Blocks on the disk. */
+	/** Loads the epochs. Called after the keys have been loaded. Blocks on the disk. */
 	public EpochStore(Storage storage, MvccStore store) {
 		this.store = store;
 		this.otherWrites = StoredEpochs.readOtherWrites(storage);
@@ -49,7 +49,10 @@ public final class EpochStore {
 		return this.published;
 	}
 
-	/** Sets a listener that sees writes before their callers. Called before replay. */
+	/**
+	 * Sets a listener that is notified of each write before the write's caller gets a
+	 * response. Called before the replay.
+	 */
 	public void reportTo(Consumer<EpochPosition> next) {
 		this.listener = next;
 		next.accept(this.published);
@@ -64,7 +67,10 @@ public final class EpochStore {
 		this.endBefore = this.store.revision() + this.otherWrites;
 	}
 
-	/** Notes the first write of a client after a recovery. */
+	/**
+	 * If this request is the first client write after a recovery, clears the stored
+	 * {@code lastClientWrite} field.
+	 */
 	void applied(InternalRaftRequest request) {
 		if (this.state.getEnded().hasLastClientWrite() && this.store.revision() + this.otherWrites != this.endBefore
 				&& !(request.hasLeaseExpire() || request.hasDeclarationNote() || request.hasRecovery())) {

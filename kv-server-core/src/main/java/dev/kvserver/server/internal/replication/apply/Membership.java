@@ -32,9 +32,9 @@ import dev.kvserver.server.internal.support.metrics.MemberMetrics;
  * The members of the cluster (etcd-contract section 2.11). The apply thread changes them,
  * any thread can read them.
  * <p>
- * Whether a change is applied only depends on the list itself, so that all members have
- * the same list. Whether enough members are running, and how many can be learners, is
- * checked by the leader before a change is proposed.
+ * Whether a change is applied depends only on the member list, so that all members end up
+ * with the same list. Before a change is proposed, the leader checks that enough members
+ * are running and that the learner limit is not exceeded.
  */
 public final class Membership {
 
@@ -53,10 +53,10 @@ public final class Membership {
 	/** The ids of removed members, which cannot be added again. */
 	private final Set<Long> removed = ConcurrentHashMap.newKeySet();
 
-	/** The ids of the other members after a new cluster was forced. */
+	/** The ids of the members that were left behind when a new cluster was forced. */
 	private volatile Set<Long> abandoned = Set.of();
 
-	/** Set before entries are applied. */
+	/** Whether a new cluster was forced. Set before entries are applied. */
 	private boolean forced;
 
 	private final ClusterVersion version;
@@ -93,8 +93,8 @@ public final class Membership {
 	 * disk.
 	 * @param storage the storage
 	 * @param memberId the id of this member
-	 * @param initialMembers the initial members, which are reported until the log
-	 * contains the members
+	 * @param initialMembers the initial members, which are reported until the cluster is
+	 * bootstrapped
 	 * @param version the version of this member, as {@code major.minor.patch}
 	 * @return the membership
 	 */
@@ -171,8 +171,8 @@ public final class Membership {
 	}
 
 	/**
-	 * Ignores other members from now on, since a new cluster was forced without them.
-	 * Called before entries are applied.
+	 * Ignores the given members from now on, because a new cluster was forced without
+	 * them. Called before entries are applied.
 	 * @param others their ids
 	 */
 	public void abandon(Set<Long> others) {
@@ -181,7 +181,7 @@ public final class Membership {
 	}
 
 	/**
-	 * Whether this start forces a new cluster.
+	 * Whether this member was started to force a new cluster.
 	 * @return {@code true} after {@link #abandon}
 	 */
 	public boolean isForced() {
@@ -200,7 +200,7 @@ public final class Membership {
 	}
 
 	/**
-	 * Whether a member is ignored since a new cluster was forced. Any thread.
+	 * Whether a member is ignored because a new cluster was forced. Any thread.
 	 * @param id the id of the member
 	 * @return {@code true} if its messages have to be rejected
 	 */
@@ -209,8 +209,8 @@ public final class Membership {
 	}
 
 	/**
-	 * Returns the members that are ignored since a new cluster was forced, but are still
-	 * in the log. Any thread.
+	 * Returns the members that are still in the log, but are ignored because a new
+	 * cluster was forced. Any thread.
 	 * @return their ids
 	 */
 	public List<Long> abandoned() {
@@ -221,8 +221,8 @@ public final class Membership {
 	/**
 	 * Whether the log contains all initial members and the version of the cluster. Any
 	 * thread.
-	 * @return {@code false} while {@link #members()} returns the initial members of the
-	 * options
+	 * @return {@code false} while {@link #members()} returns the configured initial
+	 * members
 	 */
 	public boolean isBootstrapped() {
 		return this.initialMembers.isEmpty() || this.version.isDecided();
@@ -262,8 +262,8 @@ public final class Membership {
 	}
 
 	/**
-	 * Whether a member of a cluster has run. If it has no log, it has lost it. Any
-	 * thread.
+	 * Whether a cluster member has run before. If a member has run before and has no log,
+	 * its log was lost. Any thread.
 	 * @param id the id of the member
 	 * @return {@code true} if it has published its name in the log
 	 */
@@ -273,15 +273,17 @@ public final class Membership {
 	}
 
 	/**
-	 * Checks that the peer URLs of this member do not belong to another one, which is the
-	 * case if its data directory was copied from there. The check is skipped if the
-	 * stored name equals the configured one, since the member has then only moved.
+	 * Checks that this member's configured peer URLs do not belong to another member.
+	 * Such a conflict indicates that the data directory was copied from one member to
+	 * another. The check is skipped if the stored name equals the configured name, since
+	 * in that case the member has merely moved.
 	 * @param name the configured name of this member
 	 * @param configured the configured peer URLs of this member
 	 * @throws MembershipException if another member has one of them
 	 */
 	public void requireOwnUrls(String name, List<String> configured) {
-		// A joining member may not have applied the entry that adds it yet.
+		// A joining member may not yet have applied the entry that adds it to the
+		// cluster.
 		Member self = this.members.get(this.memberId);
 		if (self == null || self.getName().equals(name)) {
 			return;
@@ -322,8 +324,8 @@ public final class Membership {
 	}
 
 	/**
-	 * Sets the members of a log that keeps their list by itself, without storing them.
-	 * Apply thread.
+	 * Replaces the members without storing them. Used if the log maintains the member
+	 * list itself. Apply thread.
 	 */
 	public void replace(Collection<Member> current) {
 		SortedMap<Long, Member> all = new TreeMap<>(Long::compareUnsigned);
@@ -383,7 +385,7 @@ public final class Membership {
 		store(member, batch);
 	}
 
-	/** The order of the checks is etcd's. */
+	/** Runs the checks in the same order as etcd. */
 	private void requireNew(Member member) {
 		if (this.removed.contains(member.getID())) {
 			throw EtcdError.MEMBER_NOT_FOUND.exception();
@@ -395,8 +397,9 @@ public final class Membership {
 	}
 
 	/**
-	 * Checks that a learner can be added. Called on the leader before it is proposed,
-	 * since members can be configured with different limits. Any thread.
+	 * Checks that a learner can be added. Members can be configured with different
+	 * limits, so only the leader runs this check, before it proposes the addition. Any
+	 * thread.
 	 * @param learner the new member
 	 * @param maxLearners the maximum number of learners
 	 * @throws dev.kvserver.api.EtcdException if it cannot be added

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * A version without patch level, such as the version of a cluster.
  *
  * @param major the major version
- * @param minor the minor version; -1 for the version {@link #below()} a new major version
+ * @param minor the minor version; -1 if {@link #below()} was called on a version such as
+ * 4.0
  */
 public record MinorVersion(long major, long minor) implements Comparable<MinorVersion> {
 

@@ -4,17 +4,21 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.proto.extensionpb.Receipt;
 
 /**
- * The ids of the latest transactions that have succeeded, for clients that have lost a
- * response. The history cannot tell a client whether its transaction was applied: two
- * instances that add 1 to the same counter write the same bytes.
+ * The ids of the latest successful transactions. A client that has lost a response can
+ * look up its transaction here. The history cannot tell a client whether its transaction
+ * was applied: two instances that add 1 to the same counter write the same bytes.
  * <p>
- * Each member applies all entries, so any of them can answer. This is not replicated
- * state. It is only in memory, and has no influence on what an entry does. So a receipt
- * also says how far back the records of this member reach. Thread-safe.
+ * Each member applies all entries, so a client can ask any member. The receipts are not
+ * replicated state: they are kept only in memory and never affect how an entry is
+ * applied. A member may therefore lack older ids, so each receipt also says which period
+ * this member's records cover. Thread-safe.
  */
 public final class Receipts {
 
-	/** Takes 384 KB. Clients ask right after a failover, during which nobody writes. */
+	/**
+	 * The number of ids that are kept, which takes 384 KB. This many are enough: clients
+	 * ask right after a failover, and nobody writes during the failover.
+	 */
 	static final int MAX_COUNT = 1 << 14;
 
 	private final Clock clock;
@@ -28,7 +32,10 @@ public final class Receipts {
 
 	private int next;
 
-	/** The buffers have every id that was applied after this time. Guarded by this. */
+	/**
+	 * The buffers contain the id of every transaction that was applied after this time.
+	 * Guarded by this.
+	 */
 	private long completeSinceNanos;
 
 	/**
@@ -40,13 +47,16 @@ public final class Receipts {
 		this.completeSinceNanos = clock.nanoTime();
 	}
 
-	/** Creates the receipts of a state that has just been loaded. */
+	/** Creates the receipts for a state that has just been loaded. */
 	public static Receipts create() {
-		// Always the system clock, since clients compare this time with their own.
+		// Always use the system clock, since clients compare this time with their own.
 		return new Receipts(Clock.system());
 	}
 
-	/** Notes a success, before its revision is published. The id is not 0. */
+	/**
+	 * Records a successful transaction before its revision is published. The id must not
+	 * be 0.
+	 */
 	synchronized void add(long id, long revision) {
 		if (this.ids.length == 0) {
 			this.ids = new long[MAX_COUNT];
@@ -62,7 +72,7 @@ public final class Receipts {
 		this.next = (this.next + 1) % MAX_COUNT;
 	}
 
-	/** Looks up an id other than 0. That takes some microseconds. */
+	/** Looks up an id other than 0. Takes a few microseconds. */
 	public synchronized Receipt find(long id) {
 		Receipt.Builder receipt = Receipt.newBuilder().setCoveredNanos(this.clock.nanoTime() - this.completeSinceNanos);
 		for (int i = 0; i < this.ids.length; i++) {

@@ -14,7 +14,7 @@ import dev.kvserver.server.internal.store.storage.Storage;
  * @param alarms the alarms
  * @param membership the members of the cluster
  * @param auth users and roles
- * @param epochs says which writes the state has
+ * @param epochs identifies the writes that the state contains
  * @param format the active format level
  * @param receipts the latest transactions with an id; only this part differs between
  * members

@@ -11,15 +11,16 @@ import dev.kvserver.server.internal.store.mvcc.view.TxnRead;
 /**
  * The resources that a request needs, as estimated in advance from the index.
  *
- * @param storedBytes the keys and values in the request, as etcd counts them for the
- * quota (etcd-contract sections 2.5, 2.7 and 2.10)
+ * @param storedBytes the size of the request's keys and values, as etcd counts them for
+ * the quota (etcd-contract sections 2.5, 2.7 and 2.10)
  * @param copies the number of puts with {@code ignore_value}, which store a value again
  * @param copiedBytes the size of those keys and values
- * @param responseKeys the keys that are read for the response; only 0 if nothing is read
- * @param responseBytes the minimum memory of the response and its encoded form
- * @param steps how long compares and ranges take, where one step is a visit to one key of
- * the index. A small request can name all keys many times. Deletions are not counted,
- * since each key is only deleted once
+ * @param responseKeys the number of keys that are read for the response; 0 only if
+ * nothing is read
+ * @param responseBytes the minimum memory needed for the response and its encoded form
+ * @param steps the work that compares and ranges cause. One step is a visit to one key in
+ * the index. Even a small request can visit all keys many times. Deletions are not
+ * counted, since each key is only deleted once
  */
 public record RequestCost(long storedBytes, long copies, long copiedBytes, long responseKeys, long responseBytes,
 		long steps) {
@@ -51,7 +52,7 @@ public record RequestCost(long storedBytes, long copies, long copiedBytes, long 
 		return new RequestCost(0, 1, value.bytes(), 0, 0, 0);
 	}
 
-	/** Counts one more key, since one can be created before the request is applied. */
+	/** Counts one extra key, since a key may be created before the request is applied. */
 	static RequestCost ofResponse(RangeSize keys) {
 		return new RequestCost(0, 0, 0, keys.keys() + 1, 2 * keys.bytes(), 0);
 	}
@@ -77,7 +78,8 @@ public record RequestCost(long storedBytes, long copies, long copiedBytes, long 
 
 	private static long rangeSteps(TxnRead state, RangeRequest request, RangeSize size, long maxSteps) {
 		KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
-		// Even the current revision may be historical by the time the txn is applied.
+		// Treat any explicit revision as an earlier one. Even the current revision may be
+		// in the past by the time the transaction is applied.
 		boolean earlier = request.getRevision() > 0;
 		long keys = earlier ? state.countWithDeleted(range, maxSteps / SELECT_STEPS + 1) : size.keys();
 		if (request.getCountOnly()) {
@@ -86,19 +88,24 @@ public record RequestCost(long storedBytes, long copies, long copiedBytes, long 
 		if (request.getSortTarget() == RangeRequest.SortTarget.VALUE) {
 			return keys * SELECT_STEPS + valueSteps(state.size(range), keys);
 		}
-		// Their size is not counted here, since the limit for responses bounds it.
+		// The size of the values is not counted here, since the response size limit
+		// already bounds it.
 		long values = request.getKeysOnly() ? 0 : Math.min(keys, (request.getLimit() > 0) ? request.getLimit() : keys);
 		return keys * SELECT_STEPS + (earlier ? keys : values) * VALUE_STEPS;
 	}
 
-	/** The steps to read a number of values that have the average size of a range. */
+	/**
+	 * The steps to read {@code count} values, assuming that each has the average size of
+	 * the values in the range.
+	 */
 	private static long valueSteps(RangeSize range, long count) {
 		return count * (VALUE_STEPS + range.bytes() / Math.max(1, range.keys()) / VALUE_BYTES_PER_STEP);
 	}
 
 	/**
-	 * Checks the size of the copies, which are all in memory while a request is applied.
-	 * One value always passes, since it was stored before.
+	 * Checks the total size of the values that puts with {@code ignore_value} copy. All
+	 * of these copies are in memory while the request is applied. A single copy is always
+	 * allowed, since that value has been stored before.
 	 * @throws dev.kvserver.api.EtcdException {@code RESPONSE_TOO_LARGE}
 	 */
 	public void checkCopies(long maxBytes) {
@@ -109,7 +116,7 @@ public record RequestCost(long storedBytes, long copies, long copiedBytes, long 
 		}
 	}
 
-	/** The cost of doing both. */
+	/** Returns the sum of this cost and the other cost. */
 	RequestCost plus(RequestCost other) {
 		return new RequestCost(this.storedBytes + other.storedBytes, this.copies + other.copies,
 				this.copiedBytes + other.copiedBytes, this.responseKeys + other.responseKeys,
@@ -117,8 +124,8 @@ public record RequestCost(long storedBytes, long copies, long copiedBytes, long 
 	}
 
 	/**
-	 * The highest cost of doing one of the two. Steps add up, since counting them takes
-	 * as long for a branch that is not taken.
+	 * Returns the worst-case cost of taking either of two branches. The steps are summed,
+	 * since estimating them takes time even for the branch that is not taken.
 	 */
 	RequestCost or(RequestCost other) {
 		return new RequestCost(Math.max(this.storedBytes, other.storedBytes), Math.max(this.copies, other.copies),

@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Reads the data for the response to a write while the request is applied, such as
- * previous values. If reading fails, the caller gets an error, but the request is applied
- * nevertheless: it is in the log and must have the same effect after a restart. If there
- * is no caller, for example during a replay, nothing is read. Apply thread only.
+ * Reads the data that the response to a write needs, such as previous values. The data is
+ * read while the request is applied. If reading fails, the caller gets an error, but the
+ * request is applied nevertheless: it is in the log and must have the same effect after a
+ * restart. If there is no caller, for example during a replay, nothing is read. Apply
+ * thread only.
  */
 final class ResponseBuilder {
 
@@ -101,7 +102,10 @@ final class ResponseBuilder {
 		this.failure = EtcdError.RESPONSE_LOST.exception(EtcdError.RESPONSE_LOST.text() + ": " + ex);
 	}
 
-	/** Receives the response to a physical compaction when its revisions were removed. */
+	/**
+	 * Receives the response to a physical compaction once the compacted revisions have
+	 * been removed.
+	 */
 	@FunctionalInterface
 	interface PhysicalCompaction {
 

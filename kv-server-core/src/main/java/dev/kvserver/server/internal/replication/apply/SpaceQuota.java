@@ -11,18 +11,22 @@ import dev.kvserver.server.options.StoreOptions;
 
 /**
  * Limits the space that the store can use. Reading the size of the storage for each put
- * would be slow, so the costs of applied requests are added to the last known size, and
- * the size is only read again when this estimate reaches the limit.
+ * would be slow. Instead, the costs of applied requests are added to the last known size.
+ * The size is read again only when this estimate reaches the limit.
  * <p>
- * Beyond each limit lies a reserve for the locks and elections of our own client, so that
- * an application with a full store still has a leader. Thread-safe.
+ * Each limit has an additional reserve for locks and elections that use this project's
+ * client, so that an application can still elect a leader when the store is full.
+ * Thread-safe.
  */
 public final class SpaceQuota {
 
 	/** The most that one request can store in the reserve. */
 	private static final long MAX_RESERVED_REQUEST_BYTES = 4 << 10;
 
-	/** The last ordinary write can have exceeded a limit by its size. */
+	/**
+	 * Extra room in the reserve. The last ordinary write may have overshot a limit by as
+	 * much as the size of that write.
+	 */
 	private static final long OVERSHOOT_BYTES = 2 << 20;
 
 	private final long maxBytes;
@@ -35,7 +39,10 @@ public final class SpaceQuota {
 
 	private final AtomicLong estimate;
 
-	/** How much can be written until the disk counts as full; negative once it does. */
+	/**
+	 * How much can be written until the disk counts as full; negative when the disk is
+	 * full.
+	 */
 	private volatile long diskRoomBytes = Long.MAX_VALUE;
 
 	private volatile boolean diskHasReserve = true;
@@ -43,7 +50,10 @@ public final class SpaceQuota {
 	private volatile Runnable onShortage = () -> {
 	};
 
-	/** Set when the quota is reached, and cleared when a sixteenth of it is free. */
+	/**
+	 * Set when the quota is reached, and cleared when a sixteenth of the quota is free
+	 * again.
+	 */
 	private volatile boolean reached;
 
 	/**
@@ -52,7 +62,7 @@ public final class SpaceQuota {
 	 * @param sizeBytes returns the size of the storage; called by any thread
 	 * @param exceeded called each time a request reaches the limit, by any thread; must
 	 * not block
-	 * @param memory the limit of the heap, which applies in addition
+	 * @param memory the heap limit, which applies in addition
 	 */
 	public SpaceQuota(long maxBytes, LongSupplier sizeBytes, Runnable exceeded, HeapQuota memory) {
 		long configured = (maxBytes == 0) ? StoreOptions.QUOTA_BYTES_DEFAULT : maxBytes;
@@ -72,7 +82,8 @@ public final class SpaceQuota {
 	}
 
 	/**
-	 * Returns the quota that users see. In a database, it is a limit of the heap.
+	 * Returns the quota that users see. If the store is kept in a database, this quota is
+	 * enforced as one of the heap limits.
 	 * @return bytes; {@code Long.MAX_VALUE} for no limit
 	 */
 	public long declaredBytes() {
@@ -95,7 +106,8 @@ public final class SpaceQuota {
 	}
 
 	/**
-	 * Returns the largest part that live data takes of the quota or a limit of the heap.
+	 * Returns the fraction of a limit that live data uses. The fraction is computed for
+	 * the quota and for each heap limit, and the highest is returned.
 	 */
 	public double liveRatio(MvccStore store) {
 		return this.memory.limits()
@@ -104,7 +116,7 @@ public final class SpaceQuota {
 			.reduce((double) store.historySize().liveBytes() / this.maxBytes, Math::max);
 	}
 
-	/** Returns the heap of the current keys, and of leases, users and watches. */
+	/** Returns the heap bytes used by the current keys, leases, users and watches. */
 	public long liveHeapBytes(MvccStore store, HeapQuota.Limit limit) {
 		Footprint before = store.footprint();
 		long all = this.memory.bytes(limit);
@@ -115,14 +127,15 @@ public final class SpaceQuota {
 		return before.liveHeapBytes(limit.holdsValues()) + Math.max(0, all - storeBytes);
 	}
 
-	/** Returns the limit of the heap. */
+	/** Returns the heap limit. */
 	public HeapQuota heap() {
 		return this.memory;
 	}
 
 	/**
-	 * Sets the free space of the disk. Requests that need space are rejected while it is
-	 * below a minimum, of which the first half is the reserve.
+	 * Sets the free disk space. Requests that need space are rejected while the free
+	 * space is below {@code minBytes}. Requests that use the reserve are admitted down to
+	 * half of {@code minBytes}.
 	 */
 	public void setDiskSpace(long freeBytes, long minBytes) {
 		this.diskRoomBytes = freeBytes - minBytes;
@@ -138,8 +151,8 @@ public final class SpaceQuota {
 	}
 
 	/**
-	 * Sets the listener that is called each time a lack of space is found. It must not
-	 * block.
+	 * Sets the listener that is called each time a space shortage is detected. It must
+	 * not block.
 	 */
 	public void onShortage(Runnable listener) {
 		this.onShortage = listener;
@@ -159,7 +172,7 @@ public final class SpaceQuota {
 
 	/**
 	 * Returns the resource that was exhausted at the last check. Cheap to call.
-	 * @return its name for users, empty if there is space
+	 * @return the resource's name as shown to users, empty if there is enough space
 	 */
 	public String shortage() {
 		if (this.diskRoomBytes < 0) {
@@ -172,7 +185,8 @@ public final class SpaceQuota {
 	}
 
 	/**
-	 * Reads the size of the storage again. It also grows by requests without a cost.
+	 * Reads the storage size again, since requests without a cost also make the storage
+	 * grow.
 	 */
 	public void refresh() {
 		if (this.maxBytes != Long.MAX_VALUE) {
@@ -188,7 +202,8 @@ public final class SpaceQuota {
 	}
 
 	/**
-	 * Checks that there is space for a request, besides what was {@linkplain #add added}.
+	 * Checks that there is space for a request. The bytes that were passed to
+	 * {@link #add} count as used.
 	 * @param bytes what the request stores; 0 is always admitted
 	 * @throws dev.kvserver.api.EtcdException {@code NO_SPACE} if there is not enough
 	 * space
@@ -200,8 +215,8 @@ public final class SpaceQuota {
 	}
 
 	/**
-	 * Whether the reserve has room for a request. It is a sixteenth of each limit, since
-	 * history can take a 32nd before it is compacted.
+	 * Whether the reserve has room for a request. The reserve is 1/16 of each limit,
+	 * since history alone can take up 1/32 of the limit before it is compacted.
 	 * @param bytes what the request stores
 	 */
 	public boolean hasReserveFor(long bytes) {
@@ -221,15 +236,15 @@ public final class SpaceQuota {
 		return bytes <= this.memory.free() && fits(bytes);
 	}
 
-	/** Adds an upper bound of the bytes that a request has stored to the estimate. */
+	/** Increases the size estimate by an upper bound of what a request has stored. */
 	public void add(long bytes) {
 		this.estimate.addAndGet(bytes);
 	}
 
 	/**
 	 * Counts requests that another member has admitted. They cannot be rejected, since
-	 * all members must apply the same. As in etcd, they raise the alarm if the limit is
-	 * reached.
+	 * all members must apply the same entries. As in etcd, they raise the alarm if the
+	 * limit is reached.
 	 * @param cost the cost of the requests, which are already stored
 	 */
 	public void stored(long cost) {
@@ -237,7 +252,10 @@ public final class SpaceQuota {
 		exceeds(0);
 	}
 
-	/** Whether the additional bytes reach the limit. If so, notifies the listener. */
+	/**
+	 * Whether storing this many more bytes would reach the limit. If so, notifies the
+	 * listener.
+	 */
 	private boolean exceeds(long bytes) {
 		if (fits(bytes)) {
 			return false;

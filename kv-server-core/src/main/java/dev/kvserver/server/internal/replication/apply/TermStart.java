@@ -13,9 +13,9 @@ import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.options.ClusterOptions;
 
 /**
- * The entries at the beginning of a term, as in etcd's log: a no-op of the new leader,
- * and the name of the member. In the log of a new cluster, the peer URLs of the member
- * come before them, and the version of the cluster after them.
+ * The entries at the beginning of a term, as in etcd's log: a no-op entry from the new
+ * leader, and an entry with the member's name. In the log of a new cluster, these two
+ * entries are preceded by the member's peer URLs and followed by the cluster version.
  */
 public final class TermStart {
 
@@ -25,13 +25,14 @@ public final class TermStart {
 	}
 
 	/**
-	 * Creates the entries, which have to be appended and applied before all others of the
-	 * term.
+	 * Creates the entries, which have to be appended and applied before any other entry
+	 * in the term.
 	 * @param log the log, after its replay
 	 * @param membership the membership
 	 * @param name the member's name
-	 * @param peerUrls the member's peer URLs. They are kept from the first start, unless
-	 * these were the default ones, which other machines cannot use
+	 * @param peerUrls the member's peer URLs. They are stored at the first startup. Later
+	 * startups replace the stored URLs only if those are the defaults, since other
+	 * machines cannot use the defaults
 	 * @param epochId a random number, see {@link EpochStore}
 	 * @return the entries, in order
 	 */

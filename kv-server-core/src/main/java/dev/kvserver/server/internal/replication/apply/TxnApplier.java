@@ -43,13 +43,17 @@ final class TxnApplier {
 	TxnResponse.Builder apply(WriteTxn txn, TxnRequest request, ResponseBuilder reply) {
 		Branch path = choose(txn, request);
 		check(txn, path);
-		// etcd counts the compares and checks as a transaction of their own.
+		// In etcd's metrics, evaluating the compares and running the checks counts as a
+		// separate transaction.
 		txn.noteEnd();
 		TxnResponse.Builder response = execute(txn, path, reply);
 		return response.setHeader(header(txn.revision()));
 	}
 
-	/** The branch that is taken, and the branches of its nested transactions in order. */
+	/**
+	 * The branch that a transaction takes. Also holds the branches that its nested
+	 * transactions take, in order.
+	 */
 	private record Branch(boolean succeeded, List<RequestOp> ops, List<Branch> nested) {
 	}
 
@@ -91,7 +95,7 @@ final class TxnApplier {
 		}
 	}
 
-	/** A put that reads the previous value also counts as a range. */
+	/** A put that reads the previous value also counts as a range read in the metrics. */
 	private static void noteRead(TxnRead txn, PutRequest request) {
 		if (request.getIgnoreValue() || request.getIgnoreLease() || request.getPrevKv()) {
 			txn.noteRange();
@@ -163,10 +167,10 @@ final class TxnApplier {
 		if (before != lease) {
 			this.lessor.detach(before, key);
 		}
-		// Attach even if the lease is the same: with restored data, the lease can have
-		// been granted after the key was stored, or not exist.
+		// Attach the key even if its lease has not changed. In restored data, the lease
+		// may have been granted after the key was stored, or may not exist at all.
 		if (lease != 0 && this.lessor.exists(lease)) {
-			// Share the index's key array, since a copy would not be accounted for.
+			// Share the index's key array, since the memory accounting would miss a copy.
 			this.lessor.attach(lease, requireNonNull((replaced != null) ? replaced : txn.find(key)).key());
 		}
 	}

@@ -10,15 +10,15 @@ import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
 import dev.kvserver.server.internal.store.mvcc.view.TxnRead;
 
 /**
- * Evaluates the compares of a transaction (etcd-contract section 2.7). Only compares of
- * values may read from storage.
+ * Evaluates the compares of a transaction (etcd-contract section 2.7). Only value
+ * comparisons may read from the storage.
  */
 final class TxnCompare {
 
 	private TxnCompare() {
 	}
 
-	/** Whether all compares are true, which includes an empty list. */
+	/** Whether all compares are true. Returns {@code true} for an empty list. */
 	static boolean allHold(TxnRead txn, List<Compare> compares) {
 		for (int i = 0; i < compares.size(); i++) {
 			if (!compare(txn, compares.get(i))) {
@@ -29,8 +29,8 @@ final class TxnCompare {
 	}
 
 	/**
-	 * Whether a compare is true for all keys of its range, or for an absent key if the
-	 * range is empty.
+	 * Whether a compare is true for all keys in its range. If the range has no keys, the
+	 * compare is evaluated against a key that does not exist.
 	 */
 	private static boolean compare(TxnRead txn, Compare compare) {
 		txn.noteRange();

@@ -13,7 +13,7 @@ import dev.kvserver.server.internal.store.mvcc.view.TxnRead;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 
 /**
- * Executes transactions that only read, which do not need the log.
+ * Executes read-only transactions, which do not go through the log.
  */
 public final class TxnReader {
 

@@ -7,23 +7,27 @@
  * ({@code ResponseBuilder}). If that fails, the request is still applied, but the caller
  * receives an error. When the log is replayed, nothing is read.
  * <p>
- * Each term starts with an empty entry and the name of the member, and the log of a new
- * cluster with its peer URLs and version ({@code TermStart}), as in etcd.
+ * As in etcd, each term starts with an empty entry and the member's name. The log of a
+ * new cluster also starts with the peer URLs and the cluster version ({@code TermStart}).
  * <p>
- * A committed entry cannot be refused, and a small one can delete all keys. So the memory
- * that it needs is either bounded, or counted in the {@code HeapQuota} before. Each live
- * key reserves the memory for its deletion: a small {@code Tombstone}, and the stored
- * deletion if the data is in memory. A long history reserves its next array, and a role
- * the copies that a change of it needs ({@code AuthQuota}).
+ * A committed entry cannot be rejected, and even a small entry can delete all keys. So
+ * the memory needed to apply an entry is either bounded, or counted against the
+ * {@code HeapQuota} in advance. Each live key reserves the memory for its deletion: a
+ * small {@code Tombstone} and, if the data is kept in memory, the stored record of the
+ * deletion. A key with a long history reserves memory for growing the array that holds
+ * its revisions. A role reserves memory for the copies that are made when the role
+ * changes ({@code AuthQuota}).
  * <p>
- * {@code ApplyLoop} writes, publishes and responds whenever the entries have staged 1 MB
- * or 2,000 changes. One entry is always one write. A large {@code RocksWriteBatch}
- * continues in native memory, and the store keeps neither the events nor the copied
- * values of a large revision. Watchers read it from the storage.
+ * Whenever the applied entries have staged 1 MB or 2,000 changes, {@code ApplyLoop}
+ * writes the changes, publishes them and sends the responses. An entry is never split
+ * across storage writes. A large {@code RocksWriteBatch} spills into native memory, and
+ * the store keeps neither the events nor the copied values of a large revision. Watchers
+ * read a large revision from the storage instead.
  * <p>
- * A replay, or a member that catches up, can be faster than the removal of compacted
- * revisions. If that takes it above the heap quota, it removes them before the next
- * entries, and skips the hash of that compaction.
+ * During a replay or while catching up, a member can apply entries faster than it removes
+ * compacted revisions. If the member exceeds the heap quota as a result, it removes those
+ * revisions before it applies further entries, and does not compute the hash for that
+ * compaction.
  * <p>
  * Internal: may change in every release.
  */

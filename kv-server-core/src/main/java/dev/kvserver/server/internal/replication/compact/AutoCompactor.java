@@ -24,9 +24,10 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   periodic    The interval is the retention period, but at most an hour. Once per
- *               interval, the history before the revision of a period ago is compacted.
- *               That revision is checked ten times per interval. Nothing is compacted
- *               while the history is smaller than the minimum size of the policy.
+ *               interval, the revisions that are older than the retention period are
+ *               compacted. The cutoff revision is looked up ten times per interval.
+ *               Nothing is compacted while the history is smaller than the policy's
+ *               minimum size.
  *   revisions   Every five minutes, all but the configured number of revisions are
  *               compacted.
  * </pre>
@@ -58,12 +59,15 @@ public final class AutoCompactor implements Agent {
 
 	private final RevisionTimes times;
 
-	/** Periodic: the revision that the last check has found old enough, or 0. */
+	/**
+	 * For the periodic policy: the newest revision that was old enough to be compacted at
+	 * the last check, or 0.
+	 */
 	private long due;
 
 	private long nextCheckNanos;
 
-	/** Periodic: the earliest time of the next compaction. */
+	/** For the periodic policy: the earliest time for the next compaction. */
 	private long notBeforeNanos;
 
 	/* Written by the thread that completes proposals. */
@@ -92,7 +96,8 @@ public final class AutoCompactor implements Agent {
 		long now = clock.nanoTime();
 		if (this.policy instanceof CompactionPolicy.Periodic periodic) {
 			this.checkNanos = interval(periodic).toNanos() / CHECKS_PER_INTERVAL;
-			// Like etcd, a server without early compactions waits a whole retention.
+			// As in etcd, a server without early compaction first waits for a full
+			// retention period.
 			this.notBeforeNanos = options.earlyCompaction() ? now : now + periodic.retention().toNanos();
 			this.due = times.newestOfAge(periodic.retention());
 		}
@@ -130,7 +135,10 @@ public final class AutoCompactor implements Agent {
 		return checking ? 1 : 0;
 	}
 
-	/** The size is not known while an earlier compaction is still removing revisions. */
+	/**
+	 * Whether the history has at least the given size. While an earlier compaction is
+	 * still removing revisions, the size is unknown and counts as 0.
+	 */
 	private boolean hasHistoryOf(long minBytes) {
 		HistorySize now = this.size.get();
 		return (now.removing() ? 0 : now.obsoleteBytes()) >= minBytes;
@@ -158,7 +166,7 @@ public final class AutoCompactor implements Agent {
 
 	private void refused(long at, Throwable failure) {
 		if (failure instanceof EtcdException refusal && refusal.error() == EtcdError.COMPACTED) {
-			// It was compacted already, which counts as a success.
+			// The revision was already compacted, which counts as a success.
 			this.compacted = at;
 		}
 		else {

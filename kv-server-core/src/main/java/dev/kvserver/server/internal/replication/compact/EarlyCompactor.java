@@ -19,13 +19,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts before the retention has passed if the history fills the quota or the heap.
+ * Compacts when the history fills the quota or the heap, even if the retention period has
+ * not elapsed.
  * <p>
- * A threshold for the total size would compact without end once the current data is above
- * it. So only history counts, and it can use half of the room that the current data
- * leaves. The other half takes the writes that arrive until it is removed. The
- * <em>pressure</em> is 1 at that point. The revision is marked at a pressure of a half,
- * and a compaction at the mark keeps the newer half of the history for watchers.
+ * A threshold on the total size would trigger compactions endlessly once the live data
+ * alone exceeded it. So only the history counts, and it may use half of the space that
+ * the live data leaves free. The other half absorbs the writes that arrive until the
+ * history is removed. The <em>pressure</em> is the history size divided by the free
+ * space, so it is 1 when the history has used up its half. At a pressure of 0.5, the
+ * current revision is marked. The next compaction stops at this mark, which keeps the
+ * newer part of the history for watchers.
  * <p>
  * Each member of a cluster checks its own limits and proposes compactions, since the
  * leader may have more room.
@@ -34,10 +37,13 @@ public final class EarlyCompactor implements Agent {
 
 	private static final Logger logger = LoggerFactory.getLogger(EarlyCompactor.class);
 
-	/** History can always use a 32nd of a limit, so that each compaction is worth it. */
+	/** History may always use 1/32 of a limit, so that each compaction is worthwhile. */
 	private static final int MIN_SHARE = 32;
 
-	/** Members with equal limits leave the compaction to the leader. */
+	/**
+	 * The pressure at which a follower compacts. It is above 1, so that the leader
+	 * compacts first if all members have the same limits.
+	 */
 	private static final double FOLLOWER_PRESSURE = 1.25;
 
 	/** The pressure at which history uses two thirds of the available space. */
@@ -47,7 +53,9 @@ public final class EarlyCompactor implements Agent {
 
 	private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-	/** How long a compaction waits for the watchers of a large deletion. */
+	/**
+	 * How long a compaction waits for watchers to receive the events of a large deletion.
+	 */
 	private static final long WATCHERS_NANOS = TimeUnit.SECONDS.toNanos(15);
 
 	private final Supplier<HistorySize> size;
@@ -66,7 +74,10 @@ public final class EarlyCompactor implements Agent {
 
 	private long nextWarningNanos;
 
-	/** The revision of the next compaction, if it is above the compact revision. */
+	/**
+	 * The marked revision, at which the next compaction stops. The mark is valid only if
+	 * it is above the compact revision.
+	 */
 	private volatile long mark = -1;
 
 	private volatile boolean proposing;
@@ -74,7 +85,8 @@ public final class EarlyCompactor implements Agent {
 	private volatile long notBeforeNanos;
 
 	/**
-	 * Creates the agent. Its thread has to be woken up when {@link #hasWork()}.
+	 * Creates the agent. Its thread has to be woken up when {@link #hasWork()} returns
+	 * {@code true}.
 	 * @param size returns the current size
 	 * @param limits the limits of this member
 	 * @param proposer proposes the compactions
@@ -93,9 +105,10 @@ public final class EarlyCompactor implements Agent {
 	}
 
 	/**
-	 * Sets the revision up to which this member has sent events. One deletion can cause a
-	 * compaction at its own revision, which would cancel its watchers. Called before the
-	 * thread starts.
+	 * Sets the supplier of the revision up to which this member has sent watch events. A
+	 * compaction waits until the events up to its revision have been sent. Otherwise a
+	 * large deletion could trigger a compaction that cancels the watchers that are still
+	 * receiving the deletion's events. Called before the thread starts.
 	 */
 	public void waitFor(LongSupplier sentRevision) {
 		this.sentRevision = sentRevision;
@@ -142,7 +155,8 @@ public final class EarlyCompactor implements Agent {
 
 	@Override
 	public int doWork() {
-		// Read before the size, which then includes the last compaction.
+		// Check these fields before reading the size, so that the size reflects the last
+		// compaction.
 		if (this.proposing || this.clock.nanoTime() - this.notBeforeNanos < 0) {
 			return 0;
 		}
@@ -200,7 +214,10 @@ public final class EarlyCompactor implements Agent {
 		this.proposing = false;
 	}
 
-	/** Polls, since the heap can also fill up without writes, such as with watchers. */
+	/**
+	 * Polls, since the heap can also fill up without writes, for example with new
+	 * watchers.
+	 */
 	@Override
 	public long idleNanos() {
 		return RETRY_NANOS;

@@ -15,19 +15,21 @@ import dev.kvserver.server.internal.support.loop.Agent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When this member has applied each revision, for periodic compaction and the console.
- * etcd keeps such times in memory, and so never compacts if it is restarted more often
- * than its retention. Here, the agent saves them, at most every ten seconds.
+ * Records when this member applied each revision. Periodic compaction and the console use
+ * these times. etcd keeps these times only in memory, so it never compacts if it always
+ * restarts before the retention period has elapsed. This agent saves the times to a file,
+ * at most every ten seconds.
  * <p>
- * A row covers a second of activity, until the table is full and old rows are merged. A
- * row never ends before its revision was applied, so a loss of precision or of the file
- * can only delay a compaction. Thread-safe.
+ * The times are kept in a table, in which each row covers one second of activity. When
+ * the table is full, old rows are merged. A row's end time is never earlier than the time
+ * at which its revision was applied, so losing precision or losing the file can only
+ * delay a compaction. Thread-safe.
  */
 public final class RevisionTimes implements Agent {
 
 	static final int MAX_ROWS = 4096;
 
-	/** The numbers of a {@link Row} in the file. */
+	/** How many numbers the file stores per {@link Row}. */
 	static final int COLUMNS = 4;
 
 	private static final long ROW_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -35,8 +37,9 @@ public final class RevisionTimes implements Agent {
 	private static final long SAVE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
 	/**
-	 * How much of the time between the last saved row and a start counts. Only the time
-	 * of day tells it, and that can be far ahead.
+	 * The maximum downtime that counts toward a revision's age. Downtime is the time from
+	 * the last saved row to startup. It is capped because only the wall clock can measure
+	 * it, and that clock may be far ahead.
 	 */
 	private static final long MAX_PAUSE_MILLIS = TimeUnit.HOURS.toMillis(1);
 
@@ -44,13 +47,16 @@ public final class RevisionTimes implements Agent {
 
 	private final @Nullable TimesFile file;
 
-	/** The end of the last row from the file, 0 for none. Replayed changes are newer. */
+	/**
+	 * The end time of the last row that was read from the file, or 0 if there was none.
+	 * Changes that are replayed later were made after this time.
+	 */
 	private final long savedMillis;
 
 	/** Oldest first, and never empty. Guarded by this, like the next two fields. */
 	private final List<Row> rows = new ArrayList<>();
 
-	/** Until when the last row is extended. */
+	/** The time until which new revisions extend the last row. */
 	private long extendUntilNanos;
 
 	private boolean caughtUp;
@@ -63,7 +69,7 @@ public final class RevisionTimes implements Agent {
 	 * Reads the times that were saved before. Blocks on the disk.
 	 * @param clock the source of time
 	 * @param file the file, {@code null} for data in memory
-	 * @param revision the current revision; later ones are removed from the file
+	 * @param revision the current revision; later revisions are removed from the file
 	 */
 	public RevisionTimes(Clock clock, @Nullable TimesFile file, long revision) {
 		this.clock = clock;
@@ -82,17 +88,18 @@ public final class RevisionTimes implements Agent {
 		if (this.rows.isEmpty() || last().revision < revision) {
 			add(revision, nowNanos);
 		}
-		// The numbers of lost revisions are used again, and must not keep their old
-		// times.
+		// If revisions were lost, their numbers will be reused. Save now, so that the
+		// file does not keep the old times for those numbers.
 		if (revision != ((saved.length > 0) ? saved[saved.length - COLUMNS] : 1)) {
 			save();
 		}
 	}
 
 	/**
-	 * Notes that a batch was applied. Does not wait for the disk.
+	 * Records that a batch was applied. Does not wait for the disk.
 	 * @param revision the revision after the batch
-	 * @param caughtUp {@code false} if the batch may have been applied before the start
+	 * @param caughtUp {@code false} if the batch may have been applied before this
+	 * startup
 	 * @return whether the agent has to be woken up
 	 */
 	public synchronized boolean applied(long revision, boolean caughtUp) {
@@ -119,13 +126,14 @@ public final class RevisionTimes implements Agent {
 	}
 
 	/**
-	 * When a revision was applied.
+	 * Returns the period in which a revision was applied.
 	 * @param revision a revision of the store
 	 * @return the period; it starts at 0 if its start is not known
 	 */
 	public synchronized Period period(long revision) {
 		if (revision > last().revision) {
-			// Readers see a batch just before it is noted here.
+			// The revision is not recorded yet, since a batch becomes visible to readers
+			// just before it is recorded here.
 			return period(last().endMillis(), Math.max(last().endMillis(), this.clock.now().toEpochMilli()));
 		}
 		int found = Collections.binarySearch(Lists.transform(this.rows, (each) -> each.revision), revision);
@@ -134,7 +142,8 @@ public final class RevisionTimes implements Agent {
 	}
 
 	/**
-	 * Returns the latest time that is not after the last change; 1970 if none is known.
+	 * Returns the best known lower bound for the time of the last change; the Unix epoch
+	 * if none is known.
 	 */
 	public synchronized Instant lastWrite() {
 		return Instant.ofEpochMilli(last().fromMillis);
@@ -168,8 +177,9 @@ public final class RevisionTimes implements Agent {
 	}
 
 	/**
-	 * Merges the two neighbors in the older half that cover the least time for their age.
-	 * A compaction is then late by at most about a hundredth of any retention.
+	 * Merges two adjacent rows in the older half of the table. Chooses the pair that
+	 * covers the shortest time relative to its age. Merging delays a compaction by at
+	 * most about 1% of the retention period, however long that period is.
 	 */
 	private void mergeNearest(long nowNanos) {
 		int nearest = 1;
@@ -184,7 +194,7 @@ public final class RevisionTimes implements Agent {
 		}
 		Row older = this.rows.remove(nearest);
 		Row newer = this.rows.get(nearest);
-		// The clock can have been set back between the two.
+		// The clock may have been set back between the two rows.
 		this.rows.set(nearest, new Row(newer.revision, Math.min(older.fromMillis, newer.fromMillis),
 				Math.max(older.endMillis(), newer.endMillis()), newer.endNanos));
 	}
@@ -228,7 +238,10 @@ public final class RevisionTimes implements Agent {
 		return numbers.array();
 	}
 
-	/** The period in which the revisions after the previous row were applied. */
+	/**
+	 * The period in which a range of revisions was applied. The range starts after the
+	 * previous row's revision.
+	 */
 	private static final class Row {
 
 		private final long fromMillis;
@@ -240,7 +253,8 @@ public final class RevisionTimes implements Agent {
 		private long revision;
 
 		/**
-		 * Compactions use the monotonic clock, since the time of day can be set ahead.
+		 * The end time on the monotonic clock. Compactions use this time, since the wall
+		 * clock can be set forward.
 		 */
 		private long endNanos;
 
@@ -251,7 +265,10 @@ public final class RevisionTimes implements Agent {
 			this.endNanos = endNanos;
 		}
 
-		/** The time of day was rounded down, so an extension is rounded up. */
+		/**
+		 * Returns the end time on the wall clock. If the row was extended, the added time
+		 * is rounded up, since {@code toMillis} was rounded down.
+		 */
 		long endMillis() {
 			return this.toMillis
 					+ ((this.extendedNanos > 0) ? TimeUnit.NANOSECONDS.toMillis(this.extendedNanos) + 1 : 0);

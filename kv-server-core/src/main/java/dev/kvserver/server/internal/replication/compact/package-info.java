@@ -5,12 +5,12 @@
  * {@code RevisionTimes}.
  * <p>
  * The store knows how much of its size is history ({@code HistorySize}). In an
- * application, each member compacts when that fills its quota or heap
+ * application, each member compacts when the history fills the member's quota or heap
  * ({@code EarlyCompactor}), and then defragments and disarms its alarm
- * ({@code SpaceRecovery}). These are ordinary entries of the log.
+ * ({@code SpaceRecovery}). Compacting and disarming use ordinary log entries.
  * <p>
- * {@code RevisionTimes} notes when revisions were applied, in a file of its own, so the
- * hash of the store is not affected.
+ * {@code RevisionTimes} records when revisions were applied. It uses a separate file, so
+ * that the store's hash is not affected.
  * <p>
  * Internal: may change in every release.
  */

@@ -21,50 +21,53 @@ public interface Consensus extends AutoCloseable {
 	void start();
 
 	/**
-	 * Returns the proposer for requests on any member.
+	 * Returns the proposer for requests. It can be used on any member.
 	 * @return the proposer; a proposal completes when its entry was applied on this
 	 * member
 	 */
 	Proposer proposer();
 
 	/**
-	 * Returns a proposer for decisions of the leader. A proposal is only accepted while
-	 * this member is still the leader in the given term. Otherwise it fails with
-	 * {@code LEADER_CHANGED}, and is not forwarded to another leader, which may have
-	 * decided differently.
+	 * Returns a proposer for decisions that the leader makes. A proposal is only accepted
+	 * while this member is still the leader in the given term. Otherwise the proposal
+	 * fails with {@code LEADER_CHANGED}. It is not forwarded to the new leader, since
+	 * that leader may have decided differently.
 	 */
 	Proposer leaderProposer(long term);
 
 	/**
 	 * Calls the reader when this member has applied everything that any member had
 	 * acknowledged before this call.
-	 * @param reader called once, on this thread before the method returns, or on another
-	 * thread; must not block. Fails with {@code TIMEOUT} or {@code LEADER_CHANGED}
+	 * @param reader called once, either on this thread before the method returns or on
+	 * another thread; must not block. A failure is reported to the reader as
+	 * {@code TIMEOUT} or {@code LEADER_CHANGED}
 	 */
 	void readIndex(ReadBarrier.Reader reader);
 
 	/**
-	 * Like {@link #readIndex}, for a read that acknowledges an earlier write. All that
-	 * the reader sees must be durable. This only differs from {@code readIndex} for a log
-	 * whose entries can be visible before they are durable.
+	 * Like {@link #readIndex}, but for a read that acknowledges an earlier write.
+	 * Everything that the reader sees must be durable. This method differs from
+	 * {@code readIndex} only for a log whose entries can be visible before they are
+	 * durable.
 	 */
 	default void readDurable(ReadBarrier.Reader reader) {
 		readIndex(reader);
 	}
 
 	/**
-	 * Sets how many watchers of this member wait for a lock. A log that has to poll for
-	 * the entries of other members does so sooner while there are any. Called by one
-	 * thread at a time.
+	 * Sets how many watchers on this member are waiting for a lock. If the log has to
+	 * poll for entries from other members, it polls more often while any watcher is
+	 * waiting. Called by one thread at a time.
 	 */
 	default void setLockWaiters(int count) {
-		// By default, entries arrive as soon as they are committed.
+		// By default, there is no polling: entries arrive as soon as they are committed.
 	}
 
 	/**
-	 * Whether renewals of leases are entries of the log. Every member then counts the
-	 * time of the leases, and a new leader continues with its own count. Checkpoints of
-	 * leases are always written, for the members that start later.
+	 * Whether lease renewals are written to the log. If they are, every member tracks the
+	 * remaining time of each lease, and a new leader continues with the times that it has
+	 * tracked. Lease checkpoints are written in either case, since members that start
+	 * later need them.
 	 */
 	default boolean logsRenewals() {
 		return false;
@@ -79,9 +82,9 @@ public interface Consensus extends AutoCloseable {
 	/**
 	 * Sends a call to the leader, which may be this member.
 	 * @param call the kind of call
-	 * @param request the request, of the type of the call
-	 * @param response receives the response, of the type of the call, or the failure:
-	 * {@code NO_LEADER}, {@code TIMEOUT} or the error of the leader
+	 * @param request the request, whose type depends on {@code call}
+	 * @param response receives the response, whose type depends on {@code call}, or the
+	 * failure: {@code NO_LEADER}, {@code TIMEOUT} or the error that the leader returned
 	 */
 	void callLeader(LeaderCall call, Message request, Completion response);
 
@@ -89,8 +92,8 @@ public interface Consensus extends AutoCloseable {
 	 * Transfers the leadership to another member. Only called while this member is the
 	 * leader.
 	 * @param memberId the id of a voting member
-	 * @param response completed with any message when the other member is the leader, or
-	 * with the failure
+	 * @param response receives an arbitrary message once the other member is the leader,
+	 * or the failure if the transfer fails
 	 */
 	void transferLeadership(long memberId, Completion response);
 
@@ -102,15 +105,16 @@ public interface Consensus extends AutoCloseable {
 	Peer peer(long memberId);
 
 	/**
-	 * Returns the build of another member, as seen by any member.
+	 * Returns the build that another member runs. Works on any member, not only on the
+	 * leader.
 	 * @param memberId the id of the member
 	 * @return the build, {@code null} while the member is not connected
 	 */
 	@Nullable Build build(long memberId);
 
 	/**
-	 * Disconnects this member from all others, to simulate a failure of the network in
-	 * tests, or connects it again.
+	 * Disconnects this member from all others, or reconnects it. Tests use this to
+	 * simulate a network failure.
 	 * @param isolated whether to disconnect it
 	 */
 	default void isolate(boolean isolated) {
@@ -125,7 +129,7 @@ public interface Consensus extends AutoCloseable {
 
 	/**
 	 * Returns the index of the last applied entry, including entries that the consensus
-	 * applies itself, such as changes of the voting members.
+	 * applies itself, such as changes to the set of voting members.
 	 * @param stateIndex the index of the last entry that the state machine has applied
 	 * @return the index, 0 for none
 	 */
@@ -134,16 +138,17 @@ public interface Consensus extends AutoCloseable {
 	}
 
 	/**
-	 * Describes a write to the disk, or a batch of entries, that does not finish.
+	 * Describes why this member is stalled: a disk write or a batch of entries is not
+	 * completing.
 	 * @return a reason for users; empty if nothing hangs
 	 */
 	String stallReason();
 
-	/** Returns the metrics, which are the same for each call. */
+	/** Returns the metrics. Each call returns the same object. */
 	ConsensusMetrics metrics();
 
 	/**
-	 * Rejects all waiting and later proposals with {@code STOPPED}.
+	 * Rejects all pending and future proposals with {@code STOPPED}.
 	 */
 	void stop();
 

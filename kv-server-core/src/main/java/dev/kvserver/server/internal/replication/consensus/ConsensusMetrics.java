@@ -7,9 +7,10 @@ import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
 /**
  * The metrics of a {@link Consensus}.
  *
- * @param proposals about the proposals of this member
- * @param log about the log on the disk
- * @param cluster about other members; they stay at 0 for a single server
+ * @param proposals the metrics for this member's proposals
+ * @param log the metrics for the log on disk
+ * @param cluster the metrics for other members; these metrics stay at 0 for a single
+ * server
  */
 public record ConsensusMetrics(ProposalMetrics proposals, LogMetrics log, ClusterMetrics cluster) {
 

@@ -17,39 +17,40 @@ import dev.kvserver.proto.replicapb.MayStartRequest;
 
 /**
  * The calls that only the leader can process, and that need no entry in the log. Other
- * members forward them ({@link Consensus#callLeader}). The headers of responses are
- * empty. The names of the constants are sent to other members, so they must not change.
+ * members forward them ({@link Consensus#callLeader}). The response headers are empty.
+ * The names of the constants are sent to other members, so they must not change.
  */
 public enum LeaderCall {
 
 	/** Renews a lease. */
 	RENEW(LeaseKeepAliveRequest.getDefaultInstance(), LeaseKeepAliveResponse.getDefaultInstance()),
 	/**
-	 * Returns the remaining time to live of a lease. The response has no keys, since all
-	 * members know them.
+	 * Returns the remaining time to live of a lease. The response omits the lease's keys,
+	 * since every member knows them.
 	 */
 	TIME_TO_LIVE(LeaseTimeToLiveRequest.getDefaultInstance(), LeaseTimeToLiveResponse.getDefaultInstance()),
 	/**
-	 * Checks whether enough members are running for a change of members.
+	 * Checks whether enough members are running to allow a membership change.
 	 */
 	MAY_CHANGE_MEMBERS(InternalRaftRequest.getDefaultInstance(), EmptyResponse.getDefaultInstance()),
 	/** Responds once the voters in Raft's configuration match the list of members. */
 	AWAIT_VOTERS(Empty.getDefaultInstance(), Empty.getDefaultInstance()),
 
 	/**
-	 * Compares the hash of a member's data with that of the leader. The leader raises the
-	 * CORRUPT alarm if they differ. The header contains the id of the member.
+	 * Compares the hash of a member's data with the leader's hash. The leader raises the
+	 * CORRUPT alarm if they differ. The request's header contains the member's id.
 	 */
 	COMPARE_HASH(HashKVResponse.getDefaultInstance(), EmptyResponse.getDefaultInstance()),
 	/**
 	 * Checks whether a member without a log may start. Fails with {@code MEMBER_EXIST} if
-	 * it has run before, and has thus lost its log. A member that is not the leader
-	 * returns {@code true} if it has no log either.
+	 * that member has run before, which means that it has lost its log. If the member
+	 * that receives the call is not the leader and has no log either, it returns
+	 * {@code true}.
 	 */
 	MAY_START(MayStartRequest.getDefaultInstance(), BoolValue.getDefaultInstance()),
 	/**
-	 * Asks any member whether it could take over from one that is stalled. The consensus
-	 * responds itself.
+	 * Asks any member whether it could take over from a stalled member. The
+	 * {@link Consensus} handles this call itself.
 	 */
 	IS_HEALTHY(Empty.getDefaultInstance(), BoolValue.getDefaultInstance()),
 
@@ -77,7 +78,7 @@ public enum LeaderCall {
 		return this.request.getParserForType().parseFrom(encoded);
 	}
 
-	/** Returns the response without any field. */
+	/** Returns a response in which no field is set. */
 	public Message emptyResponse() {
 		return this.response;
 	}

@@ -80,7 +80,7 @@ public final class Leadership {
 
 	/**
 	 * Whether this member is the leader and has applied all entries of earlier terms.
-	 * Another member can have become the leader without this one knowing it yet.
+	 * Another member may already have become the leader without this member knowing.
 	 */
 	public boolean isLeading() {
 		return this.state.leading;
@@ -95,7 +95,7 @@ public final class Leadership {
 		return now.leading ? now.term : 0;
 	}
 
-	/** Returns how many changes of the leader this member has seen since its start. */
+	/** Returns how many leader changes this member has seen since startup. */
 	public long changesSeen() {
 		return this.changesSeen;
 	}
@@ -103,7 +103,7 @@ public final class Leadership {
 	/**
 	 * Adds a listener for changes.
 	 * @param listener called after each change by the thread that made it; must not block
-	 * @return removes the listener
+	 * @return a callback that removes the listener
 	 */
 	public Runnable onChange(Runnable listener) {
 		this.listeners.add(listener);
@@ -120,17 +120,17 @@ public final class Leadership {
 	}
 
 	/**
-	 * Sets another leader, or that there is none.
+	 * Records that another member is the leader, or that there is no leader.
 	 * @param term the term, not below the current one
-	 * @param leaderId the id of the leader, {@link #NO_LEADER} for none; the id of this
-	 * member if it was elected but has not applied all earlier entries yet
+	 * @param leaderId the id of the leader, or {@link #NO_LEADER} for none. This is the
+	 * member's own id if it was elected but has not applied all earlier entries yet
 	 */
 	public void follow(long term, long leaderId) {
 		change(State.following(term, leaderId));
 	}
 
 	/**
-	 * Ends the leadership of this member, unless that is known already.
+	 * Ends the leadership of this member, unless it has already ended.
 	 * @param term the term in which it was the leader
 	 */
 	public synchronized void resign(long term) {

@@ -9,8 +9,8 @@ import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 
 /**
- * Reads the log of a member of a cluster that does not run. It is found by
- * {@link ServiceLoader}, and implemented by the module {@code kv-server-raft}.
+ * Reads the log of a stopped cluster member. The implementation is found by
+ * {@link ServiceLoader} and provided by the module {@code kv-server-raft}.
  */
 public interface MemberLogReader {
 
@@ -23,17 +23,18 @@ public interface MemberLogReader {
 	 * Whether a member still waits for the first election of its cluster. Until then, its
 	 * options can be changed. Blocks on the disk.
 	 * @param disk the disk
-	 * @param layout its directories, of which that of the consensus exists
-	 * @return also {@code true} if the directory is empty, since the first start of the
-	 * member was interrupted
+	 * @param layout the member's directories; the consensus directory must exist
+	 * @return {@code true} if the member is waiting, or if the directory is empty because
+	 * the member's first startup was interrupted
 	 */
 	boolean isWaiting(Disk disk, DataLayout layout);
 
 	/**
-	 * Reads the log of a member that does not run, to its end: a write can be
-	 * acknowledged before this member learns that it is committed. Blocks on the disk.
-	 * @param layout a copy of its directories, which can be changed
-	 * @param identity its ids
+	 * Reads the log of a stopped member to the very end. Entries that are not known to be
+	 * committed are included, since a write can be acknowledged before this member learns
+	 * of the commit. Blocks on the disk.
+	 * @param layout a copy of the member's directories; this method may modify the copy
+	 * @param identity the member's ids
 	 * @param appliedIndex the index of the last entry that its store contains
 	 * @param appliedTerm the term of that entry
 	 * @param sink receives the later entries

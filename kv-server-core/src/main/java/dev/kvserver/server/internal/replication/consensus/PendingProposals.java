@@ -24,17 +24,18 @@ import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pending proposals of a member of a cluster. The leader appends them to the log.
- * When an entry is applied here, its proposal is found by the id in the entry's header. A
- * proposal is sent again if it is certain not to be committed: no leader has accepted it,
- * or its term has ended without it. One with an unknown outcome is not sent again. The
- * errors after a timeout are those of etcd.
+ * A cluster member's pending proposals. The leader appends them to the log. When an entry
+ * is applied here, its proposal is found by the id in the entry's header. A proposal is
+ * sent again if it definitely cannot be committed. This is the case if no leader has
+ * accepted it, or if its term ended before it was committed. A proposal with an unknown
+ * outcome is not sent again. Timeouts fail with the same errors as in etcd.
  * <p>
- * The methods may be called by any thread, those of {@link Agent} by the agent's thread.
+ * Only the agent's thread may call the {@link Agent} methods. Any thread may call the
+ * other methods, unless documented otherwise.
  */
 public final class PendingProposals implements Agent, Proposer {
 
-	/** The term of proposals that any leader may accept. */
+	/** The term value that lets any leader accept a proposal. */
 	public static final long ANY_TERM = 0;
 
 	private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -42,7 +43,10 @@ public final class PendingProposals implements Agent, Proposer {
 	/** The time between two attempts to send proposals that no leader has accepted. */
 	private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-	/** Etcd's ids have two bytes of the member, five of the time, and a counter. */
+	/**
+	 * As in etcd, a proposal id consists of two bytes from the member id, five bytes from
+	 * a timestamp, and a counter.
+	 */
 	private static final int MEMBER_SHIFT = 48;
 
 	private static final int COUNTER_BITS = 8;
@@ -69,7 +73,10 @@ public final class PendingProposals implements Agent, Proposer {
 
 	private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
 
-	/** The memory of the pending proposals, whose clients may have disconnected. */
+	/**
+	 * The memory used by pending proposals, including those whose clients have
+	 * disconnected.
+	 */
 	private final AtomicLong pendingBytes = new AtomicLong();
 
 	private volatile boolean stopped;
@@ -77,7 +84,10 @@ public final class PendingProposals implements Agent, Proposer {
 	/** Whether there are proposals to be sent again. */
 	private volatile boolean retrying;
 
-	/** Whether there may be a new leader that accepts the proposals to be retried. */
+	/**
+	 * Whether there may be a new leader that would accept the proposals that are waiting
+	 * for a retry.
+	 */
 	private volatile boolean leaderChanged;
 
 	/**
@@ -85,14 +95,14 @@ public final class PendingProposals implements Agent, Proposer {
 	 */
 	private long appliedTerm;
 
-	/** When proposals were sent again. Only used by the agent's thread. */
+	/** When proposals were last retried. Only used by the agent's thread. */
 	private long retriedNanos;
 
 	/**
 	 * Creates an instance without proposals.
 	 * @param memberId the id of this member
-	 * @param startMillis when this member was started, in milliseconds since 1970, so
-	 * that ids are never reused
+	 * @param startMillis when this member was started, in milliseconds since 1970. The
+	 * time is part of each id, so that ids are never reused
 	 * @param sender sends proposals to the leader
 	 * @param committedIndex returns the index of the last committed entry; called by any
 	 * thread
@@ -101,8 +111,9 @@ public final class PendingProposals implements Agent, Proposer {
 	 * @param limits the limits
 	 * @param clock the time
 	 * @param timeoutNanos the time after which a proposal fails
-	 * @param timeoutError the error after that time if a leader may have accepted the
-	 * proposal, given the clock's time of the proposal
+	 * @param timeoutError returns the error for a proposal that has timed out, given the
+	 * clock time at which the proposal was made. Used only if a leader may have accepted
+	 * the proposal
 	 */
 	public PendingProposals(long memberId, long startMillis, Sender sender, LongSupplier committedIndex,
 			LongSupplier appliedIndex, LogLimits limits, Clock clock, long timeoutNanos,
@@ -126,7 +137,7 @@ public final class PendingProposals implements Agent, Proposer {
 	}
 
 	/**
-	 * Returns a proposer for decisions of this member as the leader.
+	 * Returns a proposer for decisions that this member makes as the leader.
 	 * @param term the term in which it leads
 	 * @return the proposer; its proposals are only accepted in that term
 	 */
@@ -188,8 +199,9 @@ public final class PendingProposals implements Agent, Proposer {
 	}
 
 	/**
-	 * Reports that no leader has accepted a proposal or will accept it, so that it is
-	 * sent again. May be called during {@link Sender#send}, as {@link #refuse}.
+	 * Reports that an attempt to send a proposal has definitely failed: no leader has
+	 * accepted it, and none will. The proposal is then sent again. Like {@link #refuse},
+	 * this method may be called during {@link Sender#send}.
 	 * @param id its id
 	 * @return whether the agent should be woken up
 	 */
@@ -205,7 +217,7 @@ public final class PendingProposals implements Agent, Proposer {
 	}
 
 	/**
-	 * Notes that a proposal can only be appended in one term. Called by
+	 * Records that a proposal can only be appended in one term. Called by
 	 * {@link Sender#send} before each attempt.
 	 */
 	public void bind(long id, long term) {
@@ -215,24 +227,28 @@ public final class PendingProposals implements Agent, Proposer {
 		}
 	}
 
-	/** Whether {@link #applied} has been told of a term. Agent's thread. */
+	/**
+	 * Whether {@link #applied} has been called with this term or a later one. Agent's
+	 * thread.
+	 */
 	public boolean hasApplied(long term) {
 		return this.appliedTerm >= term;
 	}
 
 	/**
-	 * Makes the agent send those proposals again that are {@linkplain #bind bound} to an
-	 * earlier term than an applied entry. The terms of a log never decrease, so they
-	 * cannot be committed any more. Agent's thread.
-	 * @param term the term of an entry up to which all were passed to {@link #take}
+	 * Makes the agent resend the proposals that are {@linkplain #bind bound} to a term
+	 * before the given one. Terms in a log never decrease, so these proposals can no
+	 * longer be committed. Agent's thread.
+	 * @param term the term of an applied entry; that entry and all earlier ones must have
+	 * been passed to {@link #take}
 	 */
 	public void applied(long term) {
 		this.appliedTerm = term;
 	}
 
 	/**
-	 * Makes the agent's next turn send proposals again that were not accepted, without
-	 * waiting for the time between two attempts.
+	 * Makes the agent resend unaccepted proposals in its next turn, without waiting for
+	 * the retry interval.
 	 */
 	public void leaderChanged() {
 		this.leaderChanged = true;
@@ -251,16 +267,16 @@ public final class PendingProposals implements Agent, Proposer {
 	}
 
 	/**
-	 * Whether there is only one proposal, so that the leader has received all others that
-	 * were sent to it. Any thread.
+	 * Whether exactly one proposal is pending, which means that no other proposal is
+	 * still on its way to the leader. Any thread.
 	 */
 	public boolean hasSingleProposal() {
 		return this.pending.size() == 1;
 	}
 
 	/**
-	 * Whether a member has made a proposal, by its id. It is rarely {@code true} for
-	 * another member as well, since the id only contains a part of the member's.
+	 * Whether a proposal id was generated by the given member. False positives are rare
+	 * but possible, since a proposal id contains only part of the member id.
 	 * @param id the id of the proposal
 	 * @param memberId the id of the member
 	 */
@@ -281,7 +297,7 @@ public final class PendingProposals implements Agent, Proposer {
 	}
 
 	/**
-	 * Sends proposals again that were not accepted, and fails those that have timed out.
+	 * Resends unaccepted proposals, and fails proposals that have timed out.
 	 */
 	@Override
 	public int doWork() {
@@ -317,8 +333,8 @@ public final class PendingProposals implements Agent, Proposer {
 	}
 
 	/**
-	 * Uses a new id, so that a late refusal by the old leader cannot cause a third
-	 * attempt.
+	 * Resends a proposal with a new id, so that a late rejection by the old leader cannot
+	 * cause a third attempt.
 	 */
 	private void sendAgain(long id) {
 		Pending lost = this.pending.remove(id);
@@ -332,7 +348,7 @@ public final class PendingProposals implements Agent, Proposer {
 		return this.retrying ? RETRY_NANOS : POLL_NANOS;
 	}
 
-	/** Rejects all pending and later proposals. Any thread. */
+	/** Rejects all pending and future proposals. Any thread. */
 	public void stop() {
 		this.stopped = true;
 		this.pending.keySet().forEach((id) -> refuse(id, EtcdError.STOPPED.exception()));
@@ -347,14 +363,15 @@ public final class PendingProposals implements Agent, Proposer {
 	public interface Sender {
 
 		/**
-		 * Sends a proposal without waiting for the outcome. If there is no leader, or it
-		 * certainly does not receive the proposal, {@link #notTaken} is called; if the
-		 * leader rejects it, {@link #refuse}. Any thread.
+		 * Sends a proposal without waiting for the outcome. Calls {@link #notTaken} if
+		 * there is no leader or the leader definitely did not receive the proposal, and
+		 * {@link #refuse} if the leader rejects it. Any thread.
 		 * @param id the id in its header
 		 * @param request the proposal
-		 * @param term the only term in which it may be accepted, and then by this member
-		 * only: it is rejected with {@code LEADER_CHANGED} if this member does not lead
-		 * in that term; {@link #ANY_TERM} for no such condition
+		 * @param term the term in which this member must be the leader, or
+		 * {@link #ANY_TERM} if any leader may accept the proposal. If this member does
+		 * not lead in the given term, the proposal is rejected with
+		 * {@code LEADER_CHANGED}
 		 */
 		void send(long id, InternalRaftRequest request, long term);
 
@@ -371,7 +388,10 @@ public final class PendingProposals implements Agent, Proposer {
 
 		private volatile boolean unsent;
 
-		/** The only term in which its last attempt can be appended, if there is one. */
+		/**
+		 * The only term in which the last attempt can be appended; {@code Long.MAX_VALUE}
+		 * if the proposal is not bound to a term.
+		 */
 		private volatile long term = Long.MAX_VALUE;
 
 		Pending(Proposal proposal, InternalRaftRequest request, long sinceNanos) {

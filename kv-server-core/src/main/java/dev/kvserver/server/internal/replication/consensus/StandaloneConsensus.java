@@ -19,8 +19,8 @@ import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consensus of a single server: its own log determines the order, and it is the
- * leader from the start.
+ * The consensus of a single server: its own log determines the order, and the server is
+ * always the leader.
  * <p>
  * One thread writes the log and applies the entries, which avoids switching threads for
  * each batch.
@@ -47,13 +47,13 @@ public final class StandaloneConsensus implements Consensus {
 
 	/**
 	 * Creates the consensus.
-	 * @param log the log, after its replay; closed by the caller
+	 * @param log the log, which must have been replayed and which the caller closes
 	 * @param apply applies entries
 	 * @param memberId the id of this member
 	 * @param limits the limits for proposals
 	 * @param sync syncs the log between appends, {@code null} if that is not needed
 	 * @param retention deletes old log segments, {@code null} if there are none
-	 * @param leaderCalls processes calls for the leader
+	 * @param leaderCalls handles the calls that are addressed to the leader
 	 * @param scheduler creates the threads
 	 */
 	public StandaloneConsensus(Log log, ApplyLoop apply, long memberId, LogLimits limits, @Nullable Agent sync,
@@ -91,7 +91,8 @@ public final class StandaloneConsensus implements Consensus {
 	}
 
 	/**
-	 * Reads never wait, since a write is only acknowledged after its view was published.
+	 * Reads never wait, since a write is acknowledged only after a view that contains it
+	 * has been published.
 	 */
 	@Override
 	public void readIndex(ReadBarrier.Reader reader) {

@@ -12,22 +12,29 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds back the calls of a member until it has caught up after its start.
+ * Holds back calls to a member until the member has caught up after startup.
  * <p>
- * A member starts with the state that it has last stored. Before, it may have shown later
- * data and permissions, and only a leader knows which entries were committed. So the gate
- * opens after the first linearizable read. Waiting calls then continue in their order.
- * The gate of a single server is always open, since that replays its whole log at the
- * start. Thread-safe; no method blocks.
+ * A member starts with the state that it has last stored. Before the restart, it may
+ * already have served newer data and permissions, and only a leader knows which entries
+ * were committed. So the gate opens after the first linearizable read. Waiting calls then
+ * continue in their order. The gate of a single server is always open, since a single
+ * server replays its whole log at startup. Thread-safe; no method blocks.
  */
 public final class StartGate {
 
-	/** The reason in diagnostics while the gate is closed, although there is a leader. */
+	/**
+	 * The message that diagnostics show when the cluster has a leader but the gate is
+	 * still closed.
+	 */
 	public static final String CATCHING_UP = "This member is catching up with the leader after its start";
 
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(StartGate.class));
 
-	/** Bounds the newly arriving calls that the thread opening the gate has to run. */
+	/**
+	 * The thread that opens the gate also runs the calls that arrive while it is doing
+	 * so. After this many additional calls, the gate opens even if calls are still
+	 * waiting.
+	 */
 	private static final int MAX_LATER_CALLS = 100;
 
 	private final Leadership leadership;
@@ -37,7 +44,7 @@ public final class StartGate {
 	/** Guarded by this. */
 	private final Set<Reader> waiting = new LinkedHashSet<>();
 
-	/** Whether a thread runs the waiting calls; guarded by this. */
+	/** Whether a thread has started to run the waiting calls; guarded by this. */
 	private boolean opening;
 
 	/**
@@ -51,10 +58,10 @@ public final class StartGate {
 	private volatile boolean open;
 
 	/**
-	 * Creates the gate, before the consensus is started.
+	 * Creates the gate. Must be called before the consensus is started.
 	 * @param leadership the current leader
-	 * @param readIndex see {@link Consensus#readIndex}; may wait for more before the gate
-	 * opens
+	 * @param readIndex see {@link Consensus#readIndex}; may also wait for further
+	 * conditions before it lets the gate open
 	 */
 	public StartGate(Leadership leadership, Consumer<Reader> readIndex) {
 		this.leadership = leadership;
@@ -77,14 +84,17 @@ public final class StartGate {
 		this.readIndex.accept(Reader.of(this::open, onFailure));
 	}
 
-	/** Whether the state is at least as new as everything that this member has shown. */
+	/**
+	 * Whether the state is at least as new as everything that this member has served
+	 * before.
+	 */
 	public boolean isOpen() {
 		return this.open;
 	}
 
 	/**
-	 * Runs a call when the gate is open. It fails like a linearizable read if that takes
-	 * too long.
+	 * Runs a call when the gate is open. If the gate does not open in time, the call
+	 * fails like a linearizable read that times out.
 	 * @param call called once, on this or another thread; must not block
 	 */
 	public void await(Reader call) {
@@ -98,7 +108,7 @@ public final class StartGate {
 	}
 
 	/**
-	 * Runs a call when the gate is open. It only fails if the engine stops before.
+	 * Runs a call when the gate is open. The call fails only if the engine stops first.
 	 * @param call called once, on this or another thread; must not block
 	 */
 	public void awaitWithoutTimeout(Reader call) {
@@ -122,8 +132,8 @@ public final class StartGate {
 	}
 
 	/**
-	 * Forgets a call.
-	 * @return whether it was waiting; it is never called then
+	 * Removes a waiting call.
+	 * @return whether the call was waiting, in which case the gate will never run it
 	 */
 	public synchronized boolean remove(Reader call) {
 		return this.waiting.remove(call);
@@ -140,7 +150,7 @@ public final class StartGate {
 		runAll(Reader::ready);
 	}
 
-	/** Fails all waiting calls, and later ones unless the gate is open. */
+	/** Fails all waiting calls. Later calls fail too, unless the gate is already open. */
 	public void close() {
 		synchronized (this) {
 			if (this.opening) {
@@ -162,7 +172,10 @@ public final class StartGate {
 		}
 	}
 
-	/** The gate opens after the waiting calls, so that no later one overtakes them. */
+	/**
+	 * Returns the next waiting call. The gate opens only after the waiting calls have
+	 * run, so that later calls cannot overtake them.
+	 */
 	private synchronized @Nullable Reader next() {
 		this.open |= this.opening && (this.waiting.isEmpty() || this.ordered == 0);
 		this.ordered--;

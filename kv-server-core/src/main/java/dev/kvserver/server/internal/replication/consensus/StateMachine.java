@@ -18,20 +18,20 @@ import dev.kvserver.server.internal.shared.backup.EpochHistory;
 public interface StateMachine extends CommitSink, LeaderCallHandler {
 
 	/**
-	 * Applies committed entries. Afterwards their changes can be read, and their
-	 * responses were sent. Entries that were already applied are skipped. Called by one
-	 * thread at a time.
+	 * Applies committed entries. When this method returns, their changes are readable and
+	 * their responses have been sent. Entries that were already applied are skipped.
+	 * Called by one thread at a time.
 	 * @param batch at least one entry, in order, possibly with gaps; entries that this
-	 * member has proposed since its start have a completion
+	 * member has proposed since startup have a completion
 	 */
 	@Override
 	void committed(List<LogEntry> batch);
 
 	/**
-	 * Checks the proposal of another member before it is logged. Any thread; does not
-	 * block.
+	 * Checks another member's proposal before it is logged. Any thread; does not block.
 	 * @param request the request in the proposal
-	 * @throws RuntimeException if it must not be logged, since it could not be applied
+	 * @throws RuntimeException if the request cannot be applied and therefore must not be
+	 * logged
 	 */
 	void check(InternalRaftRequest request);
 
@@ -48,35 +48,39 @@ public interface StateMachine extends CommitSink, LeaderCallHandler {
 	long appliedTerm();
 
 	/**
-	 * Returns the writes that this member has applied, also before its start. Any thread.
-	 * @return the history; a blank one if it is not kept through a crash
+	 * Returns the writes that this member has applied, including the writes of earlier
+	 * runs. Any thread.
+	 * @return the history; blank if this member's history would not survive a crash
 	 */
 	default EpochHistory history() {
 		return EpochHistory.BLANK;
 	}
 
 	/**
-	 * Saves the current state in a directory, while further entries can be applied. The
-	 * saved state contains at least all entries that were applied before the call.
-	 * Afterwards, both the saved and the current state are durable up to there. Any
-	 * thread; blocks on the disk.
-	 * @param directory the directory to create, on the same file system as the data,
-	 * since files are linked. It will contain only files of the state and no directories
+	 * Saves the current state in a directory. Further entries can be applied during the
+	 * call. The saved state contains at least all entries that were applied before the
+	 * call. Afterwards, both the saved and the current state are durable up to those
+	 * entries. Any thread; blocks on the disk.
+	 * @param directory the directory to create. It must be on the same file system as the
+	 * data, since files are linked. It will contain only the state's files and no
+	 * subdirectories
 	 */
 	void save(Path directory);
 
 	/**
 	 * Verifies a state that another member has saved. Any thread; blocks on the disk.
-	 * @param directory the directory with its files, which is not changed
+	 * @param directory the directory that contains the saved state; it is not modified
 	 * @param index an entry that the state must contain
-	 * @throws StorageException if it is damaged, incomplete or older
+	 * @throws StorageException if the state is damaged, incomplete, or older than
+	 * {@code index}
 	 */
 	void verify(Path directory, long index);
 
 	/**
-	 * Sets the listener that is notified when the stored state turns out to be damaged,
-	 * so that this member has to leave the work to the others. A member without others
-	 * continues with what it can still read, like a single server.
+	 * Sets the listener that is notified when the stored state turns out to be damaged.
+	 * In that case, this member must stop serving and rely on the other members. A member
+	 * that is alone in its cluster keeps serving what it can still read, like a single
+	 * server.
 	 * @param listener receives a description on any thread, possibly repeatedly; must not
 	 * block
 	 */
@@ -104,8 +108,8 @@ public interface StateMachine extends CommitSink, LeaderCallHandler {
 	/**
 	 * Reports a permanent failure. Another thread then closes and reopens the engine. Any
 	 * thread; does not block.
-	 * @param cause a {@code StorageException} if the disk has failed, so that reads can
-	 * continue; {@link NewerSnapshotException} if the leader has sent a snapshot
+	 * @param cause a {@code StorageException} if the disk has failed, in which case reads
+	 * can continue; {@link NewerSnapshotException} if the leader has sent a snapshot
 	 */
 	void failed(Throwable cause);
 

@@ -6,13 +6,14 @@
  * Start reading at {@code Consensus}, {@code StateMachine} and {@code Leadership}.
  * <p>
  * Every member applies every entry to its {@code StateMachine}, and the member that
- * received the request creates the response. It finds the caller by the id in the entry's
- * header. A request with an unknown result is never sent again, and fails with etcd's
- * timeout.
+ * received the request creates the response. That member finds the caller by the id in
+ * the entry's header. A request with an unknown outcome is never sent again, and fails
+ * with etcd's timeout error.
  * <p>
  * A member starts with the state that it has last stored, and only a leader knows which
- * later entries were committed. So all calls wait at the {@code StartGate} until its
- * first linearizable read ({@code CatchUpInterceptor}, {@code GatedKvStore}).
+ * later entries were committed. So all calls wait at the {@code StartGate} until the
+ * member has completed its first linearizable read ({@code CatchUpInterceptor},
+ * {@code GatedKvStore}).
  * <p>
  * Internal: may change in every release.
  */

@@ -21,17 +21,17 @@ import dev.kvserver.server.options.KvServerOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the changes of a member until they are archived.
+ * Keeps a member's changes until they are archived.
  * <p>
- * The history of the keys is in the store anyway. But leases, users and roles have none,
- * and the log is truncated early, or does not exist. So their changes are copied into the
- * batch that stores them. Every member does that, so a new leader and a restarted one can
- * continue where the archive ends.
+ * The store already has the history of the keys. But leases, users and roles have no
+ * history, and the log is truncated early or does not exist at all. So each change to
+ * them is also written as a journal entry, in the same write batch. Every member keeps a
+ * journal, so that a new or restarted leader can continue where the archive ends.
  * <p>
- * Nothing here waits for the archive. Above a limit, the journal gives up its changes,
- * and the backups have to begin again with a snapshot.
+ * Writes never wait for the archive. If the journal exceeds its size limit, it discards
+ * its changes, and the backups have to begin again with a snapshot.
  * <p>
- * The methods of {@link CommitListener} belong to the apply thread. Any thread can call
+ * Only the apply thread may call the {@link CommitListener} methods. Any thread can call
  * the others.
  */
 public final class BackupJournal implements CommitListener {
@@ -39,7 +39,7 @@ public final class BackupJournal implements CommitListener {
 	/** The maximum total size of the journal entries in the storage. */
 	private static final long MAX_BYTES = 32 << 20;
 
-	/** The space of an entry besides its value. */
+	/** The storage overhead per entry, in addition to its value. */
 	private static final int ENTRY_BYTES = 116;
 
 	private static final int DELETIONS_PER_COMMIT = 1_000;
@@ -50,7 +50,7 @@ public final class BackupJournal implements CommitListener {
 
 	private final long maxBytes;
 
-	/** The limit for the copies of compacted changes. */
+	/** The maximum total size of the copies in {@link CompactedChanges}. */
 	private final long maxCopiesBytes;
 
 	private final PositionTimes timedPositions;
@@ -105,7 +105,8 @@ public final class BackupJournal implements CommitListener {
 	}
 
 	/**
-	 * Opens the journal or begins one, before the log is replayed. Blocks on the disk.
+	 * Opens or creates the journal. Must be called before the log is replayed. Blocks on
+	 * the disk.
 	 */
 	public static BackupJournal open(Storage storage, MvccStore store, KvServerOptions options) {
 		byte[] header = storage.get(Bucket.META, JournalEntries.HEADER);
@@ -119,7 +120,10 @@ public final class BackupJournal implements CommitListener {
 		return new BackupJournal(storage, store, header, options);
 	}
 
-	/** Deletes the journal of a member without backups, since it would miss changes. */
+	/**
+	 * Deletes the journal when a member runs without backups, since the journal would
+	 * miss the changes of this run.
+	 */
 	public static void delete(Storage storage) {
 		if (storage.get(Bucket.META, JournalEntries.HEADER) == null) {
 			return;
@@ -143,7 +147,7 @@ public final class BackupJournal implements CommitListener {
 		this.live = condition;
 	}
 
-	/** Returns the newest view whose changes the journal has. */
+	/** Returns the newest view that the journal has caught up with. */
 	public StoreView view() {
 		return this.view;
 	}
@@ -167,7 +171,8 @@ public final class BackupJournal implements CommitListener {
 		StorePosition end = times.get(times.size() - 1).position();
 		Storage.Scan entries = JournalEntries.scan(this.storage, after.index() + 1, end.index());
 		Storage.Scan keys = CompactedChanges.scan(this.storage, after.revision() + 1, end.revision());
-		// Read the bounds after opening the scans: they advance before any deletion.
+		// Open the scans first, then read the lower bounds. The bounds advance before
+		// anything is deleted, so they reveal whether the scans are missing changes.
 		CompactedChanges copies = this.compacted;
 		boolean complete = after.index() >= this.floor.index() && after.revision() >= copies.from();
 		BackupSource.Changes changes = new BackupSource.Changes() {
@@ -198,7 +203,10 @@ public final class BackupJournal implements CommitListener {
 		return complete ? changes : null;
 	}
 
-	/** See {@link BackupSource#release}. The entries are deleted with later writes. */
+	/**
+	 * See {@link BackupSource#release}. The released entries are deleted as part of later
+	 * write batches.
+	 */
 	public void release(StorePosition archived) {
 		this.released = archived;
 		this.timedPositions.release(archived);
@@ -231,7 +239,10 @@ public final class BackupJournal implements CommitListener {
 		}
 	}
 
-	/** Returns the index at which to continue. */
+	/**
+	 * Deletes a limited number of obsolete entries, and returns the index at which the
+	 * next call continues.
+	 */
 	private long deleteSome(long obsolete) {
 		try (Storage.Scan scan = JournalEntries.scan(this.storage, this.firstIndex, obsolete)) {
 			for (int count = 0; scan.next(); count++) {
@@ -262,7 +273,7 @@ public final class BackupJournal implements CommitListener {
 		this.view = view;
 	}
 
-	/** Adds an entry of the journal for each change that a backup contains. */
+	/** Adds a journal entry for each change that belongs in a backup. */
 	private final class CopyingBatch implements WriteBatch {
 
 		private final WriteBatch batch;

@@ -12,26 +12,31 @@ import dev.kvserver.server.internal.store.storage.Storage;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Copies of the changes of keys that a compaction removes before they are archived.
- * Usually there are none, since compactions keep the recent history. Immutable.
+ * Holds copies of changes to keys when a compaction removes those changes before they
+ * have been archived. Usually there are none, since compactions keep the recent history.
+ * Immutable.
  *
  * @param from the revision after which all changes are here or in the store
- * @param last the revision after which the store has them all
- * @param changes those from {@code from} to {@code last}, both inclusive, in order
+ * @param last the revision after which the store has all changes
+ * @param changes the changes from revision {@code from} to {@code last}, both inclusive,
+ * in order
  */
 record CompactedChanges(long from, long last, List<StoredChange> changes) {
 
 	private static final int CHANGE_BYTES = 112;
 
-	/** Returns the state without copies, for a store with that compact revision. */
+	/**
+	 * Returns an instance without copies, for a store with the given compact revision.
+	 */
 	static CompactedChanges none(long compactRevision) {
 		return new CompactedChanges(compactRevision, compactRevision, List.of());
 	}
 
 	/**
 	 * Copies what a new compaction is about to remove. Blocks on the disk.
-	 * @param archived the last revision that is not needed, except for its fingerprint
-	 * @param maxBytes the limit above which all copies are given up
+	 * @param archived the last archived revision; its changes are copied too, but are
+	 * needed only to compute the revision's fingerprint
+	 * @param maxBytes the limit above which all copies are discarded
 	 */
 	CompactedChanges compacting(Storage storage, long compactRevision, long archived, long maxBytes) {
 		if (archived >= compactRevision || archived < this.from) {
@@ -59,7 +64,7 @@ record CompactedChanges(long from, long last, List<StoredChange> changes) {
 		return CHANGE_BYTES + (long) requireNonNull(change.value()).length;
 	}
 
-	/** Opens the stored changes between two revisions, both inclusive. */
+	/** Opens a scan over the stored changes between two revisions, both inclusive. */
 	static Storage.Scan scan(Storage storage, long first, long last) {
 		return storage.scan(Bucket.KEY, Revision.encode(Math.max(0, first), 0, false),
 				Revision.encode(Math.max(first, last + 1), 0, false));
@@ -72,7 +77,8 @@ record CompactedChanges(long from, long last, List<StoredChange> changes) {
 
 	/**
 	 * Reads the changes between two revisions, both inclusive.
-	 * @param stored a scan of these revisions that was opened before this object was read
+	 * @param stored a scan over these revisions. It must have been opened before the
+	 * caller obtained this instance
 	 */
 	void forEach(Storage.Scan stored, long first, long end, Consumer<StoredChange> consumer) {
 		for (StoredChange change : this.changes) {

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 /**
- * The format of the journal in {@link Bucket#META}, which neither snapshots nor hashes
- * contain:
+ * The storage format of the journal. The journal is stored in {@link Bucket#META}, which
+ * is excluded from snapshots and hashes. The floor is the position after which the
+ * journal has all changes.
  *
  * <pre>
  *   journal                   index and revision of the floor
@@ -71,7 +72,7 @@ final class JournalEntries {
 				deleted ? null : Arrays.copyOfRange(stored, keyEnd, stored.length));
 	}
 
-	/** Opens the entries between two indexes, both inclusive. */
+	/** Opens a scan over the entries between two indexes, both inclusive. */
 	static Storage.Scan scan(Storage storage, long first, long last) {
 		return storage.scan(Bucket.META, key(first, 0), key(Math.max(first, last), (first <= last) ? -1 : 0));
 	}

@@ -11,9 +11,10 @@ import dev.kvserver.server.internal.shared.backup.StorePosition;
 import dev.kvserver.server.internal.shared.backup.TimedPosition;
 
 /**
- * When this member has made its changes since its start, and their size. A row covers a
- * tenth of a second with changes, and says where the store was at its end. When the table
- * is full, every other row of the older half is dropped. Thread-safe.
+ * Records the times and sizes of this member's changes since startup. Each row covers up
+ * to 100 ms in which there were changes, and holds the store's position at the end of
+ * that period. When the table is full, every other row of the older half is dropped.
+ * Thread-safe.
  */
 final class PositionTimes {
 
@@ -23,7 +24,9 @@ final class PositionTimes {
 
 	private final Clock clock;
 
-	/** Never empty. The first row is the start, or the last one that was released. */
+	/**
+	 * Never empty. The first row is the position at startup, or the last released row.
+	 */
 	private List<Row> rows = new ArrayList<>();
 
 	/** Whether the last row may be extended. */
@@ -73,15 +76,15 @@ final class PositionTimes {
 		return last().position;
 	}
 
-	/** Describes the changes after a position, of which there are some. */
+	/** Describes the changes after a position. At least one such change must exist. */
 	synchronized BackupSource.Backlog backlog(StorePosition after) {
 		int first = firstAfter(after);
 		return new BackupSource.Backlog(this.rows.get(first).begin, last().bytes - bytesBefore(first));
 	}
 
 	/**
-	 * Returns the positions after a position, at least one, up to a size of their
-	 * changes.
+	 * Returns the positions after the given one, until the size of their changes reaches
+	 * {@code maxBytes}. Always returns at least one position.
 	 */
 	synchronized List<TimedPosition> take(StorePosition after, long maxBytes) {
 		int first = firstAfter(after);
@@ -98,7 +101,10 @@ final class PositionTimes {
 		this.rows.subList(0, Math.max(0, firstAfter(archived) - 1)).clear();
 	}
 
-	/** Returns the last row if none is after the position. */
+	/**
+	 * Returns the index of the first row after the position. If there is no such row,
+	 * returns the index of the last row.
+	 */
 	private int firstAfter(StorePosition position) {
 		int row = 0;
 		while (row < this.rows.size() - 1 && this.rows.get(row).position.index() <= position.index()) {
@@ -118,10 +124,10 @@ final class PositionTimes {
 	/**
 	 * A period with changes.
 	 *
-	 * @param position where the store was at its end
+	 * @param position the store's position at the end of the period
 	 * @param bytes the size of all changes up to its end
 	 * @param begin the time of its first change
-	 * @param nanos the time from there to its last one
+	 * @param nanos the time between its first and its last change
 	 * @param exact see {@link TimedPosition#exact()}
 	 */
 	private record Row(StorePosition position, long bytes, Instant begin, long nanos, boolean exact) {

@@ -1,8 +1,9 @@
 /**
- * The changes that wait for a backup.
+ * Keeps changes until they have been backed up.
  * <p>
- * The history of keys is in the store anyway. So each member only copies the changes of
- * leases and users into the {@code BackupJournal}, in the batch that applies them.
+ * The store already has the history of the keys. So each member copies only the changes
+ * to leases and users into the {@code BackupJournal}. Each copy is written in the same
+ * batch as the change itself.
  * <p>
  * Internal: may change in every release.
  */

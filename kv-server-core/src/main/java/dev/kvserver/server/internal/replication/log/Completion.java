@@ -6,9 +6,9 @@ import com.google.protobuf.Message;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 
 /**
- * Receives the outcome of a proposal. Exactly one method is called, once, on the apply
- * thread, or on the proposing thread if the proposal is rejected immediately. It must not
- * block.
+ * Receives the outcome of a proposal. The outcome is delivered exactly once, normally on
+ * the apply thread. If the proposal is rejected immediately, the outcome is delivered on
+ * the proposing thread. The methods must not block.
  */
 public interface Completion {
 
@@ -35,7 +35,7 @@ public interface Completion {
 	}
 
 	/**
-	 * The request was applied, is durable, and can be read.
+	 * Called when the request has been applied and its changes are durable and readable.
 	 * @param response the complete response, including its header
 	 */
 	void done(Message response);
@@ -49,7 +49,7 @@ public interface Completion {
 
 	/**
 	 * The request was applied, as in {@link #done(Message)}, and memory is reserved for
-	 * the response. It must be released when the response is no longer needed.
+	 * the response. The memory must be released when the response is no longer needed.
 	 * @param response the complete response, including its header
 	 * @param taken the reserved memory, which the receiver must release
 	 */
@@ -63,7 +63,8 @@ public interface Completion {
 	}
 
 	/**
-	 * The memory for the response, reserved while the response is built.
+	 * Returns the memory for the response. The memory is reserved while the response is
+	 * being built.
 	 * @return the memory; unlimited if the response is always small
 	 */
 	default ResponseMemory memory() {
@@ -71,15 +72,15 @@ public interface Completion {
 	}
 
 	/**
-	 * Registers an action for the case that the caller no longer waits.
-	 * @param action called at most once, on any thread, possibly also after the outcome;
-	 * must not block
+	 * Registers an action to run if the caller stops waiting.
+	 * @param action called at most once, on any thread, possibly even after the outcome
+	 * was delivered; must not block
 	 */
 	default void onAbandoned(Runnable action) {
 		// By default, the caller never stops waiting.
 	}
 
-	/** Whether the caller no longer waits, so that a read can be skipped. */
+	/** Whether the caller has stopped waiting, in which case a read can be skipped. */
 	default boolean isAbandoned() {
 		return false;
 	}

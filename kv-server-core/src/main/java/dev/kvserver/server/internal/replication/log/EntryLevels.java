@@ -7,10 +7,11 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.support.proto.UnknownFields;
 
 /**
- * The format level that each kind of log entry, and each of their fields, needs. An entry
- * above the active level cannot be proposed, since some members would misread it.
+ * The format level required by each kind of log entry and by each entry field. An entry
+ * that requires a higher level than the active one cannot be proposed, since some members
+ * would misread the entry.
  *
- * @param additions all that the first level does not have
+ * @param additions the fields and enum values that were added after the first level
  */
 public record EntryLevels(List<Addition> additions) {
 
@@ -22,7 +23,7 @@ public record EntryLevels(List<Addition> additions) {
 		return UnknownFields.hasNone(entry);
 	}
 
-	/** Whether an entry may be proposed while a level is active. */
+	/** Whether an entry may be proposed while the given format level is active. */
 	public boolean allows(InternalRaftRequest entry, int activeLevel) {
 		for (int i = 0; i < this.additions.size(); i++) {
 			Addition addition = this.additions.get(i);
@@ -38,7 +39,8 @@ public record EntryLevels(List<Addition> additions) {
 	 *
 	 * @param name its full name in protobuf
 	 * @param level the first level that has it
-	 * @param usedBy whether an entry has it, also within a transaction
+	 * @param usedBy tests whether an entry uses the addition, including inside a
+	 * transaction
 	 */
 	public record Addition(String name, int level, Predicate<InternalRaftRequest> usedBy) {
 	}

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 
-/** Passes everything on to another completion, and acts when the request has ended. */
+/** Delegates to another completion, and calls a hook when the request completes. */
 public abstract class ForwardingCompletion implements Completion {
 
 	private final Completion delegate;

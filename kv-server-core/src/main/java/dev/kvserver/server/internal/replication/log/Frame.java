@@ -19,25 +19,26 @@ import org.jspecify.annotations.Nullable;
  *   24  index of the first entry, or of the next one if there is none
  *   32  term
  *   40  blank       number of the frame's sectors that only contain zeros
- *   44  unsynced    0 if all before the frame was synced when it was written; otherwise one
- *                   more than the number of sectors before it that may not have been
+ *   44  unsynced    0 if the log syncs each append; otherwise 1 plus the number of
+ *                   preceding sectors that were not synced when the frame was written
  *   48  body: for each entry a varint length and the encoded request
  *       "KVFE", then zeros up to the end of the sector
  * </pre>
  *
  * After a crash, the last frame may be torn: any of its sectors may still have their
- * previous content, which is zeros. This must be distinguished from a damaged byte in an
- * acknowledged frame. The chain only shows that something is wrong. A frame that is
- * followed by another one was complete, since nothing is written before the previous
- * frame is synced. The header has a checksum of its own, which does not depend on the
- * chain, so that a frame is recognized even if the previous one is unreadable. The last
- * frame is torn only if more of its sectors are blank than were written blank, or if its
- * end mark is missing.
+ * previous content, which is zeros. A torn frame must be distinguished from a damaged
+ * byte in an acknowledged frame. The chained checksum detects both, but cannot tell them
+ * apart. A frame that is followed by another one was complete, since nothing is written
+ * before the previous frame is synced. The header has its own checksum, which does not
+ * depend on the chain, so that a frame is recognized even if the previous one is
+ * unreadable. The last frame is torn only if it has more blank sectors than its header
+ * records, or if its end mark is missing.
  * <p>
  * If a log acknowledges entries before it syncs them, a power failure may tear several
- * frames. Each frame then contains how much before it was synced, which distinguishes
- * torn frames from damage. Each segment of such a log starts with a frame without
- * entries, which is synced before all others, so the kind of a log is always known.
+ * frames. In that mode, each frame records how much of the preceding data was synced,
+ * which distinguishes torn frames from damage. Each segment starts with an empty frame
+ * that is synced before any other frame is written, so recovery can always tell which
+ * mode a log used.
  *
  * @param position the offset of the frame in its segment
  * @param chain the chained checksum up to and including this frame
@@ -47,8 +48,8 @@ import org.jspecify.annotations.Nullable;
  * @param firstIndex the index of the first entry, or of the next one
  * @param term the term of the entries
  * @param blankSectors how many of its sectors were written blank
- * @param unsynced 0, or one more than the number of sectors before it that may not have
- * been synced
+ * @param unsynced 0 if the log syncs each append; otherwise 1 plus the number of
+ * preceding sectors that may not have been synced
  */
 record Frame(long position, int chain, FrameKind kind, int bodyLength, int count, long firstIndex, long term,
 		int blankSectors, int unsynced) {
@@ -106,17 +107,24 @@ record Frame(long position, int chain, FrameKind kind, int bodyLength, int count
 				this.blankSectors, this.unsynced);
 	}
 
-	/** Whether its log acknowledges entries before it syncs them. */
+	/**
+	 * Whether the log that wrote this frame acknowledges entries before it syncs them.
+	 */
 	boolean isSyncedLater() {
 		return this.unsynced > 0;
 	}
 
-	/** The position up to which its segment had been synced when it was written. */
+	/**
+	 * The position up to which the segment had been synced when this frame was written.
+	 */
 	long syncedTo() {
 		return this.position - (long) SECTOR * Math.max(0, this.unsynced - 1);
 	}
 
-	/** Reads a header; null if there is none for this position of this segment. */
+	/**
+	 * Reads a frame header. Returns null unless the bytes are a valid header that was
+	 * written at the given position in the given segment.
+	 */
 	static @Nullable Frame head(ByteBuffer buffer, int at, long segment, long position) {
 		if (buffer.getInt(at) != MAGIC || buffer.getInt(at + CHECK_AT) != check(buffer, at, segment, position)) {
 			return null;
@@ -131,7 +139,10 @@ record Frame(long position, int chain, FrameKind kind, int bodyLength, int count
 				buffer.getLong(at + 32), buffer.getInt(at + 40), buffer.getInt(at + 44));
 	}
 
-	/** The checksum of a complete header. Stale or moved headers do not match it. */
+	/**
+	 * Computes the checksum of a complete header. The checksum includes the segment and
+	 * the position, so a stale or moved header fails the check.
+	 */
 	static int check(ByteBuffer buffer, int at, long segment, long position) {
 		CRC32C crc = new CRC32C();
 		update(crc, segment);
@@ -141,8 +152,8 @@ record Frame(long position, int chain, FrameKind kind, int bodyLength, int count
 	}
 
 	/**
-	 * The chain up to and including a frame, given its bytes from the header to the end
-	 * of the body.
+	 * Computes the chained checksum up to and including a frame, given its bytes from the
+	 * header to the end of the body.
 	 */
 	static int chain(int previous, byte[] bytes, int at, int bodyLength) {
 		CRC32C crc = new CRC32C();

@@ -7,9 +7,11 @@ enum FrameKind {
 
 	/** Entries, in order. */
 	ENTRIES(1),
-	/** No entries: the server was started, which begins a term. */
+	/** A frame without entries that marks a server startup and thus a new term. */
 	TERM(2),
-	/** No entries: the end of a segment that has a successor. */
+	/**
+	 * A frame without entries that ends a segment. The log continues in the next segment.
+	 */
 	SEAL(3);
 
 	private final int code;

@@ -20,7 +20,8 @@ final class FrameWriter {
 	private static final int CAPACITY_FIRST = 8 << 10;
 
 	/**
-	 * Buffers grown beyond this by one large batch are dropped with the next small one.
+	 * A large batch can grow the buffer beyond this size. The oversized buffer is
+	 * replaced when the next small batch is written.
 	 */
 	private static final int MAX_CAPACITY_KEPT = 16 << 20;
 
@@ -30,7 +31,7 @@ final class FrameWriter {
 
 	private int unsynced;
 
-	/** Sets {@link Frame#unsynced()} of the next frames. */
+	/** Sets the {@link Frame#unsynced()} value for subsequent frames. */
 	void unsynced(int unsynced) {
 		this.unsynced = unsynced;
 	}
@@ -99,7 +100,9 @@ final class FrameWriter {
 		return frame;
 	}
 
-	/** The number of sectors after the first one of a frame that only contain zeros. */
+	/**
+	 * Counts the sectors of a frame that contain only zeros, excluding its first sector.
+	 */
 	static int blankSectors(ByteBuffer buffer, int at, int length) {
 		int blank = 0;
 		for (int sector = at + Frame.SECTOR; sector < at + length; sector += Frame.SECTOR) {
@@ -110,7 +113,7 @@ final class FrameWriter {
 		return blank;
 	}
 
-	/** Whether there are only zeros; the length is a multiple of 8. */
+	/** Whether a range contains only zeros. The length must be a multiple of 8. */
 	static boolean isBlank(ByteBuffer buffer, int at, int length) {
 		for (int i = at; i < at + length; i += Long.BYTES) {
 			if (buffer.getLong(i) != 0) {
@@ -121,9 +124,9 @@ final class FrameWriter {
 	}
 
 	/**
-	 * The bytes of the frame that was encoded last. If the frame begins a page of the
-	 * file, the zeros of the rest of that page follow. Otherwise the operating system
-	 * would first read the page from the disk, unless it is cached.
+	 * The bytes of the frame that was encoded last. If the frame is the first to write to
+	 * a page of the file, it is padded with zeros to the end of that page. Otherwise the
+	 * operating system would first read the page from the disk, unless it is cached.
 	 * @param frame the frame
 	 * @param fileBytes the size of its file
 	 */

@@ -16,11 +16,11 @@ public interface Log extends AutoCloseable {
 	/** The index of the first entry. */
 	long FIRST_INDEX = 1;
 
-	/** The term of the first start. */
+	/** The term of a server's first run. */
 	long FIRST_TERM = 2;
 
 	/**
-	 * The term of new entries. It increases with each start.
+	 * The term of new entries. It increases with each startup.
 	 * @return the term, at least {@link #FIRST_TERM}
 	 */
 	long term();
@@ -32,9 +32,9 @@ public interface Log extends AutoCloseable {
 	long lastIndex();
 
 	/**
-	 * Appends entries and makes them durable with one sync. If the log was opened with
-	 * syncs left to {@link SegmentLog#sync()}, entries survive a kill of the process
-	 * immediately, but a power failure only after that call. Blocks.
+	 * Appends entries and makes them durable with one sync. If syncs are deferred to
+	 * {@link SegmentLog#sync()}, the entries survive a process crash as soon as this
+	 * method returns, but survive a power failure only after the next sync. Blocks.
 	 * @param batch at least one entry; indexes follow {@link #lastIndex()} without a gap,
 	 * terms are {@link #term()}
 	 * @throws dev.kvserver.server.failure.StorageException if the disk fails
@@ -42,14 +42,14 @@ public interface Log extends AutoCloseable {
 	void append(List<LogEntry> batch);
 
 	/**
-	 * Replays the entries that were found at the start, in order, in batches of limited
+	 * Replays the entries that were found at startup, in order, in batches of limited
 	 * size, and without completions. Must be called before the first append. Blocks.
-	 * @param afterIndex the last index to skip, up to which the store has applied entries
-	 * durably
+	 * @param afterIndex the index up to which the store has durably applied entries; the
+	 * replay starts after this index
 	 * @param sink receives the entries
-	 * @throws dev.kvserver.server.failure.StorageException if the disk fails, or if the
-	 * log begins after or ends before {@code afterIndex}, which means that segments are
-	 * missing
+	 * @throws dev.kvserver.server.failure.StorageException if the disk fails or segments
+	 * are missing. Segments are missing if the log begins after {@code afterIndex + 1} or
+	 * ends before {@code afterIndex}
 	 */
 	void replay(long afterIndex, CommitSink sink);
 

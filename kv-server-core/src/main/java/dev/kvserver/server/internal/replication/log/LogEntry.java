@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param index position in the log, from 1, without gaps
  * @param term the term it was proposed in
  * @param request the request
- * @param completion receives the outcome; {@code null} if the entry is replayed
+ * @param completion receives the outcome; {@code null} if no caller waits on this member,
+ * for example during a replay
  */
 public record LogEntry(long index, long term, InternalRaftRequest request,
 		@Nullable Completion completion) implements LogRecord {
@@ -22,7 +23,10 @@ public record LogEntry(long index, long term, InternalRaftRequest request,
 		return this.request;
 	}
 
-	/** Tells the callers that wait for the entries that the server has stopped. */
+	/**
+	 * Fails the entries' completions, so that waiting callers learn that the server has
+	 * stopped.
+	 */
 	public static void rejectAll(List<LogEntry> batch) {
 		for (int i = 0; i < batch.size(); i++) {
 			Completion waiting = batch.get(i).completion();

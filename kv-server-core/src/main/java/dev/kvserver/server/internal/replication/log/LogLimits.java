@@ -22,7 +22,8 @@ public record LogLimits(int maxRequestBytes, int maxApplyGap, long maxQueueBytes
 		Predicate<InternalRaftRequest> format) {
 
 	/**
-	 * The limits of etcd where it has them, for a server with much memory.
+	 * The defaults for a server with plenty of memory. Limits that also exist in etcd
+	 * have etcd's values.
 	 */
 	public static final LogLimits DEFAULTS = new LogLimits(3 * 512 * 1024, 5_000, 64L << 20, 8 << 20,
 			EntryLevels::isKnown);
@@ -38,7 +39,7 @@ public record LogLimits(int maxRequestBytes, int maxApplyGap, long maxQueueBytes
 	}
 
 	/**
-	 * Returns the same limits with another request size.
+	 * Returns a copy with a different maximum request size.
 	 * @param maxRequestBytes the largest encoded request, in bytes, above 0
 	 * @return the limits
 	 */
@@ -46,13 +47,16 @@ public record LogLimits(int maxRequestBytes, int maxApplyGap, long maxQueueBytes
 		return new LogLimits(maxRequestBytes, this.maxApplyGap, this.maxQueueBytes, this.maxBatchBytes, this.format);
 	}
 
-	/** Returns the same limits with the queue and the batch of a plan. */
+	/** Returns a copy with the queue size and the batch size of a memory plan. */
 	public LogLimits within(MemoryPlan plan) {
 		return new LogLimits(this.maxRequestBytes, this.maxApplyGap, plan.bytes(MemoryShare.PROPOSALS),
 				plan.batchBytes(), this.format);
 	}
 
-	/** Returns the same limits, which reject requests above the active format level. */
+	/**
+	 * Returns a copy that rejects requests if they require a higher format level than the
+	 * active one.
+	 */
 	public LogLimits withFormat(EntryLevels levels, IntSupplier activeLevel) {
 		return new LogLimits(this.maxRequestBytes, this.maxApplyGap, this.maxQueueBytes, this.maxBatchBytes,
 				(request) -> levels.allows(request, activeLevel.getAsInt()));

@@ -13,8 +13,8 @@ import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
 /**
  * Logs and commits proposals on a server without other members. It takes all waiting
  * proposals as one batch, assigns indexes, makes the batch durable with one sync, and
- * passes it on. Proposals that arrive during a sync form the next batch, so no batch
- * waits to be filled.
+ * passes it on. Proposals that arrive during a sync form the next batch, so the loop
+ * never has to wait for a batch to fill up.
  * <p>
  * If the log or the sink fails, the loop is closed permanently: waiting and later
  * proposals fail with {@code STOPPED}, and {@link #doWork()} throws the failure.
@@ -44,7 +44,8 @@ public final class LogLoop implements Agent, Proposer {
 	};
 
 	/**
-	 * Creates the loop for an open and replayed log, which the caller closes.
+	 * Creates the loop. The log must be open and already replayed. The caller is
+	 * responsible for closing the log.
 	 * @param log the log
 	 * @param sink receives committed entries, on the thread that runs this loop
 	 * @param limits the limits
@@ -81,7 +82,8 @@ public final class LogLoop implements Agent, Proposer {
 		if (proposal == null) {
 			return;
 		}
-		// Before the offer, since the proposal may complete immediately.
+		// Count the proposal as pending before offering it, since the proposal may
+		// complete immediately.
 		proposal.pending();
 		switch (this.queue.offer(proposal)) {
 			case ACCEPTED -> this.wakeUp.run();
@@ -119,7 +121,8 @@ public final class LogLoop implements Agent, Proposer {
 	}
 
 	private List<LogEntry> takeBatch(Proposal first) {
-		// Set first, so that onClose() rejects the proposals if an allocation fails.
+		// Set the backlog first, so that onClose() rejects the proposals if an allocation
+		// fails.
 		this.backlog = first;
 		long index = this.log.lastIndex();
 		long term = this.log.term();
@@ -137,8 +140,8 @@ public final class LogLoop implements Agent, Proposer {
 	}
 
 	/**
-	 * Separates the proposals of a batch, since one that completes late must not keep
-	 * later ones in memory. Returns their memory.
+	 * Unlinks the proposals of a batch, so that a proposal that completes late does not
+	 * keep the later ones in memory. Returns their total memory in bytes.
 	 */
 	private long unlink(Proposal first) {
 		long bytes = 0;
@@ -162,7 +165,7 @@ public final class LogLoop implements Agent, Proposer {
 		}
 	}
 
-	/** The sink completes the proposals of the batch, even if it fails. */
+	/** The sink completes the proposals of the batch, even if the sink itself fails. */
 	private void handOver(List<LogEntry> batch) {
 		try {
 			this.sink.committed(batch);
@@ -183,7 +186,7 @@ public final class LogLoop implements Agent, Proposer {
 
 	/**
 	 * Rejects all waiting and later proposals. Called on the thread that runs this loop,
-	 * or after it has ended; further calls have no effect.
+	 * or after that thread has ended; further calls have no effect.
 	 */
 	@Override
 	public void onClose() {

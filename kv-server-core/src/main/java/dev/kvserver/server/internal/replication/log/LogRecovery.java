@@ -13,26 +13,29 @@ import org.slf4j.LoggerFactory;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Reads a log after its server has ended, and repairs its end.
+ * Reads a log after a shutdown or a crash, and repairs its tail.
  * <p>
  * The last append may be incomplete. It was not acknowledged and must be removed.
  * Everything before it was acknowledged, and if any of that is damaged, the server must
- * not start without it. Ending the log at the first invalid checksum would silently lose
- * acknowledged entries, and refusing every invalid checksum would require manual work
+ * refuse to start. Ending the log at the first invalid checksum would silently lose
+ * acknowledged entries, and rejecting every invalid checksum would require manual work
  * after each power failure. etcd checks whether a sector of the invalid record is blank
  * (server/storage/wal/decoder.go), which mistakes a damaged value full of zeros for a
  * torn write.
  * <p>
- * Here, invalid data is only removed if it lies after everything that was ever synced and
- * can result from an interrupted write, which {@link SegmentWalk} decides. Anything else
- * is refused, with file and offset, and the disk is not changed.
+ * This class removes invalid data only if the data lies after everything that was ever
+ * synced and could be the result of an interrupted write. {@link SegmentWalk} makes that
+ * decision. Any other invalid data fails the recovery with an error that names the file
+ * and the offset, and the disk is left unchanged.
  * <p>
- * What is kept is written and synced again unless a later write proves that it was
- * synced: the last frame of a killed server may only be in the page cache, and after a
- * failed sync the kernel does not write it again.
+ * The remaining frames are rewritten and synced, unless a later write proves that they
+ * were already synced. This is necessary because the last frame of a killed server may
+ * exist only in the page cache, and the kernel does not retry a write after a failed
+ * sync.
  * <p>
- * A log that acknowledged entries before it synced them may have lost some that the store
- * had already made durable. It then continues after the last index of the store.
+ * A log that acknowledged entries before it synced them may have lost entries that the
+ * store had already made durable. In that case, the log continues after the store's last
+ * index.
  */
 final class LogRecovery {
 
@@ -53,7 +56,9 @@ final class LogRecovery {
 		this.directory = directory;
 	}
 
-	/** Reads all segments and repairs the end; null if there is no segment. */
+	/**
+	 * Reads all segments and repairs the log's tail. Returns null if there is no segment.
+	 */
 	@Nullable RecoveredLog recover() {
 		List<Path> paths = segments(this.disk, this.directory);
 		if (paths.isEmpty()) {
@@ -110,7 +115,7 @@ final class LogRecovery {
 	}
 
 	/**
-	 * A segment is created before its predecessor is sealed. If the server ended in
+	 * A segment is created before its predecessor is sealed. If the server stopped in
 	 * between, the new segment has no frames, and its predecessor is still the last one.
 	 */
 	private void drop(SegmentReader unused) {
@@ -141,7 +146,7 @@ final class LogRecovery {
 		this.disk.syncDirectory(this.directory);
 	}
 
-	/** Writes all frames again that may not have been synced. */
+	/** Rewrites all frames that may not have been synced. */
 	private static void rewrite(SegmentReader reader, Frame last) {
 		long position = last.syncedTo();
 		while (position < last.position()) {
@@ -175,8 +180,8 @@ final class LogRecovery {
 	 * @param lastIndex the index of the last entry
 	 * @param term the last term
 	 * @param framesBytes the size of all frames
-	 * @param syncedLater whether it acknowledged entries before it synced them, so that a
-	 * power failure may have removed entries from its end
+	 * @param syncedLater whether the log acknowledged entries before it synced them. If
+	 * so, a power failure may have removed its last entries
 	 */
 	record RecoveredLog(List<SealedSegment> sealed, Path activePath, Segment active, long end, int chain,
 			long firstIndex, long lastIndex, long term, long framesBytes, boolean syncedLater) {

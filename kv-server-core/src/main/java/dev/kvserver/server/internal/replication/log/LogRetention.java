@@ -11,12 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the size of the log, on a thread of its own. When enough was appended since the
- * last flush, or the {@link KvServerOptions} require it, it flushes the store and
- * truncates the log. It also prepares the log's next segment.
+ * Limits the size of the log, on a dedicated thread. This agent flushes the store and
+ * truncates the log when enough data has been appended since the last flush, or when the
+ * log exceeds a limit in {@link KvServerOptions}. The agent also prepares the log's next
+ * segment.
  * <p>
  * If the store cannot be flushed, {@link #doWork()} throws, which ends the loop. If a
- * segment cannot be prepared, this is retried, since the log may not need it.
+ * segment cannot be prepared, the agent just retries, since the log may not need that
+ * segment.
  */
 public final class LogRetention implements Agent {
 
@@ -24,7 +26,10 @@ public final class LogRetention implements Agent {
 
 	private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-	/** Longer after a failure, since the disk is probably full. */
+	/**
+	 * The idle time after a failure. It is longer than usual, because the disk is
+	 * probably full.
+	 */
 	private static final long IDLE_AFTER_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
 	private final SegmentLog log;
@@ -52,7 +57,8 @@ public final class LogRetention implements Agent {
 	 * @param storedIndex returns the index of the last entry that was written to the
 	 * store
 	 * @param flushAfterBytes how many bytes may be appended before the store is flushed
-	 * @param options when the store is flushed earlier
+	 * @param options the limits on log entries and log files, which can trigger an
+	 * earlier flush
 	 */
 	public LogRetention(SegmentLog log, Storage storage, LongSupplier storedIndex, long flushAfterBytes,
 			KvServerOptions options) {
@@ -66,7 +72,7 @@ public final class LogRetention implements Agent {
 	@Override
 	public int doWork() {
 		prepare();
-		// Both are read before the flush, so that the flush covers them.
+		// Read both values before the flush, so that the flush covers them.
 		long appendedBytes = this.log.appendedBytes();
 		long index = this.storedIndex.getAsLong();
 		if (appendedBytes - this.flushedBytes < this.flushAfterBytes && !isDue(index - this.flushedIndex)) {

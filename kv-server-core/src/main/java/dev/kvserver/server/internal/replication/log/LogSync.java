@@ -6,7 +6,8 @@ import dev.kvserver.server.options.SyncPolicy;
 
 /**
  * Syncs a log that acknowledges entries before it syncs them. It runs on the thread that
- * appends, so that both limits of the policy are kept.
+ * appends, so that it can enforce both the policy's interval and its maximum number of
+ * unsynced writes.
  */
 public final class LogSync implements Agent {
 
@@ -16,7 +17,7 @@ public final class LogSync implements Agent {
 
 	private final Clock clock;
 
-	/** Whether there was something to sync in the last turn. */
+	/** Whether the last call to {@link #doWork()} left entries unsynced. */
 	private boolean waiting;
 
 	private long dueNanos;

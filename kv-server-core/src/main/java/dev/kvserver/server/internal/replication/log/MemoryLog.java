@@ -5,7 +5,7 @@ import java.util.List;
 import dev.kvserver.server.internal.support.metrics.LogMetrics;
 
 /**
- * The log of a store in memory. It only counts entries, since none has to survive the
+ * The log for an in-memory store. It only counts entries, since none has to survive the
  * process.
  */
 public final class MemoryLog implements Log {

@@ -10,12 +10,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A request that is to be logged. It is also a node of the {@link ProposalQueue}, and the
- * completion that records metrics before it passes the outcome on.
+ * A request that is to be logged. A proposal is also a node in the {@link ProposalQueue}.
+ * As a completion, it records metrics and then passes the outcome on.
  */
 public final class Proposal implements Completion {
 
-	/** The approximate memory of a request and its call, without keys and values. */
+	/**
+	 * The approximate memory used by a request and its call, excluding keys and values.
+	 */
 	static final long OBJECT_BYTES = 1_024;
 
 	private static final Logger logger = LoggerFactory.getLogger(Proposal.class);
@@ -31,11 +33,12 @@ public final class Proposal implements Completion {
 	private final long begin = Histogram.begin();
 
 	/**
-	 * The next node: the previous proposal in the queue, or the following one of a batch.
+	 * The next node. In the queue, this is the next older proposal. In a batch, it is the
+	 * next newer proposal.
 	 */
 	@Nullable Proposal next;
 
-	/** The memory of the proposals in the queue up to and including this one. */
+	/** The memory used by this proposal and all older proposals in the queue. */
 	long waitingBytes;
 
 	/**
@@ -48,7 +51,7 @@ public final class Proposal implements Completion {
 		this.request = request;
 		this.completion = completion;
 		this.metrics = metrics;
-		// Protobuf caches the size, which encoding needs again.
+		// Protobuf caches the size, and reuses it when the request is encoded.
 		this.sizeBytes = request.getSerializedSize();
 	}
 
@@ -77,7 +80,7 @@ public final class Proposal implements Completion {
 		fail(failure);
 	}
 
-	/** An exception of the caller must not end the log's thread. */
+	/** An exception from the caller's completion must not terminate the log thread. */
 	private void fail(Throwable failure) {
 		try {
 			this.completion.failed(failure);
@@ -105,7 +108,10 @@ public final class Proposal implements Completion {
 		}
 	}
 
-	/** Fails a request that is too large, which etcd also counts as a success. */
+	/**
+	 * Fails a request that is too large. As in etcd, the metrics still count the request
+	 * as a success.
+	 */
 	void tooLarge(Throwable failure) {
 		record(true);
 		fail(failure);

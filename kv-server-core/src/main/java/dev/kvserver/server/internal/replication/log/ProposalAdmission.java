@@ -9,8 +9,8 @@ import dev.kvserver.server.internal.support.proto.UnknownFields;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what is logged: removes unknown fields, and rejects requests with etcd's errors
- * and counters.
+ * Decides which requests are logged. Removes unknown fields, and rejects requests with
+ * the same errors and metrics as etcd.
  */
 public final class ProposalAdmission {
 
@@ -23,7 +23,10 @@ public final class ProposalAdmission {
 		this.metrics = metrics;
 	}
 
-	/** Creates a proposal. If the request is rejected, fails it and returns null. */
+	/**
+	 * Creates a proposal. If the request is rejected, this method fails the completion
+	 * and returns null.
+	 */
 	public @Nullable Proposal admit(InternalRaftRequest request, Completion completion) {
 		if (request.hasTxn() && !NestingLimit.fits(request.getTxn())) {
 			completion.failed(EtcdError.NESTED_TOO_DEEP.exception());
@@ -42,8 +45,8 @@ public final class ProposalAdmission {
 			completion.failed(ex);
 			return null;
 		}
-		// The limit only applies to clients, not to batches of expired leases.
-		// As in etcd, unknown fields count.
+		// The limit only applies to clients, not to batches of expired leases. As in
+		// etcd, unknown fields count toward the size.
 		if (request.getSerializedSize() > this.limits.maxRequestBytes() && !request.hasLeaseExpire()) {
 			proposal.tooLarge(EtcdError.REQUEST_TOO_LARGE.exception());
 			return null;

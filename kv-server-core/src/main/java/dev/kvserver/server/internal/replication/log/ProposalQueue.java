@@ -7,14 +7,15 @@ import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock-free queue of proposals from many threads to the log thread, which always takes
- * all of them.
+ * A lock-free queue that passes proposals from many threads to the log thread. The log
+ * thread always takes all waiting proposals at once.
  * <p>
  * Since proposals are never taken one by one, a stack is sufficient: adding is one
  * compare-and-swap of its top, and taking is one swap and a reversal of the list. Each
- * proposal contains the memory of those below it, so adding needs no separate counter.
- * Proposals that were taken count until they are released. Closing permanently puts a
- * marker on top: a proposal is either returned by {@link #close()} or rejected.
+ * proposal records the total memory of itself and the proposals below it, so adding needs
+ * no separate counter. Proposals that were taken still count against the limit until they
+ * are released. Closing the queue puts a permanent marker on top, so a concurrently
+ * offered proposal is either returned by {@link #close()} or rejected.
  *
  * <pre>
  *   top -> c (3 KB) -> b (2 KB) -> a (1 KB)       takeAll(): a -> b -> c
@@ -37,7 +38,7 @@ final class ProposalQueue {
 
 	private final long maxBytes;
 
-	/** The memory of proposals that were taken but not released. */
+	/** The memory used by proposals that have been taken but not yet released. */
 	private volatile long takenBytes;
 
 	ProposalQueue(long maxBytes) {
@@ -65,8 +66,8 @@ final class ProposalQueue {
 	}
 
 	/**
-	 * Takes all proposals, oldest first; null if there are none or the queue is closed.
-	 * The previous ones must have been released.
+	 * Takes all proposals, oldest first. Returns null if there are none or the queue is
+	 * closed. Proposals that were taken earlier must have been released before this call.
 	 */
 	@Nullable Proposal takeAll() {
 		while (true) {

@@ -10,9 +10,9 @@ public interface Proposer {
 	/**
 	 * Proposes a request. Any thread; never blocks. If the request is rejected,
 	 * {@code completion} fails before this method returns: with {@code TOO_MANY_REQUESTS}
-	 * if requests that wait take too much memory, {@code REQUEST_TOO_LARGE} if the
-	 * encoded request exceeds the limit, or {@code STOPPED} if the server is stopping or
-	 * its log has failed.
+	 * if pending requests take too much memory, {@code REQUEST_TOO_LARGE} if the encoded
+	 * request exceeds the limit, or {@code STOPPED} if the server is stopping or its log
+	 * has failed.
 	 * @param request the request, which the service has validated
 	 * @param completion receives the outcome
 	 */

@@ -27,7 +27,8 @@ public final class ProposingLeaseRevoker implements LeaseRevoker {
 		for (long id : ids) {
 			request.addIDs(id);
 		}
-		// Only an immediate rejection matters. Later outcomes are visible in the leases.
+		// Only an immediate rejection matters. If the proposal fails later, the caller
+		// can tell because the leases still exist.
 		AtomicBoolean failed = new AtomicBoolean();
 		Completion outcome = Completion.of((response) -> {
 		}, (failure) -> {

@@ -29,7 +29,7 @@ public final class ReadBarrier {
 		this(readIndex, readIndex);
 	}
 
-	/** Creates a barrier that has another way for {@link #awaitDurable}. */
+	/** Creates a barrier that uses a separate function for {@link #awaitDurable}. */
 	public ReadBarrier(Consumer<Reader> readIndex, Consumer<Reader> readDurable) {
 		this.readIndex = readIndex;
 		this.readDurable = readDurable;
@@ -38,20 +38,20 @@ public final class ReadBarrier {
 	/**
 	 * Runs {@code reader} as soon as the current view contains every write that was
 	 * acknowledged before this call. Any thread; never blocks.
-	 * @param reader called once, by this thread before the method returns, or by another
-	 * one; must not block
+	 * @param reader called once, either on this thread before the method returns or on
+	 * another thread; must not block
 	 */
 	public void await(Reader reader) {
 		this.readIndex.accept(reader);
 	}
 
-	/** Like {@link #await}, for a reader that must see nothing that can still be lost. */
+	/** Like {@link #await}, for a reader that must see only durable writes. */
 	public void awaitDurable(Reader reader) {
 		this.readDurable.accept(reader);
 	}
 
 	/**
-	 * Rejects a read after {@link #close()}. Any thread; never blocks.
+	 * Throws if the barrier has been closed. Any thread; never blocks.
 	 * @throws dev.kvserver.api.EtcdException {@code STOPPED} if it is closed
 	 */
 	public void requireOpen() {
@@ -75,7 +75,8 @@ public final class ReadBarrier {
 	public interface Reader {
 
 		/**
-		 * Views that are taken from now on contain the writes.
+		 * Called when the read can proceed: any view taken from now on contains all
+		 * writes that were acknowledged before the read began.
 		 */
 		void ready();
 

@@ -18,8 +18,8 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * Reads single records of a {@link SegmentLog} while others are appended. Sequential
- * reads are fast, even if several readers are at different positions. For other reads,
- * the segment is read from its start. Thread-safe.
+ * reads are fast, even if several readers are at different positions. A non-sequential
+ * read scans the segment from its start. Thread-safe.
  *
  * @param <M> the type of the messages
  */
@@ -31,7 +31,7 @@ public final class RecordReader<M extends MessageLite> implements AutoCloseable 
 
 	private final Parser<M> parser;
 
-	/** The most recently used one is first; guarded by this. */
+	/** The most recently used cursor is first; guarded by this. */
 	private final Deque<Cursor> cursors = new ArrayDeque<>();
 
 	RecordReader(SegmentLog log, Parser<M> parser) {
@@ -72,7 +72,8 @@ public final class RecordReader<M extends MessageLite> implements AutoCloseable 
 	}
 
 	/**
-	 * Removes the nearest cursor before a record in its segment; null if there is none.
+	 * Removes and returns the nearest cursor at or before the given index in the given
+	 * segment. Returns null if there is no such cursor.
 	 */
 	private @Nullable Cursor take(Path path, long index) {
 		Cursor nearest = null;
@@ -89,7 +90,8 @@ public final class RecordReader<M extends MessageLite> implements AutoCloseable 
 	}
 
 	/**
-	 * Closes the files of earlier records, before they are deleted.
+	 * Closes the files that contain records before the given index, so that those files
+	 * can be deleted.
 	 * @param index the first index to keep
 	 */
 	public synchronized void truncateBefore(long index) {
@@ -116,7 +118,9 @@ public final class RecordReader<M extends MessageLite> implements AutoCloseable 
 
 		private int chain;
 
-		/** The frame with the current records; null before the first. */
+		/**
+		 * The frame that contains the current records; null until a frame has been read.
+		 */
 		private @Nullable Frame frame;
 
 		private @Nullable CodedInputStream body;
@@ -159,7 +163,7 @@ public final class RecordReader<M extends MessageLite> implements AutoCloseable 
 			long position = (this.frame != null) ? this.frame.end() : Frame.SECTOR;
 			Frame next = this.reader.head(position);
 			if (next == null || !this.reader.isChained(next, this.chain)) {
-				// It may have been written after the window was read.
+				// The frame may have been written after the reader filled its buffer.
 				this.reader.forget();
 				next = this.reader.head(position);
 			}

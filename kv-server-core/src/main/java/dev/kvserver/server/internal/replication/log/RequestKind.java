@@ -18,9 +18,9 @@ public enum RequestKind {
 	TXN("Txn", InternalRaftRequest::hasTxn),
 	/** A delete. */
 	DELETE_RANGE("DeleteRange", InternalRaftRequest::hasDeleteRange),
-	/** A grant of a lease. */
+	/** Granting a lease. */
 	LEASE_GRANT("LeaseGrant", InternalRaftRequest::hasLeaseGrant),
-	/** A revocation of a lease, or of several expired ones in one entry. */
+	/** Revoking a lease, or revoking several expired leases in one entry. */
 	LEASE_REVOKE("LeaseRevoke", (request) -> request.hasLeaseRevoke() || request.hasLeaseExpire()),
 	/** The remaining time of leases. */
 	LEASE_CHECKPOINT("LeaseCheckpoint", InternalRaftRequest::hasLeaseCheckpoint),
@@ -32,7 +32,7 @@ public enum RequestKind {
 	AUTHENTICATE("Authenticate", InternalRaftRequest::hasAuthenticate),
 	/** Enabling authentication. */
 	AUTH_ENABLE("AuthEnable", InternalRaftRequest::hasAuthEnable),
-	/** Disabling it. */
+	/** Disabling authentication. */
 	AUTH_DISABLE("AuthDisable", InternalRaftRequest::hasAuthDisable),
 	/** Adding a user. */
 	USER_ADD("AuthUserAdd", InternalRaftRequest::hasAuthUserAdd),
@@ -58,7 +58,7 @@ public enum RequestKind {
 	CLUSTER_MEMBER_ATTR_SET("ClusterMemberAttrSet", InternalRaftRequest::hasClusterMemberAttrSet),
 	/** A downgrade. */
 	DOWNGRADE_INFO_SET("DowngradeInfoSet", InternalRaftRequest::hasDowngradeInfoSet),
-	/** An entry that etcd lacks or does not count, such as a change of the members. */
+	/** An entry that etcd lacks or does not count, such as a membership change. */
 	OTHER("", (request) -> true);
 
 	private static final RequestKind[] ALL = values();
@@ -83,7 +83,7 @@ public enum RequestKind {
 	}
 
 	/**
-	 * The number of requests of its kind that an entry stands for.
+	 * Returns how many requests an entry represents.
 	 * @param request the entry
 	 * @return the number; above 1 only for expired leases
 	 */
@@ -92,10 +92,11 @@ public enum RequestKind {
 	}
 
 	/**
-	 * Whether only clients make such a request. The server itself also compacts, raises
-	 * alarms, lets leases expire, and stores its members and its declared users.
+	 * Whether this kind of request can come only from a client. The server itself also
+	 * compacts, raises alarms, lets leases expire, and stores its members and its
+	 * declared users.
 	 * @param request the entry
-	 * @return {@code false} if it may be the server's own
+	 * @return {@code false} if the server itself may have issued the request
 	 */
 	public static boolean isClientRequest(InternalRaftRequest request) {
 		return request.hasPut() || request.hasTxn() || request.hasDeleteRange() || request.hasLeaseGrant()
@@ -103,7 +104,7 @@ public enum RequestKind {
 	}
 
 	/**
-	 * The position of its name in {@link #names()}.
+	 * The position of this kind's name in {@link #names()}.
 	 * @return the number, from 0
 	 */
 	@SuppressWarnings("EnumOrdinal") // never stored

@@ -35,7 +35,7 @@ final class SealedSegments {
 		return this.segments.size();
 	}
 
-	/** The segments with entries after an index. */
+	/** Returns the segments that contain entries after the given index. */
 	synchronized List<Path> after(long index) {
 		List<Path> found = new ArrayList<>();
 		for (SealedSegment segment : this.segments) {
@@ -46,7 +46,7 @@ final class SealedSegments {
 		return found;
 	}
 
-	/** The segment that contains an entry; null if none of these does. */
+	/** The segment that contains an entry; null if no sealed segment contains it. */
 	synchronized @Nullable Path containing(long index) {
 		for (SealedSegment segment : this.segments) {
 			if (segment.lastIndex() >= index) {

@@ -7,9 +7,9 @@ import dev.kvserver.server.internal.store.storage.Checksums;
 import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 
 /**
- * The first sector of a segment file, which is durable before the file gets its name.
- * Segments have consecutive numbers, and each contains the checksum with which its
- * predecessor must end. Numbers are big-endian:
+ * The first sector of a segment file. This sector is made durable before the file gets
+ * its final name. Segments have consecutive numbers, and each contains the checksum with
+ * which its predecessor must end. Numbers are big-endian:
  *
  * <pre>
  *    0  magic "KVLOG001"
@@ -26,7 +26,7 @@ import dev.kvserver.server.internal.store.storage.CorruptionErrors;
  * @param firstIndex the index of its first entry, which may not exist yet
  * @param term the term in force at its start
  * @param sizeBytes the size of the file
- * @param previousChain the chain its first frame continues
+ * @param previousChain the chained checksum that its first frame continues from
  */
 record Segment(long number, long firstIndex, long term, long sizeBytes, int previousChain) {
 
@@ -38,7 +38,10 @@ record Segment(long number, long firstIndex, long term, long sizeBytes, int prev
 
 	private static final int HEAD = 48;
 
-	/** The file of the segment: its number and its first index in hexadecimal. */
+	/**
+	 * Returns the segment's file. The file name consists of the segment's number and
+	 * first index in hexadecimal.
+	 */
 	Path path(Path directory) {
 		return path(directory, this.number, this.firstIndex);
 	}
@@ -85,8 +88,9 @@ record Segment(long number, long firstIndex, long term, long sizeBytes, int prev
 	}
 
 	/**
-	 * The size limits what a recovery allocates, reads and writes. So it may only exceed
-	 * that of a file which has lost its end if it is a usual one.
+	 * Checks the size in the header, which bounds how much a recovery allocates, reads
+	 * and writes. That size may exceed the actual file size, since the file may have been
+	 * truncated. In that case, it must not exceed the default segment size.
 	 */
 	private boolean hasPossibleSize(long fileBytes) {
 		return this.sizeBytes > Frame.SECTOR && this.sizeBytes % Frame.SECTOR == 0

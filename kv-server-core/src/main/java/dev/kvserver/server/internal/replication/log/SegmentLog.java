@@ -24,20 +24,21 @@ import org.jspecify.annotations.Nullable;
  * If a frame does not fit, the log continues in a new file:
  *
  * <pre>
- *   1. the new file is complete: zeros, header, synced, then named, directory synced
- *   2. the old file is sealed with a last frame, synced
+ *   1. the new file is filled with zeros, given its header and synced;
+ *      then it is renamed, and the directory is synced
+ *   2. the old file is sealed with a last frame and synced
  *   3. frames go to the new file
  * </pre>
  *
- * No crash can leave a sealed file without a successor, so if that is missing, it was
- * lost.
+ * No crash can leave a sealed file without a successor, so a missing successor means that
+ * a file was lost.
  * <p>
- * Syncs can be left to {@link #sync()}. Then an append only writes, and a power failure
- * may remove entries that were not synced.
+ * Syncs can be deferred to {@link #sync()}. In that mode, an append only writes, and a
+ * power failure may remove entries that were not synced.
  */
 public final class SegmentLog implements Log {
 
-	/** The default of the size that segments grow to, in bytes. */
+	/** The default size that segments grow to, in bytes. */
 	public static final long SEGMENT_BYTES_DEFAULT = 64L << 20;
 
 	private static final long MIN_SEGMENT_BYTES = 4L << 10;
@@ -45,8 +46,8 @@ public final class SegmentLog implements Log {
 	private static final long MAX_FIRST_SEGMENT_BYTES = 512L << 10;
 
 	/**
-	 * The factor by which segments grow. The next one is prepared when this fraction of
-	 * the active one is used.
+	 * The factor by which segments grow. The next segment is prepared once {@code 1 /
+	 * GROWTH} of the active segment is used.
 	 */
 	private static final int GROWTH = 8;
 
@@ -68,10 +69,10 @@ public final class SegmentLog implements Log {
 
 	private final long term;
 
-	/** The index from which all entries exist, as found at the start. */
+	/** The first index from which the log has no gaps, as determined at startup. */
 	private final long firstIndex;
 
-	/** Whether syncs are left to {@link #sync()}. */
+	/** Whether syncs are deferred to {@link #sync()}. */
 	private final boolean syncedLater;
 
 	private Segment active;
@@ -81,12 +82,15 @@ public final class SegmentLog implements Log {
 
 	private DiskFile file;
 
-	/** The position of the next frame, and the chained checksum that it continues. */
+	/**
+	 * The position of the next frame. The field below holds the chained checksum that the
+	 * next frame continues from.
+	 */
 	private long position;
 
 	private int chain;
 
-	/** Up to where the active segment is synced. */
+	/** The position up to which the active segment is synced. */
 	private long syncedPosition;
 
 	private volatile long lastIndex;
@@ -143,18 +147,18 @@ public final class SegmentLog implements Log {
 	}
 
 	/**
-	 * Opens a log, repairs its end if a crash interrupted a write, and begins a new term;
-	 * or creates it. Blocks on the disk.
+	 * Opens a log, or creates it if there is none. Opening an existing log repairs its
+	 * tail if a crash interrupted a write, and begins a new term. Blocks on the disk.
 	 * @param disk the disk
 	 * @param directory an existing directory that is only used by the log
 	 * @param segmentBytes the size that segments grow to, at least 4 KiB; rounded up to
 	 * whole sectors
-	 * @param fresh whether the server has never been started with this data: only then
-	 * may the log be absent, and then it must be empty
-	 * @param syncedLater whether syncs are left to {@link #sync()}
+	 * @param fresh whether the server has never been started with this data. If
+	 * {@code true}, the log must be absent or empty; otherwise it must exist
+	 * @param syncedLater whether syncs are deferred to {@link #sync()}
 	 * @param storedIndex the index up to which the store holds entries durably. If syncs
-	 * were left to {@link #sync()}, the log may have lost these entries, and continues
-	 * after them
+	 * were deferred to {@link #sync()}, the log may have lost some of these entries. In
+	 * that case, the log continues after this index
 	 * @return the log, ready to be replayed
 	 * @throws StorageException if the disk fails or the log is damaged; the message
 	 * contains file and offset, and the files are not changed
@@ -212,7 +216,7 @@ public final class SegmentLog implements Log {
 	}
 
 	/**
-	 * The size of all entries that were appended or found at the start. Never decreases.
+	 * The size of all entries that were appended or found at startup. Never decreases.
 	 * @return bytes, including framing
 	 */
 	public long appendedBytes() {
@@ -311,7 +315,7 @@ public final class SegmentLog implements Log {
 
 	/**
 	 * The index of the last durable entry.
-	 * @return the index; below {@link #lastIndex()} only if syncs are left to
+	 * @return the index; below {@link #lastIndex()} only if syncs are deferred to
 	 * {@link #sync()}
 	 */
 	public long syncedIndex() {
@@ -319,10 +323,10 @@ public final class SegmentLog implements Log {
 	}
 
 	/**
-	 * Makes all appended entries durable; does nothing if they are. Called by the
-	 * appending thread; blocks.
-	 * @throws dev.kvserver.server.failure.StorageException if the disk fails, which is as
-	 * final as a failed append
+	 * Makes all appended entries durable; does nothing if they are already durable.
+	 * Called by the appending thread; blocks.
+	 * @throws dev.kvserver.server.failure.StorageException if the disk fails, after which
+	 * the log is unusable, as after a failed append
 	 */
 	public void sync() {
 		requireUsable();
@@ -414,8 +418,8 @@ public final class SegmentLog implements Log {
 
 	/** The file that contains an existing entry. Any thread. */
 	Path segmentOf(long index) {
-		// Read first: a segment is added to the sealed ones before the next one is
-		// active.
+		// Read the active path first, since a segment is added to the sealed segments
+		// before its successor becomes active.
 		Path active = this.activePath;
 		Path path = this.sealed.containing(index);
 		return (path != null) ? path : active;
@@ -448,8 +452,8 @@ public final class SegmentLog implements Log {
 	}
 
 	/**
-	 * Syncs all entries and closes the files. Must not be called during calls of other
-	 * threads.
+	 * Syncs all entries and closes the files. Must not be called while other threads use
+	 * the log.
 	 */
 	@Override
 	public void close() {

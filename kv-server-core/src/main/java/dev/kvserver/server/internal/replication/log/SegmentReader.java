@@ -11,8 +11,8 @@ import dev.kvserver.server.internal.store.storage.DiskFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a segment through a window that contains at least one frame. If the end of the
- * file is missing, it is read as zeros, as if it had never been written.
+ * Reads a segment through a buffer (the window) that holds at least one frame. If the
+ * file is truncated, the missing part is read as zeros, as if it had never been written.
  */
 final class SegmentReader implements AutoCloseable {
 
@@ -91,7 +91,7 @@ final class SegmentReader implements AutoCloseable {
 				|| FrameWriter.blankSectors(this.window, at, (int) frame.length()) > frame.blankSectors();
 	}
 
-	/** Whether a sector only contains the beginning of a header. */
+	/** Whether a sector contains only the beginning of a header. */
 	boolean isTornHead(long position) {
 		int at = load(position, Frame.SECTOR);
 		for (int i = 0; i < Integer.BYTES; i++) {
@@ -118,8 +118,8 @@ final class SegmentReader implements AutoCloseable {
 	}
 
 	/**
-	 * The position of the first sector from {@code from} on that is not blank; -1 if
-	 * there is none.
+	 * Returns the position of the first non-blank sector at or after {@code from}, or -1
+	 * if there is none.
 	 */
 	long firstWritten(long from) {
 		for (long position = from; position < this.segment.sizeBytes(); position += Frame.SECTOR) {
@@ -131,8 +131,9 @@ final class SegmentReader implements AutoCloseable {
 	}
 
 	/**
-	 * The position of the first frame from {@code from} on that was written after the
-	 * sector at {@code synced} had been synced; -1 if there is none.
+	 * Finds the first frame that was written after the sector at {@code synced} had been
+	 * synced. The search starts at {@code from}. Returns the frame's position, or -1 if
+	 * there is no such frame.
 	 */
 	long firstFrameAfterSync(long from, long synced) {
 		for (long position = from; position < this.segment.sizeBytes(); position += Frame.SECTOR) {
@@ -144,7 +145,10 @@ final class SegmentReader implements AutoCloseable {
 		return -1;
 	}
 
-	/** The body of a frame, which is valid until the next call of this reader. */
+	/**
+	 * Returns the body of a frame. The result is valid only until the next call to this
+	 * reader.
+	 */
 	CodedInputStream body(Frame frame) {
 		int at = load(frame.position(), (int) frame.length());
 		CodedInputStream in = CodedInputStream.newInstance(this.window.array(), at + Frame.HEAD, frame.bodyLength());

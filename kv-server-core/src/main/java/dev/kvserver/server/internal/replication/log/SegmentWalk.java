@@ -9,25 +9,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the frames of one segment in order, checks that each continues the previous one,
- * and determines why this ends:
+ * and determines why the sequence of frames ends:
  *
  * <pre>
  *   only zeros follow                                         the end of the log
- *   frame readable, checksum wrong, nothing behind it,
- *     and a sector of it blank that was not written blank,
- *     or its end mark missing                                 torn
- *   head unreadable, but only because the rest of its sector
- *     and all behind it are blank                             torn
- *   head blank, something behind it, but no frame             torn
+ *   the frame has a wrong checksum, nothing follows it, and
+ *     it has an unexpected blank sector or no end mark        torn
+ *   the header is unreadable, but only because the rest of
+ *     its sector and everything after it are blank            torn
+ *   the header is blank, and the data after it has no frame   torn
  *   anything else                                             damaged
  * </pre>
  *
- * If a log acknowledges entries before it syncs them, more may follow a torn frame, as
- * long as it was not written after the torn frame had been synced: see {@link Frame}.
+ * If a log acknowledges entries before it syncs them, more data may follow a torn frame,
+ * as long as that data was written before the torn frame was synced: see {@link Frame}.
  * <p>
- * Only a segment in which a write can have been interrupted can be torn: the last one, or
- * its predecessor if the last one has no frame yet. In all others, anything but zeros
- * after the seal is damage.
+ * A segment can be torn only if a crash may have interrupted a write to it. This applies
+ * to the last segment, or to its predecessor if the last segment has no frame yet. In all
+ * others, anything but zeros after the seal is damage.
  */
 final class SegmentWalk {
 
@@ -36,7 +35,10 @@ final class SegmentWalk {
 	/** The sectors at which a frame starts. */
 	private final BitSet starts = new BitSet();
 
-	/** The chain, the next index and the term after the last frame that was read. */
+	/**
+	 * The chained checksum after the last frame that was read. The next two fields hold
+	 * the next index and the term at that point.
+	 */
 	private int chain;
 
 	private long nextIndex;
@@ -45,7 +47,7 @@ final class SegmentWalk {
 
 	private long end = Frame.SECTOR;
 
-	/** The index from which all entries exist. */
+	/** The first index from which the log has no gaps. */
 	private long firstIndex;
 
 	private @Nullable Frame lastFrame;
@@ -74,7 +76,8 @@ final class SegmentWalk {
 	}
 
 	/**
-	 * Reads the segment; {@code mayBeTorn} if a write to it can have been interrupted.
+	 * Reads the segment. {@code mayBeTorn} says whether a write to it may have been
+	 * interrupted.
 	 */
 	void run(boolean mayBeTorn) {
 		requireSize(mayBeTorn);
@@ -128,8 +131,8 @@ final class SegmentWalk {
 	}
 
 	/**
-	 * Whether entries are missing before a frame because they were lost before they were
-	 * synced, while the store already had them.
+	 * Whether a frame follows a gap in the log. A gap arises when the log loses unsynced
+	 * entries that the store already has.
 	 */
 	private boolean isBehindGap(Frame frame) {
 		return frame.count() == 0 && frame.firstIndex() > this.nextIndex && isSyncedLater();
@@ -170,7 +173,8 @@ final class SegmentWalk {
 	}
 
 	/**
-	 * Whether the data after a frame proves that it was synced, and therefore complete.
+	 * Whether the data after a frame proves that the frame was synced and is therefore
+	 * complete.
 	 */
 	private boolean wasSynced(Frame frame) {
 		return frame.isSyncedLater() ? this.reader.firstFrameAfterSync(frame.end(), frame.position()) >= 0
@@ -211,7 +215,7 @@ final class SegmentWalk {
 		}
 	}
 
-	/** Throws if this segment must have a successor. */
+	/** Throws if this segment is sealed, since a sealed segment must have a successor. */
 	void requireNoSeal() {
 		if (isSealed()) {
 			throw missing(this.reader.segment().number() + 1);
@@ -242,7 +246,10 @@ final class SegmentWalk {
 		return this.chain;
 	}
 
-	/** The index from which all entries exist, in this segment and those before. */
+	/**
+	 * The first index from which the log has no gaps, considering this segment and all
+	 * earlier ones.
+	 */
 	long firstIndex() {
 		return this.firstIndex;
 	}

@@ -6,8 +6,9 @@ import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.DiskFile;
 
 /**
- * The file that becomes the next segment. A background thread fills it with zeros. If it
- * is not ready in time, the log waits for it, or creates it itself.
+ * The file that becomes the next segment. A background thread fills it with zeros. If the
+ * file is not ready in time, the log either waits for that thread or creates the file
+ * itself.
  */
 final class SpareSegment {
 
@@ -28,7 +29,7 @@ final class SpareSegment {
 		this.path = directory.resolve(NAME);
 	}
 
-	/** Requests a segment of a size. Any thread; does not block. */
+	/** Requests a segment of the given size. Any thread; does not block. */
 	void want(long sizeBytes) {
 		this.wantedBytes = sizeBytes;
 	}
@@ -50,7 +51,7 @@ final class SpareSegment {
 
 	/**
 	 * Turns the file into a segment.
-	 * @param segment the segment, which may differ from the requested size
+	 * @param segment the segment, whose size may differ from the requested size
 	 * @param directory the log's directory
 	 * @return the open file; its name is durable
 	 */
@@ -68,7 +69,7 @@ final class SpareSegment {
 		finally {
 			file.close();
 		}
-		// Opened again, so that messages about failures contain its new name.
+		// Reopen the file, so that error messages show its new name.
 		return this.disk.open(segment.path(directory));
 	}
 
@@ -87,7 +88,8 @@ final class SpareSegment {
 	}
 
 	/**
-	 * Removes the file, even if an earlier process has left it, and the request for it.
+	 * Deletes the file, even if it was left by an earlier process, and cancels the
+	 * request for a new segment.
 	 */
 	synchronized void remove() {
 		this.readyBytes = 0;

@@ -12,20 +12,23 @@ import dev.kvserver.server.internal.store.storage.DiskFile;
 final class ZeroFill {
 
 	/**
-	 * Linux caches a file in units of the size in which it was written, and each later
-	 * sync takes longer for larger ones.
+	 * Deliberately small: Linux caches a file in units as large as the writes that filled
+	 * it, and larger units make each later sync slower.
 	 */
 	private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(16 << 10);
 
 	/**
-	 * Synced in steps, so that a sync of the log never has to wait for the whole file.
+	 * The file is synced in steps of this size, so that a sync of the log never has to
+	 * wait for the whole file.
 	 */
 	private static final int STEP_BYTES = 4 << 20;
 
 	private ZeroFill() {
 	}
 
-	/** Extends a file durably, unless it is large enough. */
+	/**
+	 * Extends a file with zeros and syncs it, unless the file is already large enough.
+	 */
 	static void extend(DiskFile file, long sizeBytes) {
 		long position = file.size();
 		long forced = position;

@@ -1,6 +1,6 @@
 /**
- * The write-ahead log, how proposals are added to it, and the barrier for linearizable
- * reads.
+ * The write-ahead log, the code that adds proposals to it, and the barrier for
+ * linearizable reads.
  * <p>
  * Start reading at {@code LogLoop}, {@code SegmentLog} and {@code SegmentWalk}.
  * <p>
@@ -8,12 +8,13 @@
  * deletes the segments that are no longer needed.
  * <p>
  * If the server acknowledges before it syncs ({@code SyncPolicy}, {@code LogSync}),
- * several frames can be incomplete after a power failure. Each frame contains how much
- * before it was synced, which distinguishes a loss from damage. The store may then have
- * writes that the log has lost, and the log continues after them.
+ * several frames can be incomplete after a power failure. Each frame records how much of
+ * the preceding data was synced, which distinguishes lost writes from damage. After a
+ * power failure, the store may have writes that the log has lost, in which case the log
+ * continues after those writes.
  * <p>
  * Everything in the log must be readable again: {@code NestingLimit} limits how deeply
- * requests are nested, also those of the embedded store.
+ * requests are nested, including requests to the embedded store.
  * <p>
  * Internal: may change in every release.
  */

@@ -58,7 +58,7 @@ public final class AuthInterceptor implements ServerInterceptor {
 	 * tokens and certificates.
 	 * @param known returns the name of a call's user, or {@code null} to use the token or
 	 * certificate; may block if the call is on {@link ExtensionThreads}; if it throws,
-	 * the call is rejected as one with an invalid token
+	 * the call is rejected as if its token were invalid
 	 * @return a new interceptor
 	 */
 	public AuthInterceptor withUsers(BiFunction<ServerCall<?, ?>, Metadata, @Nullable String> known) {
@@ -118,9 +118,9 @@ public final class AuthInterceptor implements ServerInterceptor {
 	}
 
 	/**
-	 * Returns the interceptor that precedes those of the application, and provides the
-	 * {@link CallerIdentity}. It also notes a login before a large request asks for
-	 * memory.
+	 * Returns the interceptor that runs before the application's interceptors and
+	 * provides the {@link CallerIdentity}. It also marks the call as authenticated before
+	 * a large request reserves memory.
 	 */
 	public ServerInterceptor first() {
 		return this::attachIdentity;

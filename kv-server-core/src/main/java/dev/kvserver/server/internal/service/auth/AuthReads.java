@@ -13,8 +13,8 @@ import dev.kvserver.server.internal.store.auth.AuthInfo;
 import dev.kvserver.server.internal.store.auth.AuthState;
 
 /**
- * Reads users and roles. Administrators may read all of them, others only themselves and
- * their own roles.
+ * Reads users and roles. Administrators may read all of them, while other users may only
+ * read themselves and their own roles.
  */
 final class AuthReads {
 

@@ -53,7 +53,7 @@ import io.grpc.stub.StreamObserver;
 
 /**
  * {@code etcdserverpb.Auth}. Changes go through the log, and reads wait for the read
- * barrier. Passwords are hashed before they are logged.
+ * barrier. Passwords are hashed before they are written to the log.
  */
 public final class AuthService extends AuthGrpc.AuthImplBase {
 

@@ -20,7 +20,8 @@ import dev.kvserver.server.internal.store.lease.Lease;
 
 /**
  * Checks the permissions of callers. While auth is disabled, a check only takes one
- * volatile read. Otherwise it throws the error for the client.
+ * volatile read. While auth is enabled, a failed check throws the error that the client
+ * receives.
  * <p>
  * Any thread; no method blocks.
  */
@@ -61,7 +62,9 @@ public final class Authorizer {
 		return new CallerRanges(info, state.isAdmin(info), state.readable(info), state.writable(info));
 	}
 
-	/** Checks a range before it is read. The result is for {@link #checkUnchanged}. */
+	/**
+	 * Checks a range before it is read. The result is passed to {@link #checkUnchanged}.
+	 */
 	public AuthInfo checkRead(Credentials credentials, RangeRequest request) {
 		return this.auth.state().enabled() ? check(credentials, new Effect().add(request)) : AuthInfo.ANONYMOUS;
 	}
@@ -78,8 +81,9 @@ public final class Authorizer {
 	}
 
 	/**
-	 * Checks a write before it is logged, and returns the caller for its entry. It is
-	 * checked again when it is applied, then also with the keys of its leases.
+	 * Checks a write before it is proposed, and returns the caller to record in the log
+	 * entry. The write is checked again when it is applied, and that second check
+	 * includes the keys of its leases.
 	 */
 	public AuthInfo checkWrite(Credentials credentials, Effect effect) {
 		if (effect.keys().isEmpty()) {
@@ -210,7 +214,8 @@ public final class Authorizer {
 	 */
 	public void propose(Proposer proposer, Credentials credentials, InternalRaftRequest.Builder request,
 			Completion completion) {
-		// Always identify the application: auth may be enabled before this is applied.
+		// Always record the application as the caller, since auth may be enabled before
+		// the entry is applied.
 		AuthInfo info = credentials.isEmbedded() ? AuthInfo.EMBEDDER : identify(credentials);
 		if (!info.isAnonymous()) {
 			request.mergeHeader(info.header());

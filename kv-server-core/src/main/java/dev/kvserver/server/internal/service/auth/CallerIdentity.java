@@ -9,16 +9,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells interceptors the user of a call, although they run before the
- * {@link AuthInterceptor}. One for each call of etcd's services. Thread-safe.
+ * {@link AuthInterceptor}. Each call to etcd's services has its own instance.
+ * Thread-safe.
  */
 public final class CallerIdentity {
 
-	/** The caller of the current call; none for services of the application. */
+	/** The caller of the current call; {@code null} for the application's services. */
 	public static final Context.Key<@Nullable CallerIdentity> CURRENT = Context.key("kv-caller");
 
 	private final Users users;
 
-	/** The credentials whose permissions are checked, once the call has come so far. */
+	/**
+	 * The credentials whose permissions are checked, or {@code null} until the call has
+	 * reached the {@link AuthInterceptor}.
+	 */
 	private volatile @Nullable Credentials checked;
 
 	private volatile String principal = "";
@@ -27,7 +31,10 @@ public final class CallerIdentity {
 		this.users = users;
 	}
 
-	/** The name under which the application has authenticated the caller, or nothing. */
+	/**
+	 * The name under which the application has authenticated the caller, or an empty
+	 * string.
+	 */
 	public String principal() {
 		return this.principal;
 	}
@@ -41,9 +48,9 @@ public final class CallerIdentity {
 	}
 
 	/**
-	 * Returns the user. An early result is not kept, since later interceptors can
-	 * authenticate the caller or change the metadata. Blocks if the authenticator does,
-	 * and on a replica that asks a member ({@code RemoteAuth}).
+	 * Returns the user. The result is not cached, since later interceptors can
+	 * authenticate the caller or change the metadata. Blocks if the authenticator blocks,
+	 * and on a forwarding instance, which has to ask a member ({@code RemoteAuth}).
 	 * @return the name, empty without a user and while auth is disabled
 	 * @throws EtcdException if the token is invalid
 	 */

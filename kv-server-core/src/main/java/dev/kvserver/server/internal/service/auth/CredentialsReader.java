@@ -23,14 +23,15 @@ public final class CredentialsReader {
 	private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
 
 	/**
-	 * The console's token if {@code authorization} has a login of the application, whose
-	 * interceptor may also take {@code token} for one of its own.
+	 * Carries the console's token if {@code authorization} already holds the
+	 * application's login. The {@code token} key cannot be used for that, since the
+	 * application's interceptor may mistake it for one of its own tokens.
 	 */
 	private static final Metadata.Key<String> SECOND_TOKEN = key("kv-token");
 
 	/**
-	 * Set by the JSON gateway. The certificate is then that of the gateway, not of the
-	 * caller.
+	 * Set by the JSON gateway. On such calls, the certificate belongs to the gateway, not
+	 * to the caller.
 	 */
 	private static final Metadata.Key<String> GATEWAY = key("grpcgateway-accept");
 
@@ -59,7 +60,7 @@ public final class CredentialsReader {
 		return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
 	}
 
-	/** Blocks if the function for the user does. */
+	/** Reads the credentials. Blocks if the {@code user} function blocks. */
 	public Credentials read(ServerCall<?, ?> call, Metadata headers) {
 		try {
 			String known = this.user.apply(call, headers);

@@ -20,8 +20,9 @@ import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.Passwords;
 
 /**
- * Authenticates users. The password is checked before the login is logged, since the log
- * never contains passwords. If users have changed meanwhile, it is checked again.
+ * Authenticates users. The password is checked before the login is written to the log,
+ * since the log never contains passwords. If the users change in between, the password is
+ * checked again.
  * <p>
  * A small pool with a bounded queue hashes passwords, so that many logins do not delay
  * other requests. Passwords that were checked recently do not need the pool.

@@ -29,9 +29,10 @@ import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.SimpleTokens;
 
 /**
- * Delays calls until a member of a cluster has the state that they need: after its start,
- * and if another member has just issued their token. The latter corresponds to etcd's
- * {@code isValidSimpleToken}. While declared auth is not enabled, no call passes.
+ * Delays calls until a member of a cluster has the state that they need: after startup,
+ * and when another member has just issued their token. The second case corresponds to
+ * etcd's {@code isValidSimpleToken}. If this member declares auth as enabled, no call
+ * passes until auth is actually enabled.
  * <p>
  * It must be called before the interceptor that identifies callers.
  */
@@ -48,7 +49,7 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 	private static final Executor AFTER_STATUS_DELAY = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS,
 			Runnable::run);
 
-	/** Opens when the member has caught up after its start. */
+	/** Opens when the member has caught up after startup. */
 	private final StartGate gate;
 
 	/** Whether auth is enabled. */
@@ -105,7 +106,7 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 			return next.startCall(call, headers);
 		}
 		Delayed<Q> delayed = new Delayed<>(call, () -> next.startCall(call, headers));
-		// After a failure, the next interceptor decides about the token.
+		// If the barrier fails, the next interceptor decides whether the token is valid.
 		this.barrier.await(Reader.of(delayed::start, (failure) -> delayed.start()));
 		return delayed;
 	}
@@ -175,7 +176,8 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 		}
 
 		private synchronized void begin(ServerCall.Listener<Q> begun) {
-			// In a call of the gateway, an event can cause the next one on this thread.
+			// In a gateway call, delivering an event can enqueue the next event on the
+			// same thread.
 			while (!this.events.isEmpty()) {
 				this.events.remove().accept(begun);
 			}

@@ -94,8 +94,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 	}
 
 	/**
-	 * As in etcd, the URLs are validated before the permission is checked, and are
-	 * sorted.
+	 * As in etcd, the URLs are validated and sorted before the permission is checked.
 	 */
 	@Override
 	public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> observer) {
@@ -130,8 +129,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 	}
 
 	/**
-	 * As in etcd, the URLs are not changed. But invalid ones are rejected; etcd does not
-	 * validate them and terminates if those of a learner are invalid.
+	 * As in etcd, the URLs are stored as given. Unlike etcd, this method rejects invalid
+	 * URLs: etcd does not validate them, and terminates if a learner's URLs are invalid.
 	 */
 	@Override
 	public void memberUpdate(MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> observer) {
@@ -160,7 +159,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 		}));
 	}
 
-	/** The label of the metric, which has etcd's internal error texts. */
+	/** Returns the metric's label value, which uses etcd's internal error messages. */
 	private static String reason(Throwable failure) {
 		if (failure == EtcdError.MEMBER_NOT_FOUND.exception()) {
 			return "membership: ID not found";
@@ -179,9 +178,9 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 	}
 
 	/**
-	 * Delays the response until the leader has also changed the votes that count. The
-	 * change is committed, so a failure is ignored: the next leader completes it. A
-	 * member that is removed stops, and cannot wait.
+	 * Delays the response until the leader has also updated Raft's set of voters. The
+	 * change is already committed, so a failure is ignored: the next leader completes the
+	 * update. A member that removes itself shuts down, and therefore cannot wait.
 	 */
 	private Completion whenInForce(InternalRaftRequest request, Completion completion) {
 		if (request.hasMemberRemove() && request.getMemberRemove().getID() == this.membership.memberId()) {
@@ -193,7 +192,10 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 				completion::failed);
 	}
 
-	/** In etcd, only a promotion requires the leader itself, others a healthy cluster. */
+	/**
+	 * As in etcd, only a promotion reports a missing leader. Other changes report an
+	 * unhealthy cluster instead.
+	 */
 	private static Throwable error(InternalRaftRequest request, Throwable failure) {
 		return (failure == EtcdError.NO_LEADER.exception() && !request.hasMemberPromote())
 				? EtcdError.UNHEALTHY.exception() : failure;

@@ -18,7 +18,7 @@ import dev.kvserver.server.internal.store.lease.Lessor;
 
 /**
  * Handles the calls of other members for which only the leader has the necessary state:
- * how long leases last, and which members are connected.
+ * the remaining time of leases, and which members are connected.
  */
 public final class LeaderCalls implements LeaderCallHandler {
 

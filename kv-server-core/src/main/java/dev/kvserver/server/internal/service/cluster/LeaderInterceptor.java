@@ -95,7 +95,10 @@ public final class LeaderInterceptor implements ServerInterceptor, Agent {
 		return wantsLeader ? new Stream<>(call).start(next, headers) : next.startCall(call, headers);
 	}
 
-	/** Returns an interceptor with which unary calls wait for the end of an election. */
+	/**
+	 * Returns an interceptor that only checks streams, so that unary calls wait for an
+	 * election to finish instead of being rejected.
+	 */
 	public ServerInterceptor forStreams() {
 		return this::interceptStream;
 	}
@@ -164,7 +167,7 @@ public final class LeaderInterceptor implements ServerInterceptor, Agent {
 
 	/**
 	 * A stream that is closed when there is no leader. To its service, the call looks
-	 * cancelled; what it sends afterwards is dropped.
+	 * canceled, and anything that the service sends afterwards is dropped.
 	 */
 	private final class Stream<Q, A> extends SimpleForwardingServerCall<Q, A> {
 

@@ -16,7 +16,7 @@ import dev.kvserver.server.internal.replication.consensus.Consensus;
  */
 public final class MemberChecks {
 
-	/** The part of the log that a learner must have to be promoted. */
+	/** The fraction of the log that a learner must have to be promoted. */
 	private static final double READY = 0.9;
 
 	private final Membership membership;
@@ -90,7 +90,10 @@ public final class MemberChecks {
 		}
 	}
 
-	/** As in etcd, the progress is checked before whether the member is a learner. */
+	/**
+	 * As in etcd, first checks the member's progress, and only then whether it is a
+	 * learner.
+	 */
 	private void checkPromotion(long id) {
 		Member member = this.membership.member(id);
 		if (member == null) {

@@ -8,7 +8,7 @@ import dev.kvserver.api.internal.Futures;
 import io.grpc.stub.StreamObserver;
 
 /**
- * The running calls of {@code Lock} and {@code Campaign}, on all ports of a server.
+ * The {@code Lock} and {@code Campaign} calls in progress, on all ports of a server.
  * Thread-safe.
  */
 public final class Acquisitions {
@@ -33,7 +33,7 @@ public final class Acquisitions {
 
 	/**
 	 * Cancels the calls as if their clients had done so. Does not block.
-	 * @return completes when they have left their queues
+	 * @return completes when the calls have left their lock or election queues
 	 */
 	public CompletableFuture<Void> cancelAll() {
 		Map<CoordinationCall<?>, CompletableFuture<Void>> calls = Map.copyOf(this.running);

@@ -14,9 +14,9 @@ import dev.kvserver.proto.v3electionpb.LeaderKey;
 import dev.kvserver.server.internal.service.rpc.OpenCalls;
 
 /**
- * Creates a key below the name of the election, with the proposal as its value, and waits
- * until it is the oldest one, which is that of the leader. As in etcd, the response has
- * the header of the first transaction.
+ * Creates a key under the election's name, with the candidate's proposal as its value.
+ * The call then waits until that key is the oldest one, which makes the candidate the
+ * leader. As in etcd, the response has the header of the first transaction.
  */
 final class CampaignCall extends CoordinationCall<CampaignResponse> {
 
@@ -54,7 +54,9 @@ final class CampaignCall extends CoordinationCall<CampaignResponse> {
 		return finish(position, await(position, CandidateUpdates.NOT_LEADER)).thenApply((header) -> response);
 	}
 
-	/** As in etcd, a candidate keeps its place for a retry. */
+	/**
+	 * As in etcd, a candidate whose call fails keeps its place in the queue for a retry.
+	 */
 	@Override
 	boolean leavesOnFailure() {
 		return false;

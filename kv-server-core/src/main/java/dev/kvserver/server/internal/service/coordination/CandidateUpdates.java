@@ -9,7 +9,7 @@ import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.v3electionpb.LeaderKey;
 
-/** Changes the key of a candidate, unless it was deleted or replaced. */
+/** Changes a candidate's key, unless the key was deleted or replaced. */
 final class CandidateUpdates {
 
 	static final String NOT_LEADER = "election: not leader";
@@ -18,9 +18,10 @@ final class CandidateUpdates {
 	}
 
 	/**
-	 * Sets another value; fails if the key was deleted or replaced.
-	 * @param keepsLease whether a key that has a lease keeps it. If the client has named
-	 * none, etcd moves the key to a lease that nobody renews
+	 * Sets a new value; fails if the key was deleted or replaced.
+	 * @param keepsLease whether the key keeps its current lease, if it has one. This
+	 * differs from etcd: if the request names no lease, etcd moves the key to a lease
+	 * that nobody renews
 	 */
 	static CompletableFuture<ResponseHeader> proclaim(KvStore store, LeaderKey own, ByteString value,
 			boolean keepsLease) {

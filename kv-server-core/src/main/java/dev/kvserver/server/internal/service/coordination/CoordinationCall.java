@@ -39,8 +39,8 @@ abstract class CoordinationCall<T> {
 	}
 
 	/**
-	 * Starts the call, which completes asynchronously. Called by the thread of the
-	 * handler.
+	 * Starts the call, which completes asynchronously. Called on the gRPC handler's
+	 * thread.
 	 */
 	final CompletableFuture<T> start(StreamObserver<T> observer) {
 		((ServerCallStreamObserver<T>) observer).setOnCancelHandler(this::cancel);
@@ -51,12 +51,13 @@ abstract class CoordinationCall<T> {
 
 	abstract CompletableFuture<T> run();
 
-	/** Whether a call that fails leaves the queue, as one that is cancelled does. */
+	/** Whether a call that fails leaves the queue, as a cancelled call does. */
 	abstract boolean leavesOnFailure();
 
 	/**
-	 * Returns the given lease, or grants a new one. As in etcd, that is not renewed, so
-	 * clients that may have to wait for longer must use their own lease.
+	 * Returns the given lease, or grants a new one. As in etcd, the new lease is not
+	 * renewed, so clients that may have to wait longer than its time to live must use
+	 * their own lease.
 	 */
 	static CompletableFuture<Long> session(KvStore store, long lease) {
 		if (lease != 0) {
@@ -66,15 +67,19 @@ abstract class CoordinationCall<T> {
 		return store.leaseGrant(grant).thenApply((granted) -> granted.getID());
 	}
 
-	/** Leaves the values out, which can be large and would have to wait for memory. */
+	/**
+	 * Omits the values from a read. Values can be large, and a large read would have to
+	 * wait until memory is available for its response.
+	 */
 	static RangeRequest keysOnly(RangeRequest request) {
 		return request.toBuilder().setKeysOnly(true).build();
 	}
 
 	/**
-	 * Waits to be first in the queue, unless the call is cancelled or drained.
-	 * @param lostMessage the error if the key was deleted meanwhile, as by the end of its
-	 * lease
+	 * Waits until this call is first in the queue. The wait ends early if the call is
+	 * cancelled or the server stops.
+	 * @param lostMessage the error message if the key is deleted during the wait, for
+	 * example because its lease has expired
 	 */
 	final CompletableFuture<ResponseHeader> await(QueuePosition position, String lostMessage) {
 		PredecessorWait waiting = new PredecessorWait(this.store::txn, this.store::watch, position.prefix(),
@@ -106,8 +111,9 @@ abstract class CoordinationCall<T> {
 	}
 
 	/**
-	 * Returns the outcome of a wait, after leaving the queue if that is needed. A call
-	 * that has tried to leave always fails, since its client may still listen.
+	 * Leaves the queue if necessary, and then returns the outcome of the wait. A call
+	 * that has tried to leave the queue always fails. Its client may still be listening,
+	 * and must not conclude that it holds the lock or is the leader.
 	 */
 	final CompletableFuture<ResponseHeader> finish(QueuePosition position, CompletableFuture<ResponseHeader> outcome) {
 		CompletableFuture<ResponseHeader> result = new CompletableFuture<>();

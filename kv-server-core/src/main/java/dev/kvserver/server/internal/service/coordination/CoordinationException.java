@@ -1,8 +1,8 @@
 package dev.kvserver.server.internal.service.coordination;
 
 /**
- * A request that does not match the state of an election or a lock. It has no stack
- * trace, since it becomes a response.
+ * Thrown when a request does not match the state of an election or a lock. The exception
+ * has no stack trace, since it is only converted to an error response.
  */
 final class CoordinationException extends RuntimeException {
 

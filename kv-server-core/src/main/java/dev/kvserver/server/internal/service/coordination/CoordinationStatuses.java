@@ -16,8 +16,9 @@ import org.slf4j.LoggerFactory;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Converts failures to the status for clients. etcd implements these services as a client
- * of itself, and returns the messages of errors, but not their codes.
+ * Converts failures to the gRPC status that clients receive. etcd implements these
+ * services as a client of itself, so it passes on an error's message, but not its status
+ * code.
  */
 final class CoordinationStatuses {
 

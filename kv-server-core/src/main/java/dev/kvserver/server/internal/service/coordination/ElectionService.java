@@ -36,8 +36,9 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 	 * Creates the service.
 	 * @param stores returns the store with the permissions of the current caller; called
 	 * at the start of each call
-	 * @param requests reads leaders. Unlike the store, it passes the memory of a response
-	 * on, and stops waiting for memory when the client leaves
+	 * @param requests reads the leader's key. Unlike the store, {@code KvRequests} lets
+	 * the call take over the memory that is reserved for the response. It also stops
+	 * waiting for memory when the client cancels the call
 	 * @param calls ends the waiting calls when the server stops
 	 * @param acquisitions starts the calls that may wait
 	 */
@@ -82,7 +83,10 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 			.thenApply((header) -> ResignResponse.newBuilder().setHeader(header).build()), observer);
 	}
 
-	/** Returns the key of a candidate with its lease, or with a new one. */
+	/**
+	 * Returns the candidate's key. If the key names no lease, a new lease is granted and
+	 * set in the result.
+	 */
 	private static CompletableFuture<LeaderKey> candidate(KvStore store, boolean given, LeaderKey key) {
 		return given
 				? CoordinationCall.session(store, key.getLease())

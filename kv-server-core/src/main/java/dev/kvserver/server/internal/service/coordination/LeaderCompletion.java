@@ -9,8 +9,8 @@ import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import io.grpc.stub.StreamObserver;
 
 /**
- * Responds to a call of Leader with the result of a range, and hands the memory of that
- * range over to the call.
+ * Responds to a {@code Leader} call with the result of a range read. The call takes over
+ * the memory that is reserved for that result.
  */
 final class LeaderCompletion implements Completion {
 
@@ -34,7 +34,10 @@ final class LeaderCompletion implements Completion {
 		this.call.done(leader((RangeResponse) range), taken);
 	}
 
-	/** A read passes what this throws to {@link #failed}, and releases its memory. */
+	/**
+	 * Builds the response. If this method throws, the read passes the exception to
+	 * {@link #failed} and releases the reserved memory.
+	 */
 	private static LeaderResponse leader(RangeResponse found) {
 		if (found.getKvsCount() == 0) {
 			throw new CoordinationException("election: no leader");

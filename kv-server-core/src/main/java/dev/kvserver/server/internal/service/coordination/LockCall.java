@@ -17,8 +17,8 @@ import dev.kvserver.proto.v3lockpb.LockResponse;
 import dev.kvserver.server.internal.service.rpc.OpenCalls;
 
 /**
- * Creates a key below the name of the lock, and waits until it is the oldest one, which
- * holds the lock.
+ * Creates a key under the lock's name, and waits until that key is the oldest one, which
+ * makes the caller the lock's holder.
  */
 final class LockCall extends CoordinationCall<LockResponse> {
 

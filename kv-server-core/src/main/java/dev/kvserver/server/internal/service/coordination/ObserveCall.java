@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *   watch the leader's key until it is deleted, then read again
  * </pre>
  *
- * There is one step at a time, so threads only share the watch of that step and the end
- * of the observation.
+ * Only one step runs at a time, so the only state that threads share is that step's watch
+ * and whether the observation has ended.
  */
 final class ObserveCall {
 
@@ -52,17 +52,17 @@ final class ObserveCall {
 	private final ServerCallStreamObserver<LeaderResponse> observer;
 
 	/**
-	 * Whether the leader has to be read again when the stream is ready. Its value is not
-	 * kept until then.
+	 * Whether the leader's key has to be read again when the stream becomes ready. The
+	 * leader's value is not kept in memory while the stream is not ready.
 	 */
 	private final AtomicBoolean postponed = new AtomicBoolean();
 
-	/** Set once, under the lock of this. Nothing is sent afterwards. */
+	/** Set once, while synchronized on this. Nothing is sent afterwards. */
 	private volatile boolean ended;
 
 	private volatile @Nullable Step step;
 
-	/** Lets the last read stop waiting for memory. */
+	/** Cancels the latest read if it is still waiting for memory. */
 	private volatile @Nullable Runnable abandon;
 
 	ObserveCall(KvStore store, KvRequests requests, OpenCalls calls, ByteString name,
@@ -75,7 +75,8 @@ final class ObserveCall {
 	}
 
 	void start() {
-		// Above the default, so that observations with large values wait for memory.
+		// Raise the threshold above gRPC's default, so that an observation with large
+		// values waits for memory.
 		this.observer.setOnReadyThreshold(READY_BYTES);
 		this.observer.setOnCancelHandler(this::cancel);
 		this.observer.setOnReadyHandler(this::ready);
@@ -173,7 +174,10 @@ final class ObserveCall {
 		}
 	}
 
-	/** Receives the leader. Its memory is reserved until the stream has taken it. */
+	/**
+	 * Receives the result of reading the leader. The result's memory stays reserved until
+	 * the result has been passed to the stream.
+	 */
 	private final class LeaderRead implements Completion {
 
 		@Override
@@ -201,7 +205,7 @@ final class ObserveCall {
 
 	}
 
-	/** A watch that ends with the next step. */
+	/** A watch that is closed when the next step begins. */
 	private abstract class Step extends LateWatch implements KvStore.WatchListener {
 
 		@Override

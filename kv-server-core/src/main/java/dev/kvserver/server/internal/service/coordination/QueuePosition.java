@@ -12,14 +12,14 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 
 /**
- * The key of a call in the queue of a lock or an election.
+ * The key that represents a call in a lock's or an election's queue.
  * <p>
  * All calls with the same name and lease share one key, for example a call and its retry
- * on another member. In etcd, each of them deletes the key when it is cancelled, even if
- * another one has told its client that it is the holder. Here, each call writes the key
- * when it enters, so that the store can decide whether another call relies on it.
+ * on another member. In etcd, cancelling any of these calls deletes the key, even if
+ * another call has already made its client the holder. Here, each call writes the key on
+ * entering the queue, so that the store can tell whether another call relies on the key.
  *
- * @param prefix the prefix of all keys of the queue
+ * @param prefix the prefix of all keys in the queue
  * @param key the key
  * @param createRevision the revision that created the key, which is its place in the
  * queue
@@ -28,7 +28,8 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 record QueuePosition(ByteString prefix, ByteString key, long createRevision, long enterRevision) {
 
 	/**
-	 * Deletes the key, unless a later call has entered, or an earlier one may have won.
+	 * Deletes the key. The key is kept if a later call has written it again, or if an
+	 * earlier call with the same key may already be the holder.
 	 */
 	CompletableFuture<TxnResponse> leave(KvStore store) {
 		RequestOp delete = Requests.deleteOp(this.key);

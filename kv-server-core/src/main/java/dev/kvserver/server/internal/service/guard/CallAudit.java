@@ -51,7 +51,10 @@ public final class CallAudit implements KvServerInterceptor, KvBuiltInIntercepto
 
 	private static final Logger logger = LoggerFactory.getLogger(CATEGORY);
 
-	/** Further keys continue in another line, since collectors cut long ones. */
+	/**
+	 * Keys beyond this length go to another line, since log collectors truncate long
+	 * lines.
+	 */
 	private static final int MAX_KEYS_LENGTH = 4_096;
 
 	private static final String ANONYMOUS = "-";
@@ -117,7 +120,7 @@ public final class CallAudit implements KvServerInterceptor, KvBuiltInIntercepto
 		return REFUSALS.contains(status.getCode()) || EtcdError.NO_SPACE.text().equals(status.getDescription());
 	}
 
-	/** A call that logs its end. */
+	/** A call that is logged when it ends. */
 	private static final class Audited<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
 		private final AtomicBoolean closed = new AtomicBoolean();
@@ -185,7 +188,7 @@ public final class CallAudit implements KvServerInterceptor, KvBuiltInIntercepto
 			}
 		}
 
-		/** A response says which of the possible writes have happened. */
+		/** The response shows which of the request's possible writes were executed. */
 		@Override
 		public void sendMessage(A response) {
 			if (response instanceof TxnResponse txn && this.request instanceof TxnRequest sent) {
@@ -267,7 +270,10 @@ public final class CallAudit implements KvServerInterceptor, KvBuiltInIntercepto
 			return range.rangeEnd().isEmpty() ? key : key + ".." + RequestText.quote(range.rangeEnd());
 		}
 
-		/** Quotation marks that belong to a name or a key are escaped, so they remain. */
+		/**
+		 * Removes the enclosing quotation marks. Quotation marks within a name or a key
+		 * have been escaped, so they are not affected.
+		 */
 		private static String withoutQuotes(String quoted) {
 			return quoted.replace("\"", "");
 		}

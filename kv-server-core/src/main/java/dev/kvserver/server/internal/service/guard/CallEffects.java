@@ -26,7 +26,10 @@ final class CallEffects {
 
 	private static final ByteString SUCCESSOR = ByteString.copyFrom(new byte[1]);
 
-	/** A transaction can name many leases. Beyond this, they count as all keys. */
+	/**
+	 * A transaction can name many leases. If their keys exceed this number of ranges, the
+	 * request counts as affecting all keys.
+	 */
 	private static final int MAX_LEASED_RANGES = 10_000;
 
 	private final @Nullable CallerIdentity caller = CallerIdentity.CURRENT.get();
@@ -67,7 +70,10 @@ final class CallEffects {
 		return new RequestEffect(MethodEffects.kind(method(), request), MethodEffects.effect(method(), request));
 	}
 
-	/** Describes a part of a response that a request gets only if it is allowed. */
+	/**
+	 * Describes an optional part of a response, which the caller only receives if the
+	 * guard allows this effect.
+	 */
 	KvEffect of(CallKind kind, Effect part) {
 		return new RequestEffect(kind, part);
 	}

@@ -15,10 +15,10 @@ enum CallKind {
 	/** Changes keys or leases. */
 	WRITE,
 
-	/** Reads what only concerns administrators. */
+	/** Reads data that only concerns administrators. */
 	ADMIN_READ,
 
-	/** Hands out the whole store with the hashes of passwords. */
+	/** Exports the whole store, including the password hashes. */
 	EXPORT,
 
 	/** Changes users, members or the whole store. */

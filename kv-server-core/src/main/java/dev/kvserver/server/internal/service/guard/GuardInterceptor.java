@@ -24,7 +24,9 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses requests by their effect, with etcd's "permission denied". Thread-safe. */
+/**
+ * Rejects requests based on their effect, with etcd's "permission denied". Thread-safe.
+ */
 public final class GuardInterceptor implements KvServerInterceptor, KvBuiltInInterceptor {
 
 	/** Denying one of these methods also denies its operation in all other methods. */
@@ -32,7 +34,10 @@ public final class GuardInterceptor implements KvServerInterceptor, KvBuiltInInt
 			KVGrpc.getRangeMethod(), Operation.PUT, KVGrpc.getPutMethod(), Operation.DELETE,
 			KVGrpc.getDeleteRangeMethod(), Operation.ATTACH, KVGrpc.getDeleteRangeMethod());
 
-	/** The methods of which no call passes, also of the application's services. */
+	/**
+	 * Matches the methods whose calls are all rejected, including methods of the
+	 * application's services.
+	 */
 	private final Predicate<String> denied;
 
 	private final KvGuard guard;
@@ -50,12 +55,14 @@ public final class GuardInterceptor implements KvServerInterceptor, KvBuiltInInt
 		return new GuardInterceptor((method) -> false, guard, false);
 	}
 
-	/** Refuses everything that changes something. */
+	/** Rejects every request that changes something. */
 	public static GuardInterceptor readOnly() {
 		return new GuardInterceptor((method) -> false, KvEffect::isReadOnly, true);
 	}
 
-	/** Refuses methods, and all requests that have the effect of one of them. */
+	/**
+	 * Rejects the given methods, and all requests that have the effect of one of them.
+	 */
 	public static GuardInterceptor deny(Predicate<String> denied) {
 		List<Operation> operations = METHODS.entrySet()
 			.stream()
@@ -97,7 +104,10 @@ public final class GuardInterceptor implements KvServerInterceptor, KvBuiltInInt
 
 		private @Nullable Q single;
 
-		/** Also set while the guard runs, so that it stays if the guard throws. */
+		/**
+		 * Whether the call was rejected. Set before the guard runs, so that the call
+		 * stays rejected if the guard throws.
+		 */
 		private boolean refused;
 
 		Guarded(ServerCall<Q, ?> call, Metadata headers, ServerCall.Listener<Q> delegate) {

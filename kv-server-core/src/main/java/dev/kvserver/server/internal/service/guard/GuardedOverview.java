@@ -11,9 +11,10 @@ import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.internal.replication.apply.Effect;
 
 /**
- * Removes from an overview what a guard would not show to its caller. The service only
- * knows the roles, by which everybody is an administrator while auth is disabled. The
- * call cannot be refused instead, since every user of the console needs it.
+ * Removes the parts of an overview that a guard does not allow the caller to see. The
+ * service itself only checks roles, and so treats everybody as an administrator while
+ * auth is disabled. Rejecting the whole call is not an option, since every user of the
+ * console needs it.
  *
  * @param <Q> the request
  * @param <A> the response
@@ -32,7 +33,10 @@ final class GuardedOverview<Q, A> extends SimpleForwardingServerCall<Q, A> {
 		super(call);
 	}
 
-	/** Called with the request, since only then the guard can identify the caller. */
+	/**
+	 * Called when the request has arrived, since the guard cannot identify the caller any
+	 * earlier.
+	 */
 	void ask(KvGuard guard, CallEffects effects) {
 		this.administrator = guard.allows(effects.of(CallKind.ADMIN_READ, new Effect()));
 		this.readsAllKeys = guard

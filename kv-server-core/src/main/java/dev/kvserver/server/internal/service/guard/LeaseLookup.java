@@ -31,11 +31,15 @@ import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.store.lease.Lessor;
 
 /**
- * Tells the following interceptors the keys of a lease, which its requests do not name.
+ * Lets later interceptors look up the keys of a lease, since lease requests do not name
+ * them.
  */
 public final class LeaseLookup implements ServerInterceptor {
 
-	/** Returns the keys of the lease with an id to a replica that forwards calls. */
+	/**
+	 * The method with which a forwarding instance reads the keys of a lease from a
+	 * member.
+	 */
 	public static final MethodDescriptor<LeaseKeysRequest, LeaseKeys> METHOD = MethodDescriptor
 		.newBuilder(ProtoUtils.marshaller(LeaseKeysRequest.getDefaultInstance()),
 				ProtoUtils.marshaller(LeaseKeys.getDefaultInstance()))
@@ -76,8 +80,9 @@ public final class LeaseLookup implements ServerInterceptor {
 	}
 
 	/**
-	 * Whether a built-in interceptor may wait for a lookup in a call, which then has to
-	 * run on threads that may block. Guards of the application always run there.
+	 * Whether a built-in interceptor may wait for a lookup during this call. If so, the
+	 * call has to run on threads that may block. The application's guards always run on
+	 * those threads.
 	 */
 	public static boolean isNeededBy(ServerCall<?, ?> call) {
 		String method = call.getMethodDescriptor().getFullMethodName();

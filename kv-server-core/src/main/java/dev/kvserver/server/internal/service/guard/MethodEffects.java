@@ -103,7 +103,7 @@ public final class MethodEffects {
 		declareRead(ElectionGrpc.getObserveMethod(), (request) -> queue(request.getName()));
 	}
 
-	/** A contender that is cancelled deletes its key, also one that existed before. */
+	/** A canceled contender deletes its key, even if the key existed before the call. */
 	private static void contend(Effect effect, ByteString name, long lease, ByteString value) {
 		KvKeyRange own = (lease != 0) ? single(LockKeys.key(LockKeys.prefix(name), lease)) : queue(name);
 		session(effect, lease).add(Operation.READ, queue(name)).addLeasedPut(own, value).add(Operation.DELETE, own);
@@ -190,14 +190,17 @@ public final class MethodEffects {
 	}
 
 	/**
-	 * Whether a request changes nothing; for {@code null}, whether none of its method
-	 * does.
+	 * Whether a request changes nothing; for {@code null}, whether all requests of the
+	 * method are read-only.
 	 */
 	public static boolean isReadOnly(String method, @Nullable Object request) {
 		return kind(method, request).isReadOnly();
 	}
 
-	/** The kind of a request; for {@code null}, the most that its method can do. */
+	/**
+	 * The kind of a request; for {@code null}, the most far-reaching kind that a request
+	 * of the method can have.
+	 */
 	static CallKind kind(String method, @Nullable Object request) {
 		if (request instanceof WatchRequest watch
 				&& (!watch.hasCreateRequest() || watch.equals(WatchRequests.DENIED))) {

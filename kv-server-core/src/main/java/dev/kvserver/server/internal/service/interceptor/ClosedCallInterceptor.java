@@ -9,9 +9,10 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 
 /**
- * Follows the interceptors of the application. gRPC reports a call that one of them has
- * closed as complete, but its service is still watching or waiting. To the service, such
- * a call looks cancelled, and what it sends afterwards is dropped.
+ * Runs after the application's interceptors. If one of them closes a call, gRPC reports
+ * the call as complete, although the service is still watching or waiting. This
+ * interceptor makes the call look canceled to the service, and drops anything that the
+ * service sends afterwards.
  */
 public final class ClosedCallInterceptor implements ServerInterceptor {
 

@@ -36,15 +36,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the application's interceptors and services off the threads of the server. The
- * events of a call come from an event loop, and its responses from the thread that
- * applies writes or from that of the watches. Both are moved to one sequence of tasks for
- * each call: <pre>
- * event loop -- Events --&gt; interceptors of the application --&gt; service
- * event loop &lt;------------ interceptors of the application &lt;-- Responses -- kv-apply
+ * events of a call come from an event loop, and its responses from the apply thread or
+ * the watch thread. Both are moved to one sequence of tasks for each call: <pre> event
+ * loop -- Events --&gt; interceptors of the application --&gt; service event loop
+ * &lt;------------ interceptors of the application &lt;-- Responses -- kv-apply
  * </pre>
  *
- * A task can wait or block for any time, so its message is counted until it is done
- * ({@link CallMemory}).
+ * A task can wait or block indefinitely, so the memory of its message is counted until
+ * the task is done ({@link CallMemory}).
  */
 public final class ExtensionThreads implements AutoCloseable {
 
@@ -64,7 +63,7 @@ public final class ExtensionThreads implements AutoCloseable {
 		return this.threads;
 	}
 
-	/** Whether so many tasks are waiting that further requests must be refused. */
+	/** Whether so many tasks are waiting that further requests must be rejected. */
 	public boolean isOverloaded() {
 		return this.threads.waiting() >= MAX_WAITING;
 	}
@@ -80,7 +79,8 @@ public final class ExtensionThreads implements AutoCloseable {
 
 	/**
 	 * Like {@link #around}, but the events of a call stay on the thread that delivers
-	 * them. These threads are only used for a response that comes from another one.
+	 * them. The extension threads are only used for responses that are sent from another
+	 * thread.
 	 */
 	public List<ServerInterceptor> aroundResponses(List<? extends ServerInterceptor> interceptors) {
 		return between(this::enterInline, interceptors);
@@ -96,9 +96,9 @@ public final class ExtensionThreads implements AutoCloseable {
 	}
 
 	/**
-	 * Moves the calls of a service of the application to these threads. It does not
-	 * respond on threads of the server, and its responses must be sent while it is still
-	 * running.
+	 * Moves the calls of an application's service to these threads. The responses are not
+	 * queued: the service does not respond on server threads, and its responses must be
+	 * sent while its method is still running.
 	 */
 	public ServerInterceptor entry() {
 		return this::enter;
@@ -159,7 +159,7 @@ public final class ExtensionThreads implements AutoCloseable {
 
 		private final @Nullable CallMemoryTracker tracker = CallMemoryTracker.CURRENT.get();
 
-		/** The memory of the requests of a stream whose tasks are not done. */
+		/** The memory of the streamed requests whose tasks have not finished. */
 		private final AtomicLong streamBytes = new AtomicLong();
 
 		private final Context context = Context.current().withValue(EVENTS, this);
@@ -180,9 +180,10 @@ public final class ExtensionThreads implements AutoCloseable {
 		}
 
 		/**
-		 * Metadata and the bodies of the gateway arrive without waiting for memory. One
-		 * ordinary request can exceed a small budget, so that alone is no reason to
-		 * refuse a call.
+		 * Whether to reject a large call for lack of memory, which is necessary because
+		 * metadata and gateway bodies arrive without waiting for memory. A single
+		 * ordinary request can exceed a small budget, so the call is only rejected if the
+		 * budget is exceeded by a wide margin.
 		 */
 		boolean lacksMemory() {
 			CallMemory memory = (this.tracker != null) ? this.tracker.memory() : null;
@@ -400,7 +401,10 @@ public final class ExtensionThreads implements AutoCloseable {
 			}
 		}
 
-		/** Counts a queued response; a unary one only after its call has ended. */
+		/**
+		 * Counts the memory of a queued response. A unary response is only counted once
+		 * its call has ended.
+		 */
 		private @Nullable RequestMemory count(A message) {
 			long bytes = size(message);
 			MemoryBudget budget = (bytes > RequestMemory.SMALL_BYTES) ? budget() : null;

@@ -21,7 +21,7 @@ public final class FailedLogins implements KvLoginLimit {
 
 	private final RateLimit attempts;
 
-	/** Counts with a limit that is used for nothing else. */
+	/** Creates an instance. The given limit must not be used for anything else. */
 	public FailedLogins(RateLimit attempts) {
 		this.attempts = attempts;
 	}
@@ -60,7 +60,10 @@ public final class FailedLogins implements KvLoginLimit {
 		return next.startCall(call, headers);
 	}
 
-	/** Services of the application have no caller, and do not use the authenticator. */
+	/**
+	 * Calls to the application's services always count as accepted, since they have no
+	 * {@link CallerIdentity} and do not use the authenticator.
+	 */
 	private <Q, A> ServerCall.Listener<Q> acceptUser(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
 		boolean failed = CallerIdentity.CURRENT.get() != null && RateLimit.user(call, headers).isEmpty();

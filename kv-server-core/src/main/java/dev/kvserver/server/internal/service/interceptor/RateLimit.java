@@ -46,7 +46,7 @@ public final class RateLimit implements KvServerInterceptor, KvBuiltInIntercepto
 	/** In the order of access. Guarded by itself. */
 	private final Map<Object, Long> refilledAt = new LinkedHashMap<>(16, 0.75f, true);
 
-	/** The arguments are those of {@code KvInterceptors.rateLimit}. */
+	/** The arguments are the same as for {@code KvInterceptors.rateLimit}. */
 	public RateLimit(double callsPerSecond, int burst, boolean perUser, Clock clock) {
 		if (!(callsPerSecond >= 1e-6) || burst < 1) {
 			throw new IllegalArgumentException("callsPerSecond: %s, burst: %d (expected: at least 0.000001 and 1)"
@@ -73,7 +73,10 @@ public final class RateLimit implements KvServerInterceptor, KvBuiltInIntercepto
 		return Statuses.refuse(call, REFUSED);
 	}
 
-	/** Only the keys of users are strings, so a name is never taken for an address. */
+	/**
+	 * Returns the caller's key in the map. Only users have string keys, so a user name is
+	 * never mistaken for an address.
+	 */
 	private Object caller(ServerCall<?, ?> call, Metadata headers) {
 		String user = this.perUser ? user(call, headers) : "";
 		return user.isEmpty() ? address(call) : user;
@@ -111,7 +114,7 @@ public final class RateLimit implements KvServerInterceptor, KvBuiltInIntercepto
 		}
 	}
 
-	/** Takes back a call that was admitted. */
+	/** Refunds an admitted call, so that it no longer counts toward the limit. */
 	void refund(Object caller) {
 		synchronized (this.refilledAt) {
 			this.refilledAt.computeIfPresent(caller, (key, nanos) -> nanos - this.intervalNanos);

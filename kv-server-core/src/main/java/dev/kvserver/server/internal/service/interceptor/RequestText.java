@@ -38,7 +38,10 @@ public final class RequestText {
 	private RequestText() {
 	}
 
-	/** The fields of a request, each one after a space. The end of a long text is cut. */
+	/**
+	 * Formats the fields of a request, each preceded by a space. A long text is
+	 * truncated.
+	 */
 	static String of(Message request) {
 		return of(request, Set.of());
 	}
@@ -55,8 +58,9 @@ public final class RequestText {
 	}
 
 	/**
-	 * Quotes and escapes bytes from outside, so that they stay on one line. Of more than
-	 * 256, it shows the first ones, their number, and the start of their SHA-256 hash.
+	 * Quotes and escapes untrusted bytes, so that they stay on one line. If there are
+	 * more than 256 bytes, the result shows the first 256, the total size, and the start
+	 * of the SHA-256 hash.
 	 */
 	public static String quote(ByteString bytes) {
 		StringBuilder quoted = new StringBuilder().append('"');

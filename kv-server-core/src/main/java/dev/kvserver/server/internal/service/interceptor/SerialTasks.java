@@ -23,8 +23,9 @@ final class SerialTasks {
 	private final AtomicBoolean scheduled = new AtomicBoolean();
 
 	/**
-	 * Adds a task. If earlier ones are not done, their thread runs this one, too.
-	 * @param executor runs the task otherwise; must not reject it
+	 * Adds a task. If earlier tasks are still pending, the thread that runs them also
+	 * runs this task.
+	 * @param executor runs the task if no earlier task is pending; must not reject it
 	 */
 	void add(Executor executor, Runnable task) {
 		this.tasks.add(task);
@@ -49,7 +50,8 @@ final class SerialTasks {
 		boolean interrupted = false;
 		do {
 			for (Runnable task = this.tasks.poll(); task != null; task = this.tasks.poll()) {
-				// An interrupt that a task has left is not meant for the next one.
+				// Clear the interrupt flag, so that one task's interrupt does not affect
+				// the next task.
 				interrupted |= Thread.interrupted();
 				run(task);
 			}

@@ -97,8 +97,8 @@ public final class SlowCallLogger implements ServerInterceptor {
 		}
 
 		/**
-		 * A cancelled call ends before its service closes it. If both happen at the same
-		 * time, the call may be noted twice.
+		 * A canceled call ends before its service closes it. If both happen at the same
+		 * time, the call may be recorded twice.
 		 */
 		void end() {
 			if (this.request != null) {

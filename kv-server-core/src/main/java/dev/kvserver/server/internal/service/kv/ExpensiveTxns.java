@@ -15,16 +15,20 @@ import dev.kvserver.server.internal.replication.log.ForwardingCompletion;
 import dev.kvserver.server.internal.service.rpc.RequestStep;
 
 /**
- * Limits how long transactions over many keys delay other writes. Only one of them is in
- * the log at a time, so another write waits for at most one from each member. One that
- * would take too long by itself is refused. Any thread; no method blocks.
+ * Limits how long transactions over many keys delay other writes. Each member proposes
+ * only one expensive transaction at a time, so any other write waits for at most one
+ * expensive transaction per member. A transaction that would take too long even on its
+ * own is rejected. Any thread; no method blocks.
  */
 final class ExpensiveTxns {
 
-	/** The steps that take about as long as a write, and may run on an event loop. */
+	/**
+	 * The maximum number of steps in a cheap transaction. A cheap transaction takes about
+	 * as long as a single write and may run on an event loop.
+	 */
 	static final long MAX_CHEAP_STEPS = 10_000;
 
-	/** The limit grows with the number of operations that a transaction may have. */
+	/** The step limit grows with the number of operations that a transaction may have. */
 	private static final long STEPS_PER_OP = 80_000;
 
 	private static final int MIN_OPS = 128;
@@ -36,7 +40,9 @@ final class ExpensiveTxns {
 
 	private final long maxSteps;
 
-	/** The first one is being executed. Guarded by itself. */
+	/**
+	 * The transaction at the head is being executed. Guarded by the queue's own monitor.
+	 */
 	private final Queue<Waiting> queue = new ArrayDeque<>();
 
 	/** Prevents deep recursion if all queued transactions fail at once. */
@@ -47,15 +53,16 @@ final class ExpensiveTxns {
 		this.maxSteps = STEPS_PER_OP * Math.max(MIN_OPS, maxTxnOps);
 	}
 
-	/** The steps above which a transaction is refused. */
+	/** The number of steps above which a transaction is rejected. */
 	long maxSteps() {
 		return this.maxSteps;
 	}
 
 	/**
-	 * Proposes a transaction when the previous ones have ended.
-	 * @param propose runs on a reader, and receives the completion to use
-	 * @throws dev.kvserver.api.EtcdException {@code TOO_MANY_REQUESTS}
+	 * Proposes a transaction once the previous ones have completed.
+	 * @param propose runs on a reader thread, and receives the completion to use
+	 * @throws dev.kvserver.api.EtcdException {@code TOO_MANY_REQUESTS} if too many
+	 * transactions are waiting
 	 */
 	void add(Completion completion, Consumer<Completion> propose) {
 		Waiting waiting = new Waiting(completion, propose);

@@ -43,16 +43,20 @@ import dev.kvserver.server.internal.support.metrics.StoreMetrics;
 import dev.kvserver.server.options.KvServerOptions;
 
 /**
- * Executes the KV requests of the gRPC service and of the embedded store: validates a
- * request, then reads it from the latest view or passes it to {@link KvWrites}.
+ * Executes the KV requests of the gRPC service and of the embedded store: each request is
+ * validated first. Reads are then served from the latest view, and writes are passed to
+ * {@link KvWrites}.
  * <p>
- * Any thread. Small reads from memory are executed on the calling thread, large reads and
- * those from the disk by the reader pool. If that has too many tasks, the calling thread
- * reads and blocks; otherwise no method does.
+ * Any thread. Small reads from memory run on the calling thread. Large reads and disk
+ * reads run on the reader pool. If the pool has too many tasks, the calling thread
+ * performs the read itself and blocks. No method blocks otherwise.
  */
 public final class KvRequests {
 
-	/** Reads with more keys or larger responses are not executed on an event loop. */
+	/**
+	 * Reads that exceed this key limit or the byte limit below are not executed on an
+	 * event loop.
+	 */
 	private static final long MAX_KEYS_INLINE = 5_000;
 
 	private static final long MAX_BYTES_INLINE = 1 << 20;
@@ -93,7 +97,7 @@ public final class KvRequests {
 	 * @param headers creates response headers
 	 * @param options the limits for requests
 	 * @param quota the limit for the size of the store
-	 * @param readers executes large reads and those from the disk
+	 * @param readers executes large reads and disk reads
 	 * @param memory the limit for the size of responses
 	 * @param authorizer checks permissions
 	 * @param receipts knows the outcomes of recent transactions
@@ -153,7 +157,7 @@ public final class KvRequests {
 	}
 
 	/**
-	 * The samples of the requests of all callers.
+	 * Returns the sampler for the requests from all callers.
 	 * @return the same object for each caller
 	 */
 	public TrafficSampler traffic() {
@@ -209,8 +213,8 @@ public final class KvRequests {
 			completeRange(found, info, begin, completion);
 		}
 		else {
-			// A single value can also be large. Such reads wait for memory, so that they
-			// do not fill the reader queue ahead of small reads.
+			// A single value can also be large. Large reads wait for memory first, so
+			// that they do not fill the reader queue ahead of small reads.
 			long bytes = (request.getRangeEnd().isEmpty() ? this.store.view().size(request) : size).bytes();
 			this.large.read(bytes, completion, (counted) -> readFromDisk(request, info, begin, counted));
 		}
@@ -383,7 +387,8 @@ public final class KvRequests {
 	public void compact(CompactionRequest request, Completion completion) {
 		RequestStep.now(completion, () -> {
 			this.authorizer.checkAdmin(this.credentials);
-			// Watchers can be cancelled before the completion is called.
+			// Record the revision before proposing, since watchers can be canceled before
+			// the completion is called.
 			this.requestedCompactRevision.set(request.getRevision());
 			this.authorizer.propose(this.proposer, this.credentials,
 					InternalRaftRequest.newBuilder().setCompaction(request), completion);
@@ -392,7 +397,7 @@ public final class KvRequests {
 
 	/**
 	 * Returns the revision of the last compaction that a client has requested on this
-	 * member since its start, or 0.
+	 * member. Returns 0 if there has been no such request since startup.
 	 */
 	public long requestedCompactRevision() {
 		return this.requestedCompactRevision.get();

@@ -28,20 +28,25 @@ import dev.kvserver.server.options.KvServerOptions;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Admits puts, deletions and transactions to the log by their {@link Effect}. Every write
- * of a key takes these steps, including those of a lock, an election or the embedded
- * store:
+ * Admits puts, deletions and transactions to the log, based on their {@link Effect}.
+ * Every write to a key, including writes by locks, elections and the embedded store,
+ * takes these steps:
  * <ol>
- * <li>the quota, the validation and the permissions, in the order of etcd's errors;</li>
- * <li>a turn among the {@link ExpensiveTxns}, if it visits many keys;</li>
- * <li>memory for its response ({@link LargeResponses});</li>
- * <li>room in the {@link WriteWindow}, and the quota with the values that it copies.</li>
+ * <li>check the quota, validate the request and check the permissions, in the same order
+ * as etcd;</li>
+ * <li>wait for a turn in {@link ExpensiveTxns} if the write visits many keys;</li>
+ * <li>wait for memory for the response ({@link LargeResponses});</li>
+ * <li>wait for room in the {@link WriteWindow}, and check the quota again, this time
+ * including any copied values.</li>
  * </ol>
  * Any thread; no method blocks.
  */
 final class KvWrites {
 
-	/** A copy exists as a value, in its stored form, and in the buffers of its batch. */
+	/**
+	 * A copied value is in memory several times: as the value itself, in its stored form,
+	 * and in the buffers of its write batch.
+	 */
 	private static final int MEMORY_PER_COPIED_BYTE = 5;
 
 	private final MvccStore store;
@@ -85,7 +90,7 @@ final class KvWrites {
 	}
 
 	/**
-	 * Admits a write, or throws the error for its caller.
+	 * Admits a write, or throws the error that the client should receive.
 	 * @param request a put, a deletion, or a transaction whose nesting was checked
 	 */
 	void admit(InternalRaftRequest.Builder request, Credentials caller, Completion completion) {
@@ -116,8 +121,9 @@ final class KvWrites {
 	}
 
 	/**
-	 * The most that one request may copy. This also respects the heap quota, which can
-	 * come from a smaller server that has to apply the same request.
+	 * The maximum number of bytes that one request may copy. This limit also depends on
+	 * the heap quota. That quota may be set by a smaller server, which has to apply the
+	 * same request.
 	 */
 	private long maxCopiedBytes() {
 		return Math.min(this.copyMemoryBytes, Math.max(this.maxValueBytes, this.quota.heap().maxBytes() / 4));
@@ -154,7 +160,10 @@ final class KvWrites {
 		}
 	}
 
-	/** Reserves for the worst case, since a value can grow before it is copied. */
+	/**
+	 * Reserves room in the write window for the worst case, since a value can grow before
+	 * it is copied.
+	 */
 	private void awaitRoom(InternalRaftRequest request, RequestCost cost, Completion completion) {
 		long copiedAtMost = Math.min(cost.copies() * this.maxValueBytes,
 				Math.max(maxCopiedBytes(), this.maxValueBytes));
@@ -173,7 +182,10 @@ final class KvWrites {
 		return requireNonNull(store.readInMemory((state) -> Effect.of(request, state, maxSteps)));
 	}
 
-	/** The size of the response of the branches that would be taken now. Can block. */
+	/**
+	 * Returns the size that the response would have if the transaction's branches were
+	 * chosen now. Can block.
+	 */
 	static long responseBytes(MvccStore store, TxnRequest request) {
 		TxnRequest taken = store.read((state) -> TxnReader.takenBranches(state, request));
 		return effect(store, InternalRaftRequest.newBuilder().setTxn(taken), 0).cost().responseBytes();

@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 /**
- * One RangeStream call. It reads one chunk after the other from the same view, and only
- * while the client is ready, so that slow clients do not take memory. As in etcd, the
- * number of keys in a chunk depends on their size: it starts at 10, doubles while chunks
- * are small, and halves if they are large. In addition, the size of a chunk is limited.
- * As in etcd, a negative limit means no limit, and the response is then a single chunk if
- * possible.
+ * One RangeStream call. It reads one chunk after the other from the same view. Chunks are
+ * read only while the client is ready, so that slow clients do not tie up memory. As in
+ * etcd, the number of keys in a chunk depends on their size: it starts at 10, doubles
+ * while chunks are small, and halves if they are large. In addition, the size of a chunk
+ * is limited. As in etcd, a negative limit means no limit, and the response is then a
+ * single chunk if possible.
  */
 final class RangeStream implements ReadBarrier.Reader {
 
@@ -59,7 +59,7 @@ final class RangeStream implements ReadBarrier.Reader {
 	private AuthInfo caller = AuthInfo.ANONYMOUS;
 
 	/**
-	 * Held by the thread that sends, since onReady may be called while a chunk is being
+	 * Set while a thread is sending, since onReady may be called while a chunk is being
 	 * read.
 	 */
 	private final AtomicBoolean sending = new AtomicBoolean(true);
@@ -67,8 +67,8 @@ final class RangeStream implements ReadBarrier.Reader {
 	private volatile boolean ended;
 
 	/**
-	 * Whether the call has ended for the client, which has received everything or has
-	 * left.
+	 * Whether the call is closed. It closes when the client has received everything or
+	 * has canceled the call.
 	 */
 	private volatile boolean closed;
 
@@ -91,13 +91,14 @@ final class RangeStream implements ReadBarrier.Reader {
 		this.position = request.getKey();
 	}
 
-	/** Chooses the view; everything is read by the reader pool. */
+	/** Pins the view to read from. All reading then happens on the reader pool. */
 	@Override
 	public void ready() {
 		try {
 			this.caller = this.shared.authorizer().checkRead(this.credentials, this.request);
 			this.pinned = this.shared.store().view();
-			// The view may be newer than the permissions, and chunks cannot be recalled.
+			// The permissions may have changed before the view was taken. Check that now,
+			// since a chunk cannot be taken back once it has been sent.
 			this.shared.authorizer().checkUnchanged(this.caller);
 		}
 		catch (EtcdException ex) {
@@ -108,8 +109,8 @@ final class RangeStream implements ReadBarrier.Reader {
 	}
 
 	/**
-	 * Runs a part of the stream on the pool as soon as there is enough memory for a
-	 * chunk.
+	 * Runs a task that sends chunks. The task starts on the reader pool as soon as there
+	 * is enough memory for a chunk.
 	 */
 	private void readLater(Runnable turn) {
 		release();
@@ -125,7 +126,10 @@ final class RangeStream implements ReadBarrier.Reader {
 		});
 	}
 
-	/** Counts memory that was taken. Releases it at once if the call has ended. */
+	/**
+	 * Records memory that was reserved for this call. If the call is already closed, the
+	 * memory is released at once.
+	 */
 	private void count(long bytes) {
 		this.taken.addAndGet(bytes);
 		if (this.closed) {
@@ -219,7 +223,9 @@ final class RangeStream implements ReadBarrier.Reader {
 			end();
 		}
 		else if (size < this.shared.chunkBytes() / 2) {
-			// The size of a chunk is also limited by values that are not sent.
+			// Cap the number of keys, which could otherwise double forever. Responses can
+			// stay small because the chunk size limit also counts values that are not
+			// sent.
 			this.chunkKeys = Math.min(2 * this.chunkKeys, MAX_CHUNK_KEYS);
 		}
 		else if (size > 2 * this.shared.chunkBytes()) {
@@ -227,7 +233,9 @@ final class RangeStream implements ReadBarrier.Reader {
 		}
 	}
 
-	/** etcd counts this as another range. */
+	/**
+	 * Counts the remaining keys. As in etcd, the metrics record this as another range.
+	 */
 	private long countRemaining(RangeChunk chunk) {
 		if (!chunk.response().getMore()) {
 			return 0;

@@ -36,7 +36,7 @@ public final class RangeStreams {
 	/** Reads all chunks. */
 	private final Executor readers;
 
-	/** The maximum size of a request, on which the size of chunks depends. */
+	/** The maximum request size. The chunk size is derived from it. */
 	private final int chunkBytes;
 
 	/** The limit for the size of responses. */

@@ -13,14 +13,14 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.internal.support.proto.NestingLimit;
 
 /**
- * Validates requests without any state (etcd-contract sections 2.3 to 2.7). Each check
- * throws the error of etcd.
+ * Performs the request checks that do not depend on the store's state (etcd-contract
+ * sections 2.3 to 2.7). Each check throws the same error as etcd.
  */
 public final class RequestChecks {
 
 	private final int maxTxnOps;
 
-	/** Creates the checks with a limit for the operations of a transaction. */
+	/** Creates the checks with a limit on the number of operations per transaction. */
 	public RequestChecks(int maxTxnOps) {
 		this.maxTxnOps = maxTxnOps;
 	}
@@ -53,14 +53,17 @@ public final class RequestChecks {
 		}
 	}
 
-	/** Must be the first check of a txn, since the others are recursive. */
+	/**
+	 * Checks how deeply a txn is nested. This check must run first, since the other
+	 * checks are recursive.
+	 */
 	public static void checkNesting(TxnRequest request) {
 		if (!NestingLimit.fits(request)) {
 			throw EtcdError.NESTED_TOO_DEEP.exception();
 		}
 	}
 
-	/** Checks the put, the deletion or the txn of an entry. */
+	/** Checks the put, the deletion or the txn in a log entry. */
 	public void check(InternalRaftRequestOrBuilder request) {
 		if (request.hasPut()) {
 			check(request.getPut());

@@ -22,17 +22,18 @@ import dev.kvserver.server.internal.support.metrics.LogLimit;
 import dev.kvserver.server.options.KvServerOptions;
 
 /**
- * Reports how the space of the store is used. Our client gets a {@link SpaceReport}, from
- * which it derives the budgets of sessions, caches and rate limits. The operator gets a
- * warning with the largest prefixes when the store is full or nearly so. Any thread.
+ * Reports how the space of the store is used. This project's client gets a
+ * {@link SpaceReport}, from which it derives the budgets of sessions, caches and rate
+ * limits. The operator gets a warning with the largest prefixes when the store is full or
+ * nearly so. Any thread.
  */
 final class SpaceReporter {
 
 	private static final Logger logger = LoggerFactory.getLogger(SpaceReporter.class);
 
 	/**
-	 * The assumed length of a key after its prefix. The index only has the combined size
-	 * of keys and values.
+	 * The assumed length of a key, excluding its prefix. An assumption is needed because
+	 * the index records only the combined size of keys and values.
 	 */
 	private static final int BYTES_AFTER_PREFIX = 40;
 
@@ -54,7 +55,7 @@ final class SpaceReporter {
 		this.warnings = new LogLimit(1, options.clock()::nanoTime);
 	}
 
-	/** Returns the limits of this member, with the part of each that a range takes. */
+	/** Returns the limits of this member, and how much of each limit a key range uses. */
 	SpaceReport report(RangeRequest request) {
 		KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
 		StoreView view = this.store.view();
@@ -97,7 +98,7 @@ final class SpaceReporter {
 				.setUsedBytes(size)
 				.build());
 		}
-		// Warn at the level at which the client starts to refuse new sessions.
+		// Warn at the level at which the client starts to reject new sessions.
 		if (report.getLimitsList()
 			.stream()
 			.anyMatch((limit) -> limit.getUsedBytes() >= BudgetBounds.BUDGETED_SHARE * limit.getCapacityBytes())) {
@@ -114,7 +115,10 @@ final class SpaceReporter {
 		};
 	}
 
-	/** Logs the largest prefixes on another thread, once in each minute. */
+	/**
+	 * Logs a warning that lists the largest prefixes. The warning is logged on another
+	 * thread, at most once a minute.
+	 */
 	void warn() {
 		if (this.warnings.admit() < 0) {
 			return;

@@ -16,8 +16,8 @@ import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.browse.FolderReader;
 
 /**
- * Estimates from the samples of {@link TrafficSampler}. Immutable. The methods visit some
- * thousand samples, so they are not for an event loop.
+ * Traffic estimates based on the samples taken by {@link TrafficSampler}. Immutable. The
+ * methods iterate over several thousand samples, so do not call them on an event loop.
  */
 public final class TrafficReport {
 
@@ -29,7 +29,10 @@ public final class TrafficReport {
 
 	private final long nowNanos;
 
-	/** At least 1, or the first request after the start would be a high rate. */
+	/**
+	 * At least 1, so that the first request after sampling starts does not show as a high
+	 * rate.
+	 */
 	private final double observedSeconds;
 
 	TrafficReport(List<TrafficSample> samples, long nowNanos, long observedNanos) {
@@ -40,7 +43,7 @@ public final class TrafficReport {
 
 	/**
 	 * Returns the latency in the last two seconds.
-	 * @param write whether that of writes is meant, or that of reads
+	 * @param write {@code true} for the write latency, {@code false} for the read latency
 	 * @return the latency, {@code null} without a sample
 	 */
 	public @Nullable Latency latency(boolean write) {
@@ -62,8 +65,8 @@ public final class TrafficReport {
 	}
 
 	/**
-	 * Returns the keys and folders directly below a prefix that had the most operations.
-	 * A range counts for its first key.
+	 * Returns the busiest keys and folders directly below a prefix, ranked by their
+	 * number of operations. A range request is attributed to its start key.
 	 * @param prefix the prefix, empty for all keys
 	 * @param separator ends the name of a folder; empty for a list without folders
 	 * @param max the maximum number of children

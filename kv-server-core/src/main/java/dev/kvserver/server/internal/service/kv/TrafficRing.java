@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The latest samples of {@link TrafficSampler}, and how many requests the next one stands
- * for. That weight follows the load, so that about 500 samples are taken in a second.
- * Thread-safe.
+ * Holds the latest samples taken by {@link TrafficSampler}, and the weight of the next
+ * sample. A sample's weight is the number of requests that the sample represents. The
+ * weight adapts to the load, so that about 500 samples are taken per second. Thread-safe.
  */
 final class TrafficRing {
 
-	/** Enough for ten seconds, with a reserve for a load that rises. */
+	/** Enough for ten seconds, with headroom for rising load. */
 	static final int MAX_SAMPLES = 8_192;
 
 	private static final int SAMPLES_PER_SECOND = 500;
@@ -25,13 +25,16 @@ final class TrafficRing {
 
 	private volatile int weight = 1;
 
-	/** No sample after this time is missing. */
+	/** The ring still holds all samples that were taken after this time. */
 	private long completeNanos;
 
 	/** When the weight was last set. */
 	private long adaptedNanos;
 
-	/** The samples since then, and the requests that they stand for. */
+	/**
+	 * The number of samples taken since the weight was last set. The field below counts
+	 * the requests that these samples represent.
+	 */
 	private int newSamples;
 
 	private long newRequests;
@@ -56,7 +59,10 @@ final class TrafficRing {
 		adapt(sample.timeNanos());
 	}
 
-	/** Also adapts the weight, since there may be no sample after the load has fallen. */
+	/**
+	 * Creates a report. Also adapts the weight, since samples might stop arriving after
+	 * the load has dropped.
+	 */
 	synchronized TrafficReport report(long nowNanos) {
 		adapt(nowNanos);
 		while (!this.samples.isEmpty() && nowNanos - this.samples.element().timeNanos() > TrafficSampler.WINDOW_NANOS) {

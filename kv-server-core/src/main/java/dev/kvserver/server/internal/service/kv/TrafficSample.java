@@ -31,7 +31,10 @@ record TrafficSample(long timeNanos, long durationNanos, int weight, boolean wri
 
 	private static final int MAX_KEY_BYTES = 256;
 
-	/** Takes a range, a put, a deletion or a txn, and no response if it has failed. */
+	/**
+	 * Creates the sample of a range, a put, a deletion or a txn. The response is
+	 * {@code null} if the request failed.
+	 */
 	static TrafficSample of(Message request, @Nullable Message response, int weight, long timeNanos,
 			long durationNanos) {
 		boolean write = (request instanceof TxnRequest txn) ? !TxnReader.isReadOnly(txn)
@@ -54,8 +57,8 @@ record TrafficSample(long timeNanos, long durationNanos, int weight, boolean wri
 	}
 
 	/**
-	 * A random operation of the executed branch stands for all of them. If there is none,
-	 * the txn has only read the keys that it compares.
+	 * Picks a random operation to represent all operations in the executed branch. If the
+	 * branch is empty, the txn has only read the keys that it compares.
 	 */
 	private static @Nullable Operation anyOf(TxnRequest txn, @Nullable TxnResponse response, long count) {
 		List<RequestOp> ops = (response == null || response.getSucceeded()) ? txn.getSuccessList()
@@ -77,15 +80,17 @@ record TrafficSample(long timeNanos, long durationNanos, int weight, boolean wri
 	}
 
 	/**
-	 * An operation of a request.
+	 * An operation in a request.
 	 *
 	 * @param key the first 256 bytes of its key, or of the start of its range
 	 * @param write whether it is a put or a deletion
-	 * @param count the number of operations of the request that it stands for
+	 * @param count how many of the request's operations this operation represents
 	 */
 	record Operation(ByteString key, boolean write, long count) {
 
-		/** Copies the key, which can share its memory with a large request. */
+		/**
+		 * Copies the key, since the original may share its memory with a large request.
+		 */
 		static Operation of(ByteString key, boolean write, long count) {
 			return new Operation(Bytes.wrap(key.substring(0, Math.min(key.size(), MAX_KEY_BYTES)).toByteArray()), write,
 					count);

@@ -14,10 +14,11 @@ import dev.kvserver.server.internal.support.proto.NestingLimit;
 import dev.kvserver.server.internal.support.metrics.Histogram;
 
 /**
- * Samples the KV requests of an engine while somebody looks at them. Otherwise a request
- * costs one volatile read, and the first one after that time frees the samples.
+ * Samples an engine's KV requests, but only as long as someone keeps querying the
+ * samples. When sampling is off, the overhead is one volatile read per request. Once
+ * sampling has expired, the next request frees the samples.
  * <p>
- * Counters for prefixes would need to know the prefix and the separator in advance. So
+ * Per-prefix counters would need to know the prefix and the separator in advance. So
  * whole samples are kept, and each query groups them as it needs. Thread-safe.
  */
 public final class TrafficSampler {
@@ -38,9 +39,10 @@ public final class TrafficSampler {
 	}
 
 	/**
-	 * Samples the requests of the next ten seconds, and returns those so far. Copies some
-	 * thousand references.
-	 * @return the samples of the last ten seconds; none if nobody has looked in that time
+	 * Enables sampling for the next ten seconds, and returns the samples collected so
+	 * far. A call copies up to several thousand references.
+	 * @return the samples of the last ten seconds; none if there was no query in that
+	 * time
 	 */
 	public synchronized TrafficReport sampleAndReport() {
 		long now = this.clock.nanoTime();
@@ -73,8 +75,8 @@ public final class TrafficSampler {
 	}
 
 	/**
-	 * Whether it is safe to compute the size of a request. That is recursive, and the
-	 * nesting has not been validated yet.
+	 * Whether it is safe to compute the size of a request. The computation is recursive,
+	 * and the nesting has not been validated yet.
 	 */
 	private static boolean isMeasurable(Message request) {
 		return !(request instanceof TxnRequest txn) || NestingLimit.fits(txn);

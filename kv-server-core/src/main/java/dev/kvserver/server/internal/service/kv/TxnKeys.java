@@ -15,18 +15,22 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.internal.store.key.Bytes;
 
 /**
- * The keys that a branch of a txn puts and deletes, including its nested txns. A key must
- * not be put twice, nor be put and deleted (etcd-contract section 2.7, duplicate check).
+ * The keys that are put or deleted by one txn branch and its nested txns. A branch must
+ * not put a key twice, or both put and delete it (etcd-contract section 2.7, duplicate
+ * check).
  * <p>
- * As in etcd, the puts of a nested txn only conflict with deletes of the same level and
- * of earlier nested txns. A delete of all keys from a key on never conflicts, because its
- * end, one zero byte, is taken literally here.
+ * As in etcd, the puts in a nested txn conflict only with deletes at the same level and
+ * with deletes in earlier nested txns. An open-ended delete (all keys from a start key)
+ * never conflicts, because its range end, a single zero byte, is compared literally here.
  */
 final class TxnKeys {
 
 	private final Set<ByteString> puts = new HashSet<>();
 
-	/** The deleted ranges by start, each with its exclusive end. They do not overlap. */
+	/**
+	 * Maps the start of each deleted range to its exclusive end. The ranges do not
+	 * overlap.
+	 */
 	private final TreeMap<byte[], byte[]> deletes = new TreeMap<>(Arrays::compareUnsigned);
 
 	private TxnKeys() {
@@ -87,7 +91,9 @@ final class TxnKeys {
 		this.deletes.put(first, last);
 	}
 
-	/** Only one branch of a nested txn is executed, so both may put the same key. */
+	/**
+	 * Only one branch of a nested txn is executed, so both branches may put the same key.
+	 */
 	private void addNested(TxnKeys success, TxnKeys failure) {
 		for (ByteString key : success.puts) {
 			addPut(key);

@@ -18,14 +18,16 @@ import dev.kvserver.server.internal.service.rpc.RequestStep;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 
 /**
- * Counts the writes that are proposed and not yet applied against the free space.
+ * Counts pending writes against the store's free space. A write is pending if it has been
+ * proposed but not yet applied.
  * <p>
  * The quota only knows what is stored, so any number of concurrent writes would pass it.
- * Refusing them because of the pending ones would be wrong, too: a compare can fail, and
- * the size of a copied value is only known when it is applied. So each write counts with
- * its upper bound, and waits while the pending ones could take more than an eighth of the
- * free space. The rest is left for the writes of other members. As the store fills, the
- * window shrinks to one write, which the quota judges exactly.
+ * Rejecting a write because of the pending writes would also be wrong: a compare can
+ * fail, and the size of a copied value is only known when the write is applied. So each
+ * write is counted at its maximum size, and waits while the pending writes could take
+ * more than an eighth of the free space. The rest is left for the writes of other
+ * members. As the store fills up, the window shrinks to a single write, for which the
+ * quota check is exact.
  * <p>
  * Any thread; no method blocks.
  */
@@ -33,7 +35,9 @@ final class WriteWindow {
 
 	private static final int SHARES = 8;
 
-	/** The approximate memory of a request and its call, without keys and values. */
+	/**
+	 * The approximate memory used by a request and its call, excluding keys and values.
+	 */
 	private static final long OBJECT_BYTES = 1_024;
 
 	/** Extra queue capacity that is reserved for deletions, since they free space. */
@@ -43,20 +47,24 @@ final class WriteWindow {
 
 	private final long maxWaitingBytes;
 
-	/** The upper bound of what the pending writes store. */
+	/** The maximum number of bytes that the pending writes can add to the store. */
 	private final AtomicLong pendingBytes = new AtomicLong();
 
 	private final Queue<Write> waiting = new ConcurrentLinkedQueue<>();
 
-	/** The memory of the waiting requests. */
+	/** The memory used by the waiting requests. */
 	private final AtomicLong waitingBytes = new AtomicLong();
 
 	/**
-	 * Counts proposals that have timed out. The writes that wait behind one fail, too.
+	 * Counts proposals that have timed out. When a proposal times out, the writes that
+	 * are waiting at that moment fail too.
 	 */
 	private final AtomicInteger timeouts = new AtomicInteger();
 
-	/** Keeps the order, and prevents a deep recursion if all fail at once. */
+	/**
+	 * Starts the waiting writes in order, and prevents deep recursion if they all fail at
+	 * once.
+	 */
 	private final Executor starts = MoreExecutors.newSequentialExecutor(Runnable::run);
 
 	WriteWindow(SpaceQuota quota, long maxWaitingBytes) {
@@ -68,7 +76,8 @@ final class WriteWindow {
 	 * Proposes a write when the window has room for it, or fails it with
 	 * {@code TOO_MANY_REQUESTS} if too many are waiting.
 	 * @param request the request
-	 * @param maxStoredBytes the most that it can store; 0 for a deletion
+	 * @param maxStoredBytes the maximum number of bytes that the write can add to the
+	 * store; 0 for a deletion
 	 * @param propose checks the quota and proposes; receives the completion to use
 	 */
 	void add(Message request, long maxStoredBytes, Completion completion, Consumer<Completion> propose) {
@@ -98,7 +107,10 @@ final class WriteWindow {
 		return true;
 	}
 
-	/** A write leaves the queue after its start, so that no later one overtakes it. */
+	/**
+	 * A write leaves the queue only after it has started, so that no later write can
+	 * overtake it.
+	 */
 	private void startWaiting() {
 		for (Write next = this.waiting.peek(); next != null && reserve(next.bytes); next = this.waiting.peek()) {
 			if (next.completion.isAbandoned() || next.timeoutsBefore != this.timeouts.get()) {

@@ -23,12 +23,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * One LeaseKeepAlive call. Each request gets a response, in order.
  * <p>
- * The next request is only read after the response to the previous one was sent and if
- * the client is ready for more. So a stream holds one request at most. The response for
- * an expired lease is sent when the lease has been revoked; no thread waits for that.
+ * The next request is not read until the previous response has been sent and the client
+ * is ready for more. So a stream holds one request at most. The response for an expired
+ * lease is sent when the lease has been revoked; no thread waits for that.
  * <p>
- * The thread of the call, the lease thread and {@link #drain} may use it at the same
- * time. The lock protects the state and the order of responses. No method blocks.
+ * The call's thread, the lease thread and the thread that calls {@link #drain} may use
+ * the stream concurrently. The lock protects the state and the order of responses. No
+ * method blocks.
  */
 final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
@@ -44,12 +45,15 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
 	private final Authorizer authorizer;
 
-	/** Checks permissions for many keys. */
+	/** Runs the permission check for leases that have many keys. */
 	private final Executor readers;
 
 	private final Credentials credentials;
 
-	/** Whether a message was requested from the client and is not answered yet. */
+	/**
+	 * Whether a message has been requested from gRPC and no response to that message has
+	 * been sent yet.
+	 */
 	private boolean busy;
 
 	private boolean responding;
@@ -75,7 +79,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 	}
 
 	/**
-	 * Requests the first message. Must be called within the call of the service method.
+	 * Requests the first message. Must be called before the service method returns.
 	 */
 	void open() {
 		this.responses.disableAutoRequest();
@@ -87,8 +91,8 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
 	@Override
 	public void onNext(LeaseKeepAliveRequest request) {
-		// Created before the renewal, which may take until the lease is revoked (section
-		// 2.10).
+		// Create the header before the renewal, which may not complete until the lease is
+		// revoked (etcd-contract section 2.10).
 		ResponseHeader header = this.headers.current();
 		LateResponse lateResponse = taken(request.getID(), header);
 		if (lateResponse == null) {
@@ -108,7 +112,10 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 		}
 	}
 
-	/** Checks the permission for all keys of the lease before the renewal. */
+	/**
+	 * Checks the permission for every key attached to the lease, and then renews the
+	 * lease.
+	 */
 	private void renew(@Nullable Lease lease, LateResponse lateResponse) {
 		try {
 			this.authorizer.checkRenew(this.credentials, lease);
@@ -192,9 +199,9 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 	}
 
 	/**
-	 * Sends the response when the lease has been revoked or its renewal is durable. It
-	 * drops the stream when that ends first, so that the lease does not keep streams of
-	 * disconnected clients in memory.
+	 * Sends the response when the lease has been revoked or its renewal is durable. If
+	 * the stream ends first, the reference to the stream is cleared, so that the lease
+	 * does not keep streams of disconnected clients in memory.
 	 */
 	private static final class LateResponse implements RenewalCallback {
 

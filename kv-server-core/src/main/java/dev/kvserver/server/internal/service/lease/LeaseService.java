@@ -48,7 +48,9 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	/** Responses with more leases or keys are not built on the event loop. */
 	static final int MAX_SMALL_RESPONSE = 1000;
 
-	/** The memory for a key or a lease in a response, without the bytes of the key. */
+	/**
+	 * The memory overhead per key or lease in a response, excluding the key's own bytes.
+	 */
 	private static final long ELEMENT_BYTES = 64;
 
 	/** Larger responses wait for memory. */
@@ -79,9 +81,9 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	 * @param proposer adds requests to the log
 	 * @param headers creates response headers
 	 * @param times the remaining time of leases
-	 * @param quota the limit for the size of the store
+	 * @param quota the store's size limit
 	 * @param readers builds large responses; bounded, may reject tasks
-	 * @param memory the limit for the size of responses
+	 * @param memory the memory budget for responses
 	 * @param authorizer checks permissions
 	 */
 	public LeaseService(Lessor lessor, Proposer proposer, ResponseHeaders headers, LeaseTimes times, SpaceQuota quota,
@@ -118,12 +120,14 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	}
 
 	/**
-	 * Grants a lease. A missing ID and the minimum TTL are set before the request is
-	 * logged, since all members must use the same. Any thread.
+	 * Grants a lease. Before the request is logged, an ID is generated if it has none,
+	 * and the minimum TTL is enforced. This ensures that all members use the same values.
+	 * Any thread.
 	 * @param request the request
 	 * @param lessor determines the TTL
-	 * @param quota the limit for the size of the store
-	 * @param mayUseReserve whether the caller has the permission for the reserve
+	 * @param quota the store's size limit
+	 * @param mayUseReserve whether the caller is allowed to use the store's reserved
+	 * space
 	 * @param proposer proposes the request on behalf of the caller, or rejects it
 	 * @param completion receives the error if the request is rejected
 	 */
@@ -191,7 +195,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	@Override
 	public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> observer) {
 		Credentials credentials = this.authorizer.ofCall();
-		// With auth, all keys of the leases are checked.
+		// With auth enabled, the permission for every attached key is checked, so the
+		// request always counts as large.
 		int size = this.authorizer.state().enabled() ? Integer.MAX_VALUE : this.lessor.count();
 		Completion completion = new UnaryCompletion<>(observer);
 		run(size, completion, () -> {
@@ -210,7 +215,10 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 		});
 	}
 
-	/** A response that waits for memory keeps no keys, and reads them again. */
+	/**
+	 * Responds with the lease's keys. If the response has to wait for memory, the keys
+	 * are not retained, but read again afterwards.
+	 */
 	private void respondWithKeys(LeaseTimeToLiveResponse time, Supplier<List<byte[]>> source, Credentials credentials,
 			Completion completion) {
 		List<byte[]> keys = source.get();
@@ -228,7 +236,10 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 		});
 	}
 
-	/** Counts the keys twice, since the response is not encoded in parts. */
+	/**
+	 * Estimates the memory for a response. Each key's bytes count twice, since the whole
+	 * response is encoded at once.
+	 */
 	private static long memoryBytes(List<byte[]> keys) {
 		long bytes = 0;
 		for (byte[] key : keys) {
@@ -263,7 +274,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	}
 
 	/**
-	 * Completes a request with the response of the leader, if the caller has permission.
+	 * Completes a request with the leader's response, if the caller has permission.
 	 */
 	private void respond(LeaseTimeToLiveRequest request, LeaseTimeToLiveResponse leaderResponse,
 			Credentials credentials, Completion completion) {

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 /**
- * The remaining time of leases. A standalone server knows it; in a cluster, it is
- * requested from the leader, which may be this member. Any thread; no method blocks.
+ * The remaining time of leases. A standalone server tracks the time itself. A cluster
+ * member asks the leader, which may be the member itself. Any thread; no method blocks.
  */
 public final class LeaseTimes {
 
 	private final Lessor lessor;
 
-	/** Measures the time of leases. */
+	/** The clock by which leases expire. */
 	private final Clock clock;
 
 	/** Calls the leader; {@code null} for a standalone server. */
@@ -78,7 +78,8 @@ public final class LeaseTimes {
 	}
 
 	/**
-	 * The remaining and the granted time of a lease, without a header.
+	 * Builds a response with a lease's remaining and granted TTL. The response has no
+	 * header.
 	 * @param lease the lease with the id, or {@code null} if there is none
 	 */
 	public static LeaseTimeToLiveResponse.Builder timeToLive(long id, @Nullable Lease lease, long nowNanos) {
@@ -91,8 +92,8 @@ public final class LeaseTimes {
 	}
 
 	/**
-	 * Runs a step when this member knows all leases that were granted anywhere before
-	 * this call. Only used in a cluster.
+	 * Runs {@code next} once this member knows about every lease that was granted on any
+	 * member before this call. Only used in a cluster.
 	 */
 	void whenFresh(Completion completion, Runnable next) {
 		requireNonNull(this.cluster).readIndex(RequestStep.afterBarrier(completion, next));

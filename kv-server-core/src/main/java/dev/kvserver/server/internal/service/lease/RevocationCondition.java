@@ -17,9 +17,9 @@ import dev.kvserver.proto.replicapb.LeaseKeys;
 import dev.kvserver.server.internal.store.lease.Lease;
 
 /**
- * The keys for which guards have allowed the revocation of a lease. Further keys can be
- * attached before it is applied, so its entry in the log names the expected ones. One for
- * each call, which uses it on one thread at a time.
+ * The keys that a lease had when the guards allowed its revocation. More keys can be
+ * attached before the revocation is applied, so the log entry carries a hash of the
+ * expected keys. Each call has its own instance, and uses it on one thread at a time.
  */
 public final class RevocationCondition {
 
@@ -28,7 +28,7 @@ public final class RevocationCondition {
 	private static final Metadata.Key<String> HEADER = Metadata.Key.of("kv-lease-keys",
 			Metadata.ASCII_STRING_MARSHALLER);
 
-	/** The hash of the keys, 0 for any keys. */
+	/** The hash of the expected keys, or 0 if the lease may have any keys. */
 	private volatile long hash;
 
 	private RevocationCondition(long hash) {
@@ -36,7 +36,8 @@ public final class RevocationCondition {
 	}
 
 	/**
-	 * Returns the condition of the current call; one without an effect for other methods.
+	 * Returns the condition of the current call, or a no-op condition if the call is not
+	 * a revocation.
 	 */
 	public static RevocationCondition current() {
 		RevocationCondition condition = CURRENT.get();
@@ -44,8 +45,9 @@ public final class RevocationCondition {
 	}
 
 	/**
-	 * An interceptor that gives a revocation its condition, at first that of the replica
-	 * that has forwarded it. A client that sends the header only restricts its own call.
+	 * An interceptor that creates the condition for a revocation call. If a replica has
+	 * forwarded the call, the condition is initialized from that replica's header. A
+	 * client can send the header, too, but that only restricts the client's own call.
 	 */
 	public static <Q, A> ServerCall.Listener<Q> provide(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
@@ -60,9 +62,9 @@ public final class RevocationCondition {
 	}
 
 	/**
-	 * Notes the keys that a guard judges.
+	 * Records the keys that a guard checks.
 	 * @throws dev.kvserver.api.EtcdException {@code LEASE_KEYS_CHANGED} if an earlier
-	 * guard has judged others
+	 * guard has checked different keys
 	 */
 	public void expect(LeaseKeys keys) {
 		long expected = Lease.hash(keys);

@@ -17,8 +17,8 @@ import dev.kvserver.server.internal.store.storage.Storage;
  * @param consensus the leader and the committed index
  * @param alarms the alarms
  * @param membership the members
- * @param quota the limit for the size of the store
- * @param gate whether this member has caught up after its start
+ * @param quota the store's size limit
+ * @param gate whether this member has caught up after startup
  * @param large lets long lists of alarms wait for memory
  */
 public record MaintenanceComponents(MvccStore store, Storage storage, Consensus consensus, AlarmStore alarms,

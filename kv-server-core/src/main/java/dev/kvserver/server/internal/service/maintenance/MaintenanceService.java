@@ -117,7 +117,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 		return member + "alarm:" + alarm.getAlarm().name();
 	}
 
-	/** Unknown alarms must not be logged. */
+	/** Rejects unknown alarm types, which must not be written to the log. */
 	@Override
 	public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> observer) {
 		if (request.getAlarm() == AlarmType.UNRECOGNIZED) {
@@ -151,7 +151,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 		});
 	}
 
-	/** Used by tests of etcd. Buckets are hashed in the order of etcd's database file. */
+	/** Used by etcd's tests. Buckets are hashed in the order of etcd's database file. */
 	@Override
 	public void hash(HashRequest request, StreamObserver<HashResponse> observer) {
 		later(new UnaryCompletion<>(observer), () -> {

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * One Snapshot call: the file in blobs of 32 KiB, then its SHA-256. A blob is created
  * when the client is ready for it. The thread that holds {@code sending} owns the file.
- * When the call ends, the owner closes the file, or the thread that ends the call if
- * there is no owner.
+ * When the call ends, the owner closes the file. If there is no owner, the thread that
+ * ends the call closes it.
  * <p>
- * An open call prevents the store from freeing space, and their number is limited. So a
- * call is aborted if the client does not read for some time.
+ * An open call prevents the store from freeing space, and the number of open calls is
+ * limited. A call is therefore aborted if the client does not read for some time.
  */
 final class SnapshotStream {
 
@@ -39,7 +39,7 @@ final class SnapshotStream {
 
 	private final Hasher digest = Hashing.sha256().newHasher();
 
-	/** Held by the thread that sends, and during the start. */
+	/** Held by the thread that sends, and while the call starts. */
 	private final AtomicBoolean sending = new AtomicBoolean(true);
 
 	private volatile boolean ended;
@@ -171,7 +171,7 @@ final class SnapshotStream {
 		}
 	}
 
-	/** Releases the ownership, then sends if the client became ready meanwhile. */
+	/** Releases the ownership, then sends if the client became ready in the meantime. */
 	private void release() {
 		if (this.ended) {
 			close();

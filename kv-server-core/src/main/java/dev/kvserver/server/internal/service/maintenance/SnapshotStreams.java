@@ -30,7 +30,7 @@ public final class SnapshotStreams {
 
 	private final Storage storage;
 
-	/** Describes this member, called for each call. */
+	/** Describes this member. Invoked once per Snapshot call. */
 	private final Supplier<SnapshotMember> member;
 
 	/** Reads the storage; accepts at least {@link #MAX_CALLS} tasks. */

@@ -4,22 +4,30 @@ import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.RequestMemory;
 
 /**
- * The memory of a call, for code that passes its messages to other threads. A transport
- * stops counting a call when it ends, also by eviction. What such code still has at that
- * time can no longer be evicted, so it is counted in a budget that holds back further
- * large requests. Thread-safe.
+ * Memory accounting for code that passes a call's messages to other threads. A transport
+ * stops counting a call when the call ends or is evicted. Eviction cannot free the
+ * messages that other threads still hold at that point, so these messages are counted
+ * against a budget. While the budget is used up, further large requests wait.
+ * Thread-safe.
  */
 public interface CallMemory {
 
 	/**
-	 * Smaller calls are not counted; the number of threads bounds their memory.
+	 * Calls up to this size are not counted, since the number of threads already limits
+	 * their total memory.
 	 */
 	int SMALL_BYTES = 16 << 10;
 
-	/** The memory of the metadata, and of the request if the method has a single one. */
+	/**
+	 * The memory used by the call's metadata. Includes the request if the method takes a
+	 * single request.
+	 */
 	long callBytes();
 
-	/** The memory of the last request of a stream, 0 if the method has a single one. */
+	/**
+	 * The memory of the latest streamed request, or 0 if the method takes only one
+	 * request.
+	 */
 	long messageBytes();
 
 	/**
@@ -27,17 +35,19 @@ public interface CallMemory {
 	 */
 	MemoryBudget requests();
 
-	/** The budget for which large responses wait. */
+	/** The budget from which large responses reserve memory. */
 	MemoryBudget responses();
 
 	/**
-	 * Called when the service no longer needs the request. Closing the call implies it.
+	 * Called when the service no longer needs the request. Closing the call has the same
+	 * effect.
 	 */
 	void onProcessed();
 
 	/**
 	 * Counts the memory of a call that has ended but is still referenced.
-	 * @param streamBytes the memory of the requests of its stream that still exist
+	 * @param streamBytes the memory of the call's streamed requests that are still
+	 * referenced
 	 * @return the memory, which the caller has to release
 	 */
 	default RequestMemory retain(long streamBytes) {

@@ -5,8 +5,9 @@ import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import io.grpc.Context;
 
 /**
- * Counts the memory of a call, such as that of a response until it has been sent. It is
- * part of the gRPC context of the call, since services only have gRPC's types.
+ * Counts the memory that a call uses, for example for a response that has not been sent
+ * yet. The tracker is passed in the call's gRPC context, since services only see gRPC's
+ * own types.
  */
 public interface CallMemoryTracker {
 
@@ -14,20 +15,20 @@ public interface CallMemoryTracker {
 	Context.Key<CallMemoryTracker> CURRENT = Context.key("dev.kvserver.server.internal.service.rpc.CallMemoryTracker");
 
 	/**
-	 * Takes over the memory before the response is sent. Any thread.
+	 * Takes ownership of a response's memory before the response is sent. Any thread.
 	 * @param taken the memory, which this tracker releases
 	 */
 	void hold(ResponseMemory taken);
 
-	/** Counts what is kept for the call until it ends. Any thread. */
+	/** The account for memory that is retained until the call ends. Any thread. */
 	MemoryAccount account();
 
-	/** Counts messages that other threads have. Any thread. */
+	/** Counts the messages that are handed to other threads. Any thread. */
 	CallMemory memory();
 
 	/**
-	 * Whether the call streams its responses, and nearly all of them were sent. Any
-	 * thread.
+	 * Whether this is a streaming call that has sent nearly all of its queued responses.
+	 * Any thread.
 	 */
 	default boolean isDrained() {
 		return false;

@@ -5,8 +5,8 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 
 /**
- * Passes the outcome on together with the memory of the response, which is released when
- * it is no longer needed.
+ * A completion that passes the response to its delegate together with the memory reserved
+ * for that response. If the request fails, the memory is released.
  */
 final class CountedCompletion implements Completion {
 

@@ -5,16 +5,17 @@ import java.io.InputStream;
 import io.grpc.Attributes;
 
 /**
- * Several messages of one call, encoded with their gRPC prefixes, that are sent as one.
- * Only for calls with the attribute {@link #TAKEN}; other transports would send them as a
- * single message. Interceptors see one message, too.
+ * Several encoded messages that are passed to a call's transport at once. Each message
+ * has its own gRPC prefix. Use this class only for calls with the {@link #TAKEN}
+ * attribute, since other transports would treat all the bytes as a single message.
+ * Interceptors also see only one message.
  * <p>
- * It is an {@code InputStream} because the responses of Watch are, but cannot be read as
- * one.
+ * The class extends {@code InputStream} only because that is the response type of the
+ * Watch method. Reading from it throws an exception.
  */
 public final class EncodedMessages extends InputStream {
 
-	/** Set for calls with a transport that supports such messages. */
+	/** Set for calls whose transport supports {@code EncodedMessages}. */
 	public static final Attributes.Key<Boolean> TAKEN = Attributes.Key
 		.create("dev.kvserver.server.internal.service.rpc.EncodedMessages.TAKEN");
 

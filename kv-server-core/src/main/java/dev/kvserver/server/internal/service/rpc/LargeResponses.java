@@ -18,7 +18,10 @@ import dev.kvserver.server.internal.support.memory.ResponseMemory;
  */
 public final class LargeResponses {
 
-	/** The allowance for heap regions that a single large value leaves partly unused. */
+	/**
+	 * The maximum extra memory that is reserved for a response, because a large value can
+	 * leave a heap region partly unused.
+	 */
 	private static final long MAX_UNUSED_BYTES = 2 << 20;
 
 	/** Provides the memory. */
@@ -36,7 +39,8 @@ public final class LargeResponses {
 	 * Runs a step of a request when there is enough memory for its response.
 	 * @param bytes the minimum size of the response, as far as known
 	 * @param completion the completion of the request
-	 * @param step receives the completion to use, which also counts the memory
+	 * @param step the step to run; it must use the completion that it receives, which
+	 * counts the response's memory
 	 * @throws dev.kvserver.api.EtcdException {@code RESPONSE_TOO_LARGE}
 	 */
 	public void whenFree(long bytes, Completion completion, Consumer<Completion> step) {
@@ -62,8 +66,9 @@ public final class LargeResponses {
 
 	/**
 	 * Responds with data that is in memory anyway, such as roles or members. Encoding
-	 * copies it, so a large response waits. It is not kept meanwhile, but created again.
-	 * @param completion receives the response, or what its creation throws
+	 * copies the data, so a large response waits for memory. The response is not retained
+	 * during the wait, but created again afterwards.
+	 * @param completion receives the response, or the exception thrown while creating it
 	 * @param response creates the response without blocking; may run more than once
 	 */
 	public void respond(Completion completion, Supplier<? extends Message> response) {
@@ -88,17 +93,17 @@ public final class LargeResponses {
 		}
 	}
 
-	/** Whether even responses of medium size have to wait for memory. */
+	/** Whether memory is so short that even medium-sized responses have to wait. */
 	public boolean isMemoryShort() {
 		return this.budget.isUsedUp();
 	}
 
 	/**
-	 * Reads on another thread when there is enough memory for the response. Repeats the
-	 * read if it takes more memory than expected.
+	 * Runs a read on another thread when there is enough memory for the response. Repeats
+	 * the read if it takes more memory than expected.
 	 * @param bytes the minimum size of the response, as far as known
 	 * @param completion the completion of the request
-	 * @param read reads and completes the request; may run more than once
+	 * @param read performs the read and completes the request; may run more than once
 	 * @throws dev.kvserver.api.EtcdException {@code RESPONSE_TOO_LARGE}
 	 */
 	public void read(long bytes, Completion completion, Consumer<Completion> read) {

@@ -14,7 +14,7 @@ public class LateWatch implements KvStore.Watch {
 
 	private volatile boolean closed;
 
-	/** Takes the watch of the store. */
+	/** Assigns the watch that the store has opened. */
 	public void opened(KvStore.Watch watch) {
 		this.opened = watch;
 		if (this.closed) {

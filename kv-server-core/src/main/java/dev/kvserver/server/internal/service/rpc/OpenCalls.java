@@ -12,7 +12,10 @@ public final class OpenCalls {
 
 	private volatile boolean draining;
 
-	/** Adds a call. {@code stop} may run immediately, and several times. */
+	/**
+	 * Adds a call. The {@code stop} callback may run immediately, and may run more than
+	 * once.
+	 */
 	public void add(Object call, Runnable stop) {
 		this.stops.put(call, stop);
 		if (this.draining) {
@@ -28,7 +31,7 @@ public final class OpenCalls {
 		return this.stops.size();
 	}
 
-	/** Stops all present and later calls. */
+	/** Stops all current calls and any call that is added later. */
 	public void drain() {
 		this.draining = true;
 		this.stops.values().forEach(Runnable::run);

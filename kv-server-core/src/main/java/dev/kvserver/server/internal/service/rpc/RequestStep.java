@@ -15,8 +15,8 @@ import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.store.auth.AuthInfo;
 
 /**
- * Runs a step of a request. Whatever it throws is sent to the client, including an
- * {@code OutOfMemoryError}, and does not end the thread.
+ * Runs a step of a request. Any exception or error that the step throws, including an
+ * {@code OutOfMemoryError}, is sent to the client and does not terminate the thread.
  */
 public final class RequestStep {
 
@@ -56,7 +56,8 @@ public final class RequestStep {
 	/**
 	 * Proposes a write only if the caller is permitted, so that unauthorized callers add
 	 * nothing to the log. This member may lag behind the latest auth change, so a failed
-	 * check is repeated after the read barrier before the caller is rejected.
+	 * check is repeated after the read barrier. The caller is only rejected if the second
+	 * check fails, too.
 	 */
 	public static void ifPermitted(ReadBarrier barrier, Completion completion, Supplier<AuthInfo> check,
 			Consumer<AuthInfo> step) {
@@ -92,8 +93,8 @@ public final class RequestStep {
 	}
 
 	/**
-	 * Like {@link #afterBarrier}, for reads that etcd sends through its log. They fail
-	 * like writes if there is no leader.
+	 * Like {@link #afterBarrier}, but for reads that etcd sends through its log. If there
+	 * is no leader, these reads fail in the same way as writes.
 	 */
 	public static ReadBarrier.Reader afterLoggedRead(Completion completion, Runnable step) {
 		return afterBarrier(Completion.of(completion::done, (failure) -> completion

@@ -6,8 +6,9 @@ import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the headers of responses that do not come from an applied log entry: cluster,
- * member, term and, unless the response has its own, the current revision.
+ * Creates headers for responses that do not come from an applied log entry. A header
+ * contains the cluster ID, the member ID and the term. It also contains the current
+ * revision, unless the response has its own revision.
  */
 public final class ResponseHeaders {
 
@@ -46,7 +47,7 @@ public final class ResponseHeaders {
 		return header;
 	}
 
-	/** A header without a revision, which the caller adds. Any thread. */
+	/** Returns a header without a revision. The caller adds the revision. Any thread. */
 	public ResponseHeader withoutRevision() {
 		ResponseHeader header = this.latestPrototype;
 		if (header == null || header.getRaftTerm() != this.raftTerm.getAsLong()) {

@@ -19,7 +19,7 @@ import static java.util.Objects.requireNonNull;
 /** Converts failures to gRPC statuses. */
 public final class Statuses {
 
-	/** Ends a call whose interceptor or service has thrown an exception. */
+	/** The status for a call whose interceptor or service has thrown an exception. */
 	public static final Status UNEXPECTED = Status.UNKNOWN
 		.withDescription("unexpected error, see the log of the server");
 
@@ -38,9 +38,9 @@ public final class Statuses {
 
 	/**
 	 * Returns the status for the client. A failure that is not one of etcd's errors is
-	 * logged, and the client gets its message with code UNKNOWN, as from etcd; or
-	 * RESOURCE_EXHAUSTED if there is no memory. A {@link KvException} keeps its code. Any
-	 * thread.
+	 * logged, and the client gets its message with the code UNKNOWN, as in etcd. An
+	 * {@code OutOfMemoryError} gets the code RESOURCE_EXHAUSTED instead. A
+	 * {@link KvException} keeps its code. Any thread.
 	 * @param failure why the request failed
 	 * @return the status to end the call with
 	 */
@@ -66,7 +66,7 @@ public final class Statuses {
 		};
 	}
 
-	/** Has no stack trace, since it only passes the status to gRPC. */
+	/** An exception without a stack trace. It only passes the status to gRPC. */
 	private static final class Refusal extends StatusRuntimeException {
 
 		private static final long serialVersionUID = 1L;

@@ -10,16 +10,18 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 
 /**
- * Lets the watchers on a gRPC server of the application fall behind while too many of
- * their large responses are on the way. Thread-safe; no method blocks.
+ * Applies backpressure to the watchers on an application's own gRPC server: they fall
+ * behind while too many of their large responses are in flight. Thread-safe; no method
+ * blocks.
  * <p>
- * Such a server cannot evict a client that does not read. So that this client does not
- * stop all other watchers, the throttle opens if a shortage lasts too long, until there
- * is memory again. The server's limit for unread responses still applies.
+ * The application's gRPC server cannot evict a client that does not read. To keep that
+ * client from blocking all other watchers, throttling is suspended if a memory shortage
+ * lasts too long, and stays suspended until memory is available again. The server's limit
+ * for unread responses still applies.
  */
 public final class WatchThrottle {
 
-	/** Set for the watch calls on a gRPC server of the application. */
+	/** Set for watch calls on an application's own gRPC server. */
 	public static final Attributes.Key<WatchThrottle> KEY = Attributes.Key
 		.create("dev.kvserver.server.internal.service.rpc.WatchThrottle");
 
@@ -32,7 +34,8 @@ public final class WatchThrottle {
 
 	/**
 	 * Creates a throttle.
-	 * @param maxBytes the size of the responses from which watchers wait, above 0
+	 * @param maxBytes the total size of in-flight responses at which watchers start to
+	 * wait, above 0
 	 */
 	public WatchThrottle(long maxBytes) {
 		this.budget = new MemoryBudget(maxBytes);
@@ -45,8 +48,8 @@ public final class WatchThrottle {
 
 	/**
 	 * Returns whether a call may send.
-	 * @param retry if not, called on any thread when the call should ask again; must not
-	 * block
+	 * @param retry invoked on any thread when a call that had to wait should try again;
+	 * must not block
 	 */
 	@SuppressWarnings("FutureReturnValueIgnored") // the future never fails
 	public boolean admits(Runnable retry) {

@@ -1,19 +1,23 @@
 /**
- * What all gRPC services share: statuses, response headers and the memory of calls.
+ * Code that all gRPC services share: statuses, response headers and memory accounting for
+ * calls.
  * <p>
  * Start reading at {@code Statuses} and {@code UnaryCompletion}.
  * <p>
- * The index knows the size of a response before it is built ({@code RangeSize}), and
- * before a write is logged ({@code RequestCost}). A large response waits until the
- * {@code MemoryBudget} has enough memory, and reserves it until the response was sent
- * ({@code LargeResponses}), over gRPC ({@code CallMemoryTracker}) and through the gateway
- * ({@code UnreadResponses}). A response that is larger than the whole budget is refused,
- * and nothing is written. Sizes that the index does not know, such as those of earlier
- * values, are taken from the budget while the response is built ({@code ResponseMemory}).
+ * The size of a response is calculated from the index before the response is built
+ * ({@code RangeSize}). For a write, the size is calculated before the write is logged
+ * ({@code RequestCost}). A large response waits until the {@code MemoryBudget} has enough
+ * memory ({@code LargeResponses}). That memory stays reserved until the response has been
+ * sent, either over gRPC ({@code CallMemoryTracker}) or through the gateway
+ * ({@code UnreadResponses}). A response that is larger than the whole budget is rejected,
+ * and nothing is written. The index does not know every size, for example the size of an
+ * earlier value. The memory for such data is taken from the budget while the response is
+ * built ({@code ResponseMemory}).
  * <p>
- * This holds for each method that returns stored bytes, and {@code StoredBytesTests}
- * fails for a method that it does not know. A service must not pass such a response
- * through a future, which would keep it after its memory was released.
+ * These rules apply to every method that returns stored bytes, and
+ * {@code StoredBytesTests} fails for any method that it does not list. A service must not
+ * pass a response with stored bytes through a future, because the future would retain the
+ * response after its memory was released.
  * <p>
  * Internal: may change in every release.
  */

@@ -14,14 +14,16 @@ import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Delivers history to watchers that are behind. Streams take turns, each with a limited
- * amount of work, and only while they are ready. Loop thread.
+ * Delivers history to watchers that are behind. Streams are served in turn, with a
+ * limited amount of work for each. A stream is only served while it is ready. Loop
+ * thread.
  * <p>
- * A round selects watchers of a stream with similar cursors. It reads the history for all
- * of them at once, and finds the matching events once for each distinct range. It reads
- * no more than the stream can take for all of them, so that they advance together.
- * Watchers that reach the position of the loop are synced. Watchers that are below the
- * compact revision, or have lost their permission, are cancelled.
+ * Each round serves one stream, and selects watchers that have similar cursors. The round
+ * reads the history for all of them at once, and finds the matching events once for each
+ * distinct range. It reads only as much history as the stream can accept for all selected
+ * watchers, so that they advance together. Watchers that reach the loop's position become
+ * synced. Watchers that are below the compact revision, or have lost their permission,
+ * are cancelled.
  */
 final class CatchUp {
 
@@ -35,7 +37,7 @@ final class CatchUp {
 
 	private static final int ROUNDS_PER_TURN = 4;
 
-	/** The maximum size of events for all watchers of a round together. */
+	/** The maximum total size of the events that one round sends to its watchers. */
 	private static final long BYTES_PER_ROUND = 2 << 20;
 
 	private final WatchLoop loop;
@@ -76,7 +78,7 @@ final class CatchUp {
 		}
 	}
 
-	/** Runs some rounds; returns their number. */
+	/** Runs a limited number of rounds, and returns how many were run. */
 	int run(StoreView view) {
 		int rounds = 0;
 		while (rounds < ROUNDS_PER_TURN && !this.waiting.isEmpty()) {
@@ -156,8 +158,9 @@ final class CatchUp {
 	}
 
 	/**
-	 * Removes the first watcher and similar ones from the queue: those with a similar
-	 * cursor. Others move to its end, and ended ones are dropped.
+	 * Removes and returns the first watcher in the queue and the watchers with a similar
+	 * cursor. Other watchers move to the end of the queue, and ended watchers are
+	 * dropped.
 	 */
 	private List<Watcher> choose(WatchStream stream, StoreView view) {
 		List<Watcher> chosen = new ArrayList<>();
@@ -190,13 +193,13 @@ final class CatchUp {
 	}
 
 	/**
-	 * Cancels a watcher. With a compact revision, clients report a compaction, and their
-	 * applications read again. With 0, they report the reason, except for Go's client,
-	 * which closes its channel without an error.
+	 * Cancels a watcher. If {@code compactRevision} is set, clients report a compaction,
+	 * and their applications read the keys again. If it is 0, clients report the reason,
+	 * except for the Go client, which closes its channel without an error.
 	 * <p>
-	 * As in etcd, the ID remains in use until the client cancels it, and progress
-	 * requests get no response meanwhile. Go's client could otherwise pass that response
-	 * to a channel that it has just closed, and panic.
+	 * As in etcd, the watch ID remains in use until the client cancels it, and progress
+	 * requests get no response until then. The Go client could otherwise pass a progress
+	 * response to a channel that it has just closed, and panic.
 	 */
 	private void cancel(Watcher watcher, long compactRevision, String reason) {
 		this.loop.remove(watcher);
@@ -220,8 +223,8 @@ final class CatchUp {
 	}
 
 	/**
-	 * Finds the matching events for each range in at least one revision. Returns the last
-	 * revision that was searched.
+	 * Finds the matching events for each range. Searches at least one revision, and
+	 * returns the last revision that was searched.
 	 */
 	private long gather(List<Watcher> chosen, StoredHistory.Chunk chunk, long from, long maxBytes) {
 		for (int i = 0; i < chosen.size(); i++) {

@@ -9,8 +9,8 @@ import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 
 /**
  * Logs and counts the watchers that are cancelled because of an automatic compaction.
- * etcd does not compact by default, so many programs never create such a watcher again,
- * and some do not even log its end.
+ * etcd does not compact by default, so many clients never recreate a watcher after a
+ * compaction, and some do not even log the cancellation.
  */
 public final class CompactedWatchers {
 
@@ -24,8 +24,9 @@ public final class CompactedWatchers {
 	}
 
 	/**
-	 * Sets the test for the revision of a compaction that no client has requested. It is
-	 * called on the loop's thread, and must not block.
+	 * Sets the predicate that tells whether a compact revision comes from an automatic
+	 * compaction rather than from a client's request. It is called on the loop's thread,
+	 * and must not block.
 	 */
 	public void reportIf(LongPredicate automatic) {
 		this.automatic = automatic;
@@ -42,7 +43,7 @@ public final class CompactedWatchers {
 		}
 		this.count.increment();
 		String client = watcher.stream().sink().client();
-		// The range comes last, since the logger shortens long lines.
+		// The range is at the end of the message, since the logger truncates long lines.
 		this.logger.warn(
 				"A watcher is cancelled, since it needs revision {} and the history is compacted at revision {}. "
 						+ "Its client has to read the keys again and create a new watcher. A client that watches "

@@ -8,19 +8,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Finds the watchers whose users may no longer read their ranges. Loop thread.
+ * Finds the watchers whose user has lost the permission to read the watched range. Loop
+ * thread.
  */
 final class DeniedWatchers {
 
 	/**
-	 * A change of roles takes several requests, between which a permission can be
-	 * missing.
+	 * How long a watcher may lack its permission. Changing roles takes several requests,
+	 * and a permission can be missing temporarily between them.
 	 */
 	static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
 
 	private final AtomicBoolean changed = new AtomicBoolean();
 
-	/** When each watcher ends, in nanoseconds of the clock, the earliest first. */
+	/** The end of each watcher's grace period in clock nanoseconds, earliest first. */
 	private final Map<Watcher, Long> deadlines = new LinkedHashMap<>();
 
 	private final Consumer<Watcher> onDenied;
@@ -33,12 +34,15 @@ final class DeniedWatchers {
 		this.onDenied = onDenied;
 	}
 
-	/** Signals a change of users or roles. Any thread. */
+	/** Signals that users or roles have changed. Any thread. */
 	void permissionsChanged() {
 		this.changed.set(true);
 	}
 
-	/** Checks all watchers after a change, and again after their grace period. */
+	/**
+	 * Checks all watchers after users or roles have changed. A watcher that lacks its
+	 * permission is checked again when its grace period is over.
+	 */
 	void run(Collection<WatchStream> streams, long now) {
 		if (this.changed.getAndSet(false)) {
 			streams.forEach((stream) -> stream.watchers().forEach((watcher) -> check(watcher, now)));

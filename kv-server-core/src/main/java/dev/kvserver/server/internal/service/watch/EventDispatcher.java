@@ -7,8 +7,8 @@ import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 
 /**
  * Delivers a new revision to all synced watchers with matching events, as one response
- * for each. Watchers on a stream that is not ready fall behind. Loop thread; the hot path
- * of this package.
+ * per watcher. Watchers on a stream that is not ready fall behind. Loop thread; the hot
+ * path of this package.
  */
 final class EventDispatcher {
 

@@ -6,10 +6,11 @@ import java.util.Deque;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 
 /**
- * Encodes events for watchers, and limits how many of them keep their previous value for
- * the next watcher. These values can be much larger than the events: a deletion has no
- * value of its own. The same limit applies to {@link WatchEvent#excessDeletion}. Loop
- * thread.
+ * Encodes events for watchers. An event caches its encoded previous value for the next
+ * watcher, and this class limits the total size of these cached encodings. The limit is
+ * needed because a previous value can be much larger than its event: a deletion has no
+ * value of its own. The limit also covers the events created by
+ * {@link WatchEvent#excessDeletion}. Loop thread.
  */
 final class EventEncoder {
 
@@ -36,7 +37,10 @@ final class EventEncoder {
 		return encoded;
 	}
 
-	/** Drops the oldest values above the limit. Not while a response is written. */
+	/**
+	 * Evicts the oldest cached encodings while their total size exceeds the limit. Must
+	 * not be called while a response is being written.
+	 */
 	void trim() {
 		while (this.bytes > this.maxBytes && this.keeping.size() > 1) {
 			WatchEvent oldest = this.keeping.remove();

@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest revisions without a gap, so that watchers that are slightly behind do not
- * read the store. Limited by events and by bytes. The newest revision can have more
- * events, but not more bytes.
+ * Caches the latest consecutive revisions, so that watchers that are slightly behind do
+ * not have to read the store. The cache is limited by event count and by size. The newest
+ * revision may exceed the event limit, but not the size limit.
  *
  * <pre>
  *   7 8 9 10   append(11) -> 8 9 10 11     (with a limit of 4 events)
@@ -22,12 +22,15 @@ final class EventHistory {
 
 	private final long maxBytes;
 
-	/** Revision r is at r modulo the length, which is a power of two. */
+	/**
+	 * A ring buffer whose length is a power of two. Revision {@code r} is stored at index
+	 * {@code r % length}.
+	 */
 	private @Nullable RevisionEvents[] ring = new RevisionEvents[64];
 
 	private long first = 1;
 
-	/** Inclusive; {@link #first} - 1 while empty. */
+	/** The newest cached revision, or {@code first - 1} if the cache is empty. */
 	private long last;
 
 	private int events;
@@ -69,7 +72,8 @@ final class EventHistory {
 	}
 
 	/**
-	 * Returns revisions in order, at least one, up to the newest one or a limit.
+	 * Returns at least one revision, in ascending order. Stops at the newest revision or
+	 * when a limit is reached.
 	 * @param from a revision for which {@link #contains} is true
 	 */
 	List<RevisionEvents> read(long from, int maxRevisions, long maxBytes) {

@@ -6,8 +6,8 @@ import java.util.List;
 import dev.kvserver.server.internal.store.key.KeyRange;
 
 /**
- * Where the events of a range are in a list. A list of its own for each range would take
- * too much memory if many ranges overlap in a large revision.
+ * The positions of a range's events in a shared event list. A separate list for each
+ * range would take too much memory if many ranges overlap in a large revision.
  */
 final class EventMatches {
 
@@ -18,7 +18,7 @@ final class EventMatches {
 
 	private int count;
 
-	/** Adds the event at an index, which is above all earlier ones. */
+	/** Adds the event at an index, which must be above all indexes added before. */
 	void add(int index) {
 		if (isEmpty()) {
 			this.first = index;

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes events from the apply thread to the watch loop. The apply thread must never
  * wait, and no event may be lost. So a revision that does not fit is omitted. The loop
- * detects the gap, since revisions are consecutive, and reads the missing ones from the
- * store.
+ * detects the gap, since revisions are consecutive, and reads the missing revisions from
+ * the store.
  * <p>
  * The view is published after its revisions were offered. If the loop reads the view
  * first and then the queue, the queue contains all revisions of this view that were not
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *   offered 5 6 (7 and 8: full) 9, view at 9      the loop takes 5 6, reads 7 8, takes 9
  * </pre>
  *
- * One thread offers, another one takes.
+ * The queue has one producer thread and one consumer thread.
  */
 final class EventQueue {
 
@@ -50,10 +50,11 @@ final class EventQueue {
 	}
 
 	/**
-	 * Adds the batches that fit, or only the view while there are no watchers. Apply
-	 * thread; never blocks. Returns whether the loop must be woken up. A watcher that is
-	 * created at the same time either finds the new view, or has set the flag that is
-	 * read after writing the view.
+	 * Adds the batches that fit, and publishes the view. While there are no watchers, no
+	 * batches are added. Apply thread; never blocks. Returns whether the loop must be
+	 * woken up. If a watcher is created concurrently, either the watcher sees the new
+	 * view, or this method sees the {@code watched} flag. To guarantee this, the flag is
+	 * read again after the view is written.
 	 */
 	boolean offer(StoreView view, List<EventBatch> batches) {
 		boolean watched = this.watched;
@@ -86,7 +87,10 @@ final class EventQueue {
 		return this.newest;
 	}
 
-	/** The oldest batch, which remains in the queue, or {@code null}. Loop thread. */
+	/**
+	 * Returns the oldest batch without removing it, or {@code null} if the queue is
+	 * empty. Loop thread.
+	 */
 	@Nullable EventBatch peek() {
 		return this.ring.getAcquire(this.head);
 	}

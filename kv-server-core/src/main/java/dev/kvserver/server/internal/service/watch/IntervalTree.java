@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Finds the ranges that contain a key. A balanced (AVL) tree of ranges, ordered by start,
- * then end, where each node also has the highest end in its subtree. A subtree is skipped
- * if its highest end is not above the key, or if its ranges start above the key. Finding
- * m of n ranges takes O(log n + m) if ranges are nested or disjoint. Corresponds to the
- * interval tree in etcd's {@code pkg/adt}.
+ * Finds the ranges that contain a key. The ranges are kept in a balanced (AVL) tree,
+ * ordered by start and then by end. Each node also stores the highest end in its subtree.
+ * A subtree is skipped if its highest end is not above the key, or if its ranges start
+ * above the key. Finding m of n ranges takes O(log n + m) if ranges are nested or
+ * disjoint. Corresponds to the interval tree in etcd's {@code pkg/adt}.
  *
  * <pre>
  *            [d, f) ..m            match("e"): [d, f); left: ..c is not above e, skipped;
@@ -23,7 +23,7 @@ import static java.util.Objects.requireNonNull;
  *                       [k, l) ..l
  * </pre>
  *
- * Each range has one value. One thread.
+ * Each range has one value. Not thread-safe.
  */
 final class IntervalTree<T> {
 

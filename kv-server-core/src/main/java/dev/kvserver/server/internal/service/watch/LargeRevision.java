@@ -8,14 +8,16 @@ import dev.kvserver.server.internal.store.mvcc.index.Revision;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 
 /**
- * Sends a revision to a watcher if its events are too large to be in memory at once. They
- * are read from the store in steps, each when the stream is ready for it, so a slow
- * client takes little memory. The stream gets nothing else meanwhile. Loop thread.
+ * Sends a watcher a revision whose events are too large to be in memory at once. The
+ * events are read from the store in steps, and only when the stream is ready, so a slow
+ * client takes little memory. Nothing else is sent on the stream until the revision is
+ * complete. Loop thread.
  * <p>
- * Only a watcher that has asked for fragments may get them. Other clients resume after
- * the revision of their last event, and would lose the rest of it with their connection.
- * They get one response in {@link ResponsePart parts}. A message begins with its size, so
- * their events are read twice: to measure them, and to send them.
+ * Fragments are only sent to a watcher that has asked for them. Other clients resume
+ * after the revision of their last event, so they would miss the rest of that revision if
+ * the connection broke. These clients get a single response in {@link ResponsePart
+ * parts}. A gRPC message begins with its size, so the events are read twice: first to
+ * measure them, and then to send them.
  */
 final class LargeRevision {
 
@@ -27,19 +29,22 @@ final class LargeRevision {
 
 	private final ResponseWriter writer;
 
-	/** The oldest revision that is read, which is the one before for previous values. */
+	/**
+	 * The oldest revision that has to be read. This is the revision being sent, or the
+	 * revision before it if previous values are needed.
+	 */
 	private final long oldestRevision;
 
-	/** The first change of the next step. */
+	/** The position of the first change that the next step reads. */
 	private Revision next;
 
-	/** Whether the revision has events after those of the last step. */
+	/** Whether the revision has events that the latest step did not read. */
 	private boolean more;
 
-	/** The encoded size of the events of the last step. */
+	/** The encoded size of the events that the latest step has read. */
 	private long stepBytes;
 
-	/** The encoded fields before the events; empty until these are measured. */
+	/** The encoded header and watch ID; empty until the events have been measured. */
 	private byte[] head = {};
 
 	private long responseBytes;
@@ -110,7 +115,10 @@ final class LargeRevision {
 		return this.more ? Outcome.INCOMPLETE : Outcome.SENT;
 	}
 
-	/** Nothing can follow an incomplete message, not even a cancellation. */
+	/**
+	 * Aborts the stream, since nothing can follow an incomplete message, not even a
+	 * cancellation.
+	 */
 	private Outcome abort(PartSink sink) {
 		this.watcher.stream().setBlocked(true);
 		sink.abort();
@@ -120,8 +128,10 @@ final class LargeRevision {
 	/**
 	 * Reads the events of the next step.
 	 * @param enoughBytes the size after which no further event is read
-	 * @param maxBytes the size that only a single event may exceed
-	 * @return none if a compaction may have removed events or their previous values
+	 * @param maxBytes the maximum total size; it is only exceeded if the first event
+	 * alone is larger
+	 * @return the events; empty if a compaction may have removed events or their previous
+	 * values
 	 */
 	private List<WatchEvent> read(StoreView view, long enoughBytes, long maxBytes) {
 		List<WatchEvent> events = new ArrayList<>();
@@ -150,7 +160,7 @@ final class LargeRevision {
 	/** The result of a step. */
 	enum Outcome {
 
-		/** The stream has not got all of the revision. */
+		/** The revision has not been sent completely. */
 		INCOMPLETE,
 
 		/** All events were sent. */

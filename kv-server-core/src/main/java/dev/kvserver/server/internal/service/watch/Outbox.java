@@ -9,12 +9,16 @@ import dev.kvserver.server.internal.support.metrics.Histogram;
 import dev.kvserver.server.internal.support.metrics.WatchMetrics;
 
 /**
- * Collects the responses of each stream, so that its sink receives many at once: at the
- * end of each turn, or earlier if there are many. Loop thread.
+ * Collects the responses of each stream, so that the stream's sink receives them in
+ * batches. A batch is flushed at the end of each loop turn, or earlier if it is full.
+ * Loop thread.
  */
 final class Outbox {
 
-	/** The maximum number of streams with an open batch. Then all batches are sent. */
+	/**
+	 * The maximum number of streams with an open batch. At this limit, all batches are
+	 * flushed.
+	 */
 	private static final int MAX_OPEN = 256;
 
 	private final int maxBatchBytes;
@@ -22,7 +26,8 @@ final class Outbox {
 	private final WatchMetrics metrics;
 
 	/**
-	 * Streams that have got a batch. Some of these batches may have been sent already.
+	 * The streams for which a batch was opened. Some of these batches may have been sent
+	 * already.
 	 */
 	private final List<WatchStream> open = new ArrayList<>();
 
@@ -34,16 +39,16 @@ final class Outbox {
 	}
 
 	/**
-	 * Whether a stream is ready or has an open batch, and is not in the middle of a
-	 * {@link LargeRevision}.
+	 * Whether a response may be written to a stream. The stream must be ready or have an
+	 * open batch, and must not be in the middle of a {@link LargeRevision}.
 	 */
 	boolean isOpen(WatchStream stream) {
 		return stream.large() == null && !stream.isBlocked() && (stream.batch() != null || isReady(stream));
 	}
 
 	/**
-	 * Whether a stream accepts responses now. If not, its sink is checked again after it
-	 * has signalled that it is ready.
+	 * Whether a stream accepts responses now. If not, the sink is not checked again until
+	 * it signals that it is ready.
 	 */
 	boolean isReady(WatchStream stream) {
 		if (stream.isBlocked()) {

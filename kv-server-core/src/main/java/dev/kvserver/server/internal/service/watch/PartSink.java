@@ -6,7 +6,7 @@ package dev.kvserver.server.internal.service.watch;
  */
 public interface PartSink {
 
-	/** Sends the next part. The stream gets nothing else until the last one. */
+	/** Sends the next part. Nothing else is sent on the stream until the last part. */
 	void send(ResponsePart part);
 
 	/**

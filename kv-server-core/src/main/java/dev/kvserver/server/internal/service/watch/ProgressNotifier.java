@@ -78,7 +78,7 @@ final class ProgressNotifier {
 		return this.streams.isEmpty();
 	}
 
-	/** Compares the difference, since readings of the clock may overflow. */
+	/** Compares deadlines by their difference, since clock values may overflow. */
 	private static int compare(WatchStream a, WatchStream b) {
 		int order = Long.signum(a.progressDeadline() - b.progressDeadline());
 		return (order != 0) ? order : Long.compare(a.number(), b.number());

@@ -9,8 +9,8 @@ import dev.kvserver.server.internal.store.key.KeyRange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values by key range: single keys are found by hash, other ranges by an
- * {@link IntervalTree}. One thread.
+ * Maps key ranges to values. Single keys are looked up in a hash table, and other ranges
+ * in an {@link IntervalTree}. Not thread-safe.
  */
 final class RangeIndex<T> {
 
@@ -56,8 +56,8 @@ final class RangeIndex<T> {
 	}
 
 	/**
-	 * A key in a hash table. Comparable, so that keys with equal hashes are found in a
-	 * tree.
+	 * A key in a hash table. It is comparable, so that {@code HashMap} can search
+	 * colliding keys in a tree.
 	 */
 	private static final class Key implements Comparable<Key> {
 

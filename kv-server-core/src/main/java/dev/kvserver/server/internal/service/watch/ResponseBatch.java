@@ -3,9 +3,10 @@ package dev.kvserver.server.internal.service.watch;
 import java.util.Arrays;
 
 /**
- * Encoded watch responses of one stream in the format of gRPC: for each one a zero byte
- * (not compressed), four bytes for the length, and the message. A transport that can send
- * several messages at once copies the whole batch; others get the messages one by one.
+ * Encoded watch responses of one stream in gRPC's wire format. Each response consists of
+ * a zero byte (not compressed), four bytes for the length, and the message. A transport
+ * that can send several messages at once copies the whole batch; others get the messages
+ * one by one.
  *
  * <pre>
  *   00 00000005 <i>5 bytes</i> 00 00000007 <i>7 bytes</i>      two messages, 22 bytes
@@ -31,7 +32,9 @@ public final class ResponseBatch {
 
 	private int count;
 
-	/** The number of responses with events, and the number of these events. */
+	/**
+	 * The number of responses that contain events. The next field counts their events.
+	 */
 	private int withEvents;
 
 	private int eventCount;
@@ -49,7 +52,7 @@ public final class ResponseBatch {
 	}
 
 	/**
-	 * The buffer with all responses, from index 0 on.
+	 * The buffer with all responses, starting at index 0.
 	 * @return the bytes, valid up to {@link #sizeBytes()}; must not be changed or kept
 	 */
 	public byte[] array() {
@@ -97,7 +100,7 @@ public final class ResponseBatch {
 		this.eventCount += events;
 	}
 
-	/** Excludes the last response from the metrics of durations. */
+	/** Excludes the last response from the duration metrics. */
 	void noteUntimed() {
 		this.untimed++;
 	}

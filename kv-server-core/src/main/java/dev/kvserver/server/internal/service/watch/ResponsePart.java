@@ -4,8 +4,9 @@ import java.io.ByteArrayInputStream;
 
 /**
  * A part of one encoded response that is too large to be in memory at once. The transport
- * sends the parts as a single message. Each has at least one event and ends after one, so
- * it can be parsed by itself. Only the first has the header and the watch ID.
+ * sends the parts as a single message. Each part has at least one event and ends at an
+ * event boundary, so it can be parsed by itself. Only the first part has the header and
+ * the watch ID.
  */
 public final class ResponsePart extends ByteArrayInputStream {
 

@@ -64,8 +64,9 @@ final class ResponseWriter {
 	}
 
 	/**
-	 * Sends a response without events. As in etcd, the metrics count a cancellation after
-	 * a compaction as a response with events, and do not include one by the client.
+	 * Sends a response without events. The metrics follow etcd: if a compaction has
+	 * caused a cancellation, the response is counted as a response with events. If the
+	 * client has requested the cancellation, the response is not counted.
 	 */
 	void control(WatchStream stream, WatchResponse response) {
 		ResponseBatch batch = this.outbox.batch(stream);
@@ -107,8 +108,9 @@ final class ResponseWriter {
 	}
 
 	/**
-	 * The number of events that fit into one response: as many whole revisions as the
-	 * limit allows, but at least one. 0 if the first is a {@link LargeRevision}.
+	 * Returns the number of events that fit into one response. A response holds as many
+	 * whole revisions as the limit allows, but at least one revision. Returns 0 if the
+	 * first revision is a {@link LargeRevision}.
 	 * @param events at least one event, all in the range of the watcher
 	 * @param revision the revision for the header
 	 */
@@ -165,7 +167,10 @@ final class ResponseWriter {
 		return head;
 	}
 
-	/** Copies events into a part from an index on, and sends the responses before it. */
+	/**
+	 * Flushes the stream's earlier responses, and copies events into a part, starting at
+	 * the given offset.
+	 */
 	void fill(ResponsePart part, int at, Watcher watcher, List<WatchEvent> events, StoreView view) {
 		this.outbox.send(watcher.stream());
 		long begin = Histogram.begin();
@@ -177,9 +182,9 @@ final class ResponseWriter {
 	}
 
 	/**
-	 * Sends the events that a watcher accepts as one response, or as fragments if they
-	 * are large and the watcher accepts fragments. Sends nothing if it accepts none of
-	 * the events.
+	 * Sends the events that pass a watcher's filters, or nothing if no event passes. The
+	 * events are sent as one response. A large response is split if the watcher accepts
+	 * fragments.
 	 * @param from the first revision for this watcher
 	 * @param revision the revision for the header
 	 */
@@ -208,8 +213,8 @@ final class ResponseWriter {
 	}
 
 	/**
-	 * Writes one response with all events from an index on, or with as many as fit into a
-	 * fragment. Returns the index after the last event.
+	 * Writes one response with all events starting at {@code begin}, or with as many as
+	 * fit into a fragment. Returns the index after the last event.
 	 */
 	private int part(Watcher watcher, List<WatchEvent> events, int begin, long from, boolean split, StoreView view) {
 		long size = (long) this.header.length + idBytes(watcher.id()) + (split ? FRAGMENT_BYTES : 0);
@@ -234,7 +239,10 @@ final class ResponseWriter {
 		return end;
 	}
 
-	/** Counts the read of a previous value like etcd, which reads it for each watcher. */
+	/**
+	 * Counts a previous value as one read in the metrics. It is counted for each watcher,
+	 * because etcd reads it for each watcher.
+	 */
 	private void notePrevious(Watcher watcher, WatchEvent event) {
 		if (watcher.wantsPrevious(event) && !event.isCreate()) {
 			this.metrics.previousReads().increment();

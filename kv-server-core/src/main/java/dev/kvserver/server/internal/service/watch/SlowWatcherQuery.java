@@ -28,10 +28,10 @@ final class SlowWatcherQuery<T> {
 
 	private final int max;
 
-	/** Whether the result is filled up with watchers that are not behind. */
+	/** Whether the result is padded with watchers that are not behind. */
 	private final boolean filled;
 
-	/** Takes a watcher and the current revision. */
+	/** Describes a watcher, given the watcher and the current revision. */
 	private final BiFunction<Watcher, Long, T> describe;
 
 	private final CompletableFuture<List<T>> result = new CompletableFuture<>();
@@ -56,8 +56,8 @@ final class SlowWatcherQuery<T> {
 	}
 
 	/**
-	 * Completes the query; does nothing if it is complete. Loop thread, or any thread
-	 * after the loop has ended.
+	 * Completes the query; does nothing if it is already complete. Loop thread, or any
+	 * thread after the loop has ended.
 	 */
 	void complete(Collection<WatchStream> streams, long revision) {
 		List<Watcher> found = furthest(streams, revision);

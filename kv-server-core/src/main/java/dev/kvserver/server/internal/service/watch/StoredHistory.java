@@ -9,9 +9,9 @@ import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads revisions from the store that {@link EventHistory} does not have, in limited
- * chunks of whole revisions. Keeps the last chunk, so that watchers on different streams
- * with the same start revision share the read.
+ * Reads revisions from the store when {@link EventHistory} does not have them. They are
+ * read in bounded chunks of whole revisions. The last chunk is cached, so that watchers
+ * with the same start revision share one read, even if they are on different streams.
  */
 final class StoredHistory {
 

@@ -6,7 +6,7 @@ import dev.kvserver.server.internal.store.key.KeyRange;
 
 /**
  * Checks whether the caller of a stream may read a range. Called for each watcher when it
- * is created (etcd-contract section 2.9), and after each change of users and roles.
+ * is created (etcd-contract section 2.9), and whenever users or roles change.
  */
 public interface WatchAuthorizer {
 
@@ -16,8 +16,8 @@ public interface WatchAuthorizer {
 	/**
 	 * Checks the permission to read a range. Called on the watch thread; must not block.
 	 * @param range the range of the new watcher
-	 * @return the {@code cancel_reason} if it is denied, which is a full gRPC error text,
-	 * or {@code null} if it is allowed
+	 * @return {@code null} if access is allowed; otherwise the {@code cancel_reason},
+	 * which is a full gRPC error text
 	 */
 	@Nullable String refusal(KeyRange range);
 
@@ -32,7 +32,8 @@ public interface WatchAuthorizer {
 	}
 
 	/**
-	 * The user for whom the last range was allowed. Called on the watch thread.
+	 * The user who passed the latest successful permission check. Called on the watch
+	 * thread.
 	 * @return the name; empty if auth was disabled, and for the embedded store
 	 */
 	default String user() {

@@ -13,8 +13,8 @@ import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change, either new or read from the history. It is encoded for the first watcher and
- * then only copied. Loop thread.
+ * A change, either new or read from the history. It is encoded once for the first
+ * watcher, and the bytes are copied for all others. Loop thread.
  */
 abstract class WatchEvent {
 
@@ -46,16 +46,20 @@ abstract class WatchEvent {
 		return new Published(revision, event);
 	}
 
-	/** A change from the storage. A delete only has the key. */
+	/**
+	 * Creates an event for a change that was read from the store. For a deletion,
+	 * {@code kv} only contains the key.
+	 */
 	static WatchEvent stored(long revision, boolean delete, KeyValue kv) {
 		byte[] key = Bytes.of(kv.getKey());
 		return new Stored(revision, key, delete ? null : kv, false);
 	}
 
 	/**
-	 * A stored deletion beyond the memory for a chunk, since one revision can delete all
-	 * keys. It shares its key with the index, and {@link EventEncoder} limits its
-	 * encodings.
+	 * Creates an event for a stored deletion that no longer fits into a chunk's memory
+	 * limit. This can happen because one revision can delete all keys. To save memory,
+	 * the event shares its key with the index, and {@link EventEncoder} limits how many
+	 * encodings are cached.
 	 */
 	static WatchEvent excessDeletion(long revision, KeyValue kv, StoreView view) {
 		return new Stored(revision, view.sharedKey(Bytes.of(kv.getKey())), null, true);
@@ -73,7 +77,10 @@ abstract class WatchEvent {
 		return this.delete;
 	}
 
-	/** The approximate memory use, including the event encoded without previous value. */
+	/**
+	 * The approximate memory use. It includes the event's encoding without the previous
+	 * value.
+	 */
 	int sizeBytes() {
 		return 2 * contentBytes() + OVERHEAD_BYTES;
 	}
@@ -85,7 +92,9 @@ abstract class WatchEvent {
 		return plain + ((made != null) ? made.length + contentBytes() + OVERHEAD_BYTES : 0);
 	}
 
-	/** Drops the encodings that the limits of the history and of chunks do not cover. */
+	/**
+	 * Drops the cached encodings that do not count toward the history and chunk limits.
+	 */
 	void evict() {
 		this.encodedWithPrevious = null;
 		if (this.excess) {
@@ -94,13 +103,14 @@ abstract class WatchEvent {
 	}
 
 	/**
-	 * The event as encoded field {@code events} of a response, including tag and length.
-	 * It has the previous key value if requested, unless there is none or it has been
-	 * compacted in {@code view}, which must be the latest one.
+	 * Returns the event, encoded as the {@code events} field of a response, including tag
+	 * and length. The previous key-value pair is included if the watcher has requested
+	 * it, provided that the pair exists and has not been compacted in {@code view}. The
+	 * view must be the latest one.
 	 */
 	byte[] encoded(Watcher watcher, StoreView view) {
 		if (watcher.omitsValue(this)) {
-			// Few watchers ask for this, so it is not worth memory in each event.
+			// Not cached: few watchers omit values, so it is not worth the memory.
 			return encode(WatchResponse.EVENTS_FIELD_NUMBER,
 					Event.newBuilder().setKv(message().getKv().toBuilder().clearValue()).build());
 		}

@@ -26,8 +26,8 @@ import dev.kvserver.server.internal.support.metrics.Histogram;
 import dev.kvserver.server.internal.support.metrics.WatchMetrics;
 
 /**
- * Delivers the changes of the store to all watchers. One thread owns all streams and
- * watchers, so there are no locks.
+ * Delivers the store's changes to all watchers. One thread owns all streams and watchers,
+ * so there are no locks.
  * <p>
  * etcd buffers responses for watchers that do not read, and has a separate list of
  * watchers with a full buffer. Here, a stream that is not ready gets nothing. A watcher
@@ -35,10 +35,10 @@ import dev.kvserver.server.internal.support.metrics.WatchMetrics;
  * there when its stream is ready again ({@link CatchUp}). A slow client therefore takes
  * no memory for events and does not delay others.
  * <p>
- * A turn handles, in this order: signals of other threads, new revisions for synced
- * watchers, requests, watchers that are behind, and progress notifications.
- * {@link #position()} is the last revision that was delivered to all synced watchers, and
- * the current revision in responses. Corresponds to etcd's
+ * Each turn of the loop handles the following, in this order: signals from other threads,
+ * new revisions for synced watchers, requests, watchers that are behind, and progress
+ * notifications. {@link #position()} is the last revision that was delivered to all
+ * synced watchers. Responses report it as the current revision. Corresponds to etcd's
  * {@code mvcc/watchable_store.go} and {@code v3rpc/watch.go}.
  */
 public final class WatchLoop implements Agent, EventSink {
@@ -93,7 +93,7 @@ public final class WatchLoop implements Agent, EventSink {
 
 	private int lockWaiters;
 
-	/** The streams that were in a {@link LargeRevision} when they were last seen. */
+	/** The streams that were sending a {@link LargeRevision} when last checked. */
 	private final Set<WatchStream> inLarge = new HashSet<>();
 
 	private volatile long sentRevision = Long.MAX_VALUE;
@@ -117,7 +117,7 @@ public final class WatchLoop implements Agent, EventSink {
 	 * loop's thread, and should return the same object while nothing changes
 	 * @param options the limits
 	 * @param clock measures the interval of progress notifications
-	 * @param seed the seed for their jitter
+	 * @param seed the seed for the jitter of progress notifications
 	 */
 	public WatchLoop(Supplier<StoreView> views, Supplier<ResponseHeader> header, WatchOptions options, Clock clock,
 			long seed) {
@@ -164,19 +164,19 @@ public final class WatchLoop implements Agent, EventSink {
 		}
 	}
 
-	/** Signals a change of users or roles. Any thread; does not block. */
+	/** Signals that users or roles have changed. Any thread; does not block. */
 	public void permissionsChanged() {
 		this.denied.permissionsChanged();
 		this.wakeUp.run();
 	}
 
 	/**
-	 * Creates a stream. The loop only knows it after one of its methods was called. Any
-	 * thread; does not block.
+	 * Creates a stream. The loop does not register the stream until one of the stream's
+	 * methods is called. Any thread; does not block.
 	 * @param sink receives the responses
 	 * @param authorizer checks the permissions of the caller
-	 * @return the stream, without watchers; if the loop has ended, the first call of a
-	 * method ends it
+	 * @return the stream, without watchers; if the loop has ended, the stream ends as
+	 * soon as one of its methods is called
 	 */
 	public WatchStream open(WatchSink sink, WatchAuthorizer authorizer) {
 		return new WatchStream(this.streamNumbers.incrementAndGet(), sink, authorizer, this::signalled,
@@ -220,15 +220,15 @@ public final class WatchLoop implements Agent, EventSink {
 	 * Finds the watchers that are furthest behind. Any thread; does not block. Takes one
 	 * turn of the loop, which visits all watchers that are behind.
 	 * @param max the maximum number of watchers to return, above 0
-	 * @return the watchers, the slowest one first; completed on the loop's thread; empty
-	 * if the loop has ended
+	 * @return a future that is completed on the loop's thread with the watchers, slowest
+	 * first. The list is empty if the loop has ended
 	 */
 	public CompletableFuture<List<SlowWatcher>> slowest(int max) {
 		return ask(SlowWatcherQuery.ofSlow(max));
 	}
 
 	/**
-	 * Like {@link #slowest}, but fills the list up with watchers that are not behind.
+	 * Like {@link #slowest}, but pads the list with watchers that are not behind.
 	 * @param max the maximum number of watchers to return, above 0
 	 * @return the watchers, with the first 256 bytes of their keys
 	 */
@@ -272,7 +272,8 @@ public final class WatchLoop implements Agent, EventSink {
 	}
 
 	private void publishSentRevision() {
-		// Without watchers, writes do not wake this loop.
+		// Without watchers, writes do not wake this loop, so its position may be stale
+		// and must not limit compaction.
 		long sent = this.group.isEmpty() ? Long.MAX_VALUE : this.position;
 		for (Iterator<WatchStream> each = this.inLarge.iterator(); each.hasNext();) {
 			WatchStream stream = each.next();
@@ -288,8 +289,8 @@ public final class WatchLoop implements Agent, EventSink {
 	}
 
 	/**
-	 * The revision up to which a compaction disturbs neither a synced watcher nor a
-	 * response that is being sent. Any thread.
+	 * The revision up to which the store can be compacted without affecting a synced
+	 * watcher or a response that is being sent. Any thread.
 	 */
 	public long sentRevision() {
 		return this.sentRevision;
@@ -315,7 +316,7 @@ public final class WatchLoop implements Agent, EventSink {
 		for (WatchStream stream : List.copyOf(this.streams)) {
 			end(stream);
 		}
-		// Set after all known streams have ended, so that none ends twice.
+		// Set this after all known streams have ended, so that no stream ends twice.
 		this.closed = true;
 		for (WatchStream stream = this.signals.poll(); stream != null; stream = this.signals.poll()) {
 			endUnowned(stream);
@@ -324,7 +325,7 @@ public final class WatchLoop implements Agent, EventSink {
 		publishStats();
 	}
 
-	/** Handles the signals of other threads. */
+	/** Handles signals from other threads. */
 	private int takeSignals() {
 		int taken = 0;
 		for (WatchStream stream = this.signals.poll(); stream != null; stream = this.signals.poll()) {
@@ -390,8 +391,8 @@ public final class WatchLoop implements Agent, EventSink {
 	}
 
 	/**
-	 * Reads a chunk of revisions from the store that did not fit into the queue. Returns
-	 * {@code false} if they were compacted meanwhile.
+	 * Delivers revisions that did not fit into the queue, by reading one chunk from the
+	 * store. Returns {@code false} if the revisions were compacted during the read.
 	 */
 	private boolean repair(long last, StoreView view) {
 		long from = this.position + 1;
@@ -417,8 +418,9 @@ public final class WatchLoop implements Agent, EventSink {
 	}
 
 	/**
-	 * After a compaction of revisions that were not delivered, all synced watchers that
-	 * may have missed events fall behind, so that {@link CatchUp} cancels them.
+	 * Called when revisions were compacted before they could be delivered. Marks all
+	 * synced watchers that may have missed events as behind, so that {@link CatchUp}
+	 * cancels them.
 	 */
 	private void fallBehindCompacted(long compactRevision, long from) {
 		for (WatchStream stream : this.streams) {
@@ -467,7 +469,7 @@ public final class WatchLoop implements Agent, EventSink {
 		}
 	}
 
-	/** Removes a watcher, unless it has ended before. */
+	/** Removes a watcher, unless it has already ended. */
 	void remove(Watcher watcher) {
 		if (watcher.isEnded()) {
 			return;
@@ -484,10 +486,10 @@ public final class WatchLoop implements Agent, EventSink {
 	}
 
 	/**
-	 * Stops the events of a watcher that has lost its permission. {@link CatchUp} cancels
-	 * it when its stream is ready. A stream without a user was opened before
-	 * authentication was enabled. It ends as a whole, since a client can only present its
-	 * token on a new stream.
+	 * Stops sending events to a watcher that has lost its permission. {@link CatchUp}
+	 * cancels the watcher when its stream is ready. A stream without a user was opened
+	 * before authentication was enabled. In that case the whole stream is closed, since a
+	 * client can only present its token on a new stream.
 	 */
 	private void deny(Watcher watcher) {
 		WatchStream stream = watcher.stream();
@@ -503,21 +505,27 @@ public final class WatchLoop implements Agent, EventSink {
 		this.catchUp.enqueue(stream);
 	}
 
-	/** Lets a watcher read the history from a revision on, when its stream is ready. */
+	/**
+	 * Marks a watcher as behind. When its stream is ready, the watcher reads the history,
+	 * starting at the given revision.
+	 */
 	void fallBehind(Watcher watcher, long revision) {
 		watcher.fallBehind(revision);
 		watcher.stream().behind().add(watcher);
 		this.behind++;
 	}
 
-	/** Lets a synced watcher get a new revision in steps. */
+	/** Starts sending a new revision to a synced watcher in steps. */
 	void beginLarge(Watcher watcher, long revision, StoreView view) {
 		fallBehind(watcher, revision);
 		sendInSteps(watcher, revision, view);
 		this.catchUp.enqueue(watcher.stream());
 	}
 
-	/** Sends the revision at the cursor of an unsynced watcher in steps. */
+	/**
+	 * Starts sending a revision in steps to a watcher that is behind. The watcher's
+	 * cursor determines the revision.
+	 */
 	void sendInSteps(Watcher watcher, long headerRevision, StoreView view) {
 		watcher.stream().setLarge(new LargeRevision(watcher, headerRevision, this, this.writer, view));
 		this.inLarge.add(watcher.stream());
@@ -536,8 +544,8 @@ public final class WatchLoop implements Agent, EventSink {
 		this.ticks.remove(stream);
 		stream.end();
 		stream.sink().ended();
-		// Removed last: if ending the stream fails, for example without memory, it is
-		// tried again.
+		// Remove the stream last, so that ending it is retried after a failure, such as
+		// an OutOfMemoryError.
 		this.streams.remove(stream);
 	}
 
@@ -558,7 +566,7 @@ public final class WatchLoop implements Agent, EventSink {
 		return this.encoder.keeping();
 	}
 
-	/** Whether no state of ended streams is left. */
+	/** Whether the loop holds no state for any stream or watcher. */
 	boolean isEmpty() {
 		return this.streams.isEmpty() && this.group.isEmpty() && this.ticks.isEmpty() && this.behind == 0;
 	}

@@ -18,21 +18,21 @@ import org.jspecify.annotations.Nullable;
  * Requests wait while their stream is not ready, so that a client that does not read
  * cannot cause unlimited responses. They also wait until the loop has delivered all
  * revisions that were published before them. The revision in a response is therefore
- * never lower than one that the client has already seen, and a progress response includes
- * these revisions.
+ * never lower than a revision that the client has already seen. A progress response also
+ * covers all revisions that were published before its request.
  */
 public final class WatchRequests {
 
 	/**
-	 * Takes the place of a request that a guard has refused. As with roles, only that
-	 * watcher is refused, in the order of the requests, and also behind a replica that
-	 * forwards the stream.
+	 * The placeholder for a create request that a guard has rejected. As with role-based
+	 * permissions, only that watcher is rejected, and its response keeps its place in the
+	 * request order. This also works if a replica forwards the stream.
 	 */
 	public static final WatchRequest DENIED = WatchRequest.newBuilder()
 		.setCreateRequest(WatchCreateRequest.newBuilder().setStartRevision(Long.MIN_VALUE).setWatchId(Long.MIN_VALUE))
 		.build();
 
-	/** The reason for refusing or cancelling a watcher that has no permission. */
+	/** The reason for rejecting or cancelling a watcher that has no permission. */
 	static final String PERMISSION_DENIED = "rpc error: code = PermissionDenied desc = "
 			+ EtcdError.PERMISSION_DENIED.text();
 
@@ -99,8 +99,9 @@ public final class WatchRequests {
 	}
 
 	/**
-	 * Whether a request must wait for the loop. A progress request also waits for new
-	 * watchers without a start revision, since clients do not regard these as behind.
+	 * Whether a request must wait for the loop. A progress request also waits until all
+	 * new watchers without a start revision have caught up, since clients do not regard
+	 * these watchers as behind.
 	 */
 	private boolean mustWait(WatchStream stream, WatchStream.Received received) {
 		if (this.loop.position() < received.revision()) {
@@ -123,8 +124,9 @@ public final class WatchRequests {
 	}
 
 	/**
-	 * The header has the revision after which a watch without start revision begins,
-	 * since clients resume there after a reconnect.
+	 * Creates a watcher. A watch without a start revision begins after the given
+	 * revision. The response header contains that revision, since clients resume from it
+	 * after a reconnect.
 	 */
 	private void create(WatchStream stream, WatchCreateRequest request, long revision) {
 		KeyRange range = KeyRange.of(key(request), request.getRangeEnd());
@@ -167,7 +169,10 @@ public final class WatchRequests {
 		return this.loop.hasRoomFor(stream, range) ? null : NO_MEMORY;
 	}
 
-	/** An unknown ID gets no response, but one that the server has cancelled does. */
+	/**
+	 * Cancels a watcher. An unknown ID gets no response. A watcher that the server has
+	 * already cancelled still gets a response.
+	 */
 	private void cancel(WatchStream stream, long id) {
 		Watcher watcher = stream.remove(id);
 		if (watcher == null) {

@@ -16,9 +16,9 @@ public interface WatchSink {
 	boolean isReady();
 
 	/**
-	 * Whether the client has received nearly everything. A small event may then be sent
-	 * although the sink is not ready, since it only waits for memory that other clients
-	 * use.
+	 * Whether the client has received nearly everything. If so, a small event may be sent
+	 * even though the sink is not ready, since the sink is only waiting for memory that
+	 * other clients use.
 	 * @return {@code false} if that is unknown
 	 */
 	default boolean isDrained() {
@@ -27,8 +27,9 @@ public interface WatchSink {
 
 	/**
 	 * Whether the client resumes a watcher at the revision of its {@code created}
-	 * response, even if it has asked for an earlier one.
-	 * @return {@code true} if that revision must not be above the start revision
+	 * response, even if the client has asked for an earlier start revision.
+	 * @return {@code true} if the revision in the {@code created} response must not be
+	 * above the start revision
 	 */
 	default boolean resumesAtCreation() {
 		return false;
@@ -74,7 +75,7 @@ public interface WatchSink {
 	}
 
 	/**
-	 * Counts the memory of watchers and of requests that wait. May be called on any
+	 * Accounts for the memory of watchers and pending requests. May be called on any
 	 * thread.
 	 * @param bytes the additional memory, negative if some was released
 	 */

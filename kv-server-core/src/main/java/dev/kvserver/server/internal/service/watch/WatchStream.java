@@ -33,7 +33,7 @@ public final class WatchStream {
 
 	private final LongSupplier revision;
 
-	/** Limited by the sink, which stops reading while too much waits. */
+	/** Bounded by the sink, which stops reading while too many requests are pending. */
 	private final Queue<Received> inbox = new ConcurrentLinkedQueue<>();
 
 	private final AtomicBoolean signalled = new AtomicBoolean();
@@ -82,8 +82,9 @@ public final class WatchStream {
 
 	/**
 	 * Adds a request. Requests are handled in order when the sink is ready. A watch
-	 * without start revision begins after the revision that the store has during this
-	 * call. It therefore includes everything that the client writes after its request.
+	 * without a start revision begins after the revision that is current when this method
+	 * is called. The watch therefore includes everything that the client writes after its
+	 * request.
 	 */
 	public void request(WatchRequest request) {
 		this.sink.keep(heapBytes(request));
@@ -125,7 +126,7 @@ public final class WatchStream {
 	}
 
 	/**
-	 * Takes the signals of other threads. Resets the flag first, so that later signals
+	 * Processes signals from other threads. Resets the flag first, so that later signals
 	 * are not lost.
 	 */
 	void takeSignals() {
@@ -160,7 +161,10 @@ public final class WatchStream {
 		return this.requests;
 	}
 
-	/** The next unused ID, starting after the last automatic one. */
+	/**
+	 * Returns the next unused watch ID. The search starts after the last ID that was
+	 * assigned automatically.
+	 */
 	long newId() {
 		while (this.watchers.containsKey(this.nextId)) {
 			this.nextId++;

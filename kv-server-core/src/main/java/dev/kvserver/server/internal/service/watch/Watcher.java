@@ -9,11 +9,12 @@ import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 
 /**
- * A watcher: what it requested, and how far it is. Loop thread.
+ * A watcher: what it requested, and how far it has progressed. Loop thread.
  * <p>
- * A synced watcher gets each new event of its range from {@link #liveFrom} on. A watcher
- * that is behind gets none of them, since {@code liveFrom} is unreachable. It reads the
- * history from its cursor on until it has caught up.
+ * A synced watcher gets each new event in its range, starting at {@link #liveFrom}. A
+ * watcher that is behind gets no new events, since its {@code liveFrom} is
+ * {@code Long.MAX_VALUE}. Instead, it reads the history from its cursor until it has
+ * caught up.
  */
 final class Watcher {
 
@@ -55,11 +56,15 @@ final class Watcher {
 	/** Cancelled by the client or by the server. */
 	private boolean ended;
 
-	/** Has lost its permission, and stays behind until it is cancelled. */
+	/**
+	 * Whether the watcher has lost its permission. If so, it stays behind until it is
+	 * cancelled.
+	 */
 	private boolean denied;
 
 	/**
-	 * Has no start revision, and has not caught up with the changes since its request.
+	 * Whether the watcher has no start revision and has not yet caught up with the
+	 * changes made since its create request.
 	 */
 	private boolean beginning;
 
@@ -119,7 +124,7 @@ final class Watcher {
 		return this.firstRevision;
 	}
 
-	/** Whether it has no start revision and has not caught up yet. */
+	/** Whether this watcher has no start revision and has not caught up yet. */
 	boolean isInitialCatchUp() {
 		return this.beginning;
 	}
@@ -128,12 +133,12 @@ final class Watcher {
 		return this.previous;
 	}
 
-	/** Whether it gets the previous value with an event. */
+	/** Whether this watcher receives the previous value with the event. */
 	boolean wantsPrevious(WatchEvent event) {
 		return this.previous && (this.unused == UnusedValues.NONE || event.isDelete());
 	}
 
-	/** Whether an event is a put that it gets without the new value. */
+	/** Whether the event is a put that this watcher receives without the new value. */
 	boolean omitsValue(WatchEvent event) {
 		return !event.isDelete() && (this.unused == UnusedValues.ALL
 				|| (this.unused == UnusedValues.AFTER_FIRST_KEY && !Arrays.equals(event.key(), this.range.start())));
@@ -151,12 +156,12 @@ final class Watcher {
 		return this.awaitsLock;
 	}
 
-	/** Whether its filters accept an event of its range. */
+	/** Whether this watcher's filters accept an event in its range. */
 	boolean accepts(WatchEvent event) {
 		return event.isDelete() ? !this.noDeletes : !this.noPuts;
 	}
 
-	/** Whether it gets a new event of its range. */
+	/** Whether a new event in this watcher's range is delivered to it live. */
 	boolean takesLive(WatchEvent event) {
 		return event.revision() >= this.liveFrom && accepts(event);
 	}
@@ -165,7 +170,7 @@ final class Watcher {
 		return this.liveFrom != NEVER;
 	}
 
-	/** The next revision to deliver. Only while behind. */
+	/** The next revision to deliver. Only valid while the watcher is behind. */
 	long cursor() {
 		return this.cursor;
 	}
@@ -211,7 +216,7 @@ final class Watcher {
 		this.idle = false;
 	}
 
-	/** Whether nothing was sent since the last call. */
+	/** Whether nothing was sent since this method was last called. */
 	boolean takeIdle() {
 		boolean wasIdle = this.idle;
 		this.idle = true;

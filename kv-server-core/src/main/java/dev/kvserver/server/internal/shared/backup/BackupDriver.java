@@ -11,9 +11,9 @@ import dev.kvserver.server.report.KvBackupStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of backups, together with what a server does at their location. The
- * options of a server may have a driver in place of plain settings, which is how the
- * starter delays its backups.
+ * The backup settings, together with the operations that a server performs on the backup
+ * location. A server's options may hold a driver instead of plain settings, which is how
+ * the starter delays its backups.
  */
 public interface BackupDriver extends KvBackup {
 
@@ -31,7 +31,8 @@ public interface BackupDriver extends KvBackup {
 
 	/**
 	 * Reads the timeline heads at the backup location. Blocks, and can be interrupted.
-	 * @return no head if there is no backup, and several if histories have diverged
+	 * @return an empty list if there is no backup, and several heads if histories have
+	 * diverged
 	 * @throws RuntimeException if the location cannot be read
 	 */
 	List<TimelineHead> heads();
@@ -65,7 +66,8 @@ public interface BackupDriver extends KvBackup {
 
 		/**
 		 * Returns the snapshot.
-		 * @return a file in etcd's format, whose revision is above all earlier ones
+		 * @return a file in etcd's format, whose revision is higher than all earlier
+		 * revisions
 		 */
 		Path file();
 
@@ -87,7 +89,7 @@ public interface BackupDriver extends KvBackup {
 
 	}
 
-	/** The backups of a member that runs. Thread-safe. */
+	/** The backups of a running member. Thread-safe. */
 	interface Running extends AutoCloseable {
 
 		/**
@@ -99,8 +101,9 @@ public interface BackupDriver extends KvBackup {
 		/**
 		 * Archives the changes and takes a snapshot now. Only works on the leader, and
 		 * for one caller at a time. Does not block.
-		 * @return the state when both are in the location. Completes on a thread of the
-		 * backups, or fails with an exception whose message is for users
+		 * @return the state once the changes and the snapshot are stored at the backup
+		 * location. Completes on a backup thread, or fails with an exception whose
+		 * message is meant for users
 		 */
 		CompletableFuture<KvBackupStatus> backUp();
 

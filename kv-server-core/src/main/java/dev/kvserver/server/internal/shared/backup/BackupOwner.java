@@ -6,7 +6,7 @@ import dev.kvserver.api.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server or cluster to which backups belong, as it is configured.
+ * The configured identity of the server or cluster that owns the backups.
  *
  * @param clusterId the id that a new cluster with these options gets
  * @param token the token of the cluster

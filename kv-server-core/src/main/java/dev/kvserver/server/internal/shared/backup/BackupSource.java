@@ -9,12 +9,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data of a running member, for its backups. The member keeps its changes until they
- * are {@linkplain #release released}, but only within limits: it never waits for a
- * backup.
+ * Gives the backups access to the data of a running member. The member keeps its changes
+ * until they are {@linkplain #release released}, but only within limits: it never waits
+ * for a backup.
  * <p>
- * Thread-safe. Methods do not block unless they say so. Those that read the disk fail
- * when the member was closed.
+ * Thread-safe. Methods do not block unless they say so. Methods that read from disk fail
+ * once the member is closed.
  */
 public interface BackupSource {
 
@@ -43,14 +43,15 @@ public interface BackupSource {
 	void catchUp();
 
 	/**
-	 * Returns the term in which this member leads, as far as it knows.
+	 * Returns the term in which this member believes it is the leader.
 	 * @return the term, 0 if it does not lead
 	 */
 	long leadingTerm();
 
 	/**
-	 * Returns the active format level, which covers all changes that were opened before.
-	 * @return the level, from 1; it never falls
+	 * Returns the active format level, which is high enough for all changes that were
+	 * opened before this call.
+	 * @return the level, at least 1; it never decreases
 	 */
 	int formatLevel();
 
@@ -70,30 +71,31 @@ public interface BackupSource {
 	/**
 	 * Opens the changes after a position. Blocks on the disk.
 	 * @param after a position up to {@link #position()}
-	 * @param maxBytes the size after which the changes should end; not exact
+	 * @param maxBytes the approximate size limit for the changes
 	 * @return the changes, to be closed; {@code null} if the member does not have all of
 	 * them any more
 	 */
 	@Nullable Changes changes(StorePosition after, long maxBytes);
 
 	/**
-	 * Lets the member forget the changes up to a position.
+	 * Lets the member discard the changes up to a position.
 	 * @param archived the position, which may be ahead of this member
 	 */
 	void release(StorePosition archived);
 
 	/**
 	 * Pins the current state. Blocks on the disk.
-	 * @return the state, to be closed soon, since the space of deleted data is not freed
-	 * before
+	 * @return the state, which should be closed promptly, since the space of deleted data
+	 * is not freed while it is open
 	 */
 	State pin();
 
 	/**
 	 * Changes that wait for a backup.
 	 *
-	 * @param since when the first one was made, or when the member has started
-	 * @param bytes the size of those since the start of the member, approximately
+	 * @param since when the first one was made, or when the member started
+	 * @param bytes the approximate size of the waiting changes that were made since the
+	 * member started
 	 */
 	record Backlog(Instant since, long bytes) {
 
@@ -110,7 +112,8 @@ public interface BackupSource {
 		List<TimedPosition> timedPositions();
 
 		/**
-		 * Reads the changes, once. Those of each table are in order. Blocks on the disk.
+		 * Reads the changes, which are in order within each table. Can only be called
+		 * once. Blocks on the disk.
 		 * @param consumer receives them
 		 */
 		void forEach(Consumer<StoredChange> consumer);

@@ -18,11 +18,12 @@ import dev.kvserver.proto.replicapb.Epoch;
 import dev.kvserver.proto.replicapb.Epochs;
 
 /**
- * Says which writes a copy of the data has. Members and backups are compared by it.
+ * Records which writes a copy of the data contains. Used to compare members and backups.
  * <p>
- * Revisions and terms cannot do that, since two copies that continue separately use the
- * same numbers for different writes. So the writes of each term form an epoch with a
- * random id, and a history lists where its epochs end, like Kafka's leader epochs:
+ * Revisions and terms are not enough for this comparison, since two copies that continue
+ * separately use the same numbers for different writes. So the writes of each term form
+ * an epoch with a random id, and a history lists where its epochs end, like Kafka's
+ * leader epochs:
  *
  * <pre>
  *   a:10 b:27          an old volume
@@ -32,8 +33,9 @@ import dev.kvserver.proto.replicapb.Epochs;
  *
  * A recovery also lists the epochs that it replaces: their loss was accepted. Changes of
  * keys, leases, users and roles count as writes, and so does a recovery itself. Only the
- * last 500 epochs are kept. An older copy of the same history counts as a part of it,
- * since nothing shows that it has other writes. Immutable.
+ * last 500 epochs are kept. A copy of the same history that is older than all of these
+ * epochs counts as contained in it, since nothing shows that the copy has different
+ * writes. Immutable.
  *
  * @param epochs the content
  */
@@ -45,7 +47,7 @@ public record EpochHistory(Epochs epochs) {
 	/** The form of a {@linkplain #branch name of a branch}. */
 	public static final Pattern BRANCH = Pattern.compile("([0-9a-f]{16})-(\\d{1,18})");
 
-	/** More revisions than the lost members of a cluster can be ahead. */
+	/** Exceeds the number of revisions by which a cluster's lost members can be ahead. */
 	public static final long REVISION_MARGIN = 1_000_000_000;
 
 	private static final Pattern DESCRIPTION = Pattern.compile("\\(revision [^)]*\\)");
@@ -70,23 +72,25 @@ public record EpochHistory(Epochs epochs) {
 	}
 
 	/**
-	 * Returns a revision above all that a client can have seen. It counts microseconds,
-	 * so it is also above those of recoveries of which nothing is known.
+	 * Returns a revision that is higher than any revision a client can have seen. The
+	 * result is derived from the time in microseconds, so it also exceeds the revisions
+	 * of unknown recoveries.
 	 * @param known the highest revision that is known
-	 * @param now the time of day
+	 * @param now the current time
 	 */
 	public static long safeRevision(long known, Instant now) {
 		long micros = Duration.between(REVISION_ZERO, now).toMillis() * 1_000;
 		return (micros > known) ? micros : known + REVISION_MARGIN;
 	}
 
-	/** Returns a text of letters, digits, hyphens and underscores. */
+	/** Encodes this history as a string of letters, digits, hyphens and underscores. */
 	public String encode() {
 		return Base64.getUrlEncoder().withoutPadding().encodeToString(this.epochs.toByteArray());
 	}
 
 	/**
-	 * Returns a random number that changes with each recovery; 0 before a first start.
+	 * Returns a random number that changes with each recovery; 0 before the first
+	 * startup.
 	 */
 	public long id() {
 		return this.epochs.getId();
@@ -138,20 +142,23 @@ public record EpochHistory(Epochs epochs) {
 		return true;
 	}
 
-	/** Compares by revision the data written before epochs were recorded. */
+	/** Compares data that was written before epochs were recorded, using its revision. */
 	private boolean continuesUnrecorded(EpochHistory other) {
 		return !isBlank() && this.epochs.getOwn(0).getId() == 0 && other.epochs.getOwn(0).getId() == 0
 				&& ((other.last().getId() == 0) ? last() : this.epochs.getOwn(0)).getRevision() >= other.revision();
 	}
 
-	/** Whether this history has each write of another one, or has accepted its loss. */
+	/**
+	 * Whether this history has every write of another history, or has accepted the loss
+	 * of those that it lacks.
+	 */
 	public boolean contains(EpochHistory other) {
 		return continues(other) || reaches(this.epochs.getReplacedList(), other.last());
 	}
 
 	/**
-	 * Whether another history has writes of clients that this one does not contain. That
-	 * is the only reason to keep a server with data from serving.
+	 * Whether another history has client writes that this history does not contain.
+	 * Missing client writes are the only reason to keep a server with data from serving.
 	 */
 	public boolean lacksClientWritesOf(EpochHistory other) {
 		Epoch written = other.epochs.getLastClientWrite();
@@ -164,7 +171,10 @@ public record EpochHistory(Epochs epochs) {
 		return this.epochs.hasLastClientWrite();
 	}
 
-	/** Returns a copy that {@linkplain #isUnused is unused} and follows another one. */
+	/**
+	 * Returns a copy that {@linkplain #isUnused is unused} and takes its last client
+	 * write from an earlier history.
+	 */
 	public EpochHistory unusedAfter(EpochHistory earlier) {
 		return new EpochHistory(this.epochs.toBuilder()
 			.setLastClientWrite(earlier.isUnused() ? earlier.epochs.getLastClientWrite() : earlier.last())
@@ -172,9 +182,9 @@ public record EpochHistory(Epochs epochs) {
 	}
 
 	/**
-	 * Describes one side of a choice for the operator.
+	 * Describes this history for an operator who must choose between two histories.
 	 * @param lastWrite the time of the last write; {@link Instant#EPOCH} if it is unknown
-	 * @param activity whether that side serves, such as "not serving"
+	 * @param activity whether the owner of this history is serving, such as "not serving"
 	 */
 	public String describe(Instant lastWrite, String activity) {
 		String written = describeLastWrite(lastWrite);
@@ -192,8 +202,8 @@ public record EpochHistory(Epochs epochs) {
 	}
 
 	/**
-	 * Returns the part of a message that stays the same while a {@linkplain #describe
-	 * described} side is written to, so that the message need not be logged again.
+	 * Removes the {@linkplain #describe descriptions} from a message. They change with
+	 * every write, and would cause the same message to be logged again.
 	 */
 	public static String withoutDescriptions(String message) {
 		return DESCRIPTION.matcher(message).replaceAll("");
@@ -204,7 +214,10 @@ public record EpochHistory(Epochs epochs) {
 		return !contains(other) && !other.contains(this);
 	}
 
-	/** Whether neither continues the other, even if the loss of one was accepted. */
+	/**
+	 * Whether neither history continues the other, even if one of them has accepted the
+	 * loss of the other's writes.
+	 */
 	public boolean hasForkedFrom(EpochHistory other) {
 		return !continues(other) && !other.continues(this);
 	}
@@ -223,14 +236,14 @@ public record EpochHistory(Epochs epochs) {
 		return -1;
 	}
 
-	/** Each write increases one of the two numbers. */
+	/** Each write increments either the revision or the count of other writes. */
 	private static long end(Epoch epoch) {
 		return epoch.getRevision() + epoch.getOtherWrites();
 	}
 
 	/**
-	 * Names the writes that another history lacks, by the first of them. The name stays
-	 * the same while both histories grow.
+	 * Returns a name for the writes that another history lacks, based on the first
+	 * missing write. The name stays the same while both histories grow.
 	 * @param other a history that does not contain this one
 	 */
 	public String branch(EpochHistory other) {
@@ -281,7 +294,9 @@ public record EpochHistory(Epochs epochs) {
 		return new EpochHistory(next.build());
 	}
 
-	/** Returns the history that has accepted the loss of the writes of another one. */
+	/**
+	 * Returns a copy of this history that accepts the loss of another history's writes.
+	 */
 	public EpochHistory replacing(EpochHistory other) {
 		List<Epoch> replaced = new ArrayList<>(this.epochs.getReplacedList());
 		for (Epoch epoch : Iterables.concat(other.epochs.getReplacedList(), other.epochs.getOwnList())) {

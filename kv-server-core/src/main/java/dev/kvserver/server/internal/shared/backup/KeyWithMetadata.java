@@ -15,13 +15,14 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.mvccpb.KeyValue;
 
 /**
- * A key with the companion keys in which the v2 API stores its TTL. They are only valid
- * at the same revision as the key, so one transaction restores them all. The classes
- * {@code KeyLayout} and {@code NodeMetadata} of {@code kv-v2} define their format.
+ * A key with the companion keys in which the v2 API stores its TTL. The companions are
+ * only valid at the same revision as the key, so one transaction restores them all. The
+ * classes {@code KeyLayout} and {@code NodeMetadata} of {@code kv-v2} define their
+ * format.
  *
  * @param stored the key, {@code null} if it does not exist
  * @param meta the description of its last change, {@code null} for none
- * @param timer the key on the lease of a directory, {@code null} for none
+ * @param timer the key that is attached to a directory's lease, {@code null} for none
  */
 record KeyWithMetadata(@Nullable KeyValue stored, @Nullable KeyValue meta, @Nullable KeyValue timer) {
 
@@ -55,7 +56,10 @@ record KeyWithMetadata(@Nullable KeyValue stored, @Nullable KeyValue meta, @Null
 		return meta.toBuilder().setValue(ByteString.copyFromUtf8(json)).build();
 	}
 
-	/** Returns the timer key, or else the key itself, if it has a lease. */
+	/**
+	 * Returns the timer key or, if there is no timer, the key itself. Returns
+	 * {@code null} if that key has no lease.
+	 */
 	@Nullable KeyValue leased() {
 		KeyValue key = (this.timer != null) ? this.timer : this.stored;
 		return (key != null && key.getLease() != 0) ? key : null;
@@ -66,7 +70,10 @@ record KeyWithMetadata(@Nullable KeyValue stored, @Nullable KeyValue meta, @Null
 		return (leased != null) ? leased.getLease() : 0;
 	}
 
-	/** Returns the expiration time, or {@code null} if the key has no fixed one. */
+	/**
+	 * Returns the expiration time, or {@code null} if the key does not expire at a fixed
+	 * time.
+	 */
 	@Nullable Instant deadline() {
 		Instant expiration = expiration();
 		return (expiration != null) ? expiration : DeadlineLeases.deadline(lease());

@@ -15,28 +15,28 @@ import dev.kvserver.proto.mvccpb.KeyValue;
 
 /**
  * Decides what happens to a key when a part of a running store is rolled back. Used by
- * both the restore of a prefix and the console's undo. It writes nothing, and blocks only
- * if its arguments do.
+ * both the prefix restore and the console's undo. It writes nothing, and blocks only if
+ * the callbacks passed to it block.
  * <p>
  * Clients are not rolled back with the keys. Deleting the key of a lock's holder, or
- * restoring that of an earlier holder, would give the lock two holders. By etcd's recipe,
- * the key of a contender ends with the id of its own lease. But any other key with a
- * lease can be a lock, too. So a key is never detached from a lease that a client can
- * renew. Likewise, an earlier state of a counter would give out its ids a second time. A
- * counter has recorded what it is with a {@link Marker}, which counts if either state has
- * it.
+ * restoring an earlier holder's key, would give the lock two holders. In etcd's lock
+ * recipe, a contender's key ends with the id of its lease. However, any other key with a
+ * lease can be a lock, too, so a key is never detached from a lease that a client can
+ * renew. Likewise, a counter that is rolled back would issue the same ids again. A
+ * counter is recognized by its {@link Marker}, in either the earlier or the current
+ * state.
  */
 public final class RestoreRule {
 
 	/**
-	 * Values of this size and above are only compared, so a hash can stand for them,
-	 * except in keys with a null byte.
+	 * Values of at least this size are only compared for equality, so callers can replace
+	 * them with a hash, unless the key contains a null byte.
 	 */
 	public static final int OPAQUE_VALUE_BYTES = 32;
 
 	private static final ByteString SLASH = ByteString.copyFromUtf8("/");
 
-	/** The v2 API has no deeper directories, even with the slashes of its prefix. */
+	/** Exceeds the v2 API's directory depth, including the slashes in its prefix. */
 	private static final int MAX_DIRECTORIES = 100;
 
 	private final State earlier;
@@ -54,8 +54,8 @@ public final class RestoreRule {
 	 * @param earlier the state to return to
 	 * @param current the present state
 	 * @param leaseExists whether the lease of an earlier key still exists
-	 * @param onlyMissing whether no existing key is changed or deleted
-	 * @param counters whether counters return like other keys
+	 * @param onlyMissing whether to leave all existing keys unchanged
+	 * @param counters whether counters are rolled back like other keys
 	 */
 	public RestoreRule(State earlier, State current, Predicate<KeyValue> leaseExists, boolean onlyMissing,
 			boolean counters) {
@@ -67,9 +67,9 @@ public final class RestoreRule {
 	}
 
 	/**
-	 * Decides about a key.
+	 * Decides how to restore a key.
 	 * @param key the key
-	 * @param now the time of day
+	 * @param now the current time
 	 * @return what to do
 	 */
 	public Step decide(ByteString key, Instant now) {
@@ -149,7 +149,7 @@ public final class RestoreRule {
 		return false;
 	}
 
-	/** The keys at one time. */
+	/** The keys at one point in time. */
 	@FunctionalInterface
 	public interface State {
 
@@ -167,32 +167,33 @@ public final class RestoreRule {
 
 	}
 
-	/** There is nothing to write and nothing to list. */
+	/** There is nothing to write and nothing to report. */
 	public enum Nothing implements Step {
 
 		/** The key is as it was. */
 		UNCHANGED,
 
-		/** The key only describes others, and needs no step of its own. */
+		/** The key only holds metadata for other keys, and needs no separate step. */
 		COMPANION
 
 	}
 
 	/**
-	 * The key is left as it is, and listed.
+	 * The key is left as it is, and reported as skipped.
 	 *
-	 * @param reason why
+	 * @param reason why the key is skipped
 	 */
 	public record Skip(SkipReason reason) implements Step {
 	}
 
 	/**
 	 * The key gets its earlier value and lease, or is deleted if it did not exist. The
-	 * transaction must require that the key is still as in the present state.
+	 * transaction must require that the key has not changed since the current state was
+	 * read.
 	 *
 	 * @param lease the lease that the transaction needs, 0 for none
-	 * @param deadline until when that lease is granted again if it is gone; {@code null}
-	 * if the key then counts as expired
+	 * @param deadline the expiration time with which to grant the lease again if it no
+	 * longer exists; {@code null} if a missing lease means that the key has expired
 	 * @param companions further operations of the same transaction
 	 */
 	public record Write(long lease, @Nullable Instant deadline, List<RequestOp> companions) implements Step {

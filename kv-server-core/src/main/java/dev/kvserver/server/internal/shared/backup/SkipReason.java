@@ -1,21 +1,23 @@
 package dev.kvserver.server.internal.shared.backup;
 
-/** Why the restore of a prefix, or an undo, leaves a key as it is. */
+/**
+ * Why a prefix restore or an undo leaves a key as it is.
+ */
 public enum SkipReason {
 
 	/** The key belongs or belonged to a lock or an election. */
 	LOCK("lock or election"),
 
-	/** The earlier state would give out ids a second time. */
+	/** The key belongs to a counter, which would issue the same ids again. */
 	COUNTER("counter"),
 
 	/** The key is now attached to a different lease, which a client may be renewing. */
 	HELD("held by a client"),
 
-	/** The time to live of the earlier value is over. */
+	/** The earlier value has expired. */
 	EXPIRED("expired"),
 
-	/** Only missing keys were asked for. */
+	/** The key exists, and only missing keys are being restored. */
 	EXISTS("not missing"),
 
 	/** Somebody has written or deleted the key after it was compared. */

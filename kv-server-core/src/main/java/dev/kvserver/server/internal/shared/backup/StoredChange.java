@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  * changed.
  *
  * @param table the bucket of the database
- * @param index the entry of the log that has made the change; 0 for {@link Table#KEY},
+ * @param index the index of the log entry that made the change; 0 for {@link Table#KEY},
  * whose changes are ordered by their revisions
- * @param revision the revision of a change of a key; otherwise that of the store at the
- * time
+ * @param revision for a key change, its revision; for other changes, the store's revision
+ * at the time
  * @param key the key in the bucket
  * @param value the new value, {@code null} if the entry was deleted
  */

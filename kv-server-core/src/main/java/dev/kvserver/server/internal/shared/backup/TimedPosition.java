@@ -6,9 +6,10 @@ import java.time.Instant;
  * The time at which a member reached a position.
  *
  * @param position the position
- * @param time the time of the member, not before the last change up to the position
- * @param exact whether the changes since the position before were made in the last tenth
- * of a second. Otherwise, they can be much older
+ * @param time the time on the member's clock, which is not earlier than the last change
+ * up to the position
+ * @param exact whether the changes since the previous position were made in the last
+ * tenth of a second. Otherwise, they can be much older
  */
 public record TimedPosition(StorePosition position, Instant time, boolean exact) {
 

@@ -11,15 +11,18 @@ import java.time.Instant;
  * @param history the writes of its owner
  * @param lastWrite when the last archived change was made
  * @param sequence a number that changes whenever the owner writes
- * @param responseTime the time within which a living owner writes after a
- * {@linkplain BackupDriver#probe probe}; zero if it has stopped in order
+ * @param responseTime the time within which a running owner writes in response to a
+ * {@linkplain BackupDriver#probe probe}; zero if the owner shut down gracefully
  * @param damaged whether its manifest is missing, damaged, or in a format that this build
- * does not read. The history then only has the revision that the names of objects show
+ * does not read. In that case, the history only holds the revision found in the object
+ * names
  */
 public record TimelineHead(String name, EpochHistory history, Instant lastWrite, long sequence, Duration responseTime,
 		boolean damaged) {
 
-	/** Whether the timeline is known to have writes of clients that some data lacks. */
+	/**
+	 * Whether the timeline is known to have client writes that the given history lacks.
+	 */
 	public boolean isAheadOf(EpochHistory data) {
 		return this.damaged ? this.history.revision() > data.revision() : data.lacksClientWritesOf(this.history);
 	}

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What our optional modules serve over HTTP on the client port.
+ * The content that this project's optional modules serve over HTTP on the client port.
  *
  * @param webUi the pages of the console, {@code null} for none
  * @param apis further protocols for the store, with different paths

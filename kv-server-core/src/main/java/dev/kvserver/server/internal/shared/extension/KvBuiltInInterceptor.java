@@ -3,14 +3,14 @@ package dev.kvserver.server.internal.shared.extension;
 import io.grpc.ServerInterceptor;
 
 /**
- * An interceptor of this project, which passes the responses of a watch on without
- * reading them. If a chain has only such interceptors, the responses keep the encoding
- * that their watchers share. Any other interceptor gets protobuf messages.
+ * A built-in interceptor that passes on watch responses without reading them. If all
+ * interceptors in a chain are built-in, the responses stay in the encoded form that their
+ * watchers share. Any other interceptor receives protobuf messages.
  */
 public interface KvBuiltInInterceptor extends ServerInterceptor {
 
 	/**
-	 * Whether this interceptor passes calls to one of the application, which needs
+	 * Whether this interceptor delegates to an application's interceptor, which needs
 	 * protobuf messages.
 	 * @return {@code false} unless overridden
 	 */

@@ -16,11 +16,11 @@ import io.grpc.ServerInterceptor;
  * instead of {@code /v3/}: {@code POST /console/api/kv/range}. This also works if the
  * gateway is disabled, but not over WebSocket. The calls pass the same interceptors and
  * permission checks as all others. A client certificate never identifies the user, since
- * it could be that of a proxy.
+ * it could belong to a proxy.
  * <p>
  * Other origins can only send requests below the path if
- * {@link dev.kvserver.server.options.HttpAccess} has their names; {@code *} does not
- * count. {@code GET /} leads to the pages, unless the application has a handler for it.
+ * {@link dev.kvserver.server.options.HttpAccess} lists them by name; {@code *} is not
+ * enough. {@code GET /} leads to the pages, unless the application has a handler for it.
  *
  * @param files serves the files of the pages. Its path is one name between slashes, such
  * as {@code /console/}; no other handler may use it. Responses are not cached unless they
@@ -28,8 +28,8 @@ import io.grpc.ServerInterceptor;
  * @param methods the gRPC methods that the pages may call: full names such as
  * {@code etcdserverpb.KV/Range}, with {@code *} after the slash for all methods of a
  * service; unknown ones have no effect
- * @param interceptors interceptors for only these calls, called in this order after
- * {@link KvServerExtensions#interceptors()}
+ * @param interceptors interceptors that apply only to the pages' calls, invoked in this
+ * order after {@link KvServerExtensions#interceptors()}
  */
 public record KvWebUi(KvHttpHandler files, Set<String> methods, List<ServerInterceptor> interceptors) {
 

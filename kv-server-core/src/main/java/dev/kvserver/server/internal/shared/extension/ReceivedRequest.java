@@ -9,8 +9,8 @@ import dev.kvserver.server.extension.KvHttpRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request as the routes of the server see it. One that streams reads {@code content}
- * while it arrives, and has an empty {@code body}.
+ * A request as the server's routes see it. A streaming route reads {@code content} while
+ * it arrives, and gets an empty {@code body}.
  */
 public record ReceivedRequest(String method, String path, Map<String, List<String>> parameters,
 		Map<String, List<String>> headers, ByteString body, HttpBody content, @Nullable SocketAddress remoteAddress,

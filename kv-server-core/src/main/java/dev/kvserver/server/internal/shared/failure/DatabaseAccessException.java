@@ -4,7 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.failure.StorageException;
 
-/** Thrown if the driver of a database fails. The message passes on its reason. */
+/**
+ * Thrown if the database driver fails. The message includes the driver's reason.
+ */
 public final class DatabaseAccessException extends StorageException {
 
 	private static final long serialVersionUID = 1L;

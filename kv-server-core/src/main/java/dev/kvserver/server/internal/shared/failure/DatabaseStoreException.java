@@ -4,7 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.failure.StorageException;
 
-/** Thrown if the store in a database cannot be opened. The message has the remedy. */
+/**
+ * Thrown if the store in a database cannot be opened. The message explains how to fix the
+ * problem.
+ */
 public class DatabaseStoreException extends StorageException {
 
 	private static final long serialVersionUID = 1L;

@@ -1,8 +1,8 @@
 package dev.kvserver.server.internal.shared.failure;
 
 /**
- * Thrown when a server does not start, since its backup location has writes that it lacks
- * or belongs to a server that runs. No data is changed.
+ * Thrown when a server does not start because its backup location has writes that the
+ * server lacks, or belongs to another running server. No data is changed.
  */
 public final class HistoryConflictException extends RuntimeException {
 

@@ -65,8 +65,8 @@ public final class MembershipException extends RuntimeException {
 	}
 
 	/**
-	 * Creates the exception for a member whose data the leader would overwrite. It may be
-	 * the last copy.
+	 * Creates the exception for a member whose data the leader would overwrite. The
+	 * member's data may be the last copy.
 	 * @param problem how the data differs, without a period at the end
 	 * @return the exception
 	 */

@@ -25,7 +25,7 @@ public final class MissingLibraryException extends StorageException {
 	/**
 	 * Checks that RocksDB, which is an optional dependency, is on the class path. This
 	 * does not load its native library.
-	 * @param user what needs it, for the message
+	 * @param user the feature that needs RocksDB, for the message
 	 * @throws MissingLibraryException if it is missing
 	 */
 	public static void requireRocksDb(String user) {
@@ -39,7 +39,8 @@ public final class MissingLibraryException extends StorageException {
 	}
 
 	/**
-	 * Creates the exception for a server that others can reach without a Raft library.
+	 * Creates the exception for a server that has a cluster or a peer port, but no Raft
+	 * library.
 	 * @return the exception
 	 */
 	public static MissingLibraryException ofCluster() {

@@ -1,5 +1,5 @@
 /**
- * Failures of a start that the starter and the command explain in their own terms.
+ * Startup failures that the starter and the command explain in their own terms.
  * <p>
  * Internal: may change in every release.
  */

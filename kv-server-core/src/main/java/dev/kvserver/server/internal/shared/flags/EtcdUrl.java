@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A URL to listen on or to advertise. Invalid ones are rejected with the errors of etcd
- * and Go.
+ * A URL to listen on or to advertise. Invalid URLs are rejected with the same error
+ * messages as in etcd and Go.
  *
  * @param scheme {@code http}, {@code https}, {@code unix} or {@code unixs}
  * @param host the host and port as written, with an IPv6 address in brackets. For a Unix
@@ -118,7 +118,7 @@ public record EtcdUrl(String scheme, String host, String path, String text) {
 		}
 	}
 
-	/** Splits a URL as Go does, as far as it is necessary for the same errors. */
+	/** Splits a URL as Go does, as far as needed to produce the same errors. */
 	private static EtcdUrl split(String text) throws FlagException {
 		if (text.chars().anyMatch((c) -> c < ' ' || c == 0x7f)) {
 			throw invalid(text, "net/url: invalid control character in URL");

@@ -1,7 +1,7 @@
 package dev.kvserver.server.internal.shared.flags;
 
 /**
- * Thrown if etcd rejects a value. The message is that of etcd.
+ * Thrown if etcd rejects a value. The message is the same as etcd's.
  */
 public class FlagException extends Exception {
 

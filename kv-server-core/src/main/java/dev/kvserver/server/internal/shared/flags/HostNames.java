@@ -17,14 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resolves the host names of URLs to compare them, since the flags and the list of
- * members can contain the name of a host and its address.
+ * Resolves the host names of URLs to compare them, since the flags may identify a host by
+ * name and the member list by address, or vice versa.
  */
 public final class HostNames {
 
 	private static final Logger logger = LoggerFactory.getLogger(HostNames.class);
 
-	/** As in etcd, a name may become known this long after the start. */
+	/** As in etcd, a host name has this long to become resolvable at startup. */
 	private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
 	private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -54,7 +54,7 @@ public final class HostNames {
 	 */
 	public static <T> Optional<T> find(List<String> urls, List<T> members, Function<T, List<String>> urlsOf) {
 		long begin = System.nanoTime();
-		// The unknown host of another member must not delay the result.
+		// Another member's unresolvable host must not delay the result.
 		return members.stream()
 			.filter((member) -> Set.copyOf(urlsOf.apply(member)).equals(Set.copyOf(urls)))
 			.findFirst()
@@ -99,7 +99,7 @@ public final class HostNames {
 		}
 	}
 
-	/** Returns the URL with each address of its host. */
+	/** Returns one URL for each address that the host resolves to. */
 	private static List<String> resolve(String text, long deadline) throws FlagException {
 		EtcdUrl url = EtcdUrl.parse(text);
 		if (url.isFile() || url.hostName().equals("localhost")) {

@@ -56,7 +56,7 @@ public final class DnsMembers {
 	 * @param peerUrls the peer URLs of this member, to recognize its own record
 	 * @return the peer URLs of all members by name. The names of other members are
 	 * numbers until they have started
-	 * @throws IllegalArgumentException if there are no records, or none of this member
+	 * @throws IllegalArgumentException if there are no records, or none for this member
 	 */
 	public static Map<String, List<String>> find(String domain, String serviceName, String name,
 			List<String> peerUrls) {
@@ -93,7 +93,7 @@ public final class DnsMembers {
 		}
 	}
 
-	@SuppressWarnings({ "BanJNDI", "JdkObsolete" }) // records of DNS are only text
+	@SuppressWarnings({ "BanJNDI", "JdkObsolete" }) // DNS records are only text
 	private static List<?> lookup(String record) throws NamingException {
 		Hashtable<String, String> environment = new Hashtable<>();
 		environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");

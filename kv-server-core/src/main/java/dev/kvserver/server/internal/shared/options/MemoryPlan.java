@@ -9,8 +9,8 @@ import dev.kvserver.server.options.PortOptions;
 
 /**
  * Divides the heap that a server may use into {@linkplain MemoryShare shares}, so that
- * all limits can be reached at the same time. It only says how large the limits are. Each
- * part of the server decides whether it refuses, waits or evicts.
+ * all limits can be reached at the same time. The plan only sizes the limits. Each part
+ * of the server decides whether to reject, wait or evict at its limit.
  * <p>
  * A share is a fraction of the total. It has a minimum, so that the largest request
  * works, and a maximum above which more memory does not help. The data gets the rest.
@@ -18,12 +18,12 @@ import dev.kvserver.server.options.PortOptions;
  */
 public final class MemoryPlan {
 
-	/** Enough for a member of a cluster with little data, and etcd's size of requests. */
+	/** Enough for a cluster member with little data and etcd's request size limit. */
 	public static final long SMALL_BYTES = 52 << 20;
 
 	private static final long MEGABYTE = 1 << 20;
 
-	/** For classes, threads and tables of a fixed size, which belong to no share. */
+	/** The heap for classes, threads and fixed-size tables, which belong to no share. */
 	private static final long IDLE_BYTES = 12 * MEGABYTE;
 
 	private static final long MIN_DATA_BYTES = 2 * MEGABYTE;
@@ -40,7 +40,7 @@ public final class MemoryPlan {
 
 	private final boolean peers;
 
-	/** Whether the peer port also serves the clients of other replicas. */
+	/** Whether the peer port also serves the clients of other instances. */
 	private final boolean forwarding;
 
 	private final boolean backups;
@@ -55,7 +55,7 @@ public final class MemoryPlan {
 		this.backups = options.store().backup() != null;
 	}
 
-	/** Returns the plan of a server. Its options are not {@linkplain #check checked}. */
+	/** Returns the plan of a server. The options are not {@linkplain #check checked}. */
 	public static MemoryPlan of(KvServerOptions options) {
 		return new MemoryPlan(options, options.memoryBytes());
 	}
@@ -87,21 +87,23 @@ public final class MemoryPlan {
 	}
 
 	/**
-	 * Returns the size of one of RocksDB's write buffers, which also follows the heap.
+	 * Returns the size of one of RocksDB's write buffers, which also scales with the
+	 * heap.
 	 */
 	public static long writeBufferBytes() {
 		return Math.min(heapBytes() / 64, 16 * MEGABYTE);
 	}
 
 	/**
-	 * Checks that the memory of a server fits into the heap, and its shares into that
+	 * Checks that a server's memory fits into the heap, and that its shares fit into that
 	 * memory.
 	 * @param options the options of the server
-	 * @param memory what the user calls {@link KvServerOptions#memoryBytes()}
-	 * @param request the same for {@link PortOptions#maxRequestBytes()}
-	 * @param responses the same for {@link PortOptions#maxBufferedBytes()}; names of
-	 * limits that the user cannot set are not used
-	 * @throws IllegalArgumentException with these names and the remedy
+	 * @param memory the user-facing name of {@link KvServerOptions#memoryBytes()}
+	 * @param request the user-facing name of {@link PortOptions#maxRequestBytes()}
+	 * @param responses the user-facing name of {@link PortOptions#maxBufferedBytes()}. A
+	 * name is not used if the user cannot set that limit
+	 * @throws IllegalArgumentException if the check fails; the message uses these names
+	 * to explain the fix
 	 */
 	public static void check(KvServerOptions options, String memory, String request, String responses) {
 		MemoryPlan plan = of(options);
@@ -150,7 +152,7 @@ public final class MemoryPlan {
 			case HTTP_APIS -> percent(2, 0, 32);
 			case ABANDONED -> percent(0.5, 0, 16);
 			case READS -> percent(1, 0, 32);
-			// More than the port admits, so that its clients wait and are not refused.
+			// Exceeds what the port admits, so its clients wait and are not rejected.
 			case PROPOSALS -> percent(5, request, 768);
 			case BATCH -> 5L * batchBytes() + 3 * request;
 			case EVENTS -> percent(4, 0, 96);

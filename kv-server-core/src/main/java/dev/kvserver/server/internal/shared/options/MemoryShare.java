@@ -4,8 +4,8 @@ package dev.kvserver.server.internal.shared.options;
 public enum MemoryShare {
 
 	/**
-	 * The index of the keys, leases, watchers, and data in memory. Writes are refused
-	 * when it is full. What is free caches values.
+	 * The index of the keys, leases, watchers, and data in memory. Writes are rejected
+	 * when this share is full. Its free space is used to cache values.
 	 */
 	DATA,
 
@@ -15,27 +15,28 @@ public enum MemoryShare {
 	/** Large requests until they are processed. Further ones wait. */
 	REQUESTS,
 
-	/** Open connections, calls and watchers. Those that keep most are evicted. */
+	/** Open connections, calls and watchers. The largest consumers are evicted. */
 	OPEN,
 
 	/** Requests that HTTP APIs, such as v2, are processing. Further ones wait. */
 	HTTP_APIS,
 
 	/**
-	 * Large requests of the gateway whose clients have left. Further ones are refused.
+	 * Large gateway requests whose clients have disconnected. Further requests are
+	 * rejected.
 	 */
 	ABANDONED,
 
 	/** Reads that wait for a thread. Further ones slow down their callers. */
 	READS,
 
-	/** Writes that wait for the log. Further ones are refused. */
+	/** Writes that wait for the log. Further writes are rejected. */
 	PROPOSALS,
 
 	/** The copies of the batch that is being logged and applied. */
 	BATCH,
 
-	/** Recent events. Watchers get the others from the store. */
+	/** Recent events. Watchers read older events from the store. */
 	EVENTS,
 
 	/** Simple tokens. The oldest ones become invalid. */
@@ -53,12 +54,12 @@ public enum MemoryShare {
 	/** Like {@link #OPEN}, for the peer port. */
 	PEER_OPEN,
 
-	/** Entries of a cluster that are cached, not applied, or on their way to members. */
+	/** Log entries that are cached, not yet applied, or in flight to other members. */
 	REPLICATION,
 
 	/**
-	 * A quarter of the responses of both ports, for those that cannot wait, and a quarter
-	 * of their requests, for callers without a login.
+	 * A quarter of both ports' response shares, for responses that cannot wait, plus a
+	 * quarter of their request shares, for unauthenticated callers.
 	 */
 	RESERVE
 

@@ -22,7 +22,7 @@ public final class PortAddresses {
 
 	/**
 	 * Converts the URLs to listen on. URLs with and without TLS may have the same
-	 * address, where clients can then choose.
+	 * address, in which case TLS is optional at that address.
 	 * @param urls the URLs; the host {@code *} stands for all interfaces
 	 * @param serves what is available there
 	 * @return the addresses without duplicates

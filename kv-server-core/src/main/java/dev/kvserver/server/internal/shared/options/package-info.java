@@ -1,5 +1,5 @@
 /**
- * What is derived from the options: the plan of the memory, and the members in DNS.
+ * Values derived from the options: the memory plan, and the members found in DNS.
  * <p>
  * Internal: may change in every release.
  */

@@ -1,7 +1,7 @@
 package dev.kvserver.server.internal.shared.report;
 
 /**
- * The release of KV Server that a replica runs.
+ * The release of KV Server that an instance runs.
  *
  * @param version its Maven version, which is not the version of etcd that clients see
  * @param minLevel the lowest format level that it reads and writes

@@ -10,8 +10,8 @@ import java.util.List;
  * @param type the type of the metric
  * @param help the description
  * @param samples the values; empty if there are none yet
- * @param since when the server was opened or last reopened. The counters of the server
- * have then started at 0
+ * @param since when the server was opened or last reopened. The server's counters started
+ * at 0 at that time
  */
 public record MetricFamily(String name, MetricType type, String help, List<MetricSample> samples, Instant since) {
 

@@ -6,8 +6,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the single durations and sizes, of which a {@link MetricFamily} only has the
- * totals. The listener and its recorders are called on the threads of the server, also
+ * Receives individual durations and sizes, whereas a {@link MetricFamily} only has their
+ * totals. The listener and its recorders are called on the server's threads, possibly
  * concurrently, and must neither block nor throw.
  */
 @FunctionalInterface

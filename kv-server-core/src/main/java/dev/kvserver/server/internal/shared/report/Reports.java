@@ -12,8 +12,8 @@ import dev.kvserver.server.report.KvClusterStatus.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records behind the reports of a server. They have the names of their interfaces,
- * which {@code toString()} prints. Their collections must be immutable.
+ * The records behind the reports of a server. Each record is named after its interface,
+ * since {@code toString()} prints the name. Their collections must be immutable.
  */
 public final class Reports {
 

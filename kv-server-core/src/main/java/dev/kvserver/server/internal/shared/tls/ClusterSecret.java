@@ -40,9 +40,9 @@ import org.jspecify.annotations.Nullable;
  * certificate. For each of its secrets, the certificate has a proof in the form of a host
  * name: <pre>
  *   proof = HMAC-SHA256(PBKDF2(secret), public key)
- * </pre> The other side accepts the certificate if it computes one of the proofs with a
- * secret of its own. TLS itself then verifies that the sender has the private key, so a
- * copied certificate or proof is useless. Addresses and clocks do not matter.
+ * </pre> The other side accepts the certificate if it can reproduce one of the proofs
+ * with one of its own secrets. TLS itself then verifies that the sender has the private
+ * key, so a copied certificate or proof is useless. Addresses and clocks do not matter.
  * <p>
  * Anyone who can connect receives a certificate, and can test guesses against it. So a
  * secret must be long, and PBKDF2 makes each guess slow.
@@ -54,7 +54,10 @@ public final class ClusterSecret implements TlsSource {
 
 	private static final int MIN_DIFFERENT_CHARACTERS = 8;
 
-	/** Fixed, as members only share the secret. Salt and iterations must not change. */
+	/**
+	 * The salt is fixed, since members share nothing but the secret. Salt and iterations
+	 * must not change.
+	 */
 	private static final byte[] SALT = "dev.kvserver cluster secret 1".getBytes(StandardCharsets.US_ASCII);
 
 	private static final int ITERATIONS = 100_000;
@@ -113,8 +116,8 @@ public final class ClusterSecret implements TlsSource {
 
 	/**
 	 * Returns the options for the peer port. They use TLS whatever the scheme of a URL.
-	 * @param allowPlaintext whether members without a secret are accepted too, and thus
-	 * anyone; for the time in which a running cluster gets its first secret
+	 * @param allowPlaintext whether to also accept members without a secret, and
+	 * therefore anyone. Intended for the rollout of a running cluster's first secret
 	 * @return the options
 	 */
 	public TlsOptions options(boolean allowPlaintext) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a key and certificates from PEM files, as etcd does. A renewed certificate and
- * its key are used from the next handshake on; the CA certificates are only read by
+ * its key take effect with the next handshake; the CA certificates are only read by
  * {@link #load()}.
  *
  * @param certificate the certificate of the server, followed by intermediate certificates
@@ -78,9 +78,10 @@ public record PemFiles(Path certificate, Path key, @Nullable Path authorities) i
 	}
 
 	/**
-	 * The factory requires a key store. It is never written to a file, so the password is
-	 * empty. As in etcd, the certificates are sent as they are listed: PKCS12 would
-	 * refuse all but a strict chain, and take long to encrypt the key.
+	 * The factory requires a key store. The key store is never written to a file, so its
+	 * password is empty. It uses JKS so that, as in etcd, the certificates are sent as
+	 * they are listed. PKCS12 would reject anything but a strict chain, and would be slow
+	 * to encrypt the key.
 	 */
 	static KeyManagerFactory keys(String alias, PrivateKey key, List<X509Certificate> chain)
 			throws IOException, GeneralSecurityException {

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The key and the certificate of a server, which are read again at the next handshake
  * after their files have changed, as in etcd. If the new files cannot be used, for
- * example because only one of them is replaced yet, the previous ones are kept.
+ * example because only one of them has been replaced so far, the previous ones are kept.
  * <p>
  * Each pair has its own alias, so that a handshake gets a certificate and a key that
  * match. Thread-safe.
@@ -39,7 +39,7 @@ final class ReloadingKeyManager extends X509ExtendedKeyManager {
 	/** The files that were read last; empty if one is missing. Guarded by this. */
 	private List<FileVersion> versions;
 
-	/** Whether those files could not be used. Guarded by this. */
+	/** Whether the files that were read last could not be used. Guarded by this. */
 	private boolean failed;
 
 	/** The number of the last pair. Guarded by this. */

@@ -198,7 +198,7 @@ public final class SelfSigned implements TlsSource {
 		return Der.sequence(Der.identifier(2, 5, 29, 17), Der.octets(Der.sequence(names.toArray(new byte[0][]))));
 	}
 
-	/** Replaces a file atomically. Only the owner can ever read it. */
+	/** Replaces a file atomically. The file is never readable by anyone but its owner. */
 	private static void write(Path file, String kind, byte[] content) throws IOException {
 		Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
 		Files.deleteIfExists(temporary);

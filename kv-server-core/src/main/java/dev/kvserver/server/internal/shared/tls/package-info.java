@@ -1,5 +1,5 @@
 /**
- * The sources of certificates behind the properties and the flags.
+ * The certificate sources that the properties and the flags configure.
  * <p>
  * Internal: may change in every release.
  */

@@ -19,7 +19,7 @@ import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 
 /**
- * Reads and writes users, roles and the two settings of auth. The format is that of
+ * Reads and writes users, roles and the two auth settings. The format is the same as in
  * etcd's database (etcd-contract appendix C.1), so a snapshot copies the bytes unchanged.
  */
 final class AuthBuckets {
@@ -28,7 +28,10 @@ final class AuthBuckets {
 
 	private static final byte[] REVISION = "authRevision".getBytes(StandardCharsets.UTF_8);
 
-	/** Not a key of etcd, which ignores it and keeps it in its database and snapshots. */
+	/**
+	 * This key is specific to this server. etcd ignores it, but keeps it in its database
+	 * and snapshots.
+	 */
 	private static final byte[] NOTES = "kvserverDeclarations".getBytes(StandardCharsets.UTF_8);
 
 	private AuthBuckets() {

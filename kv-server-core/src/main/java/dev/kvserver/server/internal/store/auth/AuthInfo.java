@@ -17,7 +17,7 @@ public record AuthInfo(String user, long revision) {
 
 	/**
 	 * The application that embeds the server. It acts as the user {@code root}, at a
-	 * revision that is higher than that of any store and thus never outdated.
+	 * revision that is higher than any store's auth revision, and thus never outdated.
 	 */
 	public static final AuthInfo EMBEDDER = new AuthInfo(AuthState.ROOT, -1);
 
@@ -29,7 +29,7 @@ public record AuthInfo(String user, long revision) {
 		return this.revision == 0;
 	}
 
-	/** Returns the header with which the log names this caller. */
+	/** Returns the header that identifies this caller in a log entry. */
 	public RequestHeader header() {
 		return RequestHeader.newBuilder().setUsername(this.user).setAuthRevision(this.revision).build();
 	}

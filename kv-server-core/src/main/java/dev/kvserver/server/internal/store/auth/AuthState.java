@@ -30,8 +30,9 @@ public final class AuthState {
 	private static final long ELEMENT_BYTES = 320;
 
 	/**
-	 * How often a permission's key can be in memory: it also bounds two intervals, and a
-	 * change of the role rebuilds them and encodes the role for storage and backups.
+	 * How many copies of a permission's key can be in memory. The key is also a boundary
+	 * of two intervals, and changing the role rebuilds those intervals and encodes the
+	 * role for storage and backups.
 	 */
 	private static final long COPIES = 8;
 
@@ -116,7 +117,10 @@ public final class AuthState {
 		}
 	}
 
-	/** Like {@link #checkWrite}, but only throws if the caller is no current user. */
+	/**
+	 * Like {@link #checkWrite}, but only throws if the caller is anonymous, unknown, or
+	 * has a stale auth revision.
+	 */
 	public boolean mayWrite(AuthInfo info, KeyRange range) {
 		ResolvedUser user = caller(info);
 		return user == null || user.root || KeyIntervals.contains(user.writable, range);
@@ -261,7 +265,8 @@ public final class AuthState {
 	}
 
 	/**
-	 * The memory that a part of the state needs, including that for changing it.
+	 * The memory that a part of the state needs, including the temporary memory to change
+	 * it.
 	 * @param elements the number of users, roles, grants and permissions
 	 * @param encodedBytes their encoded size
 	 * @return bytes, an estimate
@@ -383,7 +388,7 @@ public final class AuthState {
 	}
 
 	/**
-	 * Rejects a name that is too long for a snapshot, where it is a key of etcd's
+	 * Rejects a name that is too long for a snapshot, in which names are keys of etcd's
 	 * database.
 	 */
 	static void requireStorable(String name) {

@@ -28,7 +28,8 @@ import dev.kvserver.server.internal.store.storage.WriteBatch;
  * <p>
  * The apply thread changes the state entry by entry and sees its changes immediately. All
  * other threads see the {@link AuthState} that was published last, together with the data
- * of the same batch. Reading it is one volatile read, the only cost of disabled auth.
+ * of the same batch. Getting that state takes one volatile read, which is the only cost
+ * while auth is disabled.
  * <p>
  * Corresponds to etcd's {@code auth/store.go}. Callers check the permission for changes.
  */
@@ -86,7 +87,9 @@ public final class AuthStore {
 		this.listeners.add(listener);
 	}
 
-	/** Whether auth is disabled although this member declares it. Any thread. */
+	/**
+	 * Whether auth is disabled although this member declares it as enabled. Any thread.
+	 */
 	public boolean isMissing() {
 		return this.required && !this.published.enabled();
 	}
@@ -102,9 +105,9 @@ public final class AuthStore {
 	}
 
 	/**
-	 * Checks, after a read, that users and roles have not changed since it was permitted.
-	 * The data may be newer than the published permissions, and a value that was put
-	 * after a permission was revoked must not be returned. Any thread.
+	 * Checks, after a read, that users and roles have not changed since the read was
+	 * permitted. The data may be newer than the published permissions, and a value that
+	 * was put after a permission was revoked must not be returned. Any thread.
 	 * @param info the caller
 	 * @throws dev.kvserver.api.EtcdException {@code AUTH_OLD_REVISION}
 	 */
@@ -387,9 +390,9 @@ public final class AuthStore {
 	}
 
 	/**
-	 * Grants a permission in place of all on the same range. A role from a snapshot of
-	 * etcd can have several, since etcd only looks at the first one with that key. Apply
-	 * thread.
+	 * Grants a permission, replacing all permissions on the same range. A role from an
+	 * etcd snapshot can have several of them, since etcd only looks at the first
+	 * permission with the same key. Apply thread.
 	 * @param request the role and the permission
 	 * @param batch the batch that stores the change
 	 * @throws dev.kvserver.api.EtcdException {@code PERMISSION_NOT_GIVEN},

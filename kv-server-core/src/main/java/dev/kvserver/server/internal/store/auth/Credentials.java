@@ -30,8 +30,8 @@ public final class Credentials {
 	 * Credentials of a remote caller.
 	 * @param token the token without any prefix, or {@code null}
 	 * @param commonName the common name of a verified client certificate, or {@code null}
-	 * if there is none or the call came through the JSON gateway, which as in etcd
-	 * ignores certificates
+	 * if there is none or the call came through the JSON gateway, which ignores
+	 * certificates, as in etcd
 	 * @return the credentials
 	 */
 	public static Credentials of(@Nullable String token, @Nullable String commonName) {

@@ -9,9 +9,9 @@ import dev.kvserver.proto.etcdserverpb.DeclarationNote;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 
 /**
- * What the members have noted about their declarations: a fingerprint of the declaration
- * of each member, the users and roles that belong to a declaration, and whether one has
- * enabled auth. Immutable.
+ * The notes that the members have stored about their declarations: a fingerprint of each
+ * member's declaration, the users and roles that belong to a declaration, and whether a
+ * declaration has enabled auth. Immutable.
  */
 public final class DeclarationMetadata {
 
@@ -25,7 +25,7 @@ public final class DeclarationMetadata {
 
 	private final Map<String, ByteString> notes;
 
-	/** The names of the notes of the current members. */
+	/** The names of the current members' notes. */
 	private final List<String> members;
 
 	/**
@@ -76,7 +76,10 @@ public final class DeclarationMetadata {
 		return this.members.stream().filter(this::has).map(this::value).toList();
 	}
 
-	/** Returns the notes of members that were removed, or that a snapshot has brought. */
+	/**
+	 * Returns the notes of members that were removed, or that came from a restored
+	 * snapshot.
+	 */
 	List<String> ofFormerMembers() {
 		return names(MEMBER).stream().map(MEMBER::concat).filter((note) -> !this.members.contains(note)).toList();
 	}

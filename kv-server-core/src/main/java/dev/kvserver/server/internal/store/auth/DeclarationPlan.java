@@ -35,14 +35,16 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Lists the requests that lead from a state to a declaration. Only the first one is used,
- * and a new plan is made for the state after it. Not thread-safe.
+ * Lists the requests that lead from a state to a declaration. Only the first request is
+ * used, and then a new plan is made for the resulting state. Not thread-safe.
  * <p>
- * A user or role is noted before it is added, and its note is removed after it, so that
- * none is forgotten after a crash. Permissions are granted before others are revoked, so
- * that keys that are permitted before and after a change stay permitted during it. But no
- * user may get a permission that it has neither before nor after. So a role only grows
- * when the users that lose it have left, and only gets new users when it has shrunk.
+ * The note for a user or role is written before the user or role is added, and removed
+ * after it is deleted, so that a crash leaves nothing untracked. New permissions are
+ * granted before old ones are revoked, so that keys that are permitted both before and
+ * after a change stay permitted during it. But no user may temporarily get a permission
+ * that it has neither before nor after the change. A role therefore only gains
+ * permissions after it has been revoked from the users that lose it, and is only granted
+ * to new users after its old permissions have been revoked.
  */
 final class DeclarationPlan {
 
@@ -56,7 +58,7 @@ final class DeclarationPlan {
 
 	private final List<DeclarationSteps.Step> steps = new ArrayList<>();
 
-	/** The last argument has the declared passwords by the name of their user. */
+	/** Creates a plan. {@code passwords} has the declared passwords by user name. */
 	DeclarationPlan(AuthState state, DeclarationMetadata notes, Map<String, DeclaredSecret> passwords) {
 		this.state = state;
 		this.notes = notes;
@@ -77,7 +79,7 @@ final class DeclarationPlan {
 		}
 	}
 
-	/** Enables auth, which needs a root. */
+	/** Enables auth, which requires the {@code root} user and role. */
 	void enable() {
 		claim(DeclarationMetadata.ENABLED, "");
 		if (this.state.role(ROOT) == null) {
@@ -100,7 +102,10 @@ final class DeclarationPlan {
 		removeNote(DeclarationMetadata.ENABLED);
 	}
 
-	/** Removes old users and passwords first, so that they get no new permission. */
+	/**
+	 * Adds the steps toward a declaration. Old users and passwords are removed first, so
+	 * that they never get a new permission.
+	 */
 	void reach(AuthDeclaration declaration) {
 		for (String name : this.notes.names(DeclarationMetadata.USER)) {
 			if (!declaration.users().containsKey(name)) {

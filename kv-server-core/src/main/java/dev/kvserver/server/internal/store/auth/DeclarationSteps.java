@@ -24,7 +24,7 @@ import static java.util.Objects.requireNonNull;
  * the current state, so any member can continue where another one has stopped.
  * <p>
  * If each member enforced its own declaration, a rolling update would switch back and
- * forth. So each member notes a fingerprint of its declaration, and only changes users
+ * forth. So each member stores a fingerprint of its declaration, and only changes users
  * and roles while more than half of the fingerprints match its own. A fingerprint is a
  * bcrypt hash, so it reveals no more about the passwords than their stored hashes.
  * <p>
@@ -41,7 +41,7 @@ public final class DeclarationSteps {
 
 	private final DeclaredSecret fingerprint;
 
-	/** By the name of the user. */
+	/** The declared passwords by user name. */
 	private final Map<String, DeclaredSecret> passwords = new HashMap<>();
 
 	/**
@@ -86,7 +86,7 @@ public final class DeclarationSteps {
 	/**
 	 * Whether there can be a next step. Fast; any thread.
 	 * @param state users and roles
-	 * @return {@code false} if this member declares nothing, and has noted nothing
+	 * @return {@code false} if this member declares nothing, and has stored no note
 	 */
 	public boolean hasWork(AuthState state) {
 		return !this.undeclared
@@ -119,7 +119,8 @@ public final class DeclarationSteps {
 			if (hasMajority(notes)) {
 				plan.reach(this.declaration);
 			}
-			// Enable auth even without a majority, since no client is served before.
+			// Enable auth even without a majority, since no client is served until auth
+			// is enabled.
 			plan.enable();
 		}
 		return plan.first();
@@ -129,7 +130,8 @@ public final class DeclarationSteps {
 	 * Whether this member declares users, and most members do not declare the same.
 	 * @param state users and roles
 	 * @param memberIds the ids of the current members
-	 * @return {@code true} if only a change of other members can put them in force
+	 * @return {@code true} if the declaration can only take effect after other members
+	 * have changed
 	 */
 	public boolean lacksMajority(AuthState state, List<Long> memberIds) {
 		return this.declaration.enabled() && !hasMajority(new DeclarationMetadata(state, memberIds));
@@ -141,8 +143,7 @@ public final class DeclarationSteps {
 	}
 
 	/**
-	 * Describes what keeps the declaration from being in force although there is no next
-	 * step.
+	 * Describes why the declaration is not in effect although there is no next step.
 	 * @param state users and roles
 	 * @param memberIds the ids of the current members
 	 * @return a text for the log, empty if there is nothing

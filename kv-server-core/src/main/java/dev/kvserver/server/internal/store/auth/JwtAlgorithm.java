@@ -73,7 +73,8 @@ enum JwtAlgorithm {
 	String verify(Key key, String token) throws JoseException {
 		JsonWebSignature signature = signature(key);
 		signature.setCompactSerialization(token);
-		// getPayload() does this, too, but a system property can turn that off.
+		// getPayload() also verifies the signature, but a system property can disable
+		// that check.
 		if (!signature.verifySignature()) {
 			throw new IntegrityException("The signature is invalid");
 		}

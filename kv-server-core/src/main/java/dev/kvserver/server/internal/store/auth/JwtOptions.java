@@ -29,8 +29,8 @@ record JwtOptions(JwtAlgorithm algorithm, JwtKeys keys, Duration ttl) {
 	/**
 	 * Parses options and reads the key files.
 	 * @param options such as {@code sign-method=RS256}, in any order
-	 * @throws IllegalArgumentException if an option is invalid; the message names it and
-	 * does not contain keys
+	 * @throws IllegalArgumentException if an option is invalid; the message names the
+	 * option and does not contain keys
 	 */
 	static JwtOptions parse(List<String> options) {
 		Map<String, String> values = new HashMap<>();

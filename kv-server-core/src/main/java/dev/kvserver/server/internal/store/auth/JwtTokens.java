@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
  * them: they give access to keys until they expire, or until users and roles change.
  * Corresponds to etcd's {@code auth/jwt.go}.
  * <p>
- * Managing users does not need a current revision, or each change would need a new login.
- * In etcd, a stolen token of root can therefore undo a change of its password. Here, a
- * further claim ties the token to the password. etcd ignores that claim.
+ * Managing users does not require a token with the current auth revision, since each
+ * change would otherwise require a new login. In etcd, a stolen root token can therefore
+ * undo a change of root's password. This server adds a claim that ties the token to the
+ * password. etcd ignores that claim.
  */
 public final class JwtTokens implements TokenProvider {
 
@@ -65,7 +66,8 @@ public final class JwtTokens implements TokenProvider {
 		if (claims.getClaimValue("username") instanceof String user
 				&& claims.getClaimValue("revision") instanceof Number revision) {
 			AuthInfo caller = new AuthInfo(user, (long) revision.doubleValue());
-			// A member that is behind the token may not know the new password yet.
+			// A member whose auth revision is older than the token's may not know the new
+			// password yet.
 			boolean replaced = caller.revision() < state.revision() && claims.hasClaim(PASSWORD_ID)
 					&& !passwordId(state.user(user)).equals(claims.getClaimValue(PASSWORD_ID));
 			return replaced ? null : caller;
@@ -73,7 +75,10 @@ public final class JwtTokens implements TokenProvider {
 		return null;
 	}
 
-	/** Does not help to guess the password, since it also hides the random salt. */
+	/**
+	 * Returns a hash of the stored password hash. It does not help an attacker to guess
+	 * the password, since it also hides the random salt.
+	 */
 	private static String passwordId(@Nullable User user) {
 		return (user != null) ? Hashing.sha256().hashBytes(user.getPassword().toByteArray()).toString() : "";
 	}

@@ -60,7 +60,9 @@ final class KeyIntervals {
 		return (end != null) ? end : NO_END;
 	}
 
-	/** Whether an end is not before a start or another end. */
+	/**
+	 * Whether an interval's end is at or after {@code other}, which is a start or an end.
+	 */
 	private static boolean reaches(byte[] end, byte[] other) {
 		return end == NO_END || (other != NO_END && Arrays.compareUnsigned(end, other) >= 0);
 	}
@@ -80,8 +82,9 @@ final class KeyIntervals {
 	}
 
 	/**
-	 * Whether each key of a range is in one of several unions. They are those of a user's
-	 * roles. Merging them for each user would need memory for users times permissions.
+	 * Whether each key of a range is in one of several unions. Each union belongs to one
+	 * of a user's roles. They are not merged per user, since the memory would grow with
+	 * the number of users times the number of permissions.
 	 */
 	static boolean contains(List<KeyIntervals> unions, KeyRange range) {
 		byte[] uncovered = range.start();

@@ -31,7 +31,7 @@ final class PasswordCache {
 	}
 
 	/**
-	 * One segment, so that the entry that was not used for the longest time is evicted.
+	 * Uses a single segment, so that the least recently used entry is evicted.
 	 */
 	private static Cache<HashCode, Boolean> newCache() {
 		return CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(MAX_ENTRIES).build();

@@ -12,9 +12,9 @@ import dev.kvserver.api.EtcdError;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hashes and checks passwords as etcd does, with bcrypt of at most 72 bytes. Both take
- * about a tenth of a second by design, so they must not run on event loops or the apply
- * thread. The results of recent checks are cached.
+ * Hashes and checks passwords as etcd does, with bcrypt and a limit of 72 bytes. Hashing
+ * and checking take about a tenth of a second by design, so they must not run on event
+ * loops or the apply thread. The results of recent checks are cached.
  * <p>
  * Thread-safe.
  */

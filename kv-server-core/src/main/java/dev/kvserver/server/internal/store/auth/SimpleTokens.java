@@ -41,7 +41,8 @@ public final class SimpleTokens implements TokenProvider {
 
 	/**
 	 * Creates a provider without tokens.
-	 * @param ttlTicks after how many seconds an unused token expires, at least 1
+	 * @param ttlTicks the number of seconds after which an unused token expires, at least
+	 * 1
 	 * @param maxTokens the number of tokens that can be valid, above 0
 	 */
 	public SimpleTokens(int ttlTicks, int maxTokens) {

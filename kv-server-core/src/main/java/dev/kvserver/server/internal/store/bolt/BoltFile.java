@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 /** Reads parts of a file, and creates exceptions that name the file and the offset. */
 final class BoltFile implements AutoCloseable {
 
-	/** The JDK reads through a direct buffer of this size, which the thread keeps. */
+	/**
+	 * Limits each read, since the JDK reads through a direct buffer of the same size and
+	 * caches that buffer for each thread.
+	 */
 	private static final int MAX_READ_BYTES = 64 << 10;
 
 	private final Path path;

@@ -19,7 +19,7 @@ import java.nio.ByteOrder;
  * Positions are relative to the element. A node that is larger than a page continues in
  * the {@code overflow} pages that follow. The root is a tree of buckets. Each bucket is a
  * leaf element with a flag, and its value contains the root page of the bucket's own
- * tree. If that is 0, the tree is a single leaf, which follows in the value.
+ * tree. If the root page is 0, the tree is a single leaf, which follows in the value.
  */
 final class BoltFormat {
 
@@ -28,7 +28,8 @@ final class BoltFormat {
 	static final int VERSION = 2;
 
 	/**
-	 * The size of the pages that are written. Files that are read may have another one.
+	 * The size of the pages that are written. Files that are read may have a different
+	 * page size.
 	 */
 	static final int PAGE_BYTES = 4096;
 

@@ -9,7 +9,10 @@ package dev.kvserver.server.internal.store.bolt;
  */
 public record BoltLayout(long pages, long root) {
 
-	/** For a file whose first pages are written again when the layout is known. */
+	/**
+	 * A placeholder for a file whose first pages are written again when the layout is
+	 * known.
+	 */
 	public static final BoltLayout UNKNOWN = new BoltLayout(0, 0);
 
 	/** The size of the file. */

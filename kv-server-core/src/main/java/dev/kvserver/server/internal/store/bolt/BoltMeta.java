@@ -22,7 +22,7 @@ record BoltMeta(int pageBytes, long root, long pages, long transaction) {
 	static BoltMeta read(BoltFile file) {
 		BoltMeta first = readAt(file, 0);
 		BoltMeta newest = (first != null) ? newer(first, readAt(file, first.pageBytes)) : null;
-		// Only the first page contains the page size, so the second one is searched.
+		// The page size is unknown without a valid first page, so search for the second.
 		for (int size = MIN_PAGE_BYTES; newest == null && size <= MAX_PAGE_BYTES; size *= 2) {
 			newest = readAt(file, size);
 		}

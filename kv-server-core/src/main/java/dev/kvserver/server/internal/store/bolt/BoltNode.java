@@ -36,7 +36,10 @@ final class BoltNode {
 		return new BoltNode(BoltFormat.FLAG_BRANCH, 0);
 	}
 
-	/** Whether an element fits, or a leaf should overflow to avoid wasting space. */
+	/**
+	 * Whether an element fits, or this is a leaf that should overflow to avoid wasting
+	 * space.
+	 */
 	boolean fits(byte[] key, int valueBytes) {
 		long free = (long) pages() * BoltFormat.PAGE_BYTES - this.sizeBytes;
 		return BoltFormat.ELEMENT_BYTES + key.length + (long) valueBytes <= free

@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  *       page 2      page 3
  * </pre>
  *
- * A full node is only written when the next element arrives. No level is therefore empty
- * at the end, and a branch at the root has at least two elements.
+ * A full node is only written when the next element arrives. As a result, no level is
+ * empty at the end, and a branch at the root has at least two elements.
  */
 final class BoltTree {
 
-	/** Branches with a single element would add levels without end. */
+	/** Branches with a single element would add levels indefinitely. */
 	private static final int MIN_BRANCH_ELEMENTS = 2;
 
 	private final BoltWriter writer;

@@ -16,7 +16,7 @@ final class BoltWalk {
 	/** More than any real tree has: a branch of 4 KiB has about a hundred elements. */
 	private static final int MAX_DEPTH = 32;
 
-	/** The limit for a page with its overflow pages. Values of etcd are much smaller. */
+	/** The limit for a page with its overflow pages. etcd's values are much smaller. */
 	private static final int MAX_PAGE_BYTES = 128 << 20;
 
 	private final BoltFile file;

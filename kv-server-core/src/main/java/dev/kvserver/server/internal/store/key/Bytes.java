@@ -19,8 +19,8 @@ public final class Bytes {
 	}
 
 	/**
-	 * Returns the content of a byte string as an array. The array can be that of the byte
-	 * string, so it must not be changed.
+	 * Returns the content of a byte string as an array. The result may be the byte
+	 * string's backing array, so it must not be changed.
 	 */
 	public static byte[] of(ByteString bytes) {
 		WholeArray whole = new WholeArray(bytes.size());
@@ -61,7 +61,7 @@ public final class Bytes {
 		return text.toString();
 	}
 
-	/** Gets the array of a byte string if it has no other content. */
+	/** Captures a byte string's backing array if the string spans the whole array. */
 	private static final class WholeArray extends ByteOutput {
 
 		private final int size;

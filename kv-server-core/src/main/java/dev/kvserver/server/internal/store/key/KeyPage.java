@@ -5,7 +5,7 @@ import java.util.function.ToIntFunction;
 
 /**
  * Limits a response by the number of its entries and by the size of their keys. The first
- * entry always fits. One thread.
+ * entry always fits. Not thread-safe.
  */
 public final class KeyPage {
 
@@ -27,7 +27,7 @@ public final class KeyPage {
 		this.limit = (limit > 0) ? Math.min(limit, MAX_ENTRIES) : MAX_ENTRIES;
 	}
 
-	/** Returns the first of some entries, as far as they fit on a page of their own. */
+	/** Returns as many leading entries of a list as fit on one page. */
 	public static <T> List<T> first(int limit, List<T> entries, ToIntFunction<T> keyBytes) {
 		KeyPage page = new KeyPage(limit);
 		while (page.entries < entries.size() && !page.isFull()) {

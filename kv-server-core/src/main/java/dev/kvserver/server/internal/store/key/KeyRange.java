@@ -9,9 +9,9 @@ import dev.kvserver.api.internal.Keys;
 
 /**
  * A half-open range of keys {@code [start, end)} in unsigned byte order. Created from the
- * fields {@code key} and {@code range_end} of a request: without {@code range_end} it is
- * a single key, with one zero byte it has no end, otherwise {@code range_end} is the
- * exclusive end.
+ * fields {@code key} and {@code range_end} of a request: if {@code range_end} is empty,
+ * the range is a single key. If {@code range_end} is one zero byte, the range has no
+ * upper bound. Otherwise, {@code range_end} is the exclusive end.
  * <p>
  * Immutable. The arrays are shared and must not be changed.
  *
@@ -65,7 +65,7 @@ public final class KeyRange {
 		return new KeyRange(start, end, false);
 	}
 
-	/** Creates the range of the keys with a prefix; of all keys if it is empty. */
+	/** Creates the range of all keys with a prefix. An empty prefix matches every key. */
 	public static KeyRange prefix(byte[] prefix) {
 		ByteString key = Bytes.wrap(prefix);
 		return of(key, Keys.prefixEnd(key));
@@ -95,7 +95,7 @@ public final class KeyRange {
 				(otherEnd != null && isBelowEnd(otherEnd)) ? otherEnd : end());
 	}
 
-	/** Returns the part of this range from a key on; can be empty. */
+	/** Returns the part of this range at or after a key. The result can be empty. */
 	public KeyRange from(byte[] key) {
 		return intersection(between(key, null));
 	}

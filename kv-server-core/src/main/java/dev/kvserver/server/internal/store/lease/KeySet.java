@@ -49,7 +49,7 @@ final class KeySet {
 		return this.size;
 	}
 
-	/** Returns the set with a key; this set if it contains the key. */
+	/** Returns a set with the key added, or this set if it already contains the key. */
 	KeySet with(byte[] key) {
 		if (this.size == 0) {
 			return new KeySet(new byte[][][] { { key } }, 1);
@@ -64,7 +64,7 @@ final class KeySet {
 		return new KeySet((grown.length <= MAX_CHUNK) ? replace(at, grown) : split(at, grown), this.size + 1);
 	}
 
-	/** Returns the set without a key; this set if it does not contain the key. */
+	/** Returns a set with the key removed, or this set if it does not contain the key. */
 	KeySet without(byte[] key) {
 		if (this.size == 0) {
 			return this;
@@ -91,7 +91,11 @@ final class KeySet {
 		return keys;
 	}
 
-	/** Lists the keys within a limit, since many calls can hold such a list at once. */
+	/**
+	 * Lists the keys. If the list would be too large, only the first and the last key are
+	 * listed. The size is limited because many calls can each hold a list at the same
+	 * time.
+	 */
 	LeaseKeys describe() {
 		LeaseKeys.Builder listed = LeaseKeys.newBuilder();
 		long bytes = 0;
@@ -110,8 +114,8 @@ final class KeySet {
 	}
 
 	/**
-	 * The last chunk with a first key that is not above the key, otherwise the first
-	 * chunk.
+	 * Returns the index of the last chunk whose first key is less than or equal to the
+	 * given key, or 0 if there is no such chunk.
 	 */
 	private int chunkOf(byte[] key) {
 		int low = 0;

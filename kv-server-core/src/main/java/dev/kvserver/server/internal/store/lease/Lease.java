@@ -19,10 +19,11 @@ import dev.kvserver.server.internal.store.key.Bytes;
  * A lease with its keys and its deadline. It is used by three kinds of threads: the apply
  * thread attaches keys, callers renew it, and the lease thread lets it expire.
  * <p>
- * The deadline is one atomic number with two special values: not started, since the apply
- * thread has no clock and the lease thread sets the deadline, and expired. A renewal
- * either moves the deadline before the lease expires, or waits until the expired lease is
- * removed. So a lease is never both renewed and revoked because of its age.
+ * The deadline is one atomic number with two sentinel values. The apply thread has no
+ * clock, so the value is {@code NOT_STARTED} until the lease thread sets the deadline.
+ * {@code EXPIRED} marks an expired lease. A renewal either moves the deadline before the
+ * lease expires, or waits until the expired lease is removed. So a lease is never both
+ * renewed and revoked as expired.
  */
 public final class Lease {
 
@@ -61,26 +62,31 @@ public final class Lease {
 	private volatile @Nullable Waiter waiters;
 
 	/**
-	 * The remaining time of the newest checkpoint in seconds, with which the lease starts
-	 * after a restart; 0 for its full TTL. Written by the apply thread.
+	 * The remaining seconds that the newest checkpoint has recorded. After a restart, the
+	 * lease starts with this time, or with its full TTL if the value is 0. Written by the
+	 * apply thread.
 	 */
 	private volatile long checkpointSeconds;
 
-	/** Whether a checkpoint of it was proposed and is not applied yet. */
+	/** Whether a checkpoint of this lease was proposed and is not applied yet. */
 	private volatile boolean checkpointing;
 
 	/** Whether a failed checkpoint may still be applied. */
 	private volatile boolean uncertain;
 
 	/**
-	 * The next value of {@link #keys}, after the current batch. Used by the apply thread.
+	 * The value that {@link #keys} gets when the current batch is published. Used by the
+	 * apply thread.
 	 */
 	private KeySet stagedKeys = KeySet.EMPTY;
 
-	/** Whether it was revoked by an applied request. Used by the apply thread. */
+	/** Whether this lease was revoked by an applied request. Used by the apply thread. */
 	private boolean revoked;
 
-	/** Its position in the {@link LeaseDeadlines}, together with a unique number. */
+	/**
+	 * The tick at which this lease is due. Together with the unique {@code dueNumber}, it
+	 * determines the lease's position in {@link LeaseDeadlines}.
+	 */
 	long dueTick;
 
 	long dueNumber;
@@ -104,7 +110,7 @@ public final class Lease {
 	}
 
 	/**
-	 * The granted time to live, which each renewal starts again.
+	 * The granted TTL. Each renewal resets the remaining time to this value.
 	 * @return seconds, from the minimum to 9,000,000,000
 	 */
 	public long ttlSeconds() {
@@ -138,7 +144,10 @@ public final class Lease {
 		return this.keys.size();
 	}
 
-	/** The {@link #keys()}, or the first and the last of many. Any thread. */
+	/**
+	 * Returns the {@link #keys()}, or only the first and the last key if there are many.
+	 * Any thread.
+	 */
 	public LeaseKeys describeKeys() {
 		return this.keys.describe();
 	}
@@ -154,7 +163,10 @@ public final class Lease {
 
 	// Methods for the apply thread.
 
-	/** Returns whether this is the first change of the keys since they were published. */
+	/**
+	 * Attaches a key. Returns whether this is the first change to the keys since they
+	 * were last published.
+	 */
 	boolean attach(byte[] key) {
 		return stage(this.stagedKeys.with(key));
 	}
@@ -202,7 +214,7 @@ public final class Lease {
 
 	// Methods for any thread.
 
-	/** Starts the time to live again; returns false if the lease has expired. */
+	/** Restarts the TTL. Returns {@code false} if the lease has expired. */
 	boolean renew(long nowNanos) {
 		long renewed = deadlineAfter(this.ttlSeconds, nowNanos);
 		while (true) {
@@ -210,7 +222,7 @@ public final class Lease {
 			if (hasExpired(nowNanos, deadline)) {
 				return false;
 			}
-			// A caller with an older time must not undo a newer renewal.
+			// A caller with an older timestamp must not undo a newer renewal.
 			if (deadline != NOT_STARTED && renewed - deadline <= 0) {
 				return true;
 			}
@@ -220,7 +232,10 @@ public final class Lease {
 		}
 	}
 
-	/** Whether the lease has expired, which only {@link #extend} undoes. */
+	/**
+	 * Marks the lease as expired if its deadline has passed, and returns whether it has
+	 * expired. Only {@link #extend}, {@link #prolong} and {@link #stop} clear that state.
+	 */
 	boolean expire(long nowNanos) {
 		return hasExpired(nowNanos, this.deadlineNanos);
 	}
@@ -237,17 +252,18 @@ public final class Lease {
 	}
 
 	/**
-	 * Whether the lease could have less time after a restart than a renewal has promised.
-	 * The order of the checks matters: the mark is only removed after the checkpoint is
-	 * set.
+	 * Whether the lease has, or may still get, a checkpoint. After a restart, a
+	 * checkpoint could leave the lease with less time than a renewal has promised. The
+	 * order of the checks matters: {@code checkpointing} is only cleared after
+	 * {@code checkpointSeconds} or {@code uncertain} has been set.
 	 */
 	boolean isCheckpointed() {
 		return this.checkpointing || this.uncertain || this.checkpointSeconds > 0;
 	}
 
 	/**
-	 * Ends a checkpoint. If it has failed, it may still be applied, until a later
-	 * proposal is.
+	 * Completes a checkpoint. A failed checkpoint may still be applied later. That
+	 * possibility only ends when a subsequent proposal has been applied.
 	 */
 	void endCheckpoint(boolean applied) {
 		if (!applied) {
@@ -257,7 +273,7 @@ public final class Lease {
 	}
 
 	/**
-	 * A reset of the checkpoint was applied, which also overrides all earlier
+	 * Records that a checkpoint reset was applied, which overrides all earlier
 	 * checkpoints.
 	 */
 	void settleCheckpoint() {
@@ -265,8 +281,8 @@ public final class Lease {
 	}
 
 	/**
-	 * Completes a renewal when the lease is removed; returns false if it is removed
-	 * already.
+	 * Registers a renewal to be completed when the lease is removed; returns false if the
+	 * lease has already been removed.
 	 */
 	boolean whenRemoved(RenewalCallback late) {
 		while (true) {
@@ -285,13 +301,13 @@ public final class Lease {
 
 	// Methods for the lease thread.
 
-	/** Starts the time to live, unless a renewal has done so. */
+	/** Starts the lease's timer, unless a renewal has already started it. */
 	void start(long nowNanos) {
 		DEADLINE.compareAndSet(this, NOT_STARTED, deadlineAfter(secondsAtStart(), nowNanos));
 	}
 
 	/**
-	 * Starts the time to live again, even if the lease has expired. Never shortens the
+	 * Restarts the lease's timer, even if the lease has expired. Never shortens the
 	 * remaining time.
 	 */
 	void extend(long nowNanos) {
@@ -345,8 +361,9 @@ public final class Lease {
 	}
 
 	/**
-	 * Marks the lease and then returns its remaining time in seconds, rounded up. Returns
-	 * 0 without a mark if that is the whole TTL or nothing.
+	 * Sets the {@code checkpointing} flag and then returns the remaining time in seconds,
+	 * rounded up. If the lease still has its full TTL, or has no time left, clears the
+	 * flag and returns 0.
 	 */
 	long beginCheckpoint(long nowNanos) {
 		this.checkpointing = true;
@@ -366,7 +383,7 @@ public final class Lease {
 		return (deadline == EXPIRED) ? nowNanos : deadline;
 	}
 
-	/** Whether it was found expired, and its time was not started again since. */
+	/** Whether the lease was marked as expired and has not been restarted since. */
 	boolean isExpired() {
 		return this.deadlineNanos == EXPIRED;
 	}
@@ -383,7 +400,7 @@ public final class Lease {
 		complete(WAITERS.getAndSet(this, REMOVED), null);
 	}
 
-	/** Fails waiting renewals, since the lease thread ends. */
+	/** Fails waiting renewals when the lease thread stops. */
 	void abandon() {
 		complete(WAITERS.getAndSet(this, REMOVED), EtcdError.STOPPED.exception());
 	}

@@ -5,17 +5,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs the remaining time of leases.
+ * Writes the remaining time of leases to the log, as checkpoints.
  */
 public interface LeaseCheckpointer {
 
 	/**
-	 * Proposes one entry. Called by the lease thread; must not block. What is proposed
-	 * later is applied later.
+	 * Proposes one entry. Called by the lease thread; must not block. Entries are applied
+	 * in the order in which they are proposed.
 	 * @param ids the leases, at least one; some may not exist when the entry is applied
 	 * @param remainingSeconds the remaining time of each lease, 0 for its full TTL
 	 * @param outcome called once, by any thread: with {@code null} when the entry has
-	 * been applied, otherwise with the reason why this is unknown
+	 * been applied, otherwise with the failure that left the outcome unknown
 	 */
 	void checkpoint(long[] ids, long[] remainingSeconds, Consumer<@Nullable Throwable> outcome);
 

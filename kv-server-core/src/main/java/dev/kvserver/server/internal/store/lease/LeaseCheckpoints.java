@@ -12,34 +12,37 @@ import dev.kvserver.server.internal.support.loop.Agent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs the remaining time of long leases, so that they do not start with their full TTL
- * after a restart. Otherwise, a lease of a day would never expire on a server that is
- * restarted twice a day.
+ * Writes the remaining time of long leases to the log, so that these leases do not start
+ * with their full TTL after a restart. Otherwise, a one-day lease would never expire on a
+ * server that is restarted twice a day.
  * <p>
- * A server may never run for a whole interval. So the first round is soon after the
- * start, and the pauses double until they reach the interval. Short leases are left out,
- * since their holders renew them, except for {@link DeadlineLeases}, which nobody does.
+ * Checkpoints are written in periodic rounds. A server might always be restarted before a
+ * whole interval has passed. So the first round runs soon after startup, and the pauses
+ * between rounds double until they reach the interval. Short leases are skipped, since
+ * their holders renew them. {@link DeadlineLeases} are never skipped, since nobody renews
+ * them.
  * <p>
  * The logged time must never be less than what a client was promised. So a renewal has to
- * reset the checkpoint, and only completes when that is durable. etcd does this, too, but
- * misses checkpoints that are proposed and not applied yet
- * ({@code server/lease/lessor.go}), so that such a lease may expire early after a crash.
- * Here, a lease is marked before its remaining time is read, and a renewal checks the
- * mark after it has moved the deadline, so one always sees the other. Both kinds of
- * entries are proposed by this thread, so a reset always follows the checkpoint.
+ * reset the checkpoint, and only completes when the reset is durable. etcd does this,
+ * too, but misses checkpoints that are proposed and not applied yet
+ * ({@code server/lease/lessor.go}). As a result, a renewed lease may expire early after
+ * etcd crashes. Here, a lease is marked before its remaining time is read, and a renewal
+ * checks the mark after moving the deadline. So either the checkpoint sees the new
+ * deadline or the renewal sees the mark. The lease thread proposes both checkpoints and
+ * resets, so a reset always follows the checkpoint.
  * <p>
- * If checkpoints are disabled, existing ones, such as those of restored data, are still
- * reset.
+ * If checkpoints are disabled, existing checkpoints, for example from restored data, are
+ * still reset.
  */
 public final class LeaseCheckpoints implements Agent {
 
 	/** The maximum number of leases per entry. */
 	static final int MAX_BATCH = 1_000;
 
-	/** The default interval. Leases with a TTL up to it are short. */
+	/** The default interval. A lease is short if its TTL does not exceed the interval. */
 	public static final long INTERVAL_SECONDS = 300;
 
-	/** The time from the start to the first round. */
+	/** The time from startup to the first round. */
 	private static final long FIRST_PAUSE_SECONDS = 10;
 
 	private static final int CHECKED_PER_TURN = 10_000;
@@ -63,7 +66,10 @@ public final class LeaseCheckpoints implements Agent {
 	/** The remaining leases of the current round; null between rounds. */
 	private @Nullable Iterator<Lease> round;
 
-	/** Whether a checkpoint is proposed and not applied yet. There is one at a time. */
+	/**
+	 * Whether a checkpoint is proposed and not applied yet. Only one checkpoint is in
+	 * flight at a time.
+	 */
 	private volatile boolean inFlight;
 
 	/**
@@ -83,7 +89,8 @@ public final class LeaseCheckpoints implements Agent {
 	 * @param clock the clock for leases
 	 * @param log logs the checkpoints
 	 * @param wanted whether to create checkpoints
-	 * @param intervalSeconds the interval, above 0; leases with a TTL up to it are short
+	 * @param intervalSeconds the interval, above 0; a lease is short if its TTL does not
+	 * exceed the interval
 	 */
 	public LeaseCheckpoints(Lessor lessor, Clock clock, LeaseCheckpointer log, boolean wanted, long intervalSeconds) {
 		this.lessor = lessor;
@@ -95,15 +102,16 @@ public final class LeaseCheckpoints implements Agent {
 	}
 
 	/**
-	 * Also logs the time of short leases, and begins each term with a round, so that they
-	 * end even if no server runs as long as they do. That costs their holders nothing if
-	 * each renewal is an entry anyway.
+	 * Enables checkpoints for short leases, too, and runs a round at the beginning of
+	 * each term. A short lease then expires even if no server stays up for the lease's
+	 * whole TTL. If each renewal is logged anyway, the checkpoints do not slow down
+	 * renewals.
 	 */
 	public void coverShortLeases() {
 		this.coversShortLeases = true;
 	}
 
-	/** Begins with short pauses again, since this member has become the leader. */
+	/** Resets the pause between rounds. Called when this member becomes the leader. */
 	public void lead() {
 		pause(this.coversShortLeases ? 0 : FIRST_PAUSE_SECONDS, this.clock.nanoTime());
 	}

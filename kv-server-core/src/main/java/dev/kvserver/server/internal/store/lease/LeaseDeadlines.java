@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Leases in the order of their deadlines. Nearly all operations on leases are renewals,
- * which do not access it: they only change the deadline of the lease. When the old
- * deadline is reached, the lease moves to its present one. So a lease is processed once
- * per TTL, however often it is renewed.
+ * which do not access this queue: they only change the lease's deadline. When the old
+ * deadline is reached, the lease is queued again with its current deadline. So a lease is
+ * processed once per TTL, however often it is renewed.
  * <p>
  * Deadlines are rounded up to ticks of 2<sup>24</sup> ns (17 ms), so that leases with
- * similar deadlines are revoked together: a lease is never early, and at most one tick
- * late. Used by one thread.
+ * similar deadlines are revoked together: a lease never expires early, and expires at
+ * most one tick late. Used by one thread.
  */
 final class LeaseDeadlines {
 
@@ -30,14 +30,14 @@ final class LeaseDeadlines {
 		this.originNanos = nowNanos;
 	}
 
-	/** Adds a lease that is not contained. */
+	/** Adds a lease, which must not be in the queue yet. */
 	void add(Lease lease, long nowNanos) {
 		lease.dueTick = tickAtOrAfter(lease.dueNanos(nowNanos));
 		lease.dueNumber = ++this.lastNumber;
 		this.leases.add(lease);
 	}
 
-	/** Removes a lease if it is contained. */
+	/** Removes a lease if it is in the queue. */
 	void remove(Lease lease) {
 		this.leases.remove(lease);
 	}
@@ -73,7 +73,8 @@ final class LeaseDeadlines {
 	}
 
 	/**
-	 * Ticks since the origin, as unsigned numbers, which are sufficient for 584 years.
+	 * Converts a time to ticks since the origin, rounding up. The elapsed nanoseconds are
+	 * treated as unsigned, which is sufficient for 584 years.
 	 */
 	private long tickAtOrAfter(long nanos) {
 		long since = nanos - this.originNanos;

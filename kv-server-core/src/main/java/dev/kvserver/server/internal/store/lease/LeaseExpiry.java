@@ -13,20 +13,20 @@ import dev.kvserver.server.internal.support.loop.Agent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work of the lease thread: it starts the time of new leases, finds expired ones,
- * proposes their revocation, and completes renewals that wait for it.
+ * The work of the lease thread: it starts the timers of new leases, finds expired leases,
+ * proposes their revocation, and completes the renewals that wait for a revocation.
  * <p>
- * Leases are revoked through the log, in batches. The number of pending batches is
- * limited, so that 100,000 leases that expire at the same time neither need 100,000
- * entries nor delay other writes. Other expired leases wait. A batch without effect is
- * proposed again after some time.
+ * Leases are revoked through the log, in batches. So if 100,000 leases expire at the same
+ * time, they do not need 100,000 entries. The number of pending batches is limited, so
+ * that revocations do not delay other writes. At this limit, further expired leases wait.
+ * A batch that has had no effect is retried after a delay.
  */
 public final class LeaseExpiry implements Agent {
 
-	/** The default of the maximum number of leases that one entry revokes. */
+	/** The default maximum number of leases that one entry revokes. */
 	public static final int MAX_BATCH = 500;
 
-	/** The default of the maximum number of pending entries. */
+	/** The default maximum number of pending entries. */
 	public static final int MAX_BATCHES_IN_FLIGHT = 4;
 
 	private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -80,10 +80,10 @@ public final class LeaseExpiry implements Agent {
 	}
 
 	/**
-	 * Starts the time of all leases again, with their TTL or the remaining time of their
-	 * last checkpoint. From now on, this member lets them expire, and it does not know
-	 * the renewals of other members. Called by the thread that runs this agent, once for
-	 * each term.
+	 * Restarts the timers of all leases with their full TTL, or with the time recorded in
+	 * their last checkpoint. This member is now responsible for expiry, and does not know
+	 * about renewals that other members have handled. Called by the thread that runs this
+	 * agent, once for each term.
 	 * @param extensionNanos additional time for clients to find the new leader
 	 */
 	public void lead(long extensionNanos) {
@@ -139,7 +139,8 @@ public final class LeaseExpiry implements Agent {
 	@Override
 	public void onClose() {
 		while (takeChanges() > 0) {
-			// Leases that were just revoked are no longer in the lessor.
+			// Process the pending changes, which complete the renewals of revoked leases.
+			// The lessor no longer has these leases.
 		}
 		this.lessor.leases().forEach(Lease::abandon);
 	}
@@ -155,7 +156,8 @@ public final class LeaseExpiry implements Agent {
 	}
 
 	private void take(LeaseChanges changes) {
-		// Read after the changes, so that no lease starts before it was granted.
+		// Read the clock after polling the changes, so that no lease starts before it was
+		// granted.
 		long nowNanos = this.clock.nanoTime();
 		List<Lease> granted = changes.granted();
 		for (int i = 0; i < granted.size() && this.leading; i++) {
@@ -225,8 +227,8 @@ public final class LeaseExpiry implements Agent {
 		private final long expiredNanos;
 
 		/**
-		 * All leases before this index are removed or restarted. It never decreases, so
-		 * the checks take linear time overall.
+		 * All leases before this index are removed or restarted. The index never
+		 * decreases, so the checks take linear time overall.
 		 */
 		private int firstLeft;
 
@@ -248,7 +250,10 @@ public final class LeaseExpiry implements Agent {
 			return this.leases.stream().filter(Batch::isDue).mapToLong(Lease::id).toArray();
 		}
 
-		/** Returns the leases that are left when the batch is settled. */
+		/**
+		 * Returns the leases that were restarted rather than removed. Called when the
+		 * batch is settled.
+		 */
 		Stream<Lease> restarted() {
 			return this.leases.stream().filter((lease) -> !lease.isRemoved());
 		}

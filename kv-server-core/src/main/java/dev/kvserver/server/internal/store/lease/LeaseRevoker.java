@@ -7,10 +7,11 @@ public interface LeaseRevoker {
 
 	/**
 	 * Proposes one entry that revokes leases. Called by the lease thread; must not block.
-	 * Whether the entry was applied is visible in the leases.
+	 * There is no callback: the caller sees that the entry was applied when the leases
+	 * are removed.
 	 * @param ids the leases, at least one; some may not exist when the entry is applied
-	 * @return {@code false} if the proposal was rejected immediately, so that it is soon
-	 * repeated
+	 * @return {@code false} if the proposal was rejected immediately, in which case the
+	 * caller retries it soon
 	 */
 	boolean revoke(long[] ids);
 

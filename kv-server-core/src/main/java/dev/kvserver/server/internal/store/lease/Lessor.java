@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
  * All leases with their keys and remaining time.
  * <p>
  * The apply thread grants and revokes leases and attaches keys while it applies a batch,
- * and sees its own changes immediately. Other threads must not, since the store's changes
- * are only visible after the whole batch: a reader could see that a lease is revoked, and
- * still find its keys. So changes are staged. {@link #publish()}, which is called after
- * the changes of the store were published, makes them visible and passes them to the
- * lease thread. That thread also starts the time of new leases, since the apply thread
- * has no clock.
+ * and sees its own changes immediately. Other threads must not see them yet, since the
+ * store's changes are only visible after the whole batch. Otherwise, a reader could see
+ * that a lease is revoked, and still find its keys. So lease changes are staged.
+ * {@link #publish()} is called after the store has published its own changes. It makes
+ * the staged changes visible and passes them to the lease thread. The lease thread also
+ * starts the timers of new leases, since the apply thread has no clock.
  * <p>
  * This class corresponds to etcd's {@code server/lease/lessor.go}, but does not call the
  * store: {@link #revoke} returns the keys, and the caller deletes them.
@@ -55,7 +55,10 @@ public final class Lessor {
 	/** The leases for readers. The apply thread also sees {@link #staged}. */
 	private final ConcurrentHashMap<Long, Lease> published = new ConcurrentHashMap<>();
 
-	/** The leases granted by the current batch, the last one of each id. */
+	/**
+	 * The leases granted by the current batch. If an id was granted more than once, only
+	 * the latest lease is kept.
+	 */
 	private final Map<Long, Lease> staged = new HashMap<>();
 
 	private final List<Lease> withChangedKeys = new ArrayList<>();
@@ -65,7 +68,8 @@ public final class Lessor {
 	private List<Lease> revoked = new ArrayList<>();
 
 	/**
-	 * Limited by the number of leases, since each is added twice: granted and revoked.
+	 * Bounded by the number of leases, since each lease is added only twice: when it is
+	 * granted and when it is revoked.
 	 */
 	private final Queue<LeaseChanges> changes = new ConcurrentLinkedQueue<>();
 
@@ -76,10 +80,10 @@ public final class Lessor {
 
 	/**
 	 * Creates an empty lessor.
-	 * @param minTtlSeconds the minimum for {@link #ttlToGrant}, at least 1; etcd's is 1.5
-	 * election timeouts, 2 by default
+	 * @param minTtlSeconds the minimum for {@link #ttlToGrant}, at least 1; etcd uses 1.5
+	 * election timeouts, which gives 2 seconds by default
 	 * @param checkpointsStored whether {@link #checkpoint} stores the remaining time of
-	 * leases; if not, it is lost with the entry in the log
+	 * leases; if not, the time is lost when the log entry is deleted
 	 */
 	public Lessor(long minTtlSeconds, boolean checkpointsStored) {
 		this.minTtlSeconds = minTtlSeconds;
@@ -89,8 +93,8 @@ public final class Lessor {
 	/**
 	 * Sets a callback for changes that the lease thread has to process. Must be called
 	 * before the apply thread starts.
-	 * @param onChange run by any thread, among them the apply thread at the end of
-	 * {@link #publish()}; must not block
+	 * @param onChange the callback, which must not block. It may run on any thread, for
+	 * example on the apply thread at the end of {@link #publish()}
 	 */
 	public void onChange(Runnable onChange) {
 		this.onChange = onChange;
@@ -98,9 +102,9 @@ public final class Lessor {
 
 	/**
 	 * Reads the stored leases into an empty lessor, each with its full TTL, or with the
-	 * remaining time of its newest checkpoint. Then the caller must attach the existing
-	 * keys and call {@link #publish()}. Called before the apply thread starts, or by it;
-	 * blocks on the disk.
+	 * time recorded in its newest checkpoint. Then the caller must attach the existing
+	 * keys and call {@link #publish()}. Called on the apply thread or before that thread
+	 * starts; blocks on the disk.
 	 * @param storage the store with the leases
 	 * @throws StorageException if a stored lease cannot be read
 	 */
@@ -114,7 +118,8 @@ public final class Lessor {
 
 	/**
 	 * Returns the TTL to propose for a lease. The minimum depends on the options of this
-	 * member, so it must be in the log: all members store the same TTL. Any thread.
+	 * member, so the TTL is raised to the minimum before the request is logged. All
+	 * members then store the same TTL. Any thread.
 	 * @param requestedSeconds the requested TTL, can be 0 or negative
 	 * @return the requested TTL, or the minimum if that is longer
 	 */
@@ -125,7 +130,7 @@ public final class Lessor {
 	/**
 	 * Creates a lease. Apply thread.
 	 * @param id the lease's id, not 0
-	 * @param ttlSeconds its TTL, see {@link #ttlToGrant}; at least 1 is stored
+	 * @param ttlSeconds its TTL, see {@link #ttlToGrant}; a value below 1 is stored as 1
 	 * @param batch stores the lease
 	 * @return the lease
 	 * @throws dev.kvserver.api.EtcdException {@code LEASE_TTL_TOO_LARGE},
@@ -169,7 +174,7 @@ public final class Lessor {
 	/**
 	 * Checks that a lease, if it exists, has the expected keys. Apply thread.
 	 * @param id the id
-	 * @param hash their {@link Lease#hash}, 0 for any keys
+	 * @param hash the {@link Lease#hash} of the expected keys, 0 for any keys
 	 * @throws dev.kvserver.api.EtcdException {@code LEASE_KEYS_CHANGED}
 	 */
 	public void checkKeys(long id, long hash) {
@@ -217,7 +222,7 @@ public final class Lessor {
 	}
 
 	/**
-	 * Attaches a key to a lease, unless it is attached. Apply thread.
+	 * Attaches a key to a lease, unless the key is already attached. Apply thread.
 	 * @param id the id; 0 does nothing
 	 * @param key the key, which must not be changed afterwards
 	 * @throws IllegalStateException if there is no such lease
@@ -236,8 +241,9 @@ public final class Lessor {
 	}
 
 	/**
-	 * Detaches a key from a lease. Does nothing if the lease does not exist, as when the
-	 * keys of a revoked lease are deleted, or the key is not attached. Apply thread.
+	 * Detaches a key from a lease. Does nothing if the key is not attached or the lease
+	 * does not exist. For example, a revoked lease no longer exists when its keys are
+	 * deleted. Apply thread.
 	 * @param id the id; 0 does nothing
 	 * @param key the key
 	 */
@@ -250,8 +256,8 @@ public final class Lessor {
 
 	/**
 	 * Makes the changes since the last call visible to readers, and passes them to the
-	 * lease thread. Called by the apply thread, after the changes of the store were
-	 * published and before responses are sent.
+	 * lease thread. Called by the apply thread, after the store has published its own
+	 * changes and before responses are sent.
 	 */
 	public void publish() {
 		for (int i = 0; i < this.withChangedKeys.size(); i++) {
@@ -261,7 +267,8 @@ public final class Lessor {
 		if (this.granted.isEmpty() && this.revoked.isEmpty()) {
 			return;
 		}
-		// New leases first, so that an id that is granted again is never missing.
+		// Publish the new leases first, so that readers always find an id that this batch
+		// has revoked and granted again.
 		this.published.putAll(this.staged);
 		this.staged.clear();
 		for (int i = 0; i < this.revoked.size(); i++) {
@@ -278,9 +285,9 @@ public final class Lessor {
 	 * Renews a lease. Any thread; never blocks.
 	 * @param id the id
 	 * @param nowNanos the clock's time
-	 * @param late receives the outcome if the result is {@link #LATER}: for an expired
-	 * lease, after it was removed with its keys; for a lease with a checkpoint, after
-	 * that was reset
+	 * @param late receives the outcome if the result is {@link #LATER}. For an expired
+	 * lease, it is called after the lease and its keys were removed. For a lease with a
+	 * checkpoint, it is called after the checkpoint was reset
 	 * @return the TTL from now on in seconds; 0 if the lease does not exist; or
 	 * {@link #LATER}
 	 */
@@ -302,9 +309,9 @@ public final class Lessor {
 	}
 
 	/**
-	 * Starts the time to live again for a renewal that is in the log, even if the lease
-	 * has expired here. The log must then ignore a revocation that was decided before.
-	 * Any thread; never blocks.
+	 * Restarts a lease's TTL for a logged renewal, even if the lease has already expired
+	 * on this member. The log must then ignore any revocation that was decided before the
+	 * renewal. Any thread; never blocks.
 	 * @param id the id; ignored if the lease does not exist
 	 * @param nowNanos the clock's time
 	 */
@@ -318,9 +325,11 @@ public final class Lessor {
 	}
 
 	/**
-	 * Starts the time of all leases again, with their TTL or their last checkpoint, since
-	 * renewals were not possible. No lease gets shorter. Any thread; O(n).
-	 * @param fromNanos the clock's time from which they run, which can be in the future
+	 * Restarts the timers of all leases after a period in which renewals were not
+	 * possible. Each timer starts with the lease's full TTL, or with the time recorded in
+	 * its last checkpoint. No lease is shortened. Any thread; O(n).
+	 * @param fromNanos the clock's time at which the timers start, which can be in the
+	 * future
 	 */
 	public void restartAll(long fromNanos) {
 		this.published.values().forEach((lease) -> lease.extend(fromNanos));
@@ -328,10 +337,12 @@ public final class Lessor {
 	}
 
 	/**
-	 * Moves the deadlines of all leases, also of those that have expired here, since
-	 * renewals were held up. Any thread; O(n).
+	 * Postpones the deadlines of all leases after a period in which renewals were
+	 * delayed. This includes leases that have already expired on this member. Any thread;
+	 * O(n).
 	 * @param nanos the time to add
-	 * @param renewalNanos no lease gains more than by a renewal at this time of the clock
+	 * @param renewalNanos limits the extension: no lease gets a later deadline than if it
+	 * were renewed at this clock time
 	 */
 	public void prolongAll(long nanos, long renewalNanos) {
 		this.published.values().forEach((lease) -> lease.prolong(nanos, renewalNanos));
@@ -361,7 +372,8 @@ public final class Lessor {
 	}
 
 	/**
-	 * The memory that leases need on the heap. The store counts their keys. Any thread.
+	 * The heap memory that leases use. Their keys are excluded, since the store counts
+	 * them. Any thread.
 	 * @return bytes, an estimate
 	 */
 	public long heapBytes() {
@@ -407,7 +419,7 @@ public final class Lessor {
 		this.granted.add(lease);
 	}
 
-	/** The lease after the requests that were applied so far. */
+	/** Returns a lease as the apply thread sees it, including staged changes. */
 	private @Nullable Lease current(long id) {
 		Lease lease = this.staged.isEmpty() ? null : this.staged.get(id);
 		if (lease == null) {

@@ -7,9 +7,9 @@ import dev.kvserver.api.EtcdError;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renewals that wait until the checkpoint of their lease is reset. Their number is
- * limited by that of pending calls. Any thread adds renewals, the lease thread polls
- * them.
+ * Renewals that are waiting for their lease's checkpoint to be reset. The queue is
+ * bounded by the number of pending calls. Any thread may add renewals. The lease thread
+ * polls them.
  */
 final class PendingRenewals {
 
@@ -29,7 +29,7 @@ final class PendingRenewals {
 		return this.waiting.poll();
 	}
 
-	/** Rejects waiting and later renewals. */
+	/** Rejects all waiting renewals, and any that are added later. */
 	void close() {
 		this.closed = true;
 		refuseAll();
@@ -45,7 +45,7 @@ final class PendingRenewals {
 	 * One renewal.
 	 *
 	 * @param lease the lease, which already has its new deadline
-	 * @param late called when the renewal would survive a restart
+	 * @param late called once the renewal is durable or has failed
 	 */
 	record PendingRenewal(Lease lease, RenewalCallback late) {
 	}

@@ -9,11 +9,13 @@ import org.jspecify.annotations.Nullable;
 public interface RenewalCallback {
 
 	/**
-	 * The renewal has completed. Called once, by any thread; must not block.
-	 * @param ttlSeconds the TTL from the renewal on, in seconds; 0 if the lease no longer
-	 * exists, or after a failure
-	 * @param failure why the renewal may not survive a restart, an {@code EtcdException}
-	 * if the client gets etcd's error; {@code null} if there was no failure
+	 * Called once when the renewal has completed. May be called on any thread, and must
+	 * not block.
+	 * @param ttlSeconds the TTL in seconds, counted from the renewal; 0 if the lease no
+	 * longer exists, or after a failure
+	 * @param failure the failure, or {@code null} for none. After a failure, the renewal
+	 * may not survive a restart. An {@code EtcdException} is returned to the client as an
+	 * etcd error
 	 */
 	void renewed(long ttlSeconds, @Nullable Throwable failure);
 

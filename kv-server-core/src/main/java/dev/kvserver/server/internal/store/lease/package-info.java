@@ -10,12 +10,15 @@
  * its full time to live again, unless its remaining time was stored in the log
  * ({@code LeaseCheckpoints}).
  * <p>
- * Only the leader knows the remaining time of leases. Other members forward renewals to
- * it. A new leader gives each lease its full time again ({@code LeaseExpiry.lead}).
+ * In a Raft cluster, only the leader knows the remaining time of leases, and other
+ * members forward renewals to it. A new leader gives each lease its full time again
+ * ({@code LeaseExpiry.lead}). If renewals are logged ({@code Consensus.logsRenewals}),
+ * every member tracks the remaining time instead.
  * <p>
- * A new leader extends all leases by the election timeout. A leader that was suspended
- * does not extend them again: it can only revoke them if it still leads in the same term,
- * and their time to live has then passed, as in etcd.
+ * A new leader extends all leases by the election timeout. As in etcd, a leader whose
+ * process was paused does not extend the leases again when it resumes. It can only revoke
+ * them if it is still the leader in the same term, and in that case their time to live
+ * has really passed.
  * <p>
  * Internal: may change in every release.
  */

@@ -25,7 +25,7 @@ public final class AppliedIndex {
 		return number(storage, MetaKeys.CONSISTENT_INDEX);
 	}
 
-	/** Reads the index of a pinned state. Blocks on the disk. */
+	/** Reads the applied index from a pinned state of the storage. Blocks on the disk. */
 	public static long read(Storage.Pinned pin) {
 		try (Storage.Scan scan = pin.scan(Bucket.META)) {
 			while (scan.next()) {
@@ -38,7 +38,7 @@ public final class AppliedIndex {
 	}
 
 	/**
-	 * Reads the term of that entry. Blocks on the disk.
+	 * Reads the term of the last applied entry. Blocks on the disk.
 	 * @param storage the storage
 	 * @return the term, 0 for none
 	 */
@@ -47,8 +47,8 @@ public final class AppliedIndex {
 	}
 
 	/**
-	 * Adds index and term to a batch, so that they are written together with the changes
-	 * of the entries.
+	 * Adds the index and term to a batch, so that they are written together with the
+	 * changes that the log entries made.
 	 */
 	public static void put(WriteBatch batch, long index, long term) {
 		batch.put(Bucket.META, MetaKeys.CONSISTENT_INDEX, Longs.toByteArray(index));

@@ -52,16 +52,19 @@ import dev.kvserver.server.internal.support.metrics.Histogram;
 import dev.kvserver.server.internal.support.metrics.StoreMetrics;
 
 /**
- * All keys and their history. Only one thread changes it, the apply thread: it executes
- * transactions and commits those of a batch of requests with one write to the storage.
- * Then it publishes a new {@link StoreView} with a volatile write. All other threads read
- * views.
+ * All keys and their history. Only the apply thread changes the store. That thread
+ * executes the transactions of a batch of requests, commits them with a single write to
+ * the storage, and then publishes a new {@link StoreView} with a volatile write. All
+ * other threads read views.
  * <p>
  * Corresponds to etcd's {@code mvcc/kvstore.go} and {@code kvstore_txn.go}.
  */
 public final class MvccStore implements AutoCloseable {
 
-	/** Above these limits, a batch keeps neither further events nor copied values. */
+	/**
+	 * Once a batch reaches one of these limits, it no longer keeps events in memory. Nor
+	 * does it keep values that a put copies from the key's previous state.
+	 */
 	private static final int MAX_KEPT_CHANGES = 32_768;
 
 	private static final int MAX_KEPT_BYTES = 3 << 20;
@@ -102,7 +105,10 @@ public final class MvccStore implements AutoCloseable {
 
 	private final SizeCounters sizes;
 
-	/** The batch as other components see it. */
+	/**
+	 * The batch that {@link #batch()} returns to other components. It may be wrapped by
+	 * an observer.
+	 */
 	private WriteBatch sharedBatch;
 
 	private long writtenBytes;
@@ -159,7 +165,7 @@ public final class MvccStore implements AutoCloseable {
 	 * Opens the store and builds the index from the storage. Blocks on the disk.
 	 * @param storage the open storage
 	 * @param options the limits
-	 * @param background runs background jobs, at most two at a time; each one may read
+	 * @param background runs background jobs, at most two at a time; each job may read
 	 * the whole storage
 	 * @param checkpoint the file for checkpoints of the index, {@code null} for none
 	 * @return the store, not yet owned by any thread
@@ -170,8 +176,8 @@ public final class MvccStore implements AutoCloseable {
 	}
 
 	/**
-	 * Sets a callback for when {@link #isCompacting} becomes true. Must be called before
-	 * the apply thread starts.
+	 * Sets the callback to run when {@link #isCompacting} becomes true. Must be called
+	 * before the apply thread starts.
 	 * @param whenCompacting called on any thread; must not block
 	 */
 	public void onCompacting(Runnable whenCompacting) {
@@ -179,25 +185,29 @@ public final class MvccStore implements AutoCloseable {
 	}
 
 	/**
-	 * Limits cached values further than the options do. Must be called before the apply
-	 * thread starts.
-	 * @param freeBytes returns the bytes that are left besides {@link #heapBytes()}, at
-	 * least 0; called after each commit
+	 * Adds a dynamic limit to the value cache, on top of the configured limit. Must be
+	 * called before the apply thread starts.
+	 * @param freeBytes returns the number of bytes that remain available after
+	 * subtracting {@link #heapBytes()}. It is called after each commit and must not
+	 * return a negative number
 	 */
 	public void limitValues(LongSupplier freeBytes) {
 		this.cache.limit(freeBytes);
 	}
 
 	/**
-	 * The memory use of the store, without cached values, and with what it needs to
-	 * delete all keys at once. Any thread.
+	 * The store's memory use. Excludes cached values, and includes the reserve that is
+	 * needed to delete all keys at once. Any thread.
 	 * @return the estimated number of bytes
 	 */
 	public long heapBytes() {
 		return this.footprint.heapBytes(this.storage.isInHeap());
 	}
 
-	/** Returns what a key with a lease costs, apart from its value. Any thread. */
+	/**
+	 * Returns the memory and storage cost of a leased key, excluding its value. Any
+	 * thread.
+	 */
 	public KeyCost keyCost(int keyLength) {
 		return KeyCost.of(keyLength, this.storage.isInHeap());
 	}
@@ -233,15 +243,16 @@ public final class MvccStore implements AutoCloseable {
 	}
 
 	/**
-	 * Reads a part of a range: keys in order, up to the request's limit. Any thread;
+	 * Reads one part of a range in key order, up to the request's limit. Any thread;
 	 * blocks on the disk for values that are not in memory.
 	 * @param pinned the view that all parts are read from
-	 * @param request the request; its key is the first one of this part
-	 * @param maxBytes the part ends before the limit if its keys and values exceed this
-	 * size, but has at least one key
+	 * @param request the request; its key is the first key of this part
+	 * @param maxBytes the size limit for the part's keys and values. It can end the part
+	 * before the request's limit is reached, but a part always has at least one key
 	 * @return the part
-	 * @throws dev.kvserver.api.EtcdException {@code FUTURE_REV}, or {@code COMPACTED},
-	 * which is also thrown if the revision was compacted after {@code pinned}
+	 * @throws dev.kvserver.api.EtcdException {@code FUTURE_REV} or {@code COMPACTED}. The
+	 * revision also counts as compacted if the compaction is newer than the {@code
+	 * pinned} view
 	 */
 	public RangeChunk chunk(StoreView pinned, RangeRequest request, long maxBytes) {
 		long revision = (request.getRevision() > 0) ? request.getRevision() : pinned.revision();
@@ -260,8 +271,9 @@ public final class MvccStore implements AutoCloseable {
 	}
 
 	/**
-	 * Reads the latest view. If a compaction removes data meanwhile, the read is repeated
-	 * on a newer view. Any thread; blocks on the disk for values that are not in memory.
+	 * Reads the latest view. If a compaction removes data during the read, the read is
+	 * retried on a newer view. Any thread; blocks on the disk for values that are not in
+	 * memory.
 	 * @param <T> the type of the result
 	 * @param reader the read operation; it may run more than once and must not have side
 	 * effects
@@ -271,7 +283,10 @@ public final class MvccStore implements AutoCloseable {
 		return readView((now) -> countingReads(new ReadTxn(now, now.values()), reader));
 	}
 
-	/** Reads the newest view, and again if a compaction removes its values meanwhile. */
+	/**
+	 * Reads the latest view, and retries on a newer view if a compaction removes values
+	 * during the read.
+	 */
 	public <T> T readView(Function<StoreView, T> reader) {
 		while (true) {
 			StoreView now = this.view;
@@ -291,8 +306,8 @@ public final class MvccStore implements AutoCloseable {
 	 * @param <T> the type of the result
 	 * @param reader the read operation; it may have to be repeated and must not have side
 	 * effects
-	 * @return the result, or {@code null} if a value is not in memory; then use
-	 * {@link #read}
+	 * @return the result, or {@code null} if a value is not in memory, in which case the
+	 * caller should use {@link #read}
 	 */
 	public <T> @Nullable T readInMemory(Function<TxnRead, T> reader) {
 		try {
@@ -320,12 +335,12 @@ public final class MvccStore implements AutoCloseable {
 	}
 
 	/**
-	 * Hashes the stored history. Any thread; reads all of it from the disk, except at
-	 * exactly the revision of one of the 10 latest finished compactions. Their hashes
-	 * were computed before the removal, so they include removed revisions and are also
-	 * returned for compacted ones.
-	 * @param atRevision the last revision to hash, 0 for the current one; a negative one
-	 * returns the hash of an empty history, as in etcd
+	 * Hashes the stored history. Any thread. Reads the whole history from the disk,
+	 * unless the hash is already known. The store keeps the hashes for the exact
+	 * revisions of the last 10 finished compactions, even after those revisions are
+	 * compacted. Each of these hashes includes the revisions that its compaction removed.
+	 * @param atRevision the last revision to hash, 0 for the current one; a negative
+	 * revision returns the hash of an empty history, as in etcd
 	 * @return the hash
 	 * @throws dev.kvserver.api.EtcdException {@code COMPACTED} or {@code FUTURE_REV}
 	 */
@@ -346,8 +361,8 @@ public final class MvccStore implements AutoCloseable {
 	}
 
 	/**
-	 * The batch that the next {@link #commit} writes. Other components add what must be
-	 * written together with the changes of the store. Apply thread.
+	 * The batch that the next {@link #commit} writes. Other components use it for changes
+	 * that must be written atomically with the store's changes. Apply thread.
 	 */
 	public WriteBatch batch() {
 		return this.sharedBatch;
@@ -358,7 +373,7 @@ public final class MvccStore implements AutoCloseable {
 		this.sharedBatch = observer.apply(this.batch);
 	}
 
-	/** The size of all changes of keys since the store was opened. Apply thread. */
+	/** The total size of all key changes since the store was opened. Apply thread. */
 	public long writtenBytes() {
 		return this.writtenBytes;
 	}
@@ -423,8 +438,8 @@ public final class MvccStore implements AutoCloseable {
 
 	/**
 	 * Returns the events since the last call. Apply thread; after {@link #commit}.
-	 * @return the events of each revision, in order. Those of very large revisions are
-	 * missing, and have to be read from the storage
+	 * @return the events of each revision, in order. The events of very large revisions
+	 * are omitted and have to be read from the storage
 	 */
 	public List<EventBatch> takeEvents() {
 		List<EventBatch> taken = this.events;
@@ -447,15 +462,17 @@ public final class MvccStore implements AutoCloseable {
 			throw EtcdError.FUTURE_REV.exception();
 		}
 		this.compaction.schedule(at, this.compactRevision, whenDone);
-		// Counted because etcd reads a key here to get the current revision.
+		// Count a range operation to match etcd's metrics: etcd reads a key here to get
+		// the current revision.
 		this.operations.range();
 		this.compactRevision = at;
 		this.batch.put(Bucket.META, MetaKeys.SCHEDULED_COMPACT_REV, Revision.encode(at, 0, false));
 	}
 
 	/**
-	 * Continues at a higher revision, and compacts all earlier ones. As in etcd, the mark
-	 * of the compaction keeps the revision through a restart.
+	 * Advances the store to a higher revision, and compacts all earlier revisions. As in
+	 * etcd, the new revision survives a restart because it is stored as the compact
+	 * revision.
 	 * @param next a revision above the current one
 	 */
 	public void skipTo(long next) {
@@ -469,8 +486,9 @@ public final class MvccStore implements AutoCloseable {
 	}
 
 	/**
-	 * Lets the removal of compacted revisions begin, even if their hash is not complete.
-	 * The compaction then has none. Apply thread; after {@link #commit}.
+	 * Lets the removal of compacted revisions begin, without waiting for their hash. If
+	 * the hash is not complete yet, no hash is recorded for the compaction. Apply thread;
+	 * after {@link #commit}.
 	 * @return whether {@link #compactSome} has anything to do
 	 */
 	public boolean expediteCompaction() {
@@ -481,7 +499,7 @@ public final class MvccStore implements AutoCloseable {
 	/**
 	 * Removes a limited number of compacted revisions. Apply thread; a {@link #commit}
 	 * must follow.
-	 * @return what to run after that commit
+	 * @return the callbacks to run after that commit
 	 */
 	public List<Runnable> compactSome() {
 		if (!isCompacting()) {
@@ -517,8 +535,8 @@ public final class MvccStore implements AutoCloseable {
 	}
 
 	/**
-	 * Stops the background jobs. Used instead of {@link #close()} if the index may be
-	 * wrong.
+	 * Stops the background jobs. Unlike {@link #close()}, this method writes no
+	 * checkpoint. Use it if the index may be corrupt.
 	 */
 	public void abandon() {
 		this.jobs.close();
@@ -557,15 +575,18 @@ public final class MvccStore implements AutoCloseable {
 		return this.cache;
 	}
 
-	/** Whether a single entry has taken the batch far beyond its usual size. */
+	/**
+	 * Whether the batch has grown far beyond its usual size, which a single log entry can
+	 * cause.
+	 */
 	boolean isBatchLarge() {
 		return this.stagedChanges >= MAX_KEPT_CHANGES || this.staged.sizeBytes() >= MAX_KEPT_BYTES;
 	}
 
 	/**
 	 * Adds a put to the index, the batch and the cache.
-	 * @param copied whether the value is that of {@code before}, so that the size of the
-	 * request does not limit it
+	 * @param copied whether the value was copied from {@code before}. A copied value is
+	 * not part of the request, so the request size limit does not apply to it
 	 */
 	void stagePut(KeyIndex after, @Nullable KeyIndex before, byte[] value, boolean copied) {
 		byte[] stored = KeyValues.encode(after, value);
@@ -604,7 +625,10 @@ public final class MvccStore implements AutoCloseable {
 		return new StoreEvent(this.publishedValues, current, value, previous);
 	}
 
-	/** Ends a transaction with changes, which are {@code null} if they were not kept. */
+	/**
+	 * Ends a transaction that changed keys. {@code changes} is {@code null} if the events
+	 * were not kept.
+	 */
 	void advance(@Nullable List<StoreEvent> changes) {
 		this.revision++;
 		if (changes != null) {

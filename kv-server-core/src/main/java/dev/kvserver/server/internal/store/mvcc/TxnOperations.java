@@ -3,8 +3,8 @@ package dev.kvserver.server.internal.store.mvcc;
 import dev.kvserver.server.internal.support.metrics.OperationMetrics;
 
 /**
- * Counts the operations of a write transaction and adds them to the metrics at its end.
- * Apply thread only.
+ * Counts the operations of a write transaction and adds them to the metrics when the
+ * transaction ends. Apply thread only.
  */
 final class TxnOperations {
 
@@ -35,7 +35,10 @@ final class TxnOperations {
 		this.deletes++;
 	}
 
-	/** Adds what was counted since the last call to the metrics, as one transaction. */
+	/**
+	 * Updates the metrics with the operations that were counted since the last call.
+	 * These operations count as one transaction.
+	 */
 	void end() {
 		if (this.puts > 0) {
 			this.metrics.puts().add(this.puts);
@@ -54,8 +57,8 @@ final class TxnOperations {
 	}
 
 	/**
-	 * Counts the ranges of a transaction, and the transaction if it has several
-	 * operations.
+	 * Counts the range operations of a transaction. The transaction itself is counted
+	 * only if it has more than one operation.
 	 */
 	static void count(OperationMetrics metrics, int ranges, int writes) {
 		if (ranges > 0) {

@@ -13,9 +13,10 @@ import dev.kvserver.server.internal.store.mvcc.view.StoreEvent;
 import dev.kvserver.server.internal.store.mvcc.view.TxnRead;
 
 /**
- * A write transaction. All its changes have the same main revision, the next one of the
- * store; without changes, the store's revision does not change. It sees its own changes.
- * It cannot be rolled back, so all checks must come first. Apply thread only.
+ * A write transaction. All its changes share one main revision, which is the store's next
+ * revision. A transaction without changes leaves the store's revision as it is. A
+ * transaction sees its own changes. It cannot be rolled back, so all checks must come
+ * first. Apply thread only.
  */
 public final class WriteTxn extends TxnRead {
 
@@ -35,7 +36,8 @@ public final class WriteTxn extends TxnRead {
 
 	/**
 	 * The revision that reads in this transaction report.
-	 * @return the revision before the transaction, or the next one after its first change
+	 * @return the revision at which the transaction began, or the next revision once the
+	 * transaction has made a change
 	 */
 	@Override
 	public long revision() {
@@ -75,8 +77,8 @@ public final class WriteTxn extends TxnRead {
 	}
 
 	/**
-	 * Puts a key with the value that it has.
-	 * @param before its state, which this transaction found live
+	 * Puts a key again with its current value.
+	 * @param before the key's live state, as read by this transaction
 	 * @param lease the lease ID, 0 for none
 	 */
 	public void putAgain(KeyIndex before, long lease) {
@@ -97,7 +99,7 @@ public final class WriteTxn extends TxnRead {
 
 	/**
 	 * Deletes a key.
-	 * @param before its state, which this transaction found live
+	 * @param before the key's live state, as read by this transaction
 	 */
 	public void delete(KeyIndex before) {
 		KeyIndex after = before.delete(this.beginRevision + 1, this.changes);
@@ -116,8 +118,9 @@ public final class WriteTxn extends TxnRead {
 	}
 
 	/**
-	 * The live state before this transaction. Watchers get it as the previous value of
-	 * each change, even if the transaction changes the key several times.
+	 * Returns the key's live state before this transaction. Watchers get it as the
+	 * previous value of each change, even if the transaction changes the key several
+	 * times.
 	 */
 	private @Nullable KeyIndex stateBeforeTxn(@Nullable KeyIndex before, List<StoreEvent> earlier) {
 		if (before == null || before.modRevision() <= this.beginRevision) {
@@ -131,12 +134,15 @@ public final class WriteTxn extends TxnRead {
 		this.store.operations().range();
 	}
 
-	/** Counts a delete operation, for any number of keys. */
+	/** Counts one delete operation in the metrics, however many keys it deletes. */
 	public void noteDelete() {
 		this.store.operations().delete();
 	}
 
-	/** Counts the operations so far as a separate transaction. */
+	/**
+	 * Adds the operations so far to the metrics, where they count as a separate
+	 * transaction.
+	 */
 	public void noteEnd() {
 		this.store.operations().end();
 	}

@@ -6,8 +6,8 @@ import dev.kvserver.server.internal.store.storage.Bucket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The buckets of etcd's database (etcd-contract appendix C.1), in the order of the file,
- * which is that of their names.
+ * The buckets of etcd's database (etcd-contract appendix C.1), sorted by name as in the
+ * file.
  */
 enum DatabaseBucket {
 

@@ -73,8 +73,9 @@ final class DatabaseCheck {
 	}
 
 	/**
-	 * Whether the log of etcd has only added several members, as after
-	 * {@code etcdutl snapshot restore}. A member that runs adds its client URLs.
+	 * Whether etcd has applied nothing but the entries that add several members, as after
+	 * {@code etcdutl snapshot restore}. A member that has run would have published its
+	 * client URLs.
 	 */
 	boolean belongsToRestoredCluster() {
 		return this.voters > 1 && this.consistentIndex == this.members.size()

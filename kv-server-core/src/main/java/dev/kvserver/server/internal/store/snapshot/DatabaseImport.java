@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Imports etcd's database into an empty store. The file is either a snapshot that was
  * saved by {@code etcdctl snapshot save}, which ends with a checksum, or the file
- * {@code member/snap/db} of a member that does not run, which has no checksum. If the log
- * of such a member, {@code member/wal}, exists, it is read as well, since after a kill it
+ * {@code member/snap/db} of a stopped member, which has no checksum. If that member's
+ * log, {@code member/wal}, exists, it is read as well: after etcd was killed, the log
  * contains writes that the database lacks.
  * <p>
  * Keys, history, compaction, leases, users, roles, alarms and the format level are
@@ -59,7 +59,8 @@ public final class DatabaseImport implements AutoCloseable {
 	private static final int DIGEST_BYTES = 32;
 
 	/**
-	 * A file without checksum is a multiple of this, by which etcd's tools recognize it.
+	 * The size of a file without a checksum is a multiple of this value, which is how
+	 * etcd's tools recognize such a file.
 	 */
 	private static final int SECTOR_BYTES = 512;
 
@@ -71,7 +72,10 @@ public final class DatabaseImport implements AutoCloseable {
 
 	private static final int MIN_PROGRESS_ENTRIES = 10_000;
 
-	/** Fields that are no operation, and reads that etcd sends through its log. */
+	/**
+	 * Fields that do not represent an operation, and reads that etcd sends through its
+	 * log.
+	 */
 	private static final Set<String> READ_FIELDS = Set.of("header", "ID", "v2", "range", "auth_status", "auth_user_get",
 			"auth_user_list", "auth_role_get", "auth_role_list", "downgrade_version_test");
 
@@ -83,7 +87,7 @@ public final class DatabaseImport implements AutoCloseable {
 
 	private final int formatLevel;
 
-	/** None unless the file was restored from backups. */
+	/** Only set if the file was restored from backups. */
 	private @Nullable EpochHistory history;
 
 	private final DatabaseCheck check;
@@ -146,7 +150,8 @@ public final class DatabaseImport implements AutoCloseable {
 	/**
 	 * Whether {@link #cluster()} would return a cluster. Blocks.
 	 * @param path the database of an etcd
-	 * @return also {@code false} if the file cannot be read
+	 * @return whether there is a restored cluster; {@code false} if the file cannot be
+	 * read
 	 */
 	public static boolean belongsToRestoredCluster(Path path) {
 		return members(path).belongsToRestoredCluster();
@@ -209,8 +214,9 @@ public final class DatabaseImport implements AutoCloseable {
 	}
 
 	/**
-	 * Returns null for reads, and for changes of the old cluster's members. These include
-	 * all requests of the API v2, which the supported versions use for nothing else.
+	 * Returns null for reads, and for changes of the old cluster's members. These changes
+	 * include all v2 API requests, since the supported etcd versions use such requests
+	 * for nothing else.
 	 */
 	private static @Nullable InternalRaftRequest request(ByteString entry, Path log) {
 		try {
@@ -347,7 +353,10 @@ public final class DatabaseImport implements AutoCloseable {
 		logProgress();
 	}
 
-	/** Etcd stores the options of users and the permissions as clients have sent them. */
+	/**
+	 * Needed because etcd stores user options and permissions exactly as clients sent
+	 * them, including unknown fields.
+	 */
 	private byte[] withoutUnknownFields(DatabaseBucket bucket, byte[] value) {
 		try {
 			return switch (bucket) {

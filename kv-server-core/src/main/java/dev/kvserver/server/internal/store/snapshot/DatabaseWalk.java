@@ -15,9 +15,9 @@ import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.Storage;
 
 /**
- * Writes a pinned store as etcd's database, entry by entry. Most buckets are copied.
- * Those about the cluster and its members are generated, since the store has them in
- * another form.
+ * Writes a pinned store as etcd's database, entry by entry. Most buckets are copied. The
+ * buckets that describe the cluster and its members are generated, since the store keeps
+ * that data in a different form.
  * <p>
  * Names of users and roles that are too long for bbolt are left out, since etcd panics on
  * them.

@@ -83,7 +83,7 @@ final class EtcdLog {
 		return log;
 	}
 
-	/** The ids of the etcd; {@code null} if the log has no files. */
+	/** The cluster and member ids; {@code null} if the log has no files. */
 	@Nullable MemberIdentity identity() {
 		return this.identity;
 	}
@@ -161,7 +161,7 @@ final class EtcdLog {
 	}
 
 	/**
-	 * Whether a sector contains only zeros, since the write was interrupted before it.
+	 * Whether a sector contains only zeros, which indicates a torn write.
 	 */
 	private static boolean isTorn(byte[] content, long offset) {
 		boolean zeros = true;

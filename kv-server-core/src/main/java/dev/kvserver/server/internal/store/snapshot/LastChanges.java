@@ -6,9 +6,10 @@ import java.util.stream.IntStream;
 import com.google.common.hash.Hashing;
 
 /**
- * The number of the last change of each key. Backups are verified beside a running
- * server, where a map of all keys would need as much of the heap as the index. So this is
- * an open hash table of numbers, in which 128 bits of its SHA-256 stand for a key.
+ * Maps each key to the sequence number of its last change. Backups are verified inside a
+ * running server, where a map of all keys would need as much heap as the server's index.
+ * This class therefore uses an open-addressing hash table of longs, in which each key is
+ * represented by 128 bits of its SHA-256 hash.
  */
 final class LastChanges {
 

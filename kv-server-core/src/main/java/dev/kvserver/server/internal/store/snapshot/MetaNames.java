@@ -25,7 +25,7 @@ final class MetaNames {
 	/** The version of KV Server that wrote the file. */
 	static final String WRITER = "kvserverVersion";
 
-	/** Keys that the store has with the same values. */
+	/** The keys whose values are copied unchanged from the store. */
 	static final Set<String> STORED = Set.of(CONSISTENT_INDEX, TERM, SCHEDULED_COMPACT_REV, FINISHED_COMPACT_REV,
 			REPLACED, FormatLevel.NAME);
 

@@ -13,9 +13,8 @@ import dev.kvserver.server.internal.store.storage.Storage;
 
 /**
  * A snapshot of the store as a database file of etcd. The file is generated while it is
- * read and never exists as a whole, neither in memory nor on disk. The store accepts
- * writes meanwhile, but cannot free the space of deleted data until the snapshot is
- * closed.
+ * read and never exists as a whole, neither in memory nor on disk. The store continues to
+ * accept writes, but cannot free the space of deleted data until the snapshot is closed.
  * <p>
  * Not thread-safe. Opening and reading block.
  */
@@ -58,7 +57,8 @@ public final class SnapshotFile implements AutoCloseable {
 	}
 
 	/**
-	 * Opens the file for a state that is pinned already. Closing the file releases it.
+	 * Opens the file for a state that is pinned already. Closing the file releases the
+	 * pin.
 	 */
 	public static SnapshotFile open(Storage.Pinned pin, SnapshotMember member, BooleanSupplier stopped) {
 		try {

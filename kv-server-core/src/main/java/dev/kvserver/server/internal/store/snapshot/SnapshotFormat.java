@@ -17,8 +17,9 @@ final class SnapshotFormat {
 	}
 
 	/**
-	 * Returns the level, which is the lowest one of the build for a file of etcd. Call it
-	 * before any other entry is read, since those of another level can look damaged.
+	 * Returns the file's format level, or the build's lowest level for a file that etcd
+	 * wrote. Call this method before reading any other entry, since entries in another
+	 * format can look damaged.
 	 * @throws UnsupportedFormatException if the build does not support it
 	 */
 	static int require(BoltReader reader, Path file, Build build) {

@@ -40,12 +40,12 @@ import static java.util.Objects.requireNonNull;
 /**
  * Writes the state that results from a snapshot and later changes as a new snapshot.
  * <p>
- * The obvious way is to send the changes to a server. But there a lease can expire and
- * shift all revisions, and the quota can refuse a write. So the stored bytes are copied,
- * in two passes: the first one finds the last change of each key, and the second one
- * writes only these. The history is left out, since the size of the result would
- * otherwise depend on the number of changes. The entries of the result are checked on the
- * way, so that invalid ones are found without reading it.
+ * Replaying the changes on a server would not work: a lease could expire and shift all
+ * revisions, and the quota could reject a write. Instead, the stored bytes are copied in
+ * two passes. The first pass finds the last change of each key, and the second pass
+ * writes only those changes. The history is left out, since the size of the result would
+ * otherwise depend on the number of changes. Entries are checked as they are written, so
+ * the result need not be read again to find invalid entries.
  */
 public final class SnapshotMerge {
 
@@ -65,7 +65,7 @@ public final class SnapshotMerge {
 
 	private final DatabaseCheck check;
 
-	/** The number of the current change of a key in this pass, from 1. */
+	/** The sequence number of the current key change in this pass, starting at 1. */
 	private long number;
 
 	private long writtenRevision;
@@ -106,7 +106,7 @@ public final class SnapshotMerge {
 		}
 	}
 
-	/** The first pass. It also collects all buckets other than that of the keys. */
+	/** The first pass. It also collects all buckets except the key bucket. */
 	private void findLast(Storage others, int level) {
 		for (StoredChange.Table table : StoredChange.Table.values()) {
 			StoredTables.read(this.snapshot, table, (key, value) -> note(table, key, value, others));

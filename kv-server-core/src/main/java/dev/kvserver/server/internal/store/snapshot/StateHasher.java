@@ -17,7 +17,7 @@ public final class StateHasher {
 
 	private static final HashFunction FUNCTION = Hashing.farmHashFingerprint64();
 
-	/** By the codes of the tables. */
+	/** The entry counts, indexed by table code. */
 	private final long[] counts = new long[StoredChange.Table.values().length + 1];
 
 	private long sum;
@@ -64,7 +64,8 @@ public final class StateHasher {
 	}
 
 	/**
-	 * Leaves out the mark of an increased revision, and names that no snapshot can have.
+	 * Skips the empty entry that marks a bumped revision, and names that a snapshot
+	 * cannot store.
 	 */
 	private void add(StoredChange.Table table, byte[] key, byte[] value) {
 		if (value.length > 0 && BoltWriter.isKey(key)) {

@@ -9,9 +9,9 @@
  * read twice by the same code: {@code BoltWriter} first counts the pages and then creates
  * them while the client reads them.
  * <p>
- * A mark in the data directory identifies an interrupted import. The writes that
- * {@code EtcdLog} reads become the beginning of the new log, from where the start replays
- * them.
+ * A marker in the data directory identifies an interrupted import. The writes that
+ * {@code EtcdLog} reads become the first entries of the new log, and are replayed at
+ * startup.
  * <p>
  * Internal: may change in every release.
  */

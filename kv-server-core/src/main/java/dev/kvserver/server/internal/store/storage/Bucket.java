@@ -1,8 +1,8 @@
 package dev.kvserver.server.internal.store.storage;
 
 /**
- * The named parts of the store. Names and contents are those of etcd's buckets, so that
- * one can be converted to the other.
+ * The named parts of the store. Their names and contents match etcd's buckets, so that a
+ * store can be converted to and from etcd's format.
  */
 public enum Bucket {
 

@@ -9,7 +9,10 @@ public final class Checksums {
 	private Checksums() {
 	}
 
-	/** The CRC-32C of the first bytes of a buffer. Its position is ignored and kept. */
+	/**
+	 * The CRC-32C of the first bytes of a buffer. The buffer's position is ignored and
+	 * left unchanged.
+	 */
 	public static int crc32c(ByteBuffer bytes, int length) {
 		CRC32C crc = new CRC32C();
 		crc.update(bytes.slice(0, length));

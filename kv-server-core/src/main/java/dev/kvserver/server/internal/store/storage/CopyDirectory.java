@@ -12,16 +12,16 @@ import dev.kvserver.server.internal.shared.failure.MissingLibraryException;
 
 /**
  * The directory in which a server keeps a disposable copy of a store whose log is
- * elsewhere. Nothing in it is read by a later start, so no file has to be durable, and a
- * crash at any point does no harm.
+ * elsewhere. Nothing in the directory is read after a restart, so no file has to be
+ * durable, and a crash at any point does no harm.
  * <p>
- * The lock file is created first, only in an empty directory, and is never deleted. It
- * therefore proves that the one subdirectory beside it is ours. Used by one thread at a
- * time; all methods block on the disk.
+ * The lock file is created first, only in an empty directory, and is never deleted. Its
+ * presence therefore proves that the single subdirectory next to it was created by this
+ * class. Used by one thread at a time; all methods block on the disk.
  */
 public final class CopyDirectory implements AutoCloseable {
 
-	/** How users name the directory, for messages. */
+	/** The property and the flag that configure the directory, for error messages. */
 	public static final String SETTING = "'kv.server.store.jdbc.copy-dir' (the command: --database-copy-dir)";
 
 	private static final Logger logger = LoggerFactory.getLogger(CopyDirectory.class);
@@ -78,7 +78,9 @@ public final class CopyDirectory implements AutoCloseable {
 		return lock;
 	}
 
-	/** Refuses a directory for durable data that is, or lies in, that of a copy. */
+	/**
+	 * Rejects a directory for durable data if it is a copy directory or lies inside one.
+	 */
 	static void requireOutside(Disk disk, Path directory, String name) {
 		for (Path above = directory; above != null; above = above.getParent()) {
 			if (disk.exists(above.resolve(LOCK))) {
@@ -91,7 +93,7 @@ public final class CopyDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * Deletes the previous copy, whose storage must be closed, and begins another one.
+	 * Deletes the previous copy, whose storage must be closed, and starts a new copy.
 	 * @param blockCacheBytes the size of RocksDB's block cache
 	 * @return an empty storage, to be closed before this directory
 	 */

@@ -52,25 +52,35 @@ public final class CorruptionErrors {
 		return new DamagedDataException(problem, MEMBER_ADVICE, cause);
 	}
 
-	/** Whether a failure is one of {@link #ofServer} or {@link #atOffset}. */
+	/**
+	 * Whether a failure reports damaged data, like the errors of {@link #ofServer} and
+	 * {@link #atOffset}.
+	 */
 	public static boolean isDamage(StorageException failure) {
 		return failure instanceof DamagedDataException;
 	}
 
-	/** Returns the text of an error without the remedy for a server that should run. */
+	/**
+	 * Returns an error's message without the remedy, for callers that only read the files
+	 * and do not run a server.
+	 */
 	public static String problem(StorageException failure) {
 		return (failure instanceof DamagedDataException damage) ? damage.problem : String.valueOf(failure.getMessage());
 	}
 
 	/**
-	 * Converts an error of code that does not know that its files belong to a member.
+	 * Adapts an error to a cluster member. Used for errors from code that cannot tell
+	 * whether its files belong to a member.
 	 * @return the error with the remedy for a member; other errors are not changed
 	 */
 	public static StorageException inMember(StorageException failure) {
 		return (failure instanceof DamagedDataException damage) ? ofMember(damage.problem) : failure;
 	}
 
-	/** Keeps the problem apart from the remedy, which depends on who reports it. */
+	/**
+	 * Stores the problem separately, since the remedy depends on the component that
+	 * reports the error.
+	 */
 	private static final class DamagedDataException extends StorageException {
 
 		private static final long serialVersionUID = 1L;

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The directory with all durable data, used by one server at a time. {@link DataFile}
- * lists its content. The meta file is written last. If it exists, everything else must
- * exist, too, and is lost if it does not. If it does not exist, nothing has been
- * acknowledged.
+ * lists its content. The meta file is written last. If the meta file exists, all other
+ * required files must exist too, so a missing file means that data was lost. If the meta
+ * file does not exist, no write has been acknowledged.
  */
 public final class DataDirectory implements AutoCloseable {
 
@@ -33,7 +33,7 @@ public final class DataDirectory implements AutoCloseable {
 
 	private final boolean fresh;
 
-	/** Changed while this is locked. */
+	/** Only changed while synchronized on this instance. */
 	private volatile MetaFile.Content meta;
 
 	/** Whether the meta file exists. Guarded by this. */
@@ -99,13 +99,16 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * Refuses a directory that needs another release. Changes nothing, and takes no lock.
+	 * Rejects a directory that needs another release. Changes nothing, and takes no lock.
 	 */
 	public static void requireSupport(Disk disk, Path directory, Build build) {
 		MetaFile.requireSupport(disk, DataFile.META.in(directory.toAbsolutePath().normalize()), build);
 	}
 
-	/** Returns the format level of a directory, 0 if it states none. Takes no lock. */
+	/**
+	 * Returns the format level of a directory, or 0 if its meta file is missing or
+	 * damaged. Takes no lock.
+	 */
 	public static int level(Disk disk, Path directory) {
 		return MetaFile.level(disk, DataFile.META.in(directory));
 	}
@@ -129,8 +132,8 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * Also locks the directory of the log, since another server might be configured to
-	 * use it.
+	 * Locks the data directory and the log directory. The log directory needs its own
+	 * lock, since another server might be configured to use it.
 	 */
 	private static Disk.Lock lock(Disk disk, Path directory, Path logDirectory) {
 		Disk.Lock lock = lock(disk, directory, "data directory");
@@ -171,8 +174,8 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * The data directory of a server must not be used by others, even if the server is
-	 * not running.
+	 * Rejects a log directory inside another server's data directory, even if that server
+	 * is not running.
 	 */
 	private static void requireOwn(Disk disk, Path directory, Path logDirectory) {
 		if (logDirectory.startsWith(directory)) {
@@ -272,9 +275,10 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * Whether no server has completed its first start here.
-	 * @return {@code true} until {@link #complete()} has been called, possibly by another
-	 * process
+	 * Whether no server had completed its first startup in this directory when it was
+	 * opened.
+	 * @return {@code true} unless {@link #complete()} was called before the directory was
+	 * opened, possibly by another process
 	 */
 	public boolean isFresh() {
 		return this.fresh;
@@ -306,7 +310,7 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * The file for a checkpoint of the index, which makes the next start faster.
+	 * The file for a checkpoint of the index, which makes the next startup faster.
 	 * @return the file, which may be missing
 	 */
 	public Path indexFile() {
@@ -322,8 +326,8 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * Records durably that log and store have been created. Must be called after that and
-	 * before anything is written or acknowledged.
+	 * Durably records that the log and the store have been created. Must be called after
+	 * creating both, and before anything is written or acknowledged.
 	 */
 	public synchronized void complete() {
 		if (!this.completed) {
@@ -338,7 +342,10 @@ public final class DataDirectory implements AutoCloseable {
 		}
 	}
 
-	/** Records durably that files can have a level from now on. Any thread. */
+	/**
+	 * Durably records that files in this directory may now use the given format level.
+	 * Any thread.
+	 */
 	public synchronized void raiseLevel(int level) {
 		if (level > this.meta.level()) {
 			update(new MetaFile.Content(level, this.build.version(), this.meta.raft(), identity()));
@@ -356,7 +363,7 @@ public final class DataDirectory implements AutoCloseable {
 		this.meta = next;
 	}
 
-	/** Whether a member of a cluster has completed its first start here. */
+	/** Whether a cluster member has completed its first startup in this directory. */
 	public boolean isRaftCreated() {
 		return this.meta.raft();
 	}

@@ -15,7 +15,7 @@ public enum DataFile {
 	/** The store. */
 	DATABASE("db", true),
 
-	/** A checkpoint of the index, for a faster start. It may be deleted. */
+	/** A checkpoint of the index, for a faster startup. It may be deleted. */
 	INDEX("index", true),
 
 	/** When revisions were applied, for compactions and the console. May be deleted. */
@@ -24,22 +24,30 @@ public enum DataFile {
 	/** The snapshots that members send to each other. */
 	SNAPSHOT("snapshot", true),
 
-	/** A member's vote and log end, in {@code ProgressFiles}. The store has a copy. */
+	/**
+	 * A member's vote and the end of its log, see {@code ProgressFiles}. The store's
+	 * directory has a second copy.
+	 */
 	PROGRESS("progress", true),
 
 	/** The writes that a member has applied, see {@code HistoryFile}. */
 	HISTORY("history", true),
 
-	/** Exists while data is being restored, and if that was interrupted. */
+	/**
+	 * Exists while data is being restored, and remains if the restore was interrupted.
+	 */
 	RESTORE("restore", true),
 
 	/** The IDs of the members that are being dropped by forcing a new cluster. */
 	FORCED("forced", true),
 
-	/** The member name of the last completed request to force a new cluster. */
+	/** The member name given in the last completed request to force a new cluster. */
 	FORCE_DONE("force-done", false),
 
-	/** The data of former members, each in a directory that is named after the time. */
+	/**
+	 * The data of former members, each in a directory that is named after the time when
+	 * the data was set aside.
+	 */
 	SET_ASIDE("set-aside", false),
 
 	/** The temporary files of backups. They may be deleted. */
@@ -48,7 +56,7 @@ public enum DataFile {
 	/** The secret that an application has generated for its encrypted values. */
 	ENCRYPTION_SECRET("encryption-secret", false),
 
-	/** Held while a server runs. The directory of the log has one as well. */
+	/** Held while a server runs. The log directory has its own lock file. */
 	LOCK("LOCK", false),
 
 	/** Created by some file systems in their root directory. */
@@ -71,12 +79,15 @@ public enum DataFile {
 		return directory.resolve(this.fileName);
 	}
 
-	/** Whether a file is a part of the data, or is about to replace such a part. */
+	/**
+	 * Whether a file is a part of the data, or is a temporary file that will replace a
+	 * data file.
+	 */
 	static boolean isData(Path file) {
 		return Stream.of(values()).anyMatch((each) -> each.data && each.is(file));
 	}
 
-	/** Whether a directory without data can contain a file. */
+	/** Whether a file may remain in a directory that has no data. */
 	static boolean outlivesData(Path file) {
 		return Stream.of(values()).anyMatch((each) -> !each.data && each.is(file));
 	}

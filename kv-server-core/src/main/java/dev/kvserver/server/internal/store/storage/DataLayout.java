@@ -20,14 +20,17 @@ public record DataLayout(Path root, Path log) {
 
 	private static final Pattern SEGMENT = Pattern.compile("[0-9a-f]{16}-[0-9a-f]{16}\\.log");
 
-	/** Takes {@code null} for the default directory of the log. */
+	/**
+	 * Creates a layout. A {@code null} {@code walDirectory} selects the default log
+	 * directory.
+	 */
 	public static DataLayout of(Path directory, @Nullable Path walDirectory) {
 		Path root = directory.toAbsolutePath().normalize();
 		return new DataLayout(root,
 				(walDirectory != null) ? walDirectory.toAbsolutePath().normalize() : DataFile.LOG.in(root));
 	}
 
-	/** Returns {@code null} for data in memory. */
+	/** Returns the layout of a store, or {@code null} for an in-memory store. */
 	public static @Nullable DataLayout of(StoreOptions store) {
 		return (store.dataDirectory() != null) ? of(store.dataDirectory(), store.walDirectory()) : null;
 	}
@@ -45,7 +48,10 @@ public record DataLayout(Path root, Path log) {
 		return List.of(path(DataFile.PROGRESS), DataFile.PROGRESS.in(path(DataFile.DATABASE)));
 	}
 
-	/** Returns the directory that exists while files are set aside, and after a crash. */
+	/**
+	 * Returns the staging directory that exists while files are being set aside, and that
+	 * remains if a crash interrupts the move.
+	 */
 	static Path moving(Path directory) {
 		return DataFile.SET_ASIDE.in(directory).resolve("moving");
 	}
@@ -55,7 +61,9 @@ public record DataLayout(Path root, Path log) {
 		return SEGMENT.matcher(String.valueOf(file.getFileName())).matches();
 	}
 
-	/** The directory of the log can have other files, too. */
+	/**
+	 * Whether a file belongs to the log. The log directory can also contain other files.
+	 */
 	static boolean isLogFile(Path file) {
 		return isSegment(file) || file.endsWith(CONSENSUS) || file.endsWith("spare.tmp");
 	}

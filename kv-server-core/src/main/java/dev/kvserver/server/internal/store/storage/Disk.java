@@ -115,7 +115,8 @@ public interface Disk {
 	@Nullable Lock tryLock(Path file);
 
 	/**
-	 * Returns this disk for files that must be durable even if others need not.
+	 * Returns a variant of this disk for files that must be durable even if syncing is
+	 * disabled for other files.
 	 * @return a disk that does not ignore syncs
 	 */
 	default Disk synced() {

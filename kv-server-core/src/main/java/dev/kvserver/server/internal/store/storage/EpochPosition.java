@@ -8,7 +8,7 @@ import dev.kvserver.server.internal.shared.backup.EpochHistory;
  *
  * @param state the epochs that have ended, and the id of the open one
  * @param revision the revision of the keys
- * @param otherWrites the number of changes of leases, users and roles in the open epoch
+ * @param otherWrites the number of changes to leases, users and roles in the open epoch
  */
 public record EpochPosition(EpochState state, long revision, long otherWrites) {
 

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class FileDisk implements Disk {
 
 	/**
-	 * The most that is read or written at once. The JDK copies the bytes through a direct
-	 * buffer of that size, which each thread keeps, and direct memory can be limited to a
-	 * few megabytes.
+	 * The maximum number of bytes that one call reads or writes. The JDK copies the bytes
+	 * through a direct buffer of that size and caches the buffer per thread. The size is
+	 * small because direct memory may be limited to a few megabytes.
 	 */
 	public static final int MAX_TRANSFER_BYTES = 64 << 10;
 
@@ -122,7 +122,7 @@ public final class FileDisk implements Disk {
 		}
 	}
 
-	/** Does not open a file, so that it works if too many are open. */
+	/** Does not open a file, so that it works even at the open file limit. */
 	@Override
 	public long usableBytes(Path directory) {
 		File file = directory.toFile();
@@ -143,7 +143,7 @@ public final class FileDisk implements Disk {
 		}
 	}
 
-	/** Runs an operation, and names it if it fails. */
+	/** Runs an operation, and includes its description in the exception if it fails. */
 	private static <T> T call(String what, FileOperation<T> operation) {
 		try {
 			return operation.run();
@@ -153,7 +153,10 @@ public final class FileDisk implements Disk {
 		}
 	}
 
-	/** In common cases, the message of the JDK's exception is only the file. */
+	/**
+	 * Creates an exception that states the reason. For common failures, the JDK's message
+	 * contains only the file name.
+	 */
 	static StorageException failed(String what, IOException ex) {
 		String why = ex.getMessage();
 		if (ex instanceof NoSuchFileException) {
@@ -225,8 +228,9 @@ public final class FileDisk implements Disk {
 		}
 
 		/**
-		 * Parts end at page boundaries of the file, since the operating system reads a
-		 * page from the disk before it changes only a part of it.
+		 * Returns the next part to transfer. Parts end at the file's page boundaries,
+		 * since the operating system has to read a page from the disk before it can
+		 * overwrite only part of that page.
 		 */
 		private static ByteBuffer nextPart(ByteBuffer bytes, long position) {
 			int maxLength = MAX_TRANSFER_BYTES - (int) (position % MAX_TRANSFER_BYTES);

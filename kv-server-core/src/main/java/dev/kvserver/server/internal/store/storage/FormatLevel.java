@@ -15,13 +15,14 @@ import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 
 /**
- * The active format level, which says in which formats the members write. It is a part of
- * the replicated state, and never falls. The apply thread changes it, and any thread can
- * read it.
+ * The active format level, which determines the formats that the members write. It is
+ * part of the replicated state, and never decreases. The apply thread changes it, and any
+ * thread can read it.
  * <p>
  * An upgrade can skip releases, so a build cannot tell by itself which level the previous
- * deployment reads. Each deployment that reads more than is active therefore notes its
- * build in the state, and only one with another version raises the level that far.
+ * deployment reads. A deployment that supports a level above the active level therefore
+ * records a note with its build in the replicated state. Only a later deployment with a
+ * different version raises the active level to the noted level.
  */
 public final class FormatLevel {
 
@@ -43,10 +44,15 @@ public final class FormatLevel {
 
 	private volatile int stored;
 
-	/** The deployed build that reads least. It only counts above the active level. */
+	/**
+	 * The noted build: the deployed build with the lowest maximum level. It only matters
+	 * if that level is above the active level.
+	 */
 	private volatile Build noted;
 
-	/** Whether it was logged that the level stays. Used by {@link #due}. */
+	/**
+	 * Whether the "format level stays" warning has been logged. Used by {@link #due}.
+	 */
 	private boolean reported;
 
 	/**
@@ -85,7 +91,7 @@ public final class FormatLevel {
 	}
 
 	/**
-	 * Returns the level in which to write. A new store has the lowest one of the build.
+	 * Returns the level in which to write. A new store uses the build's lowest level.
 	 */
 	public int active() {
 		return Math.max(this.stored, this.build.minLevel());
@@ -100,7 +106,8 @@ public final class FormatLevel {
 	 * Returns the next entry that raises the level or notes a build, if one is due.
 	 * Called by one thread.
 	 * @param members the builds of all members
-	 * @param allowed the level that the options allow in any case, 0 for none
+	 * @param allowed the level that the options allow regardless of the previous
+	 * deployment, 0 for none
 	 * @param fresh whether these members have just created the store
 	 */
 	public @Nullable InternalRaftRequest due(List<Build> members, int allowed, boolean fresh) {
@@ -129,16 +136,17 @@ public final class FormatLevel {
 	}
 
 	/**
-	 * Whether a peer can take part in the cluster. Only the leader can tell that it is
-	 * too new, since other members may not have applied the last rise yet.
+	 * Whether a peer can take part in the cluster. Only the leader can tell that the peer
+	 * is too new, since other members may not have applied the latest level increase yet.
 	 */
 	public boolean admits(Build peer, boolean leading) {
 		return leading ? peer.supports(active()) : peer.maxLevel() >= this.stored;
 	}
 
 	/**
-	 * Must be called before anything of a level is written to the log or the store, so
-	 * that older builds refuse the directory. Any thread; can block on the disk.
+	 * Records a level in the data directory, so that older builds reject the directory.
+	 * Must be called before any data in that level's format is written to the log or the
+	 * store. Any thread; can block on the disk.
 	 * @throws UnsupportedFormatException if this build is too old for the level
 	 */
 	public void prepare(int level) {
@@ -148,7 +156,10 @@ public final class FormatLevel {
 		this.directory.accept(level);
 	}
 
-	/** Applies an entry of {@link #due}. Returns {@code false} for any other. */
+	/**
+	 * Applies an entry that {@link #due} created. Returns {@code false} for any other
+	 * entry.
+	 */
 	public boolean apply(InternalRaftRequest request, WriteBatch batch) {
 		if (request.hasNotedBuild()) {
 			byte[] note = request.getNotedBuildBytes().toByteArray();

@@ -29,14 +29,14 @@ public final class FreeSpace {
 		this.directories = directories;
 	}
 
-	/** Returns the free space of the directory that has the least. */
+	/** Returns the lowest free space among the directories, in bytes. */
 	public long bytes() {
 		return this.directories.stream().mapToLong(this.disk::usableBytes).min().orElseThrow();
 	}
 
 	/**
 	 * Whether a small file can be written durably to each directory.
-	 * @return {@code false} if this has failed in one of them
+	 * @return {@code false} if the write failed in any directory
 	 */
 	public boolean isWritable() {
 		try {

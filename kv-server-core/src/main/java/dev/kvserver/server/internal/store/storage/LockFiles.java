@@ -14,24 +14,29 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks on files, against other processes and within this one.
+ * File locks that exclude both other processes and other servers in this JVM.
  * <p>
  * In POSIX, when a process closes any descriptor of a file, all its locks on that file
- * are released. If a second server of this JVM opened the lock file, was refused, and
- * closed it, other processes could take the lock of the first server. Therefore, each
- * lock file is only opened once, and only closed when this JVM has no lock on it.
+ * are released. If a second server of this JVM opened the lock file, failed to acquire
+ * the lock, and closed the file, other processes could take the lock of the first server.
+ * Therefore, each lock file is only opened once, and only closed when this JVM has no
+ * lock on it.
  */
 final class LockFiles {
 
 	/**
-	 * By the identity of the file, which does not depend on its path; guarded by itself.
+	 * The open lock files, keyed by file identity, which does not depend on the path.
+	 * Guarded by the map itself.
 	 */
 	private static final Map<Object, FileChannel> OPEN = new HashMap<>();
 
 	private LockFiles() {
 	}
 
-	/** Locks a file, which is created if missing; null if it is locked. */
+	/**
+	 * Locks a file, which is created if missing. Returns {@code null} if the file is
+	 * already locked.
+	 */
 	static Disk.@Nullable Lock tryLock(Path file) {
 		synchronized (OPEN) {
 			FileChannel known = Files.exists(file) ? OPEN.get(identity(file)) : null;

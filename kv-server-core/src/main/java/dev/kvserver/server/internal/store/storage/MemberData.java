@@ -16,8 +16,8 @@ import dev.kvserver.server.failure.StorageException;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Accesses a data directory without opening it: finds out whose it is, and sets data
- * aside. All methods block on the disk.
+ * Accesses a data directory without opening it: determines what kind of server it belongs
+ * to, and sets data aside. All methods block on the disk.
  */
 public class MemberData {
 
@@ -29,7 +29,7 @@ public class MemberData {
 	/** The directories, which may not exist. */
 	private final DataLayout layout;
 
-	/** Whether the member of a cluster is before its first term. */
+	/** Whether the cluster member has not yet entered its first term. */
 	private final BooleanSupplier neverVoted;
 
 	public MemberData(Disk disk, DataLayout layout, BooleanSupplier neverVoted) {
@@ -52,7 +52,10 @@ public class MemberData {
 		return disk.exists(meta) ? unlessDamaged(() -> MetaFile.read(disk, meta).identity()) : null;
 	}
 
-	/** Changes nothing. Damage is only reported when the directory is opened. */
+	/**
+	 * Determines whose data the directory contains, without changing it. Damage is only
+	 * reported when the directory is opened.
+	 */
 	public Kind kind() {
 		if (!has(DataFile.META) && has(DataFile.RESTORE)) {
 			return Kind.RESTORING;
@@ -85,10 +88,12 @@ public class MemberData {
 	}
 
 	/**
-	 * Moves the data away, so that the directory is new. A separate directory of the log
-	 * gets its own {@code set-aside}, since it can be on another file system.
-	 * @param now names the new place
-	 * @return the directories that have the files now, first that of the data
+	 * Moves the data away, so that the next startup treats the directory as new. A
+	 * separate log directory gets its own {@code set-aside}, since it can be on another
+	 * file system.
+	 * @param now the timestamp that is used as the name of the target directories
+	 * @return the directories that now contain the files: first the data, then the log if
+	 * it is separate
 	 * @throws StorageException if a server uses the directory, or the disk fails
 	 */
 	@SuppressWarnings("try") // the lock is only held
@@ -162,7 +167,7 @@ public class MemberData {
 	/** Whose data a directory has. */
 	public enum Kind {
 
-		/** No server has completed its first start with it. */
+		/** No server has completed its first startup in the directory. */
 		EMPTY,
 
 		/** A restore was interrupted. */

@@ -22,7 +22,7 @@ import dev.kvserver.server.options.PeerOptions;
  */
 public record MemberIdentity(long clusterId, long memberId) {
 
-	/** Returns the identity that the options give a member at its first start. */
+	/** Returns the identity that the options give a member at its first startup. */
 	public static MemberIdentity of(ClusterOptions cluster) {
 		PeerOptions peers = cluster.peers();
 		return (peers != null) ? of(cluster.peerUrls(), peers.initialMembers().values(), cluster.token())
@@ -40,9 +40,9 @@ public record MemberIdentity(long clusterId, long memberId) {
 	}
 
 	/**
-	 * The identity of one of the first members of a cluster.
+	 * The identity of one of a cluster's initial members.
 	 * @param peerUrls the member's peer URLs, at least one, in any order
-	 * @param allPeerUrls those of all first members, this one included
+	 * @param allPeerUrls the peer URLs of all initial members, including this member
 	 * @param clusterToken the token that distinguishes clusters with equal URLs
 	 * @return the identity
 	 */
@@ -54,7 +54,7 @@ public record MemberIdentity(long clusterId, long memberId) {
 	}
 
 	/**
-	 * The id of one of the first members of a cluster.
+	 * The id of one of a cluster's initial members.
 	 * @param peerUrls the member's peer URLs, at least one, in any order
 	 * @param clusterToken the token that distinguishes clusters with equal URLs
 	 * @return the id

@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 /**
- * The state of all buckets at one time. The previous value of each key that changes later
- * is kept, except for keys after the last one, which did not exist. So a pin never needs
- * more memory than the state itself.
+ * The state of all buckets at one time. When a key changes later, the pin keeps its
+ * previous value. Keys that sort after the bucket's last pinned key are skipped, since
+ * they did not exist when the pin was created. So a pin never needs more memory than the
+ * state itself.
  */
 final class MemoryPin implements Storage.Pinned {
 

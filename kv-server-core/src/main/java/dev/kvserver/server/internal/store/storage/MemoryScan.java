@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over the state of a map when the scan was opened. If a key changes that the
- * scan has not reached yet, its previous value is kept in {@code before}, which takes
+ * Iterates over a map as it was when the scan was opened. If a key changes before the
+ * scan has reached it, the key's previous value is kept in {@code before}, which takes
  * precedence over the map:
  *
  * <pre>

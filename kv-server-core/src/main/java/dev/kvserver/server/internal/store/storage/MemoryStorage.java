@@ -17,14 +17,14 @@ import dev.kvserver.server.internal.support.memory.MemoryAccount;
  * A store on the heap, without durability.
  * <p>
  * Single reads take no lock. Callers read immutable revisions, so they need no
- * consistency across keys. A scan sees the state of its opening: it fetches chunks under
- * the writer's lock, and while it is open, the writer saves the previous value of each
- * changed key that the scan has not reached. So the cost for writers does not depend on
- * the size of the bucket.
+ * consistency across keys. A scan sees the data as it was when the scan was opened: it
+ * fetches chunks under the writer's lock, and while it is open, the writer saves the
+ * previous value of each changed key that the scan has not reached. So the cost for
+ * writers does not depend on the size of the bucket.
  */
 public final class MemoryStorage implements Storage {
 
-	/** An estimate of the size of map entry and array headers. */
+	/** The estimated overhead per entry: the map entry and the array headers. */
 	public static final int OVERHEAD_BYTES = 96;
 
 	private final Map<Bucket, ConcurrentNavigableMap<byte[], byte[]>> buckets = new EnumMap<>(Bucket.class);
@@ -37,7 +37,7 @@ public final class MemoryStorage implements Storage {
 
 	private final AtomicLong sizeBytes = new AtomicLong();
 
-	/** The heap that large values leave unused in their regions. */
+	/** The heap that large values leave unused in their garbage collector regions. */
 	private final AtomicLong unusedBytes = new AtomicLong();
 
 	/** The batch that is being written, or that has failed half-way. */
@@ -104,7 +104,7 @@ public final class MemoryStorage implements Storage {
 	/**
 	 * Makes the store usable by another engine after the previous one has failed.
 	 * Discards scans and pins, and completes a write that has failed half-way for lack of
-	 * memory. Does nothing to a new store.
+	 * memory. This is a no-op for a new store.
 	 */
 	public void resume() {
 		synchronized (this.lock) {

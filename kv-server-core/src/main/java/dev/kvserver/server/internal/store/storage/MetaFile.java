@@ -23,7 +23,7 @@ import dev.kvserver.server.failure.StorageException;
  * </pre>
  *
  * In every release, the file begins with the same three lines, and its last line is the
- * checksum of all others, so that a newer level can be distinguished from damage.
+ * checksum of all other lines, so that a newer level can be distinguished from damage.
  */
 final class MetaFile {
 
@@ -51,7 +51,8 @@ final class MetaFile {
 	}
 
 	/**
-	 * Refuses a level that a build does not support. Ignores a missing or damaged file.
+	 * Rejects a file whose level the build does not support. Ignores a missing or damaged
+	 * file.
 	 */
 	static void requireSupport(Disk disk, Path file, Build build) {
 		String content = contentOrNothing(disk, file);
@@ -89,7 +90,7 @@ final class MetaFile {
 		return contentOrNothing(disk, file).startsWith(FIRST_LINE);
 	}
 
-	/** Whether a file exists and says that the files of Raft have been created. */
+	/** Whether a file exists and says that the Raft files have been created. */
 	static boolean belongsToMember(Disk disk, Path file) {
 		return contentOrNothing(disk, file).contains("\nraft true\n");
 	}

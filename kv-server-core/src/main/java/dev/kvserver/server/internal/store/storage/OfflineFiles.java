@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.server.failure.StorageException;
 
 /**
- * The files of a server that does not run, which are only read. All methods block on the
- * disk.
+ * Read-only access to the files of a stopped server. All methods block on the disk.
  */
 public final class OfflineFiles {
 
@@ -43,7 +42,9 @@ public final class OfflineFiles {
 		return this.walDirectory;
 	}
 
-	/** Returns the data that was set aside here, by the time it was set aside. */
+	/**
+	 * Returns the data that was set aside here, keyed by the time when it was set aside.
+	 */
 	public SortedMap<Instant, OfflineFiles> listSetAside() {
 		SortedMap<Instant, OfflineFiles> found = new TreeMap<>();
 		for (Path data : list(DataFile.SET_ASIDE.in(this.directory))) {
@@ -51,7 +52,7 @@ public final class OfflineFiles {
 				found.put(MemberData.NAME.parse(name(data), Instant::from), new OfflineFiles(data, logOf(data)));
 			}
 			catch (DateTimeParseException ex) {
-				// The files are still being moved, or are not those of a server.
+				// The files are still being moved, or do not belong to a server.
 			}
 		}
 		return found;

@@ -6,11 +6,11 @@ import java.util.function.LongSupplier;
 import dev.kvserver.api.Clock;
 
 /**
- * Limits how fast RocksDB merges its files while nothing waits for that. After a
- * compaction it rewrites most of them, which at full speed delays each sync of the log.
- * There is no limit while much is written, while new files pile up, and during a
- * defragmentation. RocksDB's own tuning changes a limit in steps of 5 %, which is too
- * slow for a burst of writes. Thread-safe.
+ * Limits how fast RocksDB merges its files while nothing is waiting for the merge. After
+ * a history compaction, RocksDB rewrites most of its files, and doing so at full speed
+ * delays every sync of the log. The limit is lifted under heavy write load, while new
+ * files pile up, and during a defragmentation. RocksDB's own tuning changes a limit in
+ * steps of 5 %, which is too slow for a burst of writes. Thread-safe.
  */
 final class RocksCompactionThrottle {
 
@@ -19,7 +19,9 @@ final class RocksCompactionThrottle {
 
 	static final long UNLIMITED = 1L << 36;
 
-	/** What may be written in a period at the low rate. */
+	/**
+	 * The number of bytes that the store may write per period before the limit is lifted.
+	 */
 	static final long MAX_THROTTLED_BYTES = 8 << 20;
 
 	/** RocksDB begins to merge at 4 files in level 0, and slows down writes at 20. */

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Recognizes and remembers that the files of a store are damaged. RocksDB only verifies
  * the blocks that it reads, so a damaged store usually opens again. Reading all files at
- * each start would take too long. Instead, a file marks a store in which damage was
- * found, until all its files are verified. Thread-safe.
+ * each startup would take too long. Instead, a marker file is created when damage is
+ * found, and remains until all of the store's files have been verified. Thread-safe.
  */
 final class RocksCorruption {
 
@@ -43,7 +43,10 @@ final class RocksCorruption {
 		return isDamage(ex) ? found(failure, ex) : new StorageException(failure, ex);
 	}
 
-	/** RocksDB's Java API only has texts for missing files and unreadable sectors. */
+	/**
+	 * Whether an exception indicates damage. RocksDB's Java API identifies missing files
+	 * and unreadable sectors only by the message text.
+	 */
 	private static boolean isDamage(RocksDBException ex) {
 		Status status = ex.getStatus();
 		String text = String.valueOf(ex.getMessage());
@@ -53,8 +56,10 @@ final class RocksCorruption {
 	}
 
 	/**
-	 * Windows has other texts, in the user's language. RocksDB's Java API has no name for
-	 * this subcode, and the other I/O errors without one belong to unused features.
+	 * Detects a missing file by its status, since Windows uses different, localized
+	 * messages. RocksDB's Java API reports the "path not found" subcode as
+	 * {@code Undefined}. The other I/O errors that it reports that way belong to features
+	 * that the store does not use.
 	 */
 	private static boolean isPathNotFound(Status status) {
 		return status.getCode() == Status.Code.IOError && status.getSubCode() == Status.SubCode.Undefined;

@@ -35,8 +35,9 @@ import dev.kvserver.server.internal.support.loop.Closer;
  * An open database with its native resources, which are freed together in the right
  * order.
  * <p>
- * The options that decide the format of the files are set even where they are RocksDB's
- * defaults, which change. {@link RocksVersion#OLDEST} must read what any later version
+ * The options that determine the file format are set explicitly even where they match
+ * RocksDB's defaults, because the defaults change between releases.
+ * {@link RocksVersion#OLDEST} must be able to read the files that any later version
  * writes.
  */
 final class RocksFiles implements AutoCloseable {
@@ -47,16 +48,25 @@ final class RocksFiles implements AutoCloseable {
 
 	private static final int LEVELS = 7;
 
-	/** Corruption that a format of a later version does not explain. */
+	/**
+	 * Matches corruption errors that indicate real damage, as opposed to the file format
+	 * of a later version.
+	 */
 	private static final Pattern DAMAGE = Pattern
 		.compile("checksum mismatch|size mismatch|No such file|Bad table magic number|CURRENT file|entry in MANIFEST");
 
 	private static final int MAX_WRITE_BUFFERS = 4;
 
-	/** Most of the time of a scan is spent for each block, whatever its size. */
+	/**
+	 * The block size. A scan's cost depends mostly on the number of blocks, and much less
+	 * on their size.
+	 */
 	private static final int BLOCK_BYTES = 16 << 10;
 
-	/** With the default of 100 ms, a limited merge would write megabytes at once. */
+	/**
+	 * The rate limiter's refill period. With the default of 100 ms, a throttled merge
+	 * would write megabytes at once.
+	 */
 	private static final int REFILL_MICROS = 10_000;
 
 	/** Limits for RocksDB's own text log. */
@@ -112,9 +122,9 @@ final class RocksFiles implements AutoCloseable {
 	}
 
 	/**
-	 * Reads the manifest and the start of each table, without changing a file. RocksDB
-	 * reports most unknown formats as corruption, so this is only for files of a later
-	 * version.
+	 * Checks for an unknown format by reading the manifest and the start of each table,
+	 * without changing a file. RocksDB reports most unknown formats as corruption, so
+	 * call this method only for files that a later version has written.
 	 */
 	static boolean hasUnknownFormat(Path directory) {
 		try (RocksFiles files = new RocksFiles(directory, RocksOptions.DEFAULTS, true)) {
@@ -169,8 +179,9 @@ final class RocksFiles implements AutoCloseable {
 	}
 
 	/**
-	 * A file with the deletions of a compaction spans all revisions. Without a filter,
-	 * each read would load one of its blocks.
+	 * Creates the column family options, which include a Bloom filter. A file that holds
+	 * a compaction's deletions spans all revisions, so without the filter every read
+	 * would load one of that file's blocks.
 	 */
 	private ColumnFamilyOptions familyOptions(Cache cache, long writeBufferBytes) {
 		return new ColumnFamilyOptions().setWriteBufferSize(writeBufferBytes)
@@ -192,8 +203,8 @@ final class RocksFiles implements AutoCloseable {
 			.setDataBlockIndexType(DataBlockIndexType.kDataBlockBinarySearch)
 			.setPartitionFilters(false)
 			.setWholeKeyFiltering(true);
-		// Whatever the format, RocksDB 11 sets flags in blocks for these, which are
-		// corruption to earlier versions.
+		// Disable these two features. Regardless of the format version, RocksDB 11 sets
+		// block flags for them that earlier versions report as corruption.
 		setIfPresent(() -> table.setUniformCvThreshold(-1));
 		setIfPresent(() -> table.setSeparateKeyValueInDataBlock(false));
 		return table;

@@ -3,10 +3,11 @@ package dev.kvserver.server.internal.store.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps buckets to column families. {@code KEY} has its own: new keys are always larger
- * than existing ones, so files do not overlap, and RocksDB moves them between levels
- * instead of merging them. All other buckets are small and share one family, where the
- * first byte of a key is that of the bucket. These bytes are part of the stored format.
+ * Maps buckets to column families. {@code KEY} has its own column family: new keys are
+ * always larger than existing ones, so files do not overlap, and RocksDB moves them
+ * between levels instead of merging them. All other buckets are small and share one
+ * family, where the first byte of a key identifies the bucket. These bytes are part of
+ * the stored format.
  */
 final class RocksKeys {
 

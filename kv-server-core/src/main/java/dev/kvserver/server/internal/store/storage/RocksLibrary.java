@@ -26,8 +26,8 @@ public final class RocksLibrary {
 	private static final String DIRECTORY_VARIABLE = "ROCKSDB_SHAREDLIB_DIR";
 
 	/**
-	 * The message of the failure of the first attempt. RocksDB may wait forever in a
-	 * second one. Guarded by the class.
+	 * The error message if the first attempt to load the library failed. Loading is not
+	 * retried, since RocksDB may hang in a second attempt. Guarded by the class.
 	 */
 	private static @Nullable String failure;
 
@@ -35,8 +35,8 @@ public final class RocksLibrary {
 	}
 
 	/**
-	 * Loads the library, and checks that it can read a database. Changes none of its
-	 * files. Blocks on the disk.
+	 * Loads the library, and checks that it can read a database. Does not change the
+	 * database's files. Blocks on the disk.
 	 * @param database the directory of the database, which need not exist
 	 * @throws UnsupportedFormatException if the library is too old for this build or for
 	 * the files
@@ -55,7 +55,11 @@ public final class RocksLibrary {
 		}
 	}
 
-	/** RocksDB gets paths in JNI's modified UTF-8, and would look for another name. */
+	/**
+	 * Rejects a path with supplementary characters. RocksDB receives paths in JNI's
+	 * modified UTF-8, which encodes these characters differently, so it would look for
+	 * the wrong file name.
+	 */
 	private static void requireUsablePath(Path database) {
 		if (database.toString().codePoints().anyMatch(Character::isSupplementaryCodePoint)) {
 			throw new StorageException("""
@@ -67,7 +71,7 @@ public final class RocksLibrary {
 	}
 
 	/**
-	 * Loads the library unless it is loaded.
+	 * Loads the library unless it is already loaded.
 	 * @throws NativeLibraryException if this fails; the message says how to continue
 	 * @throws UnsupportedFormatException if it is too old
 	 */

@@ -17,14 +17,14 @@ import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
 /**
- * Iterates over one bucket, in the state when the scan was opened or in a pinned one.
- * Scans do not fill the block cache, which is for single reads.
+ * Iterates over one bucket, either as it was when the scan was opened or in a pinned
+ * state. Scans do not fill the block cache, which is for single reads.
  */
 final class RocksScan implements Storage.Scan {
 
 	/**
-	 * A pinned state is read as a whole, which would take a call for each block. More
-	 * than this would not fit into the processor's cache.
+	 * The read-ahead size for a pinned state, which is read in full and would otherwise
+	 * need one system call per block. A larger size would not fit into the CPU cache.
 	 */
 	private static final int READ_AHEAD_BYTES = 128 << 10;
 

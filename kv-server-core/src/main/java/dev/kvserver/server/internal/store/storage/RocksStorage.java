@@ -28,9 +28,9 @@ import dev.kvserver.server.failure.StorageException;
  * writes since the last {@link #flush()}. All column families are flushed together, so
  * that the applied index on disk always matches the data on disk.
  * <p>
- * A call of a closed RocksDB would crash the JVM, and with it the application. Therefore,
- * each call holds the store open. Closing waits for running calls, frees open scans and
- * pins, and makes later calls fail.
+ * Calling a closed RocksDB instance would crash the JVM, and with it the application.
+ * Therefore, each call holds the store open. Closing waits for running calls, frees open
+ * scans and pins, and makes later calls fail.
  */
 public final class RocksStorage implements Storage {
 
@@ -55,8 +55,8 @@ public final class RocksStorage implements Storage {
 	private final FlushOptions flushOptions = new FlushOptions().setWaitForFlush(true);
 
 	/**
-	 * Also used to cancel a running compaction. Compacted files are only compacted again
-	 * if keys were deleted.
+	 * The options for a defragmentation, also used to cancel a running one. Files that
+	 * RocksDB has already compacted are only compacted again if keys were deleted.
 	 */
 	private final CompactRangeOptions compactOptions = new CompactRangeOptions()
 		.setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kSkip)
@@ -75,7 +75,10 @@ public final class RocksStorage implements Storage {
 
 	private final Set<Snapshot> pins = ConcurrentHashMap.newKeySet();
 
-	/** Tracked to be freed on close, since a failed engine does not clear its batch. */
+	/**
+	 * The native batches, tracked so that {@link #close()} can free them, since a failed
+	 * engine does not clear its batch.
+	 */
 	private final Set<org.rocksdb.WriteBatch> nativeBatches = ConcurrentHashMap.newKeySet();
 
 	private boolean closed;
@@ -92,7 +95,7 @@ public final class RocksStorage implements Storage {
 	}
 
 	/**
-	 * Loads RocksDB's native library unless it is loaded.
+	 * Loads RocksDB's native library unless it is already loaded.
 	 * @throws StorageException if it cannot be loaded
 	 */
 	public static void loadLibrary() {
@@ -227,8 +230,8 @@ public final class RocksStorage implements Storage {
 	}
 
 	/**
-	 * Creates a batch that is freed with the store at the latest, which must be held
-	 * open.
+	 * Creates a native batch, which is freed at the latest when the store is closed. The
+	 * caller must hold the store open.
 	 */
 	org.rocksdb.WriteBatch newNativeBatch(byte[] serialized) {
 		org.rocksdb.WriteBatch batch = new org.rocksdb.WriteBatch(serialized);
@@ -255,7 +258,7 @@ public final class RocksStorage implements Storage {
 		}
 	}
 
-	/** Frees a batch, unless that was done before. */
+	/** Frees a batch, unless it has already been freed. */
 	void free(org.rocksdb.WriteBatch batch) {
 		if (this.nativeBatches.remove(batch)) {
 			batch.close();
@@ -392,7 +395,10 @@ public final class RocksStorage implements Storage {
 		}
 	}
 
-	/** The most files in level 0 of a family. The store must be held open. */
+	/**
+	 * The highest number of level-0 files in any column family. The store must be held
+	 * open.
+	 */
 	private long newFiles() {
 		String name = "rocksdb.num-files-at-level0";
 		try {

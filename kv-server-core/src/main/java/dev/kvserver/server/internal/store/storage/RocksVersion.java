@@ -14,7 +14,10 @@ import org.rocksdb.RocksDB;
 /** The releases of RocksDB. The application's dependencies decide which one runs. */
 final class RocksVersion {
 
-	/** The stage {@code oldest} of {@code .ci/run} tests this one. */
+	/**
+	 * The oldest supported version, which the {@code oldest} stage of {@code .ci/run}
+	 * tests.
+	 */
 	static final Version OLDEST = Version.parse("9.7.3");
 
 	private static final Pattern IN_OPTIONS = Pattern.compile("rocksdb_version=(\\d{1,3}\\.\\d{1,3}\\.\\d{1,3})");
@@ -29,8 +32,8 @@ final class RocksVersion {
 	}
 
 	/**
-	 * The newest version that the option files of a database name, {@code null} if they
-	 * cannot be read. Blocks on the disk.
+	 * Returns the newest version named in a database's option files, or {@code null} if
+	 * the files cannot be read. Blocks on the disk.
 	 */
 	static @Nullable Version writerOf(Path directory) {
 		StringBuilder options = new StringBuilder();

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * where family is a varint and key and value are byte strings with a varint length. The
  * format is part of RocksDB's log format, and therefore stable.
  * <p>
- * A batch can have any size, since one revision can delete all keys. So a large one is
- * passed on early, and continues outside of the heap.
+ * A batch can have any size, since one revision can delete all keys. A large batch is
+ * therefore passed to the native library early, and continues to grow off-heap.
  */
 final class RocksWriteBatch implements WriteBatch {
 
@@ -55,7 +55,10 @@ final class RocksWriteBatch implements WriteBatch {
 
 	private long sizeBytes;
 
-	/** Has all changes in place of the buffer, once that is full or written. */
+	/**
+	 * Holds all changes instead of the buffer once the buffer is full or the batch has
+	 * been written.
+	 */
 	private org.rocksdb.@Nullable WriteBatch nativeBatch;
 
 	RocksWriteBatch(RocksStorage storage, int metaFamily) {
@@ -122,8 +125,8 @@ final class RocksWriteBatch implements WriteBatch {
 	}
 
 	/**
-	 * Moves the changes to native memory, unless they are there. The store must be held
-	 * open.
+	 * Moves the changes to native memory, unless they are already there. The store must
+	 * be held open.
 	 */
 	org.rocksdb.WriteBatch toNative() {
 		if (this.nativeBatch == null) {

@@ -6,9 +6,9 @@ import java.util.function.LongSupplier;
 import dev.kvserver.api.Clock;
 
 /**
- * Lets a long scan leave the disk and the processor to writes. If the store was written
- * since the previous step, it pauses for as long as this one took. So it takes about
- * twice as long on a busy store, and no longer on an idle one.
+ * Makes a long scan yield disk and CPU time to writes. If the store was written to during
+ * a step of the scan, the scan pauses for as long as that step took. A scan therefore
+ * takes about twice as long on a busy store, and is not slowed down on an idle store.
  */
 final class ScanThrottle {
 

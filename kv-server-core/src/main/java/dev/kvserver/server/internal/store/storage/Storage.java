@@ -9,16 +9,16 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.server.failure.StorageException;
 
 /**
- * Ordered bytes in buckets, changed only by whole batches. Keys are ordered by unsigned
- * byte comparison.
+ * An ordered key-value storage that is divided into buckets and changed only by atomic
+ * batches. Keys are ordered by unsigned byte comparison.
  * <p>
  * A written batch is visible immediately, and durable after the next {@link #flush()}.
- * Until then, the log has its requests. After a crash, the store has the effect of a
- * prefix of the written batches, which includes at least those before the last flush. No
- * batch is applied in part.
+ * Until then, the batch's requests can be recovered from the log. After a crash, the
+ * store contains all batches up to some point in the write order, including at least
+ * those written before the last flush. No batch is applied in part.
  * <p>
  * Reads and {@link #flush} may come from any thread, {@link #write} from one thread at a
- * time. An I/O failure is a {@link StorageException}; after one from {@code write} the
+ * time. An I/O failure is a {@link StorageException}; after {@code write} has failed, the
  * store must not be used any more.
  */
 public interface Storage extends AutoCloseable {
@@ -53,8 +53,8 @@ public interface Storage extends AutoCloseable {
 	Scan scan(Bucket bucket, byte[] from, byte @Nullable [] end);
 
 	/**
-	 * Pins the state of all buckets at the time of the call for later scans. Must be
-	 * closed, since the space of replaced values is not released before.
+	 * Pins the state of all buckets at the time of the call for later scans. The result
+	 * must be closed, since the space of replaced values is not released until then.
 	 */
 	Pinned pin();
 
@@ -75,10 +75,11 @@ public interface Storage extends AutoCloseable {
 	void flush();
 
 	/**
-	 * Makes everything written before this call durable, here and in another directory:
-	 * the state of all buckets at one time during the call. Blocks; reads and writes
-	 * continue meanwhile. The saved files are verified. Any thread.
-	 * @param directory the directory to create, in an existing one. Files that never
+	 * Makes everything written before this call durable, and saves a copy to another
+	 * directory. The copy has the state of all buckets at a single point in time during
+	 * the call. Blocks, but reads and writes can continue concurrently. The saved files
+	 * are verified. Any thread.
+	 * @param directory the directory to create, whose parent must exist. Files that never
 	 * change are linked there if the file system supports this
 	 */
 	default void save(Path directory) {
@@ -86,16 +87,17 @@ public interface Storage extends AutoCloseable {
 	}
 
 	/**
-	 * Sets what is notified when a call finds that a file is damaged or missing.
-	 * @param listener receives a description on the thread of that call, before it fails;
-	 * must not block
+	 * Sets the listener that is notified when a call finds that a file is damaged or
+	 * missing.
+	 * @param listener receives a description on the thread of that call, before the call
+	 * fails; must not block
 	 */
 	default void onDamage(Consumer<String> listener) {
 	}
 
 	/**
-	 * Verifies all files if damage was found before, also by an earlier process. Blocks
-	 * on the disk.
+	 * Verifies all files if damage was found earlier, whether by this process or by a
+	 * previous one. Blocks on the disk.
 	 * @throws StorageException if they are still damaged
 	 */
 	default void verifyAfterDamage() {
@@ -103,7 +105,7 @@ public interface Storage extends AutoCloseable {
 
 	/**
 	 * Releases the space of deleted data. Blocks, possibly for a long time; reads and
-	 * writes continue meanwhile. Any thread.
+	 * writes can continue concurrently. Any thread.
 	 */
 	default void defragment() {
 	}
@@ -116,8 +118,9 @@ public interface Storage extends AutoCloseable {
 
 	/**
 	 * The size without the space of deleted data, at most {@link #sizeBytes()}.
-	 * @param historyBytes the size of the entries of {@link Bucket#KEY}, which a store on
-	 * a disk cannot tell from deleted ones without reading them
+	 * @param historyBytes the size of the entries in {@link Bucket#KEY}; the caller
+	 * supplies it because an on-disk store cannot distinguish these entries from deleted
+	 * ones without reading them
 	 * @return bytes, an estimate
 	 */
 	default long sizeInUseBytes(long historyBytes) {

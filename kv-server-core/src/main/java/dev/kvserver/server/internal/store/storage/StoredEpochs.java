@@ -11,7 +11,9 @@ import dev.kvserver.server.internal.shared.backup.EpochHistory;
 /** The {@link EpochHistory} in {@link Bucket#META}. Writes of keys do not change it. */
 public final class StoredEpochs {
 
-	/** The key in the store. Snapshots do not have it, so they equal those of etcd. */
+	/**
+	 * The key in the store. Snapshots omit this key, so that they match etcd's snapshots.
+	 */
 	private static final byte[] KEY = "epochs".getBytes(StandardCharsets.US_ASCII);
 
 	private static final byte[] OTHER_WRITES = "epochWrites".getBytes(StandardCharsets.US_ASCII);

@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A native library that is unpacked from its jar once for all processes of a user.
  * <p>
- * RocksDB unpacks its library of 17 MB into a new temporary file at each start, which it
- * cannot delete on Windows. This class keeps the file in a subdirectory of the directory
- * for temporary files, and uses it as long as it has the checksum of the jar's entry. The
- * subdirectory is only used if it belongs to the user, and has the permissions of
- * {@link OwnerOnly}. Processes that start at the same time unpack separate files and move
- * them atomically.
+ * RocksDB unpacks its library of 17 MB into a new temporary file at each startup, and
+ * cannot delete that file on Windows. This class keeps the library in a subdirectory of
+ * the temporary directory, and reuses the file as long as its checksum matches the jar
+ * entry. The subdirectory is only used if it belongs to the user, and has the permissions
+ * of {@link OwnerOnly}. Processes that start at the same time unpack separate files and
+ * move them atomically.
  */
 final class UnpackedLibrary {
 
@@ -63,7 +63,10 @@ final class UnpackedLibrary {
 		}
 	}
 
-	/** Compares the owner with that of a new file, which is the current user. */
+	/**
+	 * Creates the directory, or checks that the existing directory is private to the
+	 * current user. The current user is determined as the owner of a newly created file.
+	 */
 	private static boolean isOwnedByCurrentUser(Path directory) throws IOException {
 		try {
 			Files.createDirectory(directory, OwnerOnly.DIRECTORY.attributes(directory));
@@ -86,7 +89,7 @@ final class UnpackedLibrary {
 			return false;
 		}
 		CRC32 crc = new CRC32();
-		// Windows could not replace the file if it were mapped.
+		// Read the file as a stream, since Windows cannot replace a memory-mapped file.
 		try (InputStream in = new CheckedInputStream(Files.newInputStream(file), crc)) {
 			in.transferTo(OutputStream.nullOutputStream());
 		}

@@ -4,19 +4,19 @@
  * Start reading at {@code Storage}, {@code RocksStorage}, {@code DataDirectory} and
  * {@code Disk}.
  * <p>
- * All access to files goes through {@code Disk}. Tests replace it by a simulated one that
- * crashes, tears or fails every single call. The in-memory store has the same structure
- * with a log that only counts.
+ * The log and the data directory access their files through {@code Disk}. Tests replace
+ * it with a simulated disk that can inject a crash, a torn write or an error at any call.
+ * An in-memory store has the same structure, but its log only counts entries.
  * <p>
  * {@code DataFile} and {@code DataLayout} describe the data directory. {@code MemberData}
- * finds out through {@code Disk} whose data it has, and sets files aside.
+ * uses {@code Disk} to determine whose data the directory contains, and sets files aside.
  * <p>
- * Background work shares the disk with the log, so it gives way to writes. The scans of
+ * Background work shares the disk with the log, so it gives way to writes. The scans for
  * hashes and snapshots pause ({@code ScanThrottle}), and RocksDB merges its files slowly
- * unless something waits for that ({@code RocksCompactionThrottle}).
+ * unless something is waiting for the merge ({@code RocksCompactionThrottle}).
  * <p>
- * A member that finds its store damaged marks it, so that the next start verifies it
- * ({@code RocksCorruption}).
+ * A member that finds its store damaged marks the store, so that its files are verified
+ * at the next startup ({@code RocksCorruption}).
  * <p>
  * Internal: may change in every release.
  */

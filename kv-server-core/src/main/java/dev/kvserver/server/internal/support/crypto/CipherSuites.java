@@ -17,7 +17,7 @@ import dev.kvserver.server.failure.TlsException;
 /**
  * Translates names of cipher suites. Go, and therefore etcd, mostly uses the same names
  * as the JDK, but omits the hash after ChaCha20, and uses {@code TLS_} for some names
- * with {@code SSL_}.
+ * that start with {@code SSL_} in the JDK.
  */
 public final class CipherSuites {
 
@@ -34,7 +34,8 @@ public final class CipherSuites {
 
 	/**
 	 * Returns the cipher suites to enable.
-	 * @param chosen the configured ones, or none for those that HTTP/2 recommends
+	 * @param chosen the configured suites, or an empty list for the suites that HTTP/2
+	 * recommends
 	 * @param openSsl whether OpenSSL is used instead of the JDK
 	 * @return the JDK's names, including those of TLS 1.3; some may not be supported
 	 */

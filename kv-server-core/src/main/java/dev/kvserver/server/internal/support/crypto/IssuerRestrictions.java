@@ -23,13 +23,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checks of a chain that Go has and the JDK lacks: the dates of a trusted authority
- * and its constraints for host names, the extended key usage of each issuer, and
- * signatures with SHA-1. They follow those of a trust manager, and do not replace them.
+ * The certificate chain checks that Go performs and the JDK lacks: a trusted authority's
+ * validity period and host name constraints, each issuer's extended key usage, and the
+ * rejection of SHA-1 signatures. These checks run after a trust manager's checks, and do
+ * not replace them.
  * <p>
- * One unfit certificate is no reason to refuse a chain. An expired authority may be
- * trusted beside its renewal, and the other side may send more than is needed. So the
- * unfit ones are left out, and the JDK looks for a path through the others. Thread-safe.
+ * A single unacceptable certificate is no reason to reject a chain. An expired authority
+ * may be trusted alongside its renewal, and the peer may send more certificates than
+ * needed. Unacceptable certificates are therefore left out, and the JDK looks for a path
+ * through the remaining ones. Thread-safe.
  */
 public enum IssuerRestrictions {
 
@@ -58,10 +60,11 @@ public enum IssuerRestrictions {
 
 	/**
 	 * Checks a chain that a trust manager has accepted.
-	 * @param chain what the other side has sent, its own certificate first
-	 * @param trusted the authorities of the trust manager; empty if it decides in another
-	 * way, and then nothing is checked
-	 * @throws CertificateException if each path has an unfit certificate, with the reason
+	 * @param chain the certificates that the peer sent, starting with its own
+	 * @param trusted the authorities of the trust manager; empty if the trust manager
+	 * does not use authorities, in which case nothing is checked
+	 * @throws CertificateException if every path has an unacceptable certificate; the
+	 * message gives the reason
 	 */
 	public void check(X509Certificate[] chain, X509Certificate[] trusted) throws CertificateException {
 		if (trusted.length == 0) {
@@ -88,7 +91,8 @@ public enum IssuerRestrictions {
 				problems.add(problem);
 			}
 			else {
-				// Only the name and the key, since a renewal has another serial number.
+				// Use only the name and the key, since a renewal has a different serial
+				// number.
 				anchors.add(new TrustAnchor(authority.getSubjectX500Principal(), authority.getPublicKey(), null));
 			}
 		}
@@ -119,8 +123,9 @@ public enum IssuerRestrictions {
 	}
 
 	/**
-	 * The JDK refuses a trust anchor with name constraints, but a selector can compare
-	 * them. It gets encoded names, since it cannot parse wildcards and underscores.
+	 * The JDK rejects a trust anchor with name constraints, but an
+	 * {@link X509CertSelector} can check them. The selector is given encoded names, since
+	 * it cannot parse wildcards and underscores.
 	 */
 	private static boolean allowsHosts(X509Certificate authority, X509Certificate own) throws CertificateException {
 		Collection<List<?>> names = (authority.getExtensionValue(NAME_CONSTRAINTS) != null)

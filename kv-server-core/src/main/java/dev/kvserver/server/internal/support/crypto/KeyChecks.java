@@ -39,6 +39,7 @@ public final class KeyChecks {
 	}
 
 	/**
+	 * Requires the key usage {@code digitalSignature}, which BoringSSL expects of peers.
 	 * Checks the local certificate, since peers usually have the same key usage.
 	 */
 	public static void requireSigningUsage(KeyManager... managers) {

@@ -10,8 +10,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Adds {@link IssuerRestrictions} to the checks of a member that this one connects to,
- * which can send requests over that connection. Thread-safe.
+ * Adds {@link IssuerRestrictions} to the checks on outgoing connections to other members,
+ * since the remote member can send requests over the same connection. Thread-safe.
  */
 public final class MemberTrustManager extends X509ExtendedTrustManager {
 

@@ -68,7 +68,7 @@ public final class PemKeys {
 	}
 
 	/**
-	 * Reads the first public key, which may be that of a certificate.
+	 * Reads the first public key, which may be inside a certificate.
 	 * @param pem the content of a file
 	 * @param algorithm the name of the key's algorithm in the JDK, such as {@code RSA}
 	 * @return the key, or {@code null} if there is none

@@ -32,7 +32,10 @@ public interface Agent {
 	default void onClose() {
 	}
 
-	/** Returns this agent with other work in each turn, which usually calls its own. */
+	/**
+	 * Returns a wrapper of this agent that delegates each turn to {@code turn}, which
+	 * usually calls this agent's {@link #doWork()}.
+	 */
 	default Agent withTurn(Agent turn) {
 		return new Agent() {
 
@@ -55,9 +58,10 @@ public interface Agent {
 	}
 
 	/**
-	 * Returns this agent with turns whose failure does not end the thread.
-	 * @param retried the failures after which there is another turn
-	 * @param log receives them
+	 * Returns a wrapper of this agent that keeps the thread running when a turn fails
+	 * with the given type of exception.
+	 * @param retried the type of exception to catch
+	 * @param log receives each caught exception
 	 */
 	default Agent retrying(Class<? extends Throwable> retried, Consumer<Throwable> log) {
 		return withTurn(() -> {

@@ -13,8 +13,8 @@ public interface AgentRunner extends AutoCloseable {
 	void wakeUp();
 
 	/**
-	 * Returns the number of completed turns. When it has grown by two, at least one
-	 * complete turn has run in between.
+	 * Returns the number of completed turns. Once the number has grown by two, at least
+	 * one complete turn has run in between.
 	 * @return the number; {@link Long#MAX_VALUE} when the agent has ended
 	 */
 	long turns();

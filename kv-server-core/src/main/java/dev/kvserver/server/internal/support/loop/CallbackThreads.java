@@ -14,12 +14,13 @@ import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
 
 /**
- * Runs application code, which may block, so that server threads never do.
+ * Runs application code, which may block, so that it never blocks a server thread.
  * <p>
  * A fixed pool could deadlock if all its threads wait for queued tasks, and a thread per
  * task would mean thousands of threads for one batch of writes. So while the queue is not
- * empty, threads are added one at a time. A few threads drain short tasks before the next
- * one has started, and a blocking task only occupies its own thread. Thread-safe.
+ * empty, threads are added one at a time. Short tasks are drained by a few threads before
+ * another thread has started, and a blocking task only occupies its own thread.
+ * Thread-safe.
  */
 public final class CallbackThreads implements Executor, AutoCloseable {
 
@@ -95,7 +96,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
 			run(task);
 		}
 		this.working.decrementAndGet();
-		// A task may have been added while this thread still counted.
+		// A task may have been added while this thread still counted as working.
 		addThread();
 		endIfDone();
 	}
@@ -108,7 +109,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
 			FAILURES.report("A callback of the application has failed", ex);
 		}
 		if (!this.threads.isShutdown()) {
-			// An interrupt that a task has left is not meant for the next one.
+			// Clear the interrupt flag, so that it does not affect the next task.
 			Thread.interrupted();
 		}
 	}

@@ -13,9 +13,9 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import dev.kvserver.api.internal.DaemonThreads;
 
 /**
- * Creates the threads of a pool, and waits for their end. A pool already counts as
- * terminated while its threads are alive, which a check for leaks would report.
- * Thread-safe.
+ * Creates the threads of a pool, and waits for them to exit. A pool reports that it has
+ * terminated while its threads are still alive, and a leak check would flag these
+ * threads. Thread-safe.
  */
 final class PoolThreads implements ThreadFactory {
 

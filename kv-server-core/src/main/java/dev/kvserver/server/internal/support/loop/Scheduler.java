@@ -11,11 +11,11 @@ import dev.kvserver.api.Clock;
 
 /**
  * Runs the agents of an engine. One thread keeps the timers of all periodic agents, and
- * runs those that do not block. An exception ends only the agent that has thrown it.
+ * runs the non-blocking agents. An exception ends only the agent that has thrown it.
  * <p>
- * Unlike a {@code ScheduledExecutorService}, it follows the clock of a test, and
- * allocates nothing to wake up an agent or to wait, so a full heap cannot stop it
- * unnoticed.
+ * Unlike a {@code ScheduledExecutorService}, this scheduler follows a test clock. It also
+ * allocates no memory to wake up an agent or to wait, so a full heap cannot stop it
+ * silently.
  */
 public final class Scheduler {
 
@@ -33,7 +33,7 @@ public final class Scheduler {
 
 	/**
 	 * Starts the thread.
-	 * @param clock wakes up all agents when it jumps
+	 * @param clock the clock; all agents are woken up when it jumps
 	 * @param closer closes the thread, and each agent in the reverse order of creation
 	 * @param onFailure receives the name of a thread and the exception of an agent; must
 	 * not allocate memory
@@ -51,13 +51,14 @@ public final class Scheduler {
 		return add(new Task(THREAD_NAME, agent, Runnable::run));
 	}
 
-	/** Adds one that may block. It only has a thread while it has work. */
+	/** Adds an agent that may block. It has a thread only while it has work. */
 	public AgentRunner blocking(String name, Agent agent) {
 		return add(new Task(name, agent, this.closer.add(new WorkerPool(name, 1, 1)).executor()));
 	}
 
 	/**
-	 * Adds one that keeps its own thread, since it runs often or requests wait for it.
+	 * Adds an agent with a dedicated thread, for work that runs often or that requests
+	 * wait for.
 	 */
 	public AgentRunner dedicated(String name, Agent agent) {
 		return add(newThread(name, agent));
@@ -109,7 +110,10 @@ public final class Scheduler {
 
 		private final Executor executor;
 
-		/** Whether it waits for its next turn. Publishes the two times. */
+		/**
+		 * Whether the task is waiting for its next turn. Writing this volatile field
+		 * publishes {@code idleSinceNanos} and {@code idleNanos}.
+		 */
 		private volatile boolean idle;
 
 		private long idleSinceNanos;
@@ -122,7 +126,10 @@ public final class Scheduler {
 
 		private volatile long turns;
 
-		/** Whether {@link Agent#onClose()} is still due. Guarded by this. */
+		/**
+		 * Whether {@link Agent#onClose()} still has to be called. Guarded by
+		 * {@code this}.
+		 */
 		private boolean started;
 
 		Task(String threadName, Agent agent, Executor executor) {

@@ -3,13 +3,14 @@ package dev.kvserver.server.internal.support.loop;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shows other threads how long a thread has been busy with one piece of work, such as a
- * sync of the disk, which it cannot report itself while it hangs. One thread at a time
- * does the work; any thread can ask, without blocking. Uses the real time.
+ * Lets other threads see how long a thread has been busy with one piece of work, such as
+ * a disk sync, since a thread that hangs cannot report this itself. One thread at a time
+ * does the work; any thread can ask, without blocking. Uses {@link System#nanoTime()}
+ * rather than the server's clock.
  */
 public final class StallDetector {
 
-	/** After this time, the work counts as hanging for the health of a server. */
+	/** After this time, the server's health check reports the work as hanging. */
 	private static final long HANGING_NANOS = TimeUnit.SECONDS.toNanos(3);
 
 	private static final long IDLE = Long.MIN_VALUE;

@@ -24,8 +24,8 @@ public final class WorkerPool implements AutoCloseable {
 	}
 
 	/**
-	 * Never rejects a task before the pool is closed. If too many tasks are waiting, the
-	 * caller runs it, and therefore cannot submit the next one too soon.
+	 * Makes the pool apply backpressure instead of rejecting tasks, until it is closed.
+	 * If the queue is full, the caller runs the task itself, which delays its next task.
 	 */
 	public WorkerPool slowingCallers() {
 		this.executor.setRejectedExecutionHandler((task, pool) -> {

@@ -20,19 +20,20 @@ import org.slf4j.LoggerFactory;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Limits what the clients of a port can make the server keep for any time: connections,
- * streams, their requests, and watchers. Each connection and stream has a
+ * Limits the memory that the clients of a port can make the server retain indefinitely:
+ * connections, streams, their requests, and watchers. Each connection and stream has a
  * {@link MemoryAccount}.
  * <p>
- * Waiting does not release such memory, and refusing new clients would let one owner lock
- * out all others. So nothing is refused. If the sum exceeds the limit, owners are evicted
- * until a sixteenth is free: among the addresses that keep most, connections are chosen,
- * and within these, streams ({@link EvictionCandidate}). While a login is required,
- * owners without one have a quarter of the limit, and are evicted in the same way above
- * that.
+ * Waiting does not free this memory, and rejecting new clients would let one client lock
+ * out all others. Instead, if the sum exceeds the limit, owners (connections and streams)
+ * are evicted until a sixteenth of the limit is free. The limiter picks the addresses
+ * that retain the most memory, then connections from these addresses, and then streams of
+ * these connections ({@link EvictionCandidate}). While a login is required,
+ * unauthenticated owners may use a quarter of the limit together, and are evicted in the
+ * same way if they exceed it.
  * <p>
- * Thread-safe. Each event loop counts for itself, and only adds larger changes to the
- * sums.
+ * Thread-safe. Each event loop has its own counters, and only updates the shared totals
+ * once the change exceeds a threshold.
  */
 public final class ClientMemoryLimiter {
 
@@ -82,7 +83,7 @@ public final class ClientMemoryLimiter {
 
 	/**
 	 * Returns the memory that all connections and streams retain.
-	 * @return bytes; each event loop may be ahead by a thousandth of the limit
+	 * @return bytes; may be off by up to a thousandth of the limit per event loop
 	 */
 	public long bytes() {
 		return this.all.bytes.get();
@@ -96,7 +97,7 @@ public final class ClientMemoryLimiter {
 		return this.maxConnections;
 	}
 
-	/** At the limit, connections without a login make room for new ones. */
+	/** At the connection limit, evicts unauthenticated connections to make room. */
 	private synchronized @Nullable MemoryAccount add(Loop loop, Object address, MemoryAccount.Owner owner) {
 		if (this.connections.size() >= this.maxConnections) {
 			List<EvictionCandidate> chosen = choose((each) -> each.account.isLoggedIn() ? 0 : 2);
@@ -164,7 +165,7 @@ public final class ClientMemoryLimiter {
 		long target = connection.account.bytes(share.unauthenticatedOnly) - connection.ordered.addAndGet(bytes);
 		order(connection.loop, bytes, share, () -> {
 			try {
-				// Calls may have ended meanwhile.
+				// Calls may have ended since the eviction was scheduled.
 				long left = connection.account.bytes(share.unauthenticatedOnly) - target;
 				connection.account.evictStreams(Math.min(bytes, left), share.unauthenticatedOnly);
 			}
@@ -206,10 +207,10 @@ public final class ClientMemoryLimiter {
 
 		private final BooleanSupplier inEventLoop;
 
-		/** Evictions that any loop has ordered. */
+		/** The evictions that this loop has to run. Any loop can add to them. */
 		private final Queue<Runnable> orders = new ConcurrentLinkedQueue<>();
 
-		/* What was not added to the sums yet. */
+		/* Changes that were not added to the shared totals yet. */
 		private long allBytes;
 
 		private long unauthenticatedBytes;
@@ -226,7 +227,8 @@ public final class ClientMemoryLimiter {
 
 		/**
 		 * Counts a new connection.
-		 * @param address the host of the client; equal for connections of the same one
+		 * @param address the host of the client; equal for all connections from the same
+		 * host
 		 * @param owner closes the connection
 		 * @return its account, which has to be closed; {@code null} if there are too many
 		 * connections, and all of them have a login
@@ -323,7 +325,7 @@ public final class ClientMemoryLimiter {
 	}
 
 	/**
-	 * A limit and its use.
+	 * A limit and its current usage.
 	 */
 	private static final class Share {
 
@@ -335,7 +337,7 @@ public final class ClientMemoryLimiter {
 		/** The memory in use. */
 		private final AtomicLong bytes;
 
-		/** The part of it that event loops were ordered to release. */
+		/** The memory in use that scheduled evictions will release. */
 		private final AtomicLong ordered;
 
 		/** The part of the limit that large HTTP bodies can reserve. */
@@ -361,7 +363,7 @@ public final class ClientMemoryLimiter {
 	 */
 	private static final class Connection {
 
-		/** What it keeps. */
+		/** The memory that the connection retains. */
 		private final MemoryAccount account;
 
 		/** Its event loop. */
@@ -370,7 +372,7 @@ public final class ClientMemoryLimiter {
 		/** The host of its client. */
 		private final Object address;
 
-		/** The memory that it was ordered to release. */
+		/** The memory that its scheduled evictions will release. */
 		private final AtomicLong ordered;
 
 		Connection(MemoryAccount account, Loop loop, Object address, AtomicLong ordered) {

@@ -9,22 +9,22 @@ import java.util.function.ToLongFunction;
 /**
  * A snapshot of a connection or a stream that may be evicted.
  * <p>
- * Evicting the largest is not enough: an ordinary client uses more memory than each of
- * ten thousand small connections. So victims come from the size class that uses most of
- * the memory. Its older half is spared, so that a flood does not displace established
- * clients. Of the rest, the longest idle are evicted first, so that new clients are still
- * served during a flood.
+ * Evicting the largest candidate would hit the wrong client: in a flood of ten thousand
+ * small connections, an ordinary client uses more memory than any one of them. So victims
+ * come from the size class that uses most of the memory. The older half of that class is
+ * spared, so that a flood does not displace established clients. Of the rest, the longest
+ * idle are evicted first, so that new clients are still served during a flood.
  *
  * @param account its account
  * @param bytes the memory that its eviction releases
- * @param number higher for younger ones
+ * @param number a sequence number, higher for younger candidates
  * @param activeNanos when it has last sent or received data
  */
 record EvictionCandidate(MemoryAccount account, long bytes, long number, long activeNanos) {
 
 	/**
-	 * Returns some of the candidates in the order of eviction; at least one, if there is
-	 * any.
+	 * Returns the candidates to evict, in order. The result is only empty if there are no
+	 * candidates.
 	 */
 	static List<EvictionCandidate> choose(Collection<EvictionCandidate> candidates) {
 		List<EvictionCandidate> large = large(candidates, EvictionCandidate::bytes);
@@ -36,8 +36,8 @@ record EvictionCandidate(MemoryAccount account, long bytes, long number, long ac
 	}
 
 	/**
-	 * Returns the largest ones that together have half of the memory, and all that are at
-	 * least half as large as one of them.
+	 * Returns the largest elements that together use half of the memory, plus all
+	 * elements that are at least half as large as the smallest of these.
 	 */
 	static <T> List<T> large(Collection<T> all, ToLongFunction<T> bytes) {
 		List<T> sorted = new ArrayList<>(all);

@@ -15,14 +15,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Limits the memory of data that stays on the heap until clients delete it: the index of
- * all keys, data in memory, leases, users and watches. It includes the memory for
- * deleting all keys at once.
+ * all keys, data in memory, leases, users and watches. The count includes the memory
+ * needed to delete all keys at once.
  * <p>
- * For a store in a database, the {@link Limit} is its quota and not the share of this
- * server. The keys can have a second one, and the store is full when either is reached.
+ * For a store in a database, the {@link Limit} is the store's quota instead of this
+ * server's share of the heap. The keys can have a second quota, and the store is full
+ * when either quota is reached.
  * <p>
- * Where a limit is below the share of this server, what only this server holds takes the
- * difference first, and just the rest counts against the limit.
+ * If a limit is below this server's share of the heap, the difference is available for
+ * local (not replicated) data. Only the local data that exceeds this difference counts
+ * against the limit.
  * <p>
  * Thread-safe; no method blocks.
  */
@@ -59,12 +61,15 @@ public final class HeapQuota {
 		this.parts.add(bytes);
 	}
 
-	/** Sets the part that is not replicated. It is called often, by any thread. */
+	/**
+	 * Sets the supplier for the size of the local (not replicated) data. The supplier is
+	 * called often, by any thread.
+	 */
 	public void countLocal(LongSupplier bytes) {
 		this.local = bytes;
 	}
 
-	/** Replaces the limits, of which there must be at least one. A quota is the first. */
+	/** Replaces the limits. The list must not be empty, and a quota must come first. */
 	public void limit(List<Limit> limits) {
 		this.limits = List.copyOf(limits);
 	}
@@ -79,12 +84,15 @@ public final class HeapQuota {
 		return (first.source() == Source.QUOTA) ? first : null;
 	}
 
-	/** Returns the limit of which the largest part is used. */
+	/** Returns the limit with the highest utilization. */
 	public Limit fullest() {
 		return highest((limit) -> (double) bytes(limit) / limit.maxBytes());
 	}
 
-	/** Returns the first limit with the highest score. A single one is not scored. */
+	/**
+	 * Returns the first limit with the highest score. If there is only one limit, it is
+	 * returned without scoring.
+	 */
 	public Limit highest(ToDoubleFunction<Limit> score) {
 		List<Limit> all = this.limits;
 		return (all.size() == 1) ? all.get(0) : Collections.max(all, Comparator.comparingDouble(score));
@@ -103,13 +111,13 @@ public final class HeapQuota {
 
 	/**
 	 * Returns the approximate bytes in use on this server.
-	 * @param holdsValues whether it keeps the values in its heap
+	 * @param holdsValues whether this server keeps the values on its heap
 	 */
 	public long totalBytes(boolean holdsValues) {
 		return replicatedBytes(holdsValues) + this.local.getAsLong();
 	}
 
-	/** Returns the approximate bytes that all servers have, with or without values. */
+	/** Returns the approximate size of the replicated data, with or without values. */
 	public long replicatedBytes(boolean withValues) {
 		Limit nearest = highest((limit) -> (limit.holdsValues() == withValues) ? 1 : 0);
 		return replicatedBytes(new Limit(nearest.maxBytes(), withValues, nearest.source()));
@@ -137,8 +145,8 @@ public final class HeapQuota {
 	}
 
 	/**
-	 * Whether a limit is reached. Then a sixteenth of the memory has to be freed before
-	 * this ends.
+	 * Whether a limit is reached. Once it is, the store counts as full until a sixteenth
+	 * of the limit is free again.
 	 * @return {@code true} if nothing may be added
 	 */
 	public boolean isFull() {
@@ -152,7 +160,7 @@ public final class HeapQuota {
 		return now;
 	}
 
-	/** Returns the last result of {@link #isFull()}, which is faster. */
+	/** Returns the last result of {@link #isFull()}, without the cost of computing it. */
 	public boolean wasFull() {
 		return this.full.get();
 	}
@@ -188,7 +196,7 @@ public final class HeapQuota {
 		/** The quota of a store in a database. */
 		QUOTA("'kv.server.store.quota' (the command: --quota-backend-bytes)"),
 
-		/** The quota for the keys of such a store. */
+		/** The quota for the keys of a store in a database. */
 		KEY_QUOTA("'kv.server.store.jdbc.key-quota' (the command: --database-key-quota-bytes)");
 
 		private final String setting;
@@ -197,7 +205,7 @@ public final class HeapQuota {
 			this.setting = setting;
 		}
 
-		/** Returns what a user changes, for messages. */
+		/** Returns the setting that changes the limit, for use in messages. */
 		public String setting() {
 			return this.setting;
 		}

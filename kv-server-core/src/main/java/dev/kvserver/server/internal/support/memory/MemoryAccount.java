@@ -8,27 +8,28 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 /**
- * What the server keeps for one connection, or for one stream of a connection. It is
- * counted in {@link ClientMemoryLimiter} until it is closed, and its owner is evicted if
- * clients keep too much.
+ * Tracks the memory that the server retains for one connection, or for one stream of a
+ * connection. The account counts toward the {@link ClientMemoryLimiter} until it is
+ * closed, and its owner can be evicted if clients retain too much memory.
  * <p>
- * Confined to the connection's event loop, unless stated otherwise. Counting changes only
- * fields of that loop. Other loops read those of a connection without synchronization to
- * choose whom to evict, for which old values are good enough.
+ * Confined to the connection's event loop, unless stated otherwise. Counting only changes
+ * fields that belong to this loop. Other loops read a connection's counters without
+ * synchronization when they choose which owners to evict; stale values are good enough
+ * for that.
  */
 public final class MemoryAccount {
 
-	/** From this size on, G1 may allocate an array as a humongous object. */
+	/** G1 may allocate an array of this size or more as a humongous object. */
 	private static final int LARGE_ARRAY_BYTES = 512 << 10;
 
 	private final ClientMemoryLimiter.Loop loop;
 
-	/** The account of the connection; {@code null} if this is one. */
+	/** The account of the connection; {@code null} if this is a connection's account. */
 	private final @Nullable MemoryAccount parent;
 
 	/**
-	 * Dropped at the end, since queues of the server can reference the account for
-	 * longer.
+	 * Cleared on close, since the server's queues can still reference the account
+	 * afterwards.
 	 */
 	private @Nullable Owner owner;
 
@@ -46,7 +47,7 @@ public final class MemoryAccount {
 
 	private long transitBytes;
 
-	/** Kept for this account and its streams. */
+	/** The bytes retained by this account and its streams. */
 	private long allBytes;
 
 	/**
@@ -69,7 +70,8 @@ public final class MemoryAccount {
 	}
 
 	/**
-	 * Returns the memory of an array. A large one can leave half of its regions unused.
+	 * Returns the heap usage of an array. A large array can leave half of its G1 regions
+	 * unused.
 	 * @param length its length in bytes
 	 * @return the number of bytes on the heap, at most
 	 */
@@ -88,7 +90,9 @@ public final class MemoryAccount {
 		return new MemoryAccount(this.loop, this, id, stream);
 	}
 
-	/** Adds a stream to those that can be evicted. */
+	/**
+	 * Registers this stream with its connection, which makes it eligible for eviction.
+	 */
 	public void open() {
 		MemoryAccount connection = requireNonNull(this.parent);
 		this.activeNanos = connection.activeNanos;
@@ -100,7 +104,7 @@ public final class MemoryAccount {
 	}
 
 	/**
-	 * Counts memory that the client can make the server keep for any time. Any thread;
+	 * Counts memory that the client can make the server retain indefinitely. Any thread;
 	 * ignored after {@link #close()}. Never evicts before it returns.
 	 * @param bytes the additional memory, negative if some was released
 	 */
@@ -154,8 +158,8 @@ public final class MemoryAccount {
 	}
 
 	/**
-	 * Runs a task on the connection's event loop, after those that this thread has
-	 * submitted. Any thread. The task is dropped if the port is closed.
+	 * Runs a task on the connection's event loop, after the tasks that this thread has
+	 * already submitted. Any thread. The task is dropped if the port is closed.
 	 */
 	public void afterSubmitted(Runnable task) {
 		this.loop.execute(task);
@@ -166,14 +170,15 @@ public final class MemoryAccount {
 		return this.loggedIn;
 	}
 
-	/** Whether a login is required, and the caller has none. Any thread. */
+	/** Whether a login is required, but the caller has not logged in. Any thread. */
 	public boolean isUnauthenticated() {
 		return !this.loggedIn && this.loop.isLoginRequired();
 	}
 
 	/**
-	 * The budget that large HTTP bodies of this caller wait for. It is a part of the
-	 * limit for owners, so they must also be counted with {@link #keep}.
+	 * The budget that large HTTP bodies of this caller wait for. This budget is a part of
+	 * the {@link ClientMemoryLimiter}'s limit, so the bodies must also be counted with
+	 * {@link #keep}.
 	 */
 	public MemoryBudget bodyBudget() {
 		return this.loop.bodyBudget(isUnauthenticated());
@@ -188,16 +193,17 @@ public final class MemoryAccount {
 	}
 
 	/**
-	 * Evicts owners of this event loop if clients keep too much. Called between two
-	 * frames or requests, since a client can send many before the loop runs its tasks.
+	 * Evicts owners of this event loop if clients retain too much memory. Called between
+	 * frames or requests, since a client can send many of them before the loop runs a
+	 * scheduled eviction.
 	 */
 	public void evictIfNeeded() {
 		this.loop.evictIfNeeded();
 	}
 
 	/**
-	 * Stops counting, also for the streams of a connection. Has no effect if called
-	 * again.
+	 * Stops counting. Closing a connection's account also closes the accounts of its
+	 * streams. Has no effect if called again.
 	 */
 	public void close() {
 		if (this.closed) {
@@ -241,8 +247,9 @@ public final class MemoryAccount {
 	}
 
 	/**
-	 * Releases memory of a connection by evicting streams. The connection is only closed
-	 * if it needs more memory than they do, since other clients may share it.
+	 * Releases memory of a connection by evicting streams. Since several clients may
+	 * share the connection, it is only closed if it uses at least as much memory itself
+	 * as all its streams together.
 	 */
 	void evictStreams(long bytes, boolean unauthenticatedShare) {
 		long target = Math.max(0, bytes(unauthenticatedShare) - bytes);

@@ -14,9 +14,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Counts the memory of requests and responses in transit: responses being built, and
  * those that clients have not read yet. If the size of a response is known before it is
- * built, it can wait in a queue until there is enough memory. The oldest and the newest
- * waiter take turns, so that thousands of requests of a client that does not read do not
- * delay later ones.
+ * built, its request can wait in a queue until there is enough memory. The oldest and the
+ * newest waiter take turns, so that a client that sends thousands of requests without
+ * reading the responses does not delay later requests.
  * <p>
  * Thread-safe; no method blocks. Everything that is taken must be released exactly once.
  */
@@ -80,7 +80,10 @@ public final class MemoryBudget {
 		return bytes() >= this.maxBytes;
 	}
 
-	/** Whether the budget is exceeded by a quarter, with memory that could not wait. */
+	/**
+	 * Whether the budget is exceeded by a quarter or more. This is possible because
+	 * {@link #take} never waits.
+	 */
 	public boolean isOverdrawn() {
 		return bytes() - this.maxBytes >= this.maxBytes / 4;
 	}
@@ -88,7 +91,7 @@ public final class MemoryBudget {
 	/**
 	 * Decides whether to discard the response of a stalled client. After the first stall,
 	 * a shorter timeout applies until no caller is waiting for memory.
-	 * @param stalledSeconds for how long the client has hardly read
+	 * @param stalledSeconds how long the client has read little or nothing
 	 * @return {@code true} if others need its memory now
 	 */
 	public boolean givesUpAfter(int stalledSeconds) {
@@ -166,8 +169,8 @@ public final class MemoryBudget {
 
 	/**
 	 * Runs the waiters for which there is memory. Only one thread does this at a time,
-	 * and repeats it if there were further calls meanwhile. This also avoids recursion if
-	 * a waiter releases its memory at once.
+	 * and makes another pass if this method was called again in the meantime. This also
+	 * avoids recursion if a waiter releases its memory at once.
 	 */
 	private void admit() {
 		if (this.admitting.getAndIncrement() != 0) {
@@ -230,8 +233,8 @@ public final class MemoryBudget {
 	}
 
 	/**
-	 * Never exceeds the budget, even for a moment: another caller would then wait without
-	 * reason.
+	 * Reserves memory without exceeding the budget even briefly, since that could make
+	 * another caller wait needlessly.
 	 */
 	private boolean reserve(long wanted) {
 		long used = this.bytes.get();

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The memory of a large request, from its first bytes until its service has responded.
- * That can be after the client has cancelled the call, since the request may be in a
- * queue. Thread-safe.
+ * The response can come after the client has cancelled the call, since the request may
+ * still be in a queue. Thread-safe.
  */
 public final class RequestMemory {
 
@@ -44,14 +44,18 @@ public final class RequestMemory {
 		return this.budget;
 	}
 
-	/** The memory that the request may need. It gets at most the whole budget. */
+	/**
+	 * The memory that the request may need. A reservation is capped at the size of the
+	 * budget.
+	 */
 	public long requestBytes() {
 		return this.requestBytes;
 	}
 
 	/**
 	 * Takes the memory, now or when there is enough.
-	 * @param later called on any thread when the memory is taken, unless that was at once
+	 * @param later called on any thread once the memory is taken, but only if the request
+	 * had to wait
 	 * @return whether the memory was taken at once
 	 */
 	public boolean reserve(Runnable later) {

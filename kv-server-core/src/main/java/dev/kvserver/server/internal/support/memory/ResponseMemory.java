@@ -7,9 +7,10 @@ import dev.kvserver.api.EtcdException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory of one response, from building it until it is passed to the port. The known
- * size was taken from the budget before. If the response becomes larger, more is taken
- * while it is built, as long as it is available.
+ * The memory of one response, from building it until it is passed to the port. The size
+ * that is known in advance has already been taken from the budget. If the response grows
+ * beyond that size while it is built, more memory is taken as long as the budget has
+ * room.
  * <p>
  * Not thread-safe; used by the thread that builds the response.
  */
@@ -103,7 +104,7 @@ public final class ResponseMemory {
 		this.available = this.taken;
 	}
 
-	/** Resets the size of the response, which is built again. */
+	/** Resets the counted size before the response is built again. */
 	public void restart() {
 		this.used = 0;
 	}

@@ -3,14 +3,15 @@
  * <p>
  * Start reading at {@code MemoryBudget} and {@code ClientMemoryLimiter}.
  * <p>
- * Waiting does not release what clients can keep for any time: connections, streams,
- * requests of open calls, watchers. Each connection and stream counts that in its
- * {@code MemoryAccount}, in fields of its event loop. If the sum exceeds the limit,
- * {@code ClientMemoryLimiter} evicts some ({@code EvictionCandidate}).
- * {@code AuthInterceptor} and {@code PeerService} mark callers with a login; the others
- * have a smaller share. Code that keeps something for a client has to count it in the
- * account of the call ({@code CallMemoryTracker}). Large HTTP bodies count there, too,
- * but first wait for a part of that limit ({@code BodyAdmission}).
+ * Clients can hold some memory indefinitely, so waiting does not free it: connections,
+ * streams, the requests of open calls, and watchers. Each connection and stream counts
+ * this memory in its {@code MemoryAccount}, which is confined to its event loop. If the
+ * sum exceeds the limit, {@code ClientMemoryLimiter} evicts some connections or streams
+ * ({@code EvictionCandidate}). {@code AuthInterceptor} and {@code PeerService} mark
+ * authenticated callers; unauthenticated callers get a smaller share. Code that retains
+ * data for a client has to count it in the call's account ({@code CallMemoryTracker}).
+ * Large HTTP bodies are counted in an account, too, but first wait until they can reserve
+ * a part of the limit ({@code BodyAdmission}).
  * <p>
  * Internal: may change in every release.
  */

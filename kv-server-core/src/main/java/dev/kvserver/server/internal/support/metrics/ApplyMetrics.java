@@ -33,7 +33,7 @@ public final class ApplyMetrics {
 	 * Records requests of one kind that were applied together.
 	 * @param kind the number of the kind
 	 * @param success whether they succeeded
-	 * @param begin when this began, see {@link Histogram#begin()}
+	 * @param begin when applying them began, see {@link Histogram#begin()}
 	 * @param count the number of requests, above 0
 	 * @param logged whether to log them if they are slow; they are always counted
 	 */

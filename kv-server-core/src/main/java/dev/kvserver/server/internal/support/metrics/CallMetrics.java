@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 public final class CallMetrics {
 
 	/**
-	 * The maximum number of versions that are counted separately, among them the unknown
-	 * and the common one.
+	 * The maximum number of versions that are counted separately, including the entries
+	 * for "unknown" and "other".
 	 */
 	private static final int MAX_VERSIONS = 64;
 
-	/** Longer versions count as others, since each scrape repeats them. */
+	/** Longer versions are counted as "other", since every scrape includes them. */
 	private static final int MAX_VERSION_BYTES = 64;
 
 	private static final byte[] UNKNOWN = "unknown".getBytes(StandardCharsets.US_ASCII);
@@ -42,8 +42,8 @@ public final class CallMetrics {
 	private final Counter sentBytes = new Counter();
 
 	/**
-	 * Searched for each call, which is fast since there are few. The first two always
-	 * exist.
+	 * Searched linearly for each call, which is fast since there are few versions. The
+	 * first two entries always exist.
 	 */
 	private volatile ClientVersion[] versions = { new ClientVersion(UNKNOWN), new ClientVersion(OTHER) };
 
@@ -96,7 +96,7 @@ public final class CallMetrics {
 	/**
 	 * The counters of a client's version.
 	 * @param version the value that the client sends
-	 * @return the counters, which are common to all versions above the limit
+	 * @return the counters; all versions beyond the limit share the same counters
 	 */
 	public ClientVersion version(byte[] version) {
 		ClientVersion known = find(version);

@@ -49,7 +49,7 @@ public final class ClusterMetrics {
 	 * @return its metrics, which are created at the first call
 	 */
 	public Peer peer(long memberId) {
-		// A member connects to its own address to find duplicates, which is not counted.
+		// A member connects to its own address to detect duplicates. Do not count that.
 		return (memberId == this.memberId) ? new Peer() : this.peers.computeIfAbsent(memberId, this::createPeer);
 	}
 
@@ -79,7 +79,10 @@ public final class ClusterMetrics {
 		return this.failedReads;
 	}
 
-	/** The time to store that the log is not needed up to an entry. */
+	/**
+	 * The time to persist the snapshot mark, which records that the log is no longer
+	 * needed up to an entry.
+	 */
 	public Histogram marks() {
 		return this.marks;
 	}
@@ -178,14 +181,14 @@ public final class ClusterMetrics {
 	 * Metrics of another member.
 	 *
 	 * @param connected the number of connections from this member that were established
-	 * @param disconnected the number of those that have ended
+	 * @param disconnected the number of these connections that were closed
 	 * @param sentBytes the size of all messages to the member
 	 * @param sendFailures the number of messages that were not sent or had no response
 	 * @param receivedBytes the size of all messages from the member
 	 * @param receiveFailures the number of connections from the member that have failed
-	 * @param roundTrips the time to the response for small messages
-	 * @param sent snapshots for the member
-	 * @param received snapshots of the member
+	 * @param roundTrips the round-trip time of small messages
+	 * @param sent snapshots sent to the member
+	 * @param received snapshots received from the member
 	 */
 	public record Peer(Counter connected, Counter disconnected, Counter sentBytes, Counter sendFailures,
 			Counter receivedBytes, Counter receiveFailures, Histogram roundTrips, Transfers sent, Transfers received) {

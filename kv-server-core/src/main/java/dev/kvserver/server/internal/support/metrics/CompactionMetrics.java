@@ -14,13 +14,13 @@ public final class CompactionMetrics {
 	/** How long the apply thread was busy with one step. */
 	private final Histogram pauses = Histogram.ofMillis(1, 13);
 
-	/** How long it was busy with all steps of one compaction. */
+	/** How long the apply thread was busy with all steps of one compaction. */
 	private final Histogram indexPauses = Histogram.ofMillis(.5, 14);
 
 	/** How long a compaction took from the first to the last step. */
 	private final Histogram totals = Histogram.ofMillis(100, 14);
 
-	/** When the last one ended, in seconds since 1970; 0 if there was none. */
+	/** When the last compaction ended, in seconds since 1970; 0 if there was none. */
 	private final AtomicLong lastSeconds = new AtomicLong();
 
 	public Counter keys() {

@@ -23,7 +23,7 @@ public final class Counter extends ValueSource {
 
 	/**
 	 * The count so far.
-	 * @return the number since the start
+	 * @return the count since startup
 	 */
 	public long value() {
 		return this.value.sum();

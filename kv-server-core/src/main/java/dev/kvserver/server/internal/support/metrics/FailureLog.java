@@ -6,7 +6,7 @@ import org.slf4j.Logger;
 
 /**
  * Logs internal failures at a limited rate, since clients may be able to repeat them. In
- * each minute, the first one is logged with its stack trace, a few more with one line
+ * each minute, the first failure is logged with its stack trace, a few more with one line
  * each, and the others are counted. Thread-safe.
  */
 public final class FailureLog {

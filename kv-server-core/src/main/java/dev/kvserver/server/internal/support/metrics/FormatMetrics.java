@@ -6,7 +6,9 @@ import dev.kvserver.server.internal.shared.report.KvBuild;
 import dev.kvserver.server.internal.shared.report.KvFormatStatus;
 import dev.kvserver.server.internal.shared.report.MetricType;
 
-/** The metrics of upgrades, which members and forwarding replicas have alike. */
+/**
+ * The upgrade metrics, which both members and forwarding instances report.
+ */
 public final class FormatMetrics {
 
 	private FormatMetrics() {

@@ -12,7 +12,7 @@ final class GoNumbers {
 
 	private static final int PLAIN_EXPONENT_END = 6;
 
-	/** Integers below it are written without an exponent. */
+	/** Integers below this value are written without an exponent. */
 	private static final double WHOLE_END = 1e6;
 
 	private GoNumbers() {

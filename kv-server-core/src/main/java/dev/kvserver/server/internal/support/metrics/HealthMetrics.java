@@ -14,7 +14,7 @@ public final class HealthMetrics {
 
 	private final Counter unhealthy = new Counter();
 
-	/** By kind and name, with a space between. */
+	/** Keyed by kind and name, separated by a space. */
 	private final Map<String, Check> checks = new ConcurrentSkipListMap<>();
 
 	/**

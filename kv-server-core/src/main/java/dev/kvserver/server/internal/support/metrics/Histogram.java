@@ -95,7 +95,7 @@ public final class Histogram extends ValueSource {
 		}
 	}
 
-	/** A linear search, since most values are small. */
+	/** Searches linearly, since most values are small. */
 	private int bucket(long value) {
 		int bucket = 0;
 		while (bucket < this.rawBounds.length && value > this.rawBounds[bucket]) {
@@ -113,14 +113,17 @@ public final class Histogram extends ValueSource {
 		return this.bounds[bucket];
 	}
 
-	/** The number of values in one bucket. The last one has those above all bounds. */
+	/**
+	 * The number of values in one bucket. The last bucket counts the values above all
+	 * bounds.
+	 */
 	long countIn(int bucket) {
 		return this.counts[bucket].sum();
 	}
 
 	/**
 	 * The number of observed values.
-	 * @return the number since the start
+	 * @return the count since startup
 	 */
 	public long count() {
 		return Arrays.stream(this.counts).mapToLong(LongAdder::sum).sum();

@@ -13,8 +13,8 @@ import com.sun.management.GcInfo;
 import dev.kvserver.server.internal.shared.report.MetricType;
 
 /**
- * Metrics of the runtime: those of Go that have an equivalent in a JVM, and the usual
- * ones of Java programs.
+ * Metrics of the runtime: the Go metrics that have a JVM equivalent, and the usual Java
+ * metrics.
  */
 final class JvmMetrics {
 
@@ -108,7 +108,7 @@ final class JvmMetrics {
 				JvmMetrics::allocated);
 	}
 
-	/** Since 1970; 0 if there was none. */
+	/** The time of the last collection since 1970, or 0 if there was none. */
 	private static long lastCollectionMillis() {
 		long last = 0;
 		for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
@@ -121,8 +121,8 @@ final class JvmMetrics {
 	}
 
 	/**
-	 * Java 21 and recent updates of 17 have this number, but their common API has no
-	 * method for it.
+	 * Reads the total allocated bytes through JMX. Java 21 and recent updates of Java 17
+	 * provide this value, but the API they share has no method for it.
 	 */
 	private static void allocated(SampleSink sink) {
 		try {

@@ -12,13 +12,13 @@ public final class LeaseMetrics {
 	/** Renewals. */
 	private final Counter renewed = new Counter();
 
-	/** Leases revoked, those that expired included. */
+	/** Revoked leases, including expired leases. */
 	private final Counter revoked = new Counter();
 
 	/** Leases that expired. */
 	private final Counter expired = new Counter();
 
-	/** The times to live of those granted, in seconds. */
+	/** The times to live of granted leases, in seconds. */
 	private final Histogram ttls = Histogram.ofNumbers(1, 24);
 
 	/**

@@ -14,8 +14,8 @@ import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * A logger for messages that whoever can connect to a port can cause. Each message is
- * logged at most {@link LogLimit#MAX_LINES} times a minute, whatever its arguments, as
+ * A logger for messages that anyone who can connect to a port can trigger. Each message
+ * is logged at most {@link LogLimit#MAX_LINES} times a minute, whatever its arguments, as
  * one line of limited length. Levels below INFO and the fluent API have no limits.
  * Thread-safe.
  */
@@ -37,7 +37,7 @@ public final class LimitedLogger extends LegacyAbstractLogger {
 
 	private final transient Map<String, LogLimit> limits = new ConcurrentHashMap<>();
 
-	/** Limits a logger, given the time in nanoseconds since an arbitrary moment. */
+	/** Wraps a logger, using a clock such as {@link System#nanoTime()}. */
 	public LimitedLogger(Logger target, LongSupplier nanos) {
 		this(target, nanos, Level.WARN);
 	}
@@ -60,17 +60,17 @@ public final class LimitedLogger extends LegacyAbstractLogger {
 	}
 
 	/**
-	 * Creates a logger with limits of its own that logs warnings at the level INFO. They
-	 * only have their stack traces if DEBUG is enabled.
+	 * Creates a logger with limits of its own that logs warnings at the level INFO. Their
+	 * stack traces are only logged if DEBUG is enabled.
 	 */
 	public static Logger withoutWarnings(String name) {
 		return new LimitedLogger(LoggerFactory.getLogger(name), System::nanoTime, Level.INFO);
 	}
 
 	/**
-	 * Returns an ordinary logger, also in the jar of {@code kv-server-raft}, which
-	 * replaces {@link LoggerFactory}. For advice to the operator, which must not be
-	 * shortened.
+	 * Returns an ordinary logger, even in the {@code kv-server-raft} jar, where
+	 * {@link LoggerFactory} is replaced. Use it for advice to the operator, which must
+	 * not be truncated.
 	 */
 	public static Logger withoutLimits(Class<?> type) {
 		return LoggerFactory.getLogger(type);

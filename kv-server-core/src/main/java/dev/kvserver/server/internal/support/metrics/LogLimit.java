@@ -4,7 +4,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Limits the number of lines per minute for log messages that clients can cause, since
- * these could fill the disk. Thread-safe.
+ * such messages could fill the disk. Thread-safe.
  */
 public final class LogLimit {
 

@@ -8,7 +8,7 @@ public final class LogMetrics {
 	/** How long writing a batch takes. */
 	private final Histogram writes = DurationHistograms.ofDisk();
 
-	/** How long making it durable takes. */
+	/** How long syncing a batch to disk takes. */
 	private final Histogram syncs = DurationHistograms.ofDisk();
 
 	/** The number of written bytes. */

@@ -5,16 +5,16 @@ package dev.kvserver.server.internal.support.metrics;
  */
 public final class MaintenanceMetrics {
 
-	/** How long each took. */
+	/** How long each defragmentation took. */
 	private final Histogram defragmentations = Histogram.ofSeconds(.1, 13);
 
-	/** How many are running. */
+	/** How many defragmentations are running. */
 	private final Counter defragmenting = new Counter();
 
-	/** How long each was open. */
+	/** How long each snapshot was open. */
 	private final Histogram snapshots = Histogram.ofSeconds(.01, 17);
 
-	/** How many are open. */
+	/** How many snapshots are open. */
 	private final Counter snapshotsOpen = new Counter();
 
 	public Histogram snapshots() {

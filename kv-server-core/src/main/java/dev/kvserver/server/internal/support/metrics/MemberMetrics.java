@@ -6,13 +6,13 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import dev.kvserver.server.internal.shared.report.MetricType;
 
 /**
- * Metrics of changes of the cluster's members. Thread-safe.
+ * Metrics of membership changes. Thread-safe.
  */
 public final class MemberMetrics {
 
 	/**
-	 * By the message of etcd's internal error, which may differ from the one for the
-	 * client.
+	 * Keyed by etcd's internal error message, which may differ from the message that the
+	 * client receives.
 	 */
 	private final Map<String, Counter> promotionsRefused = new ConcurrentSkipListMap<>();
 

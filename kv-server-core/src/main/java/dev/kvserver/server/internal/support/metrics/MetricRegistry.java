@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The metrics of a server. Common registries would change some of etcd's names, for
- * example remove {@code _total} from that of a gauge. Thread-safe.
+ * example by removing {@code _total} from a gauge's name. Thread-safe.
  */
 public final class MetricRegistry {
 
@@ -105,14 +105,17 @@ public final class MetricRegistry {
 		this.values.add(bytes, name);
 	}
 
-	/** Adds the feed of a part that creates series later. Precedes the listeners. */
+	/**
+	 * Adds the feed of a component that creates its series later. Must be called before
+	 * the listeners are set.
+	 */
 	void include(ValueFeed feed) {
 		this.feeds.add(feed);
 	}
 
 	/**
-	 * Replaces the listeners for single values.
-	 * @param listeners get the values from now on
+	 * Replaces the listeners for individual values.
+	 * @param listeners the listeners that receive all subsequent values
 	 */
 	public void setListeners(List<MetricListener> listeners) {
 		this.feeds.forEach((feed) -> feed.setListeners(listeners));

@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.support.metrics;
 import java.util.List;
 
 /**
- * Metrics of requests that are logged.
+ * Metrics of proposals: the requests that go through the log.
  */
 public final class ProposalMetrics {
 

@@ -5,7 +5,7 @@ package dev.kvserver.server.internal.support.metrics;
  *
  * @param store the store
  * @param log the log on the disk
- * @param proposals requests that are logged
+ * @param proposals requests that go through the log
  * @param cluster messages and snapshots between members
  * @param apply applying committed requests
  * @param leases leases
@@ -33,7 +33,7 @@ public record ServerMetrics(StoreMetrics store, LogMetrics log, ProposalMetrics 
 		register(registry, this.calls, this.health, this.scrapes);
 	}
 
-	/** Registers the metrics that a replica without a member has, too. */
+	/** Registers the metrics that forwarding instances have as well. */
 	public static void register(MetricRegistry registry, CallMetrics calls, HealthMetrics health,
 			ScrapeMetrics scrapes) {
 		calls.register(registry);

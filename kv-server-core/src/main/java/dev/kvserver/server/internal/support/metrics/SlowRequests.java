@@ -21,7 +21,7 @@ public final class SlowRequests {
 
 	private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-	/** The duration above which a request is slow for etcd. */
+	/** The duration above which etcd considers a request slow. */
 	private static final long LIMIT_NANOS_DEFAULT = TimeUnit.MILLISECONDS.toNanos(100);
 
 	private static final int MAX_KEPT = 50;
@@ -121,10 +121,11 @@ public final class SlowRequests {
 	/**
 	 * A slow request that was logged.
 	 *
-	 * @param time when it has ended
+	 * @param time when it completed
 	 * @param nanos its duration
 	 * @param description its description, without the title
-	 * @param others the slow requests since the previous one that were not logged
+	 * @param others the number of slow requests that were not logged since the last
+	 * logged request
 	 */
 	public record Logged(Instant time, long nanos, String description, long others) {
 	}

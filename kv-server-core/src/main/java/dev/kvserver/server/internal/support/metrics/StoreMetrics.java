@@ -4,17 +4,18 @@ import java.util.List;
 
 /**
  * Metrics of the store, by etcd's rules (etcd-contract section 5.1): reads and writes
- * include those in transactions and internal ones of requests; deletes are counted by
- * request and not by key; only transactions with more than one operation count.
+ * include the operations in transactions and those that a request performs internally;
+ * deletes are counted by request and not by key; only transactions with more than one
+ * operation count.
  */
 public final class StoreMetrics {
 
 	private static final List<String> READS = List.of("Range", "ReadonlyTxn");
 
-	/** The number of Range in {@link #reads}. */
+	/** The index of Range requests in {@link #reads}. */
 	public static final int RANGE = 0;
 
-	/** The number of a transaction that only reads in {@link #reads}. */
+	/** The index of read-only transactions in {@link #reads}. */
 	public static final int READONLY_TXN = 1;
 
 	/** Reads, puts and deletes. */
@@ -23,7 +24,7 @@ public final class StoreMetrics {
 	/** How long requests that only read take, see {@link #RANGE}. */
 	private final OutcomeHistograms reads = DurationHistograms.ofRequests(READS);
 
-	/** How long reading the store takes, with name 0. */
+	/** How long reading the store takes. The only name has index 0. */
 	private final OutcomeHistograms ranges = DurationHistograms.ofSteps(List.of(""));
 
 	private final SlowRequests slowReads = new SlowRequests("A request of kind");

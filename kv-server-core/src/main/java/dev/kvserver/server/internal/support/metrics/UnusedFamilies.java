@@ -6,8 +6,8 @@ import static dev.kvserver.server.internal.shared.report.MetricType.COUNTER;
 import static dev.kvserver.server.internal.shared.report.MetricType.GAUGE;
 
 /**
- * Metrics of etcd for features that a server without bbolt or without version 2 of the
- * API does not have. For a single member of etcd, they are also 0 or have no samples; the
+ * etcd's metrics for features that this server does not have, such as bbolt and the v2
+ * store. On a single etcd member, these metrics are also 0 or have no samples; the
  * exceptions are in {@code docs/reference/metrics.md}.
  */
 final class UnusedFamilies {

@@ -8,8 +8,9 @@ import java.util.function.LongConsumer;
 import dev.kvserver.server.internal.shared.report.MetricListener;
 
 /**
- * Connects the sources of values with the listeners, whichever exists first. Each source
- * gets its recorders in advance, so that a value needs no lookup. Thread-safe.
+ * Connects the sources of values with the listeners, regardless of which is added first.
+ * Each source gets its recorders in advance, so that a value needs no lookup.
+ * Thread-safe.
  */
 final class ValueFeed {
 
@@ -17,7 +18,7 @@ final class ValueFeed {
 
 	private List<MetricListener> listeners = List.of();
 
-	/** Adds a source. One that has several names in etcd keeps the first. */
+	/** Adds a source. A source with several names in etcd keeps the first name. */
 	synchronized void add(ValueSource source, String family, String... labels) {
 		Series series = new Series(family, List.of(labels));
 		if (this.sources.putIfAbsent(source, series) == null) {

@@ -4,7 +4,9 @@ import java.util.function.LongConsumer;
 
 import org.jspecify.annotations.Nullable;
 
-/** A metric whose single values a {@link ValueFeed} can pass to listeners. */
+/**
+ * A metric whose individual values a {@link ValueFeed} can pass to listeners.
+ */
 abstract class ValueSource {
 
 	private volatile @Nullable LongConsumer recorder;

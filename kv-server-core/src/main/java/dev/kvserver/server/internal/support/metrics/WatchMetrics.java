@@ -8,7 +8,7 @@ public final class WatchMetrics {
 	/** Responses with events. */
 	private final Histogram events = DurationHistograms.ofDisk();
 
-	/** The same, for each of their events. */
+	/** Responses with events, with the time divided by the number of events. */
 	private final Histogram perEvent = DurationHistograms.ofDisk();
 
 	/** Other responses. */

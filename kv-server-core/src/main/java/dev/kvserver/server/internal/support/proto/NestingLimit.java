@@ -6,9 +6,9 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 
 /**
- * Limits how deeply the messages of a request are nested. Protobuf accepts no more levels
- * from the network. A request that was created as an object in this JVM can have any
- * number, and could be logged, but never be read again.
+ * Limits how deeply the messages of a request are nested. Protobuf enforces the same
+ * limit on requests from the network. A request that was built as an object in this JVM
+ * can have any depth, so it could be written to the log, but could never be read back.
  */
 public final class NestingLimit {
 
@@ -22,7 +22,8 @@ public final class NestingLimit {
 	}
 
 	/**
-	 * Whether a transaction can be logged. Must be checked before any recursion into it.
+	 * Whether a transaction can be written to the log. Call this method before processing
+	 * the transaction recursively.
 	 */
 	public static boolean fits(TxnRequest request) {
 		return fits(request, MAX_LEVELS);

@@ -16,15 +16,17 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 
 /**
- * Removes what this build does not know from the messages of clients. In the log or in
- * the store, a later build could give it a meaning, and members would differ. In memory,
- * unknown fields need a hundred times their encoded size.
+ * Removes the fields and enum values that this build does not know from client messages.
+ * If they reached the log or the store, a later build could give them a meaning, and
+ * members would diverge. In memory, unknown fields also need a hundred times their
+ * encoded size.
  */
 public final class UnknownFields {
 
 	/**
-	 * Replaces all unknown values of enums, since etcd treats them alike, but unlike the
-	 * default. No enum may ever define it. It takes one byte, so no message grows.
+	 * The replacement for all unknown enum values. etcd treats all of them alike, but
+	 * differently from the default value. No enum may ever define this value. It is
+	 * encoded in one byte, so no message grows.
 	 */
 	static final int UNDEFINED = 127;
 
@@ -56,7 +58,7 @@ public final class UnknownFields {
 	}
 
 	/** Returns {@code null} if the field stays as it is. */
-	@SuppressWarnings("ReferenceEquality") // only a change creates an instance
+	@SuppressWarnings("ReferenceEquality") // a new instance means a change
 	private static @Nullable Object replacement(Message message, FieldDescriptor field) {
 		if (field.getJavaType() == FieldDescriptor.JavaType.ENUM && !field.isRepeated()) {
 			int number = ((EnumValueDescriptor) message.getField(field)).getNumber();
@@ -86,7 +88,7 @@ public final class UnknownFields {
 	}
 
 	/**
-	 * Like {@link #without}, but frequent requests need neither reflection nor memory.
+	 * Like {@link #without}, but avoids reflection and allocations for common requests.
 	 */
 	public static InternalRaftRequest withoutInEntry(InternalRaftRequest entry) {
 		boolean frequent = entry.hasPut() || entry.hasTxn() || entry.hasDeleteRange();

@@ -1,5 +1,5 @@
 /**
- * What a protobuf message of a client may contain when the server keeps it.
+ * Restricts the content of the client messages that the server retains.
  * <p>
  * Internal: may change in every release.
  */

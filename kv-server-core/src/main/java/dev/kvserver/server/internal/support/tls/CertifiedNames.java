@@ -22,10 +22,10 @@ import dev.kvserver.server.tls.TlsOptions;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Finds the common names of the clients of another server. That server may trust other
- * authorities, or any certificate, and whoever has the name {@code root} may do
- * everything. So a name only counts if the client port would accept its certificate.
- * Thread-safe.
+ * Determines the common names of clients that connect through another server. That server
+ * may trust other authorities, or even any certificate, and a client named {@code root}
+ * has all permissions. A name is therefore only used if the client port would accept the
+ * client's certificate. Thread-safe.
  */
 public final class CertifiedNames {
 
@@ -49,8 +49,8 @@ public final class CertifiedNames {
 
 	/**
 	 * Returns the common name of a client. May block to read files.
-	 * @param connection identifies the connection, since another one can resume its
-	 * session
+	 * @param connection identifies the connection, since another connection can resume
+	 * the same session
 	 * @return {@code null} if the client has no certificate that the client port accepts
 	 */
 	public @Nullable String of(Object connection, SSLSession session) {

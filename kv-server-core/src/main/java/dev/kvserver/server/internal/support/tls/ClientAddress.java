@@ -10,8 +10,8 @@ import java.util.List;
 import dev.kvserver.server.internal.support.crypto.CertificateNames;
 
 /**
- * Checks whether the certificate of a client is for its address, as etcd does for other
- * members. A certificate without addresses and host names is valid everywhere.
+ * Checks whether the certificate of a client matches the client's address, as etcd does
+ * for other members. A certificate without addresses and host names is valid everywhere.
  */
 final class ClientAddress {
 
@@ -37,7 +37,7 @@ final class ClientAddress {
 		}
 	}
 
-	/** Looks up the name, without the one that the address object may contain. */
+	/** Performs a reverse lookup, ignoring any name that the address already holds. */
 	private static String nameOf(InetAddress address) {
 		try {
 			return InetAddress.getByAddress(address.getAddress()).getCanonicalHostName();

@@ -20,9 +20,9 @@ import dev.kvserver.server.tls.TlsOptions;
 
 /**
  * Checks whether a client with a trusted certificate is allowed to connect. This happens
- * during the handshake, so that the client receives an alert, and again after it, since a
- * client that resumes a session sends no certificate, and may have been revoked.
- * Thread-safe.
+ * during the handshake, so that the client receives an alert, and again after the
+ * handshake: a client that resumes a session sends no certificate, and its certificate
+ * may have been revoked since. Thread-safe.
  */
 public final class ClientCertificates {
 
@@ -32,7 +32,9 @@ public final class ClientCertificates {
 
 	private final @Nullable RevocationList revoked;
 
-	/** Has the trusted authorities; {@code null} if the issuers are already checked. */
+	/**
+	 * Provides the trusted authorities; {@code null} if the issuers are already checked.
+	 */
 	private final @Nullable X509TrustManager trust;
 
 	ClientCertificates(TlsOptions options, @Nullable X509TrustManager trust) {
@@ -43,9 +45,9 @@ public final class ClientCertificates {
 	}
 
 	/**
-	 * Checks another member that this one has connected to, before it takes requests from
-	 * it. Its certificate must have an allowed name and must not be revoked, like that of
-	 * a client. Blocks to read the revocation list.
+	 * Checks the remote member of an outgoing connection, before this member accepts
+	 * requests from it. Like a client's certificate, the member's certificate must have
+	 * an allowed name and must not be revoked. Blocks to read the revocation list.
 	 * @param options the options of the peer port
 	 * @param session the session, in which the certificate was verified
 	 * @throws CertificateException if the member is not allowed
@@ -59,7 +61,7 @@ public final class ClientCertificates {
 
 	/**
 	 * Checks a client.
-	 * @param chain the certificate of the client, followed by those of its issuers
+	 * @param chain the certificate of the client, followed by its issuers' certificates
 	 * @throws CertificateException if the client is rejected, with the reason
 	 */
 	void check(X509Certificate[] chain) throws CertificateException {

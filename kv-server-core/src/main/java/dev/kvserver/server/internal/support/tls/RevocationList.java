@@ -54,7 +54,7 @@ final class RevocationList {
 		return list;
 	}
 
-	/** Rejects a client if its certificate or that of an issuer is in the list. */
+	/** Rejects a client if its certificate or an issuer's certificate is in the list. */
 	void check(X509Certificate[] chain) throws CertificateException {
 		Set<BigInteger> revoked;
 		try {

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * The TLS configuration that the connections of a port share. It is replaced as a whole
  * when keys or certificates are reloaded, which does not affect existing connections.
  * Immutable, except for files that are read again when they have changed: the revocation
- * list, and those of {@link PemFiles}. Thread-safe.
+ * list, and the certificate and key of {@link PemFiles}. Thread-safe.
  */
 public final class TlsContext {
 
@@ -193,8 +193,8 @@ public final class TlsContext {
 	}
 
 	/**
-	 * Notes the user of an accepted connection for {@link #user}, if certificates name
-	 * users.
+	 * Records the user of an accepted connection for {@link #user}, if common names are
+	 * used as user names.
 	 * @param channel the connection
 	 * @param session its session after the handshake
 	 */
@@ -209,7 +209,7 @@ public final class TlsContext {
 	 * The user that the certificate of a client names.
 	 * @param channel the connection, after its handshake if it has one
 	 * @return the common name, empty if the certificate has none; {@code null} if there
-	 * is no certificate, or if it only admits the connection
+	 * is no certificate, or if common names are not used as user names
 	 */
 	public static @Nullable String user(Channel channel) {
 		return channel.hasAttr(USER) ? channel.attr(USER).get() : null;

@@ -11,9 +11,9 @@ import com.google.common.base.Strings;
 import dev.kvserver.api.EtcdError;
 
 /**
- * Parses the URLs of members like etcd: with host and port, both of which may be empty,
- * and without a path, or with a unix socket. Accepts host names that Java's own classes
- * reject, for example with an underscore.
+ * Parses peer URLs as etcd does. A URL has either a host and a port, both of which may be
+ * empty, and no path, or it names a Unix domain socket. Accepts host names that Java's
+ * own classes reject, for example with an underscore.
  */
 public final class PeerUrls {
 

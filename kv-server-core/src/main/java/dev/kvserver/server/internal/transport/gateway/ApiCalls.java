@@ -46,11 +46,15 @@ import static java.util.Objects.requireNonNull;
  */
 final class ApiCalls implements ServiceCalls {
 
-	/** The objects of a key in a message, and in the collections of the API. */
+	/**
+	 * The memory for the objects that represent one key in a message and in the API's
+	 * collections.
+	 */
 	private static final long KEY_BYTES = 400;
 
 	/**
-	 * Appended to an encoded response, it tells the API that the next one continues it.
+	 * Appended to an encoded watch response to tell the API that the next response
+	 * continues it.
 	 */
 	private static final ByteString FRAGMENT = WatchResponse.newBuilder().setFragment(true).build().toByteString();
 
@@ -69,10 +73,15 @@ final class ApiCalls implements ServiceCalls {
 
 	private final int requestBytes;
 
-	/** Taken from the budget for the last response, and for what is made of it. */
+	/**
+	 * The bytes taken from the budget for the last response and for the data derived from
+	 * it.
+	 */
 	private long responseBytes;
 
-	/** Counted for the largest earlier response, which the API may still have. */
+	/**
+	 * The bytes counted for the largest earlier response, which the API may still hold.
+	 */
 	private long keptBytes;
 
 	/** Ends the last call or body, unless it has ended. */
@@ -170,7 +179,10 @@ final class ApiCalls implements ServiceCalls {
 		}
 	}
 
-	/** Cancels this call and all later ones, since the client has left. Any thread. */
+	/**
+	 * Cancels this call and all later ones, because the client has disconnected. Any
+	 * thread.
+	 */
 	void cancel() {
 		this.cancelled = true;
 		disconnect();
@@ -263,7 +275,10 @@ final class ApiCalls implements ServiceCalls {
 
 		private final AtomicInteger unsentParts = new AtomicInteger();
 
-		/** Only a call that was not admitted fails without a status. */
+		/**
+		 * Defaults to "overloaded", since only a call that was not admitted fails without
+		 * setting a status.
+		 */
 		private volatile Status status = overloaded();
 
 		Streaming(GatewayMethod<Q, S> method, MethodDescriptor<?, A> typed, Function<A, @Nullable Part> encoder) {

@@ -22,8 +22,8 @@ import io.grpc.ServerServiceDefinition;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Passes requests to a {@link KvHttpApi}. It has threads of its own, since it waits for
- * interceptors, which need theirs.
+ * Passes requests to a {@link KvHttpApi}. The API runs on a separate thread pool, since
+ * it waits for interceptors, which need the extension threads.
  */
 public final class ApiRoutes implements HttpTree, AutoCloseable {
 

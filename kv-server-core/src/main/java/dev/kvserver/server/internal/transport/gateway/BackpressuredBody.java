@@ -30,7 +30,10 @@ final class BackpressuredBody implements HttpStream {
 
 	private static final int CHUNK_CHARS = 32 << 10;
 
-	/** What a client has to read in a second while others wait for memory. */
+	/**
+	 * The number of bytes that a client has to read per second while others wait for
+	 * memory.
+	 */
 	private static final int MIN_PROGRESS_BYTES = 64 << 10;
 
 	private final Executor executor;
@@ -73,7 +76,10 @@ final class BackpressuredBody implements HttpStream {
 		return chunk.toString();
 	}
 
-	/** Appends a text. The action runs when that was sent or discarded. */
+	/**
+	 * Appends a text. The {@code release} action runs once the text has been sent or
+	 * discarded.
+	 */
 	void add(Iterator<String> text, Runnable release) {
 		this.executor.execute(() -> {
 			if (this.complete) {
@@ -86,7 +92,7 @@ final class BackpressuredBody implements HttpStream {
 		});
 	}
 
-	/** Ends the response after the texts so far. */
+	/** Ends the response after the texts that have been added so far. */
 	void end() {
 		this.executor.execute(() -> {
 			this.complete = true;

@@ -91,10 +91,13 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 
 	private boolean halfClosed;
 
-	/** The size of a request that is not from the body. */
+	/**
+	 * The size of a request that was passed to {@link #respond(Message)} instead of being
+	 * read from the body.
+	 */
 	private int givenBytes;
 
-	/** For a large request that the service has received. */
+	/** The memory of a large request that the service has received. */
 	private volatile @Nullable RequestMemory received;
 
 	/** The context of the interceptors and the service. */
@@ -109,7 +112,8 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	 * Creates a call.
 	 * @param method the method
 	 * @param query the HTTP request
-	 * @param account counts what is kept for the call, {@code null} for none
+	 * @param account counts the memory that is retained for the call, {@code null} for
+	 * none
 	 */
 	GatewayCall(GatewayMethod<Q, S> method, ReceivedRequest query, @Nullable MemoryAccount account) {
 		this.method = method;
@@ -127,7 +131,10 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	 */
 	abstract @Nullable Executor newExecutor();
 
-	/** Begins the call, for a single request after it was received. */
+	/**
+	 * Begins the call. If the method takes a single request, first waits until that
+	 * request has been received.
+	 */
 	private void start() {
 		if (this.requests.isStream() || this.requests.hasSingle()) {
 			begin();
@@ -208,8 +215,9 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	}
 
 	/**
-	 * Releases the memory of JSON that was passed to the connection, when that counts it.
-	 * A busy event loop can take long to do so.
+	 * Releases the memory of JSON that was passed to the connection, but only once the
+	 * connection counts that memory itself. On a busy event loop, this can take a long
+	 * time.
 	 */
 	final void releaseAfterHandoff(long bytes) {
 		MemoryBudget budget = jobs().memory();
@@ -237,7 +245,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		return pending;
 	}
 
-	/** Starts a call whose body is empty, with a request from elsewhere. */
+	/** Starts a call whose body is empty, with the given request. */
 	final CompletionStage<KvHttpResponse> respond(Message request) {
 		this.one = request;
 		this.givenBytes = request.getSerializedSize();
@@ -350,7 +358,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		// The response has fixed headers.
 	}
 
-	/** Cancels the call, unless it was canceled. Any thread. */
+	/** Cancels the call, unless it is already canceled. Any thread. */
 	final void cancel(Status why) {
 		if (this.cancelled.compareAndSet(false, true)) {
 			this.ended.complete(null);

@@ -53,7 +53,7 @@ public final class GatewayJobs {
 
 	/**
 	 * Allows {@code openBytes} of memory for open calls, and {@code abandonedBytes} for
-	 * requests whose clients have left.
+	 * requests whose clients have disconnected.
 	 */
 	public GatewayJobs(Executor executor, MemoryBudget memory, long openBytes, long abandonedBytes) {
 		int budgets = OWN_BUDGETS.size() + 1;
@@ -65,7 +65,8 @@ public final class GatewayJobs {
 	}
 
 	/**
-	 * Creates an instance with another executor, which shares the memory of the first.
+	 * Creates an instance with another executor, which shares the memory budgets of
+	 * {@code first}.
 	 */
 	public GatewayJobs(Executor executor, GatewayJobs first) {
 		this.executor = executor;
@@ -85,7 +86,7 @@ public final class GatewayJobs {
 	}
 
 	/**
-	 * Counts HTTP requests that have ended, and that code of the application still has.
+	 * Counts HTTP requests that have ended, but that application code still holds.
 	 */
 	public MemoryBudget retained() {
 		return this.retained;

@@ -9,9 +9,9 @@ import dev.kvserver.server.internal.transport.http.TraceHeaders;
 import io.grpc.Metadata;
 
 /**
- * Converts the headers of the HTTP request to metadata of the call: {@code Authorization}
- * and the headers of a trace with the same name, permanent HTTP headers with a prefix,
- * and those that start with {@code Grpc-Metadata-} without it.
+ * Converts the HTTP request headers to call metadata. {@code Authorization} and the
+ * tracing headers keep their names, permanent HTTP headers get a prefix, and headers that
+ * start with {@code Grpc-Metadata-} lose that prefix.
  */
 final class GatewayMetadata {
 

@@ -41,7 +41,7 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 	/** The method, with its interceptors. */
 	private final ServerMethodDefinition<Q, S> definition;
 
-	/** Its description in protobuf. */
+	/** The method's protobuf descriptor. */
 	private final Descriptors.MethodDescriptor descriptor;
 
 	/** The maximum size of a request. */
@@ -50,7 +50,10 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 	/** The threads and the memory of the gateway. */
 	private final GatewayJobs jobs;
 
-	/** Counts large requests that the service still has after their clients have left. */
+	/**
+	 * Counts large requests that the service still holds after their clients have
+	 * disconnected.
+	 */
 	private final MemoryBudget abandoned;
 
 	GatewayMethod(ServerMethodDefinition<Q, S> definition, Descriptors.MethodDescriptor descriptor, int maxBodyBytes,
@@ -78,7 +81,9 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 		return this.abandoned;
 	}
 
-	/** Returns the methods of services, except those without a description. */
+	/**
+	 * Returns the methods of services, except for methods without a protobuf descriptor.
+	 */
 	static List<GatewayMethod<?, ?>> of(List<ServerServiceDefinition> services, int maxBodyBytes, GatewayJobs jobs) {
 		List<GatewayMethod<?, ?>> methods = new ArrayList<>();
 		services.stream().flatMap((service) -> service.getMethods().stream()).forEach((method) -> {

@@ -39,8 +39,9 @@ final class GatewayRequests {
 	private final @Nullable MemoryAccount account;
 
 	/**
-	 * The counted memory: the incomplete request of a stream, or the objects of a single
-	 * request, of which the connection counts the body.
+	 * The memory that is counted here. For a stream, this is the incomplete request. For
+	 * a single request, it is only the parsed objects, since the connection counts the
+	 * body.
 	 */
 	private final AtomicLong keptBytes = new AtomicLong();
 

@@ -17,7 +17,8 @@ import io.grpc.Status;
 
 /**
  * The routes of the gateway, which are defined by the {@code google.api.http} options of
- * the methods. They are built for the first request, since they need the descriptors.
+ * the methods. They are built lazily on the first request, since they need the
+ * descriptors.
  */
 public final class GatewayRoutes implements HttpTree {
 

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A call with streaming of requests or responses. Each message is sent immediately as a
- * line and as a chunk of its own, since some clients expect a message per chunk. Only one
- * that comes in parts has several chunks. The HTTP response starts with the first
- * message, so that a call that fails before has an HTTP status for the error. All tasks
- * run one at a time on threads of the gateway.
+ * line and as a chunk of its own, since some clients expect a message per chunk. Only a
+ * message that the service sends in parts has several chunks. The HTTP response starts
+ * with the first message, so that a call that fails earlier can report the error as an
+ * HTTP status. All tasks run one at a time on threads of the gateway.
  *
  * @param <Q> the request
  * @param <S> the response
@@ -35,7 +35,10 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 	 */
 	private static final int MAX_WAITING_BYTES = 64 << 10;
 
-	/* What is cut from the JSON of parts, so that their events form one array. */
+	/*
+	 * The text that is stripped from each part's JSON, so that the events of all parts
+	 * form one array.
+	 */
 
 	private static final String BEFORE_EVENTS = "{\"result\":{\"events\":[";
 

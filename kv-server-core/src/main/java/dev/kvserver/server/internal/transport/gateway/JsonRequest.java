@@ -85,7 +85,10 @@ final class JsonRequest {
 		}
 	}
 
-	/** Takes a message, a list of messages, or JSON's null. */
+	/**
+	 * Removes the extension fields from a value, which is a message, a list of messages,
+	 * or JSON's null.
+	 */
 	private static void removeExtensions(JsonElement value, Descriptor type) {
 		if (value.isJsonArray()) {
 			value.getAsJsonArray().forEach((element) -> removeExtensions(element, type));
@@ -113,7 +116,7 @@ final class JsonRequest {
 		}
 	}
 
-	/** Rejects unpaired surrogates, which escapes can contain. */
+	/** Rejects unpaired surrogates, which JSON escapes can produce. */
 	private static void requireText(String text) {
 		require(UTF_8.newEncoder().canEncode(text));
 	}

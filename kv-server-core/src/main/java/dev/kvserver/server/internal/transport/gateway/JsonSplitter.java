@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class JsonSplitter {
 
-	/** A parsed object takes some hundred bytes for each value. */
+	/** A parsed object takes a few hundred bytes for each value. */
 	private static final int MAX_VALUES = 100_000;
 
 	/** The maximum size of an object. */
 	private final int maxBytes;
 
-	/** What follows the next object. */
+	/** The bytes that follow the next object. */
 	private ByteString rest = ByteString.EMPTY;
 
 	/** The size of the array that backs {@link #rest}. */
@@ -83,7 +83,7 @@ final class JsonSplitter {
 		this.tooLarge |= this.begun.size() > this.maxBytes;
 	}
 
-	/** Copies a small part, so that the memory of the whole is released. */
+	/** Copies a small part, so that the large array that backs it can be freed. */
 	private ByteString shrink(ByteString part) {
 		if (part.size() >= this.restArrayBytes / 2) {
 			return part;

@@ -23,15 +23,21 @@ final class JsonText implements Appendable {
 		.omittingInsignificantWhitespace();
 
 	/**
-	 * Any escape. The group has the digits of those that only HTML and old JavaScript
-	 * need.
+	 * Matches any JSON escape. The group captures the hex digits of the escapes that only
+	 * HTML and old JavaScript need.
 	 */
 	private static final Pattern ESCAPE = Pattern.compile("\\\\(?:u(002[67]|003[c-e]|202[89])|.)");
 
-	/** The writer copies what it gets into an array of twice the size. */
+	/**
+	 * The limit for one write, since the writer copies its input into an array of twice
+	 * the size.
+	 */
 	private static final int MAX_CHARS = 8 << 10;
 
-	/** A growing buffer would need several times the size of a large response. */
+	/**
+	 * The output is collected in pieces of this size, since a growing buffer would need
+	 * several times the size of a large response.
+	 */
 	private static final int PIECE_BYTES = 128 << 10;
 
 	private final ByteString.Output piece = ByteString.newOutput();

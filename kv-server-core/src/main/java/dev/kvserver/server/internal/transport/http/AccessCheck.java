@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * web pages are therefore recognized by an IP address, {@code localhost}, TLS, or a
  * configured name.
  * <p>
- * etcd's default allows every origin. That does not apply to the {@link WebPages}, which
- * a user does not expect other sites to reach.
+ * etcd's default allows every origin. That default does not apply to the
+ * {@link WebPages}, since users do not expect other sites to have access to them.
  */
 final class AccessCheck {
 
@@ -65,9 +65,11 @@ final class AccessCheck {
 
 	/**
 	 * The response to a request without TLS that may be the result of DNS rebinding;
-	 * {@code null} for others. Such a GET has no origin, and programs use any name that
-	 * leads to the server. So an unknown name is refused if a browser has sent it, or if
-	 * it is a domain that has led to the loopback interface.
+	 * {@code null} for others. After DNS rebinding, a GET has no {@code Origin} header,
+	 * so only the host name reveals the attack. Programs, however, may use any name that
+	 * resolves to the server. An unknown name is therefore only rejected if a browser has
+	 * sent it, or if it is a domain name and the request has arrived on the loopback
+	 * interface.
 	 * @param head the request
 	 * @param loopback whether it was received at a loopback address
 	 * @param checked whether a name has to be checked for the target of the request

@@ -5,7 +5,7 @@ import dev.kvserver.server.internal.shared.extension.HttpBody;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 
 /**
- * The body of a request of a client, with what is kept for that request.
+ * The body of a client's request, with the account that counts the request's memory.
  */
 public final class AccountedBody implements HttpBody {
 

@@ -10,11 +10,11 @@ import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.RequestMemory;
 
 /**
- * Lets a large body wait for a reservation, so that concurrent ones do not evict each
- * other. The reservation ends with the response, or after a second without progress, so
- * that stalled senders and waiting locks do not keep it. That is safe, since the
- * {@link MemoryAccount} counts the body in any case. Confined to the connection's event
- * loop.
+ * Makes a large body wait for a memory reservation, so that concurrent large bodies do
+ * not evict each other. The reservation ends with the response, or after a second without
+ * progress, so that stalled senders and calls that wait for a lock do not keep it. That
+ * is safe, since the {@link MemoryAccount} counts the body in any case. Confined to the
+ * connection's event loop.
  */
 final class BodyAdmission {
 
@@ -35,7 +35,7 @@ final class BodyAdmission {
 
 	private @Nullable Future<?> timer;
 
-	/** Received since the last check. */
+	/** The bytes received since the last check. */
 	private long progressBytes;
 
 	BodyAdmission(ScheduledExecutorService loop, MemoryAccount account, long bytes) {

@@ -17,7 +17,8 @@ import dev.kvserver.server.extension.KvHttpResponse;
 
 /**
  * {@code GET /debug/vars} (etcd-contract section 4.4): the command line, the memory and
- * the state of the log. Contains those of Go's memory statistics that a JVM has, too.
+ * the state of the log. Of Go's memory statistics, only the ones with a JVM equivalent
+ * are included.
  */
 public final class DebugVarsRoute {
 

@@ -31,10 +31,10 @@ import static java.util.Objects.requireNonNull;
  * loop.
  * <ol>
  * <li>{@link #begin} checks the head and finds the route.</li>
- * <li>{@link #addBody} receives the body. One that the route does not need is read and
+ * <li>{@link #addBody} receives the body. A body that the route does not need is read and
  * discarded, as Go does, so that an HTTP/1 connection can be reused. This step is skipped
- * if the body is too long, if the client has not sent a body that is not needed, and if
- * the handler reads the body itself.</li>
+ * if the body is too long, if the client waits for status 100 before sending a body that
+ * is not needed, or if the handler reads the body itself.</li>
  * <li>The handler runs, and may complete on any thread.</li>
  * <li>The {@link HttpTransport} sends its reply, whole or as a stream.</li>
  * </ol>
@@ -126,7 +126,7 @@ public final class Exchange {
 
 	/**
 	 * Returns the memory of a request without its body: its headers in three forms, its
-	 * parameters, and the call of the gateway.
+	 * parameters, and the gateway call.
 	 * @param head the head
 	 * @return the number of bytes
 	 */

@@ -11,9 +11,9 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the heads of requests before they are routed. Statuses and texts are those of
- * Go's HTTP server, except that a request with both a length and chunks is refused
- * instead of repaired.
+ * Checks the heads of requests before they are routed. The statuses and messages are the
+ * same as in Go's HTTP server, except that a request with both {@code Content-Length} and
+ * chunked encoding is rejected instead of repaired.
  */
 final class HeadCheck {
 
@@ -47,7 +47,7 @@ final class HeadCheck {
 	 * Checks the head of a request.
 	 * @param request the head
 	 * @param first whether it is the connection's first
-	 * @return why it is refused, {@code null} if it is valid
+	 * @return why it is rejected, {@code null} if it is valid
 	 */
 	static @Nullable Refusal check(HttpRequest request, boolean first) {
 		if (request.decoderResult().isFailure()) {

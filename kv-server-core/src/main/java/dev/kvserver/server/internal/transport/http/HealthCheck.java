@@ -34,7 +34,9 @@ public interface HealthCheck {
 	/** Whether the application of an embedded server is still starting. */
 	boolean isStarting();
 
-	/** Returns what the server knows about why it does not serve; empty if nothing. */
+	/**
+	 * Returns why the server does not serve, or an empty string if no reason is known.
+	 */
 	String reason();
 
 	/**

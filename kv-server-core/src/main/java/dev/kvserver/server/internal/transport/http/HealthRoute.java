@@ -39,7 +39,8 @@ public final class HealthRoute {
 		}
 		boolean serializable = request.parameter("serializable").equals("true");
 		if (!serializable && !check.hasLeader()) {
-			// This needs no login, so the address and the message are left out.
+			// The endpoint requires no login, so omit the database's address and error
+			// message.
 			return CompletableFuture
 				.completedFuture(unhealthy(check.databaseOutage().isEmpty() ? "RAFT NO LEADER" : "DATABASE ERROR"));
 		}

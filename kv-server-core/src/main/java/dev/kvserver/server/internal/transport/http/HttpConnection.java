@@ -50,8 +50,8 @@ import static java.util.Objects.requireNonNull;
 public final class HttpConnection extends ChannelInboundHandlerAdapter {
 
 	/**
-	 * Fired through a connection's pipeline, closes it after the current response, or at
-	 * once if it is idle.
+	 * An event that, when fired through a connection's pipeline, closes the connection
+	 * after the current response, or immediately if it is idle.
 	 */
 	public static final Object DRAIN = new Object();
 
@@ -61,8 +61,9 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	private static final int PART_BYTES = 256;
 
 	/**
-	 * More messages than two reads can have. They only arrive when a client closes its
-	 * output (see {@link InputTurns}), and would later be processed without a pause.
+	 * The limit for queued messages, which is more than two reads can contain. So many
+	 * messages only arrive when a client closes its output (see {@link InputTurns}), and
+	 * would later be processed without yielding the event loop.
 	 */
 	private static final int MAX_QUEUED = 25_000;
 
@@ -126,7 +127,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	 * @param pipeline the pipeline, at the end of which they are added
 	 * @param routes the routes
 	 * @param options the options
-	 * @param account counts what is kept for the connection
+	 * @param account counts the memory that is retained for the connection
 	 */
 	public static void addTo(ChannelPipeline pipeline, HttpRoutes routes, HttpOptions options, MemoryAccount account) {
 		pipeline.channel().config().setAutoRead(false);
@@ -182,7 +183,8 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 		if (event == DRAIN) {
 			this.draining = true;
 			if (!this.ended && this.exchange == null) {
-				// A request that was read already must not run without a connection.
+				// Discard requests that were already read, which must not run after the
+				// connection is closed.
 				end(context, false);
 			}
 		}
@@ -233,7 +235,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 
 	/**
 	 * Processes the queue, then reads more. Iterates instead of recursing, since a client
-	 * can send many requests ahead.
+	 * can pipeline many requests.
 	 */
 	private void process(ChannelHandlerContext context) {
 		if (this.processing) {
@@ -268,8 +270,8 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	}
 
 	/**
-	 * Whether to read although a handler runs. That gets the next part of a streamed
-	 * body, and only epoll reports without a read that the client has disconnected.
+	 * Whether to keep reading while a handler runs. Reading fetches the next part of a
+	 * streamed body, and detects a disconnect, which only epoll reports without a read.
 	 */
 	private boolean readsAhead() {
 		return this.exchange != null && this.exchange.isRunning() && this.queue.isEmpty() && !this.inputEnded;
@@ -308,7 +310,10 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 		current.begin(isFirst, (request, target) -> route(context, request, target));
 	}
 
-	/** The route of an upgrade to WebSocket is only used if its request has a body. */
+	/**
+	 * Finds the route of a request. For a valid WebSocket upgrade, the returned route is
+	 * an error response that is only used if the request has a body.
+	 */
 	private HttpRoute route(ChannelHandlerContext context, HttpRequest head, RequestTarget target) {
 		HttpRoute webSocketRoute = WebSocketUpgrade.isRequested(head) ? this.routes.findForWebSocket(target) : null;
 		if (webSocketRoute == null) {
@@ -362,8 +367,8 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 			context.close();
 			return;
 		}
-		// Before the decoder is removed, since it then passes on the bytes that it has
-		// kept.
+		// Do this first: when the decoder is removed, it passes on the bytes that it has
+		// buffered.
 		LingeringClose.begin(context);
 		if (context.isRemoved()) {
 			context.pipeline().remove(RequestDecoder.class);

@@ -11,7 +11,10 @@ import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
 @FunctionalInterface
 public interface HttpHandler {
 
-	/** Must not block. The result can complete on any thread; a failure is status 500. */
+	/**
+	 * Must not block. The result can complete on any thread; a failure results in status
+	 * 500.
+	 */
 	CompletionStage<KvHttpResponse> handle(ReceivedRequest request);
 
 }

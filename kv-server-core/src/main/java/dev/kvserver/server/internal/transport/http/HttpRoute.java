@@ -11,7 +11,7 @@ import dev.kvserver.server.extension.KvHttpResponse;
  * their own
  * @param path the whole path
  * @param maxBodyBytes the maximum size of the body, 0 if the handler needs none; larger
- * bodies are refused with status 413
+ * bodies are rejected with status 413
  * @param readsBody whether the handler is called when the head has arrived, and reads a
  * body of any length itself
  * @param handler the handler

@@ -49,7 +49,7 @@ public final class HttpRoutes {
 	 * @param routes the routes, no two for the same method and path
 	 * @param trees the routes below prefixes, for paths that have no route; no two for
 	 * the same prefix
-	 * @param authEnabled whether authentication is enabled. The gateway then refuses
+	 * @param authEnabled whether authentication is enabled. The gateway then rejects
 	 * clients with a common name in their certificate, since it ignores certificates
 	 * @param pages the server's own web pages, {@code null} for none
 	 */
@@ -138,8 +138,8 @@ public final class HttpRoutes {
 	}
 
 	/**
-	 * Finds the route of a request, or one that reports why there is none. OPTIONS is
-	 * allowed for every path if browsers are.
+	 * Finds the route of a request, or one that reports why there is none. If browsers
+	 * are allowed, OPTIONS is allowed for every path.
 	 * @param method the request's method
 	 * @param target the request's target
 	 * @return the route
@@ -165,7 +165,7 @@ public final class HttpRoutes {
 			if (tree != null) {
 				return tree.find(method, current(target.path()));
 			}
-			// As Go's router does if only the path with a slash exists.
+			// Like Go's router, redirect if the path only exists with a trailing slash.
 			return HttpRoute
 				.always((now.tree(path + '/') != null) ? redirect(method, target.withSlash()) : now.nothing());
 		}
@@ -178,7 +178,7 @@ public final class HttpRoutes {
 	 * @param target the target of its request
 	 * @param commonName the common name of the certificate, {@code null} unless it names
 	 * a user
-	 * @return the response if the client is refused, {@code null} otherwise
+	 * @return the response if the client is rejected, {@code null} otherwise
 	 */
 	@Nullable KvHttpResponse refusal(RequestTarget target, @Nullable String commonName) {
 		boolean refused = commonName != null && !commonName.isEmpty() && current(target.routed()).startsWith(GATEWAY)

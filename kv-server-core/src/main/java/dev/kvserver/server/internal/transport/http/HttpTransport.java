@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the response of an {@link Exchange} over HTTP/1 or HTTP/2. Responses have no
- * headers about the connection. Called on the connection's event loop.
+ * connection-specific headers. Called on the connection's event loop.
  */
 public interface HttpTransport {
 

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * the event loop serves its other connections. Confined to that event loop.
  * <p>
  * Limiting the size of a read would not be sufficient. When a client closes its output,
- * Netty's epoll transport reads all that the socket has, which can be millions of frames.
+ * Netty's epoll transport reads everything in the socket's buffer, which can be millions
+ * of frames.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the timer needs no cancellation
 final class InputTurns extends ChannelDuplexHandler {
@@ -33,7 +34,10 @@ final class InputTurns extends ChannelDuplexHandler {
 	/** The memory of the input, which is only counted between turns. */
 	private long inputBytes;
 
-	/** The event for the end of the input, if it waits for the input before it. */
+	/**
+	 * The end-of-input event, if it is deferred until the earlier input has been passed
+	 * on.
+	 */
 	private @Nullable Object end;
 
 	private long turnNanos;

@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.transport.http;
 import com.google.gson.JsonPrimitive;
 
 /**
- * Writes JSON like Go, since clients of etcd compare it byte for byte.
+ * Writes JSON like Go, since clients of etcd compare the output byte for byte.
  */
 public final class Json {
 

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Closes a connection after its last response, while the client may still be sending.
  * Closing a socket with unread input resets the connection, which can destroy the
- * response on its way. So the client gets some time to read it. Input that arrives
- * meanwhile is discarded, and only read up to a limit. Confined to the connection's event
- * loop.
+ * response in transit. The client therefore gets some time to read the response. Input
+ * that arrives during that time is discarded, and only read up to a limit. Confined to
+ * the connection's event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // closing is asynchronous
 public final class LingeringClose extends ChannelInboundHandlerAdapter {

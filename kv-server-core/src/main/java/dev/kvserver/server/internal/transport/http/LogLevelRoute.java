@@ -13,8 +13,8 @@ import com.google.protobuf.util.JsonFormat;
 import dev.kvserver.server.extension.KvHttpResponse;
 
 /**
- * {@code PUT /config/local/log} with {@code {"Level":"DEBUG"}}, which etcd had up to 3.4,
- * with the names that log levels had there.
+ * {@code PUT /config/local/log} with {@code {"Level":"DEBUG"}}, which etcd supported up
+ * to version 3.4. It accepts the level names of those etcd versions.
  */
 public final class LogLevelRoute {
 

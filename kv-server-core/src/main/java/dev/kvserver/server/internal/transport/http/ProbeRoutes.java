@@ -24,7 +24,7 @@ public final class ProbeRoutes {
 
 	private static final CompletionStage<String> PASSED = CompletableFuture.completedFuture("");
 
-	/** Not a check of etcd, so it is only mentioned when it fails. */
+	/** etcd has no such check, so it is only listed when it fails. */
 	private static final Outcome STARTING = new Outcome("", false).and("application", "the application is starting");
 
 	private final HealthCheck health;

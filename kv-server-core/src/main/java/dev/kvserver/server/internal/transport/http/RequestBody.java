@@ -25,7 +25,10 @@ final class RequestBody {
 	/** A body that is declared to be larger waits for memory before it is collected. */
 	private static final int SMALL_BYTES = 64 << 10;
 
-	/** The threshold for a body of unknown length, before HTTP/2 extends its window. */
+	/**
+	 * The same threshold for a body of unknown length. It is reached before HTTP/2
+	 * extends its flow-control window.
+	 */
 	private static final int UNDECLARED_SMALL_BYTES = 16 << 10;
 
 	private final Channel channel;
@@ -40,7 +43,10 @@ final class RequestBody {
 	/** The length in the head of the request, 0 if it has none. */
 	private final long declaredBytes;
 
-	/** The parts as they have arrived, since a growing buffer would be partly empty. */
+	/**
+	 * The received parts, concatenated as separate pieces, since a growing buffer would
+	 * be partly empty.
+	 */
 	private ByteString collected = ByteString.EMPTY;
 
 	private final MemoryAccount account;

@@ -65,12 +65,15 @@ final class RequestDecoder extends HttpRequestDecoder {
 		return super.splitHeaderName(line, start, length);
 	}
 
-	/** The memory of what has arrived and is not decoded completely. */
+	/** The memory of the input that has arrived but is not fully decoded yet. */
 	int heapBytes() {
 		return internalBuffer().capacity() + this.largestHeadBytes + this.headBytes + HEADER_BYTES * this.headers;
 	}
 
-	/** Netty would ignore the length and continue. */
+	/**
+	 * Rejects the request, whereas Netty would ignore {@code Content-Length} and
+	 * continue.
+	 */
 	@Override
 	protected void handleTransferEncodingChunkedWithContentLength(HttpMessage message) {
 		throw new IllegalArgumentException("Both Content-Length and Transfer-Encoding: chunked");

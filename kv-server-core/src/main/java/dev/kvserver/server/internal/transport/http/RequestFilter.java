@@ -52,7 +52,7 @@ public final class RequestFilter {
 		return this.routes.find(head.method().name(), target);
 	}
 
-	/** The response to a refused request, {@code null} if the request is accepted. */
+	/** The response to a rejected request, {@code null} if the request is accepted. */
 	@Nullable KvHttpResponse refusal(HttpRequest head, RequestTarget target) {
 		if (!this.routes.allowsBrowsers()) {
 			return null;

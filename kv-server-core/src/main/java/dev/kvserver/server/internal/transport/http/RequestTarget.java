@@ -156,7 +156,7 @@ record RequestTarget(String escapedPath, String path, String query) {
 		return (path.endsWith("/") && !segments.isEmpty()) ? clean + '/' : clean;
 	}
 
-	/** Decodes percent-encoding. Only in a query, '+' is a space. */
+	/** Decodes percent-encoding. A '+' stands for a space only in a query. */
 	private static @Nullable String decode(String text, boolean query) {
 		if (text.indexOf('%') < 0 && text.indexOf('+') < 0) {
 			return text;

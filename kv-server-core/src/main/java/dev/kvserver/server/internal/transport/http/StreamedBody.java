@@ -20,7 +20,10 @@ final class StreamedBody implements HttpBody {
 	/** Waits for a part, {@code null} if no part is requested. */
 	private @Nullable Reader reader;
 
-	/** Whether the reader is being called. The caller then delivers the next part. */
+	/**
+	 * Whether the reader is being called. If the reader requests another part during that
+	 * call, the caller of {@link #deliver} delivers it afterwards.
+	 */
 	private boolean delivering;
 
 	StreamedBody(Channel channel, Runnable onWanted) {

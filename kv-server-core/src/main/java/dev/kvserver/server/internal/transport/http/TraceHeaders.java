@@ -6,8 +6,9 @@ import java.util.Set;
 public final class TraceHeaders {
 
 	/**
-	 * The names in lower case, of W3C Trace Context, W3C Baggage and B3. They are listed
-	 * one by one, since they become metadata, and an authenticator may trust other names.
+	 * The lower-case header names of W3C Trace Context, W3C Baggage and B3. They are
+	 * listed individually because they become call metadata, and a pattern could match
+	 * other names that an authenticator trusts.
 	 */
 	public static final Set<String> NAMES = Set.of("traceparent", "tracestate", "baggage", "b3", "x-b3-traceid",
 			"x-b3-spanid", "x-b3-parentspanid", "x-b3-sampled", "x-b3-flags");

@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 /**
  * Counts the memory of responses until the client of an HTTP/1 connection has read them.
  * The connection is closed if the client reads nothing for some seconds while others wait
- * for memory. Comes before all handlers that write. The connection's event loop.
+ * for memory. Must precede all handlers that write. Confined to the connection's event
+ * loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // closing is asynchronous
 final class UnreadResponses extends ChannelOutboundHandlerAdapter {
@@ -28,7 +29,10 @@ final class UnreadResponses extends ChannelOutboundHandlerAdapter {
 	/** The memory for a piece, in addition to its content. */
 	private static final int PIECE_BYTES = 256;
 
-	/** A larger piece has waited for the budget before it was created. */
+	/**
+	 * The most that one piece counts toward the connection's eviction limit, since a
+	 * larger piece has already waited for the budget before it was created.
+	 */
 	private static final int MAX_EXCESS_BYTES = 4 << 20;
 
 	/** A client that reads fewer bytes per second counts as stalled. */

@@ -15,7 +15,7 @@ public final class WebPages {
 	/** The files; the prefix is one name between slashes. */
 	private final HttpTree files;
 
-	/** The calls of the pages, below that prefix. */
+	/** The API that the pages call, below the prefix of the files. */
 	private final HttpTree api;
 
 	public WebPages(HttpTree files, HttpTree api) {
@@ -41,8 +41,8 @@ public final class WebPages {
 	}
 
 	/**
-	 * Leads from a path in the root to the pages. The location is relative, since a proxy
-	 * may offer the server under any path.
+	 * Redirects from a top-level path to the pages. The location is relative, since a
+	 * proxy may offer the server under any path.
 	 */
 	KvHttpResponse redirect() {
 		return new KvHttpResponse(307, Map.of("Location", this.files.prefix().substring(1)), ByteString.EMPTY);
@@ -60,7 +60,10 @@ public final class WebPages {
 		}
 	}
 
-	/** Keeps browsers from guessing the type of a response, and from storing data. */
+	/**
+	 * Keeps browsers from guessing the type of a response, and from caching it unless it
+	 * has its own {@code Cache-Control} header.
+	 */
 	static KvHttpResponse protect(KvHttpResponse reply) {
 		KvHttpResponse typed = reply.with("X-Content-Type-Options", "nosniff");
 		return reply.headers().containsKey("Cache-Control") ? typed : typed.with("Cache-Control", "no-store");

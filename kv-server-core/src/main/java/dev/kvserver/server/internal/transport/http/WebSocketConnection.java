@@ -85,7 +85,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	/** The memory counted for the received data and for an incomplete frame. */
 	private long takenBytes;
 
-	/** When memory was taken first, or the last line was passed to the handler. */
+	/** When memory was first counted, or when the last line was passed to the handler. */
 	private long heldNanos;
 
 	private @Nullable Future<?> idleCheck;
@@ -212,7 +212,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 		giveLines();
 	}
 
-	/** Ignores what arrives after the end. */
+	/** Ignores frames that arrive after the client has disconnected. */
 	private void collect(WebSocketFrame frame) {
 		if (this.disconnected) {
 			return;
@@ -232,7 +232,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 
 	@Override
 	public void channelReadComplete(ChannelHandlerContext context) {
-		// The pongs of a turn share a system call.
+		// Flush once per turn, so that all pongs are sent with one system call.
 		context.flush();
 		this.account.touch(System.nanoTime());
 		count();
@@ -367,7 +367,10 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 		writeFrame(piece.substring(start), false);
 	}
 
-	/** Each line is a message. It can be too long to be collected first. */
+	/**
+	 * Each line is one message. It is sent in several frames if necessary, since a line
+	 * can be too long to buffer.
+	 */
 	private void writeFrame(ByteString text, boolean last) {
 		if (this.disconnected || (text.isEmpty() && !(last && this.inLine))) {
 			return;

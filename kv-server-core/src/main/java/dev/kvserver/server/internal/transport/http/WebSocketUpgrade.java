@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request to switch to WebSocket (RFC 6455). Its errors and the headers that it passes
- * on are those of the proxy in front of etcd's gateway (etcd-contract section 4.2,
- * WebSocket). It also passes on the headers of a trace.
+ * on are the same as for the proxy in front of etcd's gateway (etcd-contract section 4.2,
+ * WebSocket). It also passes on tracing headers.
  */
 final class WebSocketUpgrade {
 

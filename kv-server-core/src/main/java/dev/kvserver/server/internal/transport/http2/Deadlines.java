@@ -8,14 +8,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Ends the streams of a connection when their deadlines pass. There is one timer, set for
- * the earliest known deadline, so many calls with the same timeout rarely need a new one.
- * Confined to the connection's event loop.
+ * the earliest known deadline, so calls that have the same timeout rarely need a new
+ * timer. Confined to the connection's event loop.
  */
 final class Deadlines {
 
 	/**
-	 * The minimum timer delay per open stream. The timer visits all streams, and would
-	 * otherwise do so for every request with a short timeout.
+	 * The minimum timer delay is this time multiplied by the number of open streams. The
+	 * timer visits all streams each time it fires. Without a minimum delay, it would fire
+	 * for every request with a short timeout.
 	 */
 	private static final long STREAM_NANOS = 2_000;
 

@@ -10,7 +10,7 @@ public abstract class EventLoopTask {
 
 	@Nullable EventLoopTask next;
 
-	/** Counted in the memory budget until the task has run. */
+	/** The number of bytes that count toward the memory budget until the task has run. */
 	int countedBytes;
 
 	protected EventLoopTask() {
@@ -20,7 +20,8 @@ public abstract class EventLoopTask {
 	protected abstract void run();
 
 	/**
-	 * Handles an exception of {@link #run()}, so that it does not affect other tasks.
+	 * Handles an exception thrown by {@link #run()}, so that the failure does not affect
+	 * other tasks.
 	 * @param failure any exception or error
 	 */
 	protected abstract void abort(Throwable failure);

@@ -3,10 +3,12 @@ package dev.kvserver.server.internal.transport.http2;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Closes connections that cause work without purpose, such as streams that are reset at
- * once and frames without effect. After too many resets, open streams may finish, since
- * they may belong to other clients of a proxy. The cost of single frames is already
- * limited by the duration of a turn. Confined to the connection's event loop.
+ * Closes connections that cause useless work, for example by resetting streams
+ * immediately or by sending frames that have no effect. If a connection is closed for too
+ * many resets, its open streams are allowed to finish, since they may belong to other
+ * clients behind the same proxy. The cost of individual frames needs no check here,
+ * because {@link Http2Connection} processes input in time-limited turns. Confined to the
+ * connection's event loop.
  */
 final class FloodGuard {
 
@@ -14,7 +16,10 @@ final class FloodGuard {
 
 	private static final int MAX_USELESS = 10_000;
 
-	/** Changing the windows of this many streams takes less than a tenth of a second. */
+	/**
+	 * The limit for changes to the flow-control windows of streams. Making this many
+	 * changes takes less than a tenth of a second.
+	 */
 	private static final int MAX_CHANGED_WINDOWS = 2_000_000;
 
 	private final Http2Connection connection;
@@ -41,11 +46,12 @@ final class FloodGuard {
 	}
 
 	/**
-	 * Counts a stream that the client has reset before its first response, or has forced
-	 * the server to reset.
+	 * Counts a stream reset. Either the client reset the stream before the server began
+	 * to respond, or the client forced the server to reset it.
 	 */
 	void reset() {
-		// A replica resets a forwarded call whenever one of its clients cancels.
+		// Resets from an authenticated peer are not counted, because a peer resets a
+		// forwarded call whenever its own client cancels that call.
 		if (this.maxResets == 0 || (this.peerPort && this.connection.account().isLoggedIn())) {
 			return;
 		}
@@ -69,15 +75,17 @@ final class FloodGuard {
 	}
 
 	/**
-	 * Allows for the frames that a client sends for a stream that the server has ended.
+	 * Raises the allowance for useless frames, since the client may still send frames for
+	 * a stream that the server has evicted.
 	 */
 	void evicted() {
 		this.useless = Math.max(-MAX_USELESS * 100, this.useless - 2);
 	}
 
 	/**
-	 * Counts the streams whose windows a setting changes.
-	 * @throws ConnectionError if there were too many
+	 * Counts the streams that are affected when the client changes the initial window
+	 * size.
+	 * @throws ConnectionError if the client has caused too many window changes
 	 */
 	void changeWindows(int streams) {
 		long now = System.nanoTime();

@@ -15,16 +15,19 @@ final class FrameReader {
 
 	private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
-	/** The clock is read once per this number of frames. */
+	/** The number of frames between two checks of the clock. */
 	private static final int FRAMES_UNTIMED = 16;
 
 	/**
-	 * The time is always checked after larger frames, since they can contain messages
-	 * that become much larger when they are decompressed.
+	 * The clock is always checked after a frame of at least this size, since the frame
+	 * can contain messages that become much larger when they are decompressed.
 	 */
 	private static final int MAX_UNTIMED_BYTES = 256;
 
-	/** How many more frames a header block may have than its size requires. */
+	/**
+	 * The number of frames that a header block may use beyond the minimum needed for its
+	 * size.
+	 */
 	private static final int MAX_EXTRA_FRAMES = 16;
 
 	private final Http2Connection connection;
@@ -56,7 +59,7 @@ final class FrameReader {
 		this.maxHeaderBytes = maxHeaderBytes;
 	}
 
-	/** The memory of the header table, and of an incomplete header block. */
+	/** The memory used by the header table and by any incomplete header block. */
 	int heapBytes() {
 		return this.decoder.heapBytes() + ((this.block != null) ? this.block.length : 0);
 	}
@@ -154,7 +157,7 @@ final class FrameReader {
 		this.connection.streams().data(id, in, from, to, length, (flags & Http2Flags.END_STREAM) != 0);
 	}
 
-	/** The length of the padding, which is the first byte of the payload. */
+	/** Returns the padding length, which is stored in the first byte of the payload. */
 	private static int padding(byte[] in, int at, int length) {
 		int padding = (length > 0) ? in[at] & 0xff : 0;
 		if (padding >= length) {
@@ -251,14 +254,15 @@ final class FrameReader {
 			this.connection.setting(name, Integer.toUnsignedLong(value));
 			window = (name == Frames.INITIAL_WINDOW_SIZE) ? value : window;
 		}
-		// Only the last value has an effect, and each change visits all streams.
+		// Apply only the last window size in the frame. Earlier values have no effect,
+		// and applying each of them would visit all streams.
 		this.connection.streams().setWindow(window);
 		this.settingsSeen = true;
 		this.connection.output().frame(Http2FrameTypes.SETTINGS, Http2Flags.ACK, 0, 0);
 		this.connection.guard().useless();
 	}
 
-	/** Checks and ignores priorities. */
+	/** Validates a PRIORITY frame and otherwise ignores it. */
 	private void priority(byte[] in, int at, int length, int id) {
 		requireStream(id);
 		requireLength(length, 5);

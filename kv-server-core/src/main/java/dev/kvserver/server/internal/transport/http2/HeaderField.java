@@ -57,7 +57,7 @@ public final class HeaderField {
 		return !this.name.isEmpty() && this.name.charAt(0) == ':';
 	}
 
-	/** The memory of the field, and of its copy in metadata. */
+	/** The memory used by the field and by its copy in the call's metadata. */
 	int heapBytes() {
 		return 2 * sizeBytes() + 2 * OVERHEAD_BYTES;
 	}
@@ -91,7 +91,10 @@ public final class HeaderField {
 		return true;
 	}
 
-	/** The characters of a token, without upper case. */
+	/**
+	 * The characters allowed in a field name: HTTP's token characters, except for
+	 * uppercase letters.
+	 */
 	private static boolean[] nameCharacters() {
 		boolean[] allowed = new boolean[128];
 		"!#$%&'*+-.^_`|~0123456789abcdefghijklmnopqrstuvwxyz".chars().forEach((next) -> allowed[next] = true);

@@ -76,7 +76,7 @@ final class HeaderList {
 		return this.valid;
 	}
 
-	/** The value of the field that changes from request to request. */
+	/** The value of {@code grpc-timeout}, which changes from request to request. */
 	@Nullable String perRequest() {
 		return this.perRequest;
 	}

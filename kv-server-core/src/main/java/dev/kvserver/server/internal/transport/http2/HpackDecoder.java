@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
  */
 final class HpackDecoder {
 
-	/** The default of HTTP/2, which this server does not change. */
+	/** The default header table size in HTTP/2. This server does not change it. */
 	private static final int MAX_TABLE_BYTES = 4096;
 
 	private static final HeaderField[] NONE = {};
@@ -43,8 +43,8 @@ final class HpackDecoder {
 	 * @param from the index of the first byte
 	 * @param to the end index, exclusive
 	 * @param fields receives the fields
-	 * @throws ConnectionError if the block is malformed; no other block can be decoded
-	 * then
+	 * @throws ConnectionError if the block is malformed; no further blocks can be decoded
+	 * afterwards
 	 */
 	void decode(byte[] block, int from, int to, HeaderList fields) {
 		if (this.recent.add(block, from, to, fields)) {
@@ -88,7 +88,10 @@ final class HpackDecoder {
 		}
 	}
 
-	/** The memory of the tables; a field needs up to four times its size. */
+	/**
+	 * The memory used by the tables. A field takes up to four times its HPACK size on the
+	 * heap.
+	 */
 	int heapBytes() {
 		return 4 * this.tableBytes + this.recent.heapBytes();
 	}
@@ -146,7 +149,10 @@ final class HpackDecoder {
 				: new String(this.in, from, length, StandardCharsets.ISO_8859_1);
 	}
 
-	/** A field that is larger than the table empties it. */
+	/**
+	 * Adds a field to the header table. Adding a field that is larger than the table
+	 * empties the table.
+	 */
 	private void add(HeaderField field) {
 		int bytes = field.sizeBytes();
 		shrink(this.maxTableBytes - bytes);

@@ -23,8 +23,8 @@ public final class HpackEncoder {
 	private int tableSize;
 
 	/**
-	 * The size of the table at the client, which does not receive blocks that were not
-	 * sent.
+	 * The number of fields in the client's copy of the table. Excludes fields that were
+	 * added by a block that was never sent.
 	 */
 	private int tableSizeSent;
 
@@ -54,8 +54,8 @@ public final class HpackEncoder {
 	}
 
 	/**
-	 * Applies the client's limit for the table. If it is below the default size, no table
-	 * is used for the rest of the connection.
+	 * Applies the client's size limit for the header table. If the limit is below the
+	 * default size, no table is used for the rest of the connection.
 	 */
 	void setMaxTableBytes(long bytes) {
 		if (bytes < 4096 && this.hasTable) {
@@ -73,7 +73,7 @@ public final class HpackEncoder {
 	}
 
 	/**
-	 * Adds the status of a response, which must be the first field.
+	 * Adds the response status. The status must be the first field in the block.
 	 * @param status the HTTP status
 	 */
 	public void status(int status) {
@@ -111,7 +111,7 @@ public final class HpackEncoder {
 	}
 
 	/**
-	 * Adds any other field.
+	 * Adds a field without storing it in the header table.
 	 * @param name lower case, ASCII
 	 * @param value one character for each byte
 	 */

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * An HTTP/2 connection. All its state is confined to its event loop, and the output of a
- * turn is sent at the end of the turn.
+ * An HTTP/2 connection. All its state is confined to its event loop. The connection
+ * processes its input in turns, and sends the resulting output at the end of each turn.
  * <p>
  * A turn takes at most half a millisecond. Then the other connections of the event loop
  * are served, and the rest of the input is processed in a later turn. Nothing more is
- * read until then. Connections without a required login wait longer after a turn that has
- * taken too long.
+ * read until then. If a login is required, an unauthenticated connection has to pause
+ * after a turn that took too long.
  * <p>
  * For a graceful shutdown, the server first sends a GOAWAY that still allows all streams,
  * and a PING. Requests that the client has sent before it received the GOAWAY arrive
@@ -41,12 +41,17 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
 	private static final long TURN_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
-	/** A turn cannot end within a message, which may take long to decompress. */
+	/**
+	 * The duration above which a turn counts as too long. A turn can overrun because it
+	 * cannot end in the middle of a message, and decompressing a message may take a long
+	 * time.
+	 */
 	private static final long LONG_TURN_NANOS = 4 * TURN_NANOS;
 
 	/**
-	 * More input only waits for a turn if the client has closed its output, since epoll
-	 * then reads all that the socket has. Each of these reads would copy the rest again.
+	 * The limit for unprocessed input. It can only be exceeded after the client has shut
+	 * down its output, because epoll then reads everything that the socket has buffered.
+	 * Without the limit, each of these reads would copy the growing input again.
 	 */
 	private static final int MAX_REST_BYTES = 512 << 10;
 
@@ -78,7 +83,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
 	private final FloodGuard guard;
 
-	/** Whether the worker has the connection in its list of those with unsent output. */
+	/** Whether this connection is in the worker's list of connections to flush. */
 	boolean isUnsent;
 
 	@Nullable Http2Connection nextUnsent;
@@ -115,7 +120,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	 * @param worker shared by the connections of the event loop
 	 * @param limits the limits
 	 * @param requests handles the requests
-	 * @param account counts what is kept for the connection
+	 * @param account counts the memory that the connection retains
 	 */
 	public Http2Connection(Http2Worker worker, Http2Limits limits, Http2Requests requests, MemoryAccount account) {
 		this.account = account;
@@ -185,7 +190,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		return context().channel();
 	}
 
-	/** Counts the memory that is used for all clients. Thread-safe. */
+	/** The response budget, which all connections share. Thread-safe. */
 	public MemoryBudget budget() {
 		return this.limits.memory().budget();
 	}
@@ -195,12 +200,17 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		return this.limits.memory();
 	}
 
-	/** Whether the client has hardly read a response in the last second. Thread-safe. */
+	/**
+	 * Whether the client has read a response too slowly in the last second. Thread-safe.
+	 */
 	public boolean isBehind() {
 		return this.watchdog.isBehind();
 	}
 
-	/** Counts the buffers and tables of the connection, which a client can make grow. */
+	/**
+	 * Updates the memory account with the size of the connection's buffers and tables,
+	 * since a client can cause them to grow.
+	 */
 	void count() {
 		long bytes = this.memory.uncountedBytes() + this.rest.length + this.reader.heapBytes()
 				+ this.streams.heapBytes() + output().heapBytes();
@@ -209,7 +219,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	}
 
 	/**
-	 * When the input that is being processed was read.
+	 * Returns the time at which the current input was read.
 	 * @return the value of {@code System.nanoTime()}
 	 */
 	public long readNanos() {
@@ -317,8 +327,8 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		}
 		this.suspended = true;
 		context().channel().config().setAutoRead(false);
-		// A timer instead of a task: the event loop runs all tasks, including new ones,
-		// before it serves its other connections.
+		// Resume with a timer instead of a task, because the event loop runs all tasks,
+		// including new ones, before it serves its other connections.
 		boolean penalized = usedNanos > LONG_TURN_NANOS && this.account.isUnauthenticated();
 		context().executor()
 			.schedule(this::resume, penalized ? this.worker.pauseAfter(usedNanos) : 1, TimeUnit.NANOSECONDS);
@@ -398,7 +408,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 			case Frames.INITIAL_WINDOW_SIZE -> require(value <= Integer.MAX_VALUE, Http2Error.FLOW_CONTROL_ERROR);
 			case 5 -> require(value >= Frames.MAX_PAYLOAD_BYTES && value < 1 << 24, Http2Error.PROTOCOL_ERROR);
 			default -> {
-				// Does not concern servers.
+				// The other settings do not affect this server.
 			}
 		}
 	}
@@ -446,7 +456,10 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		}
 	}
 
-	/** Lets the client move to another connection, without losing a request. */
+	/**
+	 * Starts a graceful shutdown, so that the client can move to another connection
+	 * without losing a request.
+	 */
 	void drain() {
 		if (!this.draining && !this.over) {
 			this.draining = true;
@@ -491,8 +504,8 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	}
 
 	/**
-	 * Sends the remaining output, and closes the connection after the client had time to
-	 * read it.
+	 * Sends the remaining output, and closes the connection once the client has had time
+	 * to read it.
 	 */
 	private void end() {
 		this.over = true;
@@ -543,7 +556,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		}
 	}
 
-	/** Closes the connection because of a failure that does not belong to a stream. */
+	/** Closes the connection because of a failure that is not specific to one stream. */
 	void abort(Throwable failure) {
 		logger.error("Connection {} is closed because of an unexpected error", context().channel(), failure);
 		context().close();

@@ -23,7 +23,7 @@ public enum Http2Error {
 	CANCEL(8),
 	/** A header block cannot be decompressed. */
 	COMPRESSION_ERROR(9),
-	/** The connection of a CONNECT request has failed. */
+	/** The connection that was opened for a CONNECT request has failed. */
 	CONNECT_ERROR(10),
 	/** The peer causes excessive load. */
 	ENHANCE_YOUR_CALM(11),
@@ -38,7 +38,7 @@ public enum Http2Error {
 		this.code = code;
 	}
 
-	/** The value in frames. */
+	/** The numeric code that is sent in frames. */
 	int code() {
 		return this.code;
 	}

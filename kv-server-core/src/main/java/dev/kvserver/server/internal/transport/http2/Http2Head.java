@@ -6,9 +6,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The head of a request, with an object that its handler has derived from it. Equal
- * requests of a connection share one instance, so they are only analyzed once. Confined
- * to the connection's event loop.
+ * The head of a request, which consists of its header fields. The request's handler can
+ * attach an object that it has derived from the head. Requests with equal heads on a
+ * connection share one instance, so the head is only analyzed once. Confined to the
+ * connection's event loop.
  */
 public final class Http2Head {
 
@@ -131,7 +132,8 @@ public final class Http2Head {
 	}
 
 	/**
-	 * The number of fields, including pseudo-header fields but not {@code grpc-timeout}.
+	 * The number of fields. Pseudo-header fields are counted, but {@code grpc-timeout} is
+	 * not.
 	 */
 	public int fieldCount() {
 		return this.fields.length;
@@ -148,7 +150,7 @@ public final class Http2Head {
 
 	/**
 	 * The method.
-	 * @return such as {@code POST}
+	 * @return the HTTP method, such as {@code POST}
 	 */
 	public String method() {
 		return this.method;
@@ -163,7 +165,7 @@ public final class Http2Head {
 	}
 
 	/**
-	 * The authority, which is the client's name for the server.
+	 * The authority, which is the name under which the client addresses the server.
 	 * @return the name, empty if the request has none
 	 */
 	public String authority() {
@@ -177,7 +179,7 @@ public final class Http2Head {
 
 	/**
 	 * The object that was attached to the head.
-	 * @return {@code null} at first
+	 * @return the object, or {@code null} if none has been attached yet
 	 */
 	public @Nullable Object attachment() {
 		return this.attachment;

@@ -7,17 +7,18 @@ import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 
 /**
- * The memory that the HTTP/2 connections of a port share. Requests have budgets of their
- * own, since they can wait for the memory of their responses. Thread-safe.
+ * The memory that the HTTP/2 connections of a port share. Requests and responses have
+ * separate budgets, since a request holds its memory while it waits for memory for its
+ * response. Thread-safe.
  *
  * @param budget counts responses
  * @param requests counts large requests until they are processed
- * @param messages counts the large messages of streams while they are received; can be
- * the same as the former
- * @param unauthenticatedRequests the same for callers without a login, who must not delay
- * users
- * @param maxObjectBytes a request is refused if its objects need more, without its keys
- * and values
+ * @param messages counts large messages on streaming calls while they are being received;
+ * can be the same budget as {@code requests}
+ * @param unauthenticatedRequests counts large requests and messages from unauthenticated
+ * callers, so that these callers do not delay authenticated users
+ * @param maxObjectBytes the maximum heap usage of a parsed request, excluding its keys
+ * and values; larger requests are rejected
  */
 public record Http2Memory(MemoryBudget budget, MemoryBudget requests, MemoryBudget messages,
 		MemoryBudget unauthenticatedRequests, long maxObjectBytes) {
@@ -25,11 +26,11 @@ public record Http2Memory(MemoryBudget budget, MemoryBudget requests, MemoryBudg
 	private static final long MAX_OBJECT_BYTES = 128 << 20;
 
 	/**
-	 * Creates memory with one budget for requests and messages.
+	 * Creates an instance in which requests and messages share one budget.
 	 * @param budget counts responses
-	 * @param requestBytes the limit for requests; those of unauthenticated clients get a
-	 * quarter of it in addition
-	 * @param maxObjectBytes the limit for the objects of one request
+	 * @param requestBytes the limit for requests; unauthenticated clients get a separate
+	 * budget of a quarter of this size
+	 * @param maxObjectBytes the maximum heap usage of a parsed request
 	 * @return the memory
 	 */
 	public static Http2Memory of(MemoryBudget budget, long requestBytes, long maxObjectBytes) {
@@ -37,14 +38,18 @@ public record Http2Memory(MemoryBudget budget, MemoryBudget requests, MemoryBudg
 		return new Http2Memory(budget, requests, requests, limit(requestBytes / 4), maxObjectBytes);
 	}
 
-	/** Creates the memory of the client port, whose services also count responses. */
+	/**
+	 * Creates the memory of the client port, which shares the response budget with the
+	 * services.
+	 */
 	public static Http2Memory ofClients(MemoryPlan plan, MemoryBudget responses) {
 		return of(responses, plan.bytes(MemoryShare.REQUESTS), objectLimit(plan));
 	}
 
 	/**
-	 * Creates the memory of the peer port. A forwarded write waits for the message with
-	 * its entry, so it must not hold the memory for that.
+	 * Creates the memory of the peer port. Requests and messages have separate budgets,
+	 * because a forwarded write waits for the Raft message that carries its log entry.
+	 * The write must not hold the memory that this message needs.
 	 */
 	public static Http2Memory ofPeers(MemoryPlan plan) {
 		long bytes = plan.bytes(MemoryShare.PEER_REQUESTS);
@@ -52,7 +57,7 @@ public record Http2Memory(MemoryBudget budget, MemoryBudget requests, MemoryBudg
 				limit(bytes / 4), objectLimit(plan));
 	}
 
-	/** Returns what all large requests and messages use, in bytes. */
+	/** Returns the number of bytes that all large requests and messages use. */
 	public long requestBytes() {
 		return Stream.of(this.requests, this.messages, this.unauthenticatedRequests)
 			.distinct()

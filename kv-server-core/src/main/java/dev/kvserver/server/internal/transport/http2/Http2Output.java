@@ -20,10 +20,14 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
 final class Http2Output {
 
-	/** More than the acknowledgements that a client can cause in one turn. */
+	/**
+	 * The connection stops reading when its pending output exceeds this size. The limit
+	 * is larger than the total size of the acknowledgements that a client can trigger in
+	 * one turn.
+	 */
 	private static final int CONGESTED_BYTES = 256 << 10;
 
-	/** The objects of a payload, which are larger than a small message. */
+	/** The overhead of a payload object. It can be larger than a small message. */
 	private static final int PAYLOAD_BYTES = 128;
 
 	private final ChannelHandlerContext context;
@@ -53,7 +57,7 @@ final class Http2Output {
 	/** The number of streams with data that was not sent yet. */
 	private int waitingStreams;
 
-	/** How much of bodies was sent, which shows whether the client reads. */
+	/** The total body bytes sent, which shows whether the client is reading. */
 	private long bodyBytes;
 
 	/** The size of the socket's queue when it was last checked. */
@@ -79,12 +83,15 @@ final class Http2Output {
 		return this.bodyBytes;
 	}
 
-	/** Whether a body waits for the client. */
+	/** Whether any stream has body data that is waiting to be sent. */
 	boolean isWaiting() {
 		return this.waitingStreams > 0;
 	}
 
-	/** The memory of the encoder, and of what the socket has not written. */
+	/**
+	 * The memory used by the header encoder and by the output that the socket has not
+	 * written yet.
+	 */
 	int heapBytes() {
 		return this.fields.block().length + this.pendingBytes;
 	}
@@ -241,7 +248,10 @@ final class Http2Output {
 		stream.queued = false;
 	}
 
-	/** Sends as much as there is room for, one frame per stream in turn. */
+	/**
+	 * Sends as much data as the windows and the socket allow. The streams take turns, and
+	 * each sends one frame at a time.
+	 */
 	void pump() {
 		if (this.pumping) {
 			return;
@@ -250,7 +260,7 @@ final class Http2Output {
 		while (this.first != null && this.window > 0 && isWritable()) {
 			Http2Stream stream = this.first;
 			unqueue(stream);
-			// A SETTINGS frame may have shrunk the stream's window since it was queued.
+			// A SETTINGS frame may have shrunk the window after the stream was queued.
 			if (stream.firstPayload != null && stream.sendWindow > 0) {
 				sendNext(stream);
 			}
@@ -283,7 +293,7 @@ final class Http2Output {
 			writeWaiting(stream, at, bytes);
 		}
 		catch (Throwable ex) {
-			// The buffer may contain data of other clients.
+			// Clear the frame, since the buffer may still contain other clients' data.
 			Arrays.fill(buffer(), at, at + bytes, (byte) 0);
 			throw ex;
 		}
@@ -312,7 +322,7 @@ final class Http2Output {
 		stream.holdResponse(-written);
 	}
 
-	/** Discards the data of a stream that was not sent. */
+	/** Discards a stream's unsent data. */
 	void discard(Http2Stream stream) {
 		if (stream.queued) {
 			unqueue(stream);
@@ -348,8 +358,9 @@ final class Http2Output {
 	}
 
 	/**
-	 * Changes the initial window, which also applies to open streams. Data that fits now
-	 * is sent at the end of the turn, after the acknowledgement.
+	 * Changes the initial stream window, and adjusts the windows of open streams. Data
+	 * that fits into the new windows is sent at the end of the turn, after the settings
+	 * have been acknowledged.
 	 */
 	void setStreamWindow(int bytes, Http2Stream[] open) {
 		int more = bytes - this.streamWindow;
@@ -372,7 +383,7 @@ final class Http2Output {
 		}
 	}
 
-	/** Passes all output that can be sent to the socket. */
+	/** Writes as much output to the socket as can be sent now. */
 	void flush() {
 		pump();
 		byte[] written = this.chunk;
@@ -386,8 +397,9 @@ final class Http2Output {
 	}
 
 	/**
-	 * Passes a full buffer to the socket. It is also flushed, since with TLS the socket
-	 * only counts what was flushed. Nothing else may be written meanwhile.
+	 * Writes a full buffer to the socket and flushes it. The flush is needed because a
+	 * TLS socket only counts flushed data as pending. No other frames may be written
+	 * during this flush.
 	 */
 	private void overflow(byte[] written) {
 		if (this.closed) {
@@ -424,7 +436,9 @@ final class Http2Output {
 		this.context.write(bytes, this.context.voidPromise());
 	}
 
-	/** Counts what the socket has not written yet, until it has. */
+	/**
+	 * Counts the socket's pending output, and checks again until all of it is written.
+	 */
 	private void watchPending() {
 		var queue = this.context.channel().unsafe().outboundBuffer();
 		int pending = (queue != null) ? (int) Math.min(Integer.MAX_VALUE, queue.totalPendingWriteBytes()) : 0;
@@ -436,7 +450,10 @@ final class Http2Output {
 		}
 	}
 
-	/** Netty completes a write before it updates the size of its queue. */
+	/**
+	 * Checks again in a later task, since Netty completes a write before it updates the
+	 * size of its queue.
+	 */
 	private void watchPendingLater() {
 		if (!this.closed) {
 			this.context.executor().execute(() -> {

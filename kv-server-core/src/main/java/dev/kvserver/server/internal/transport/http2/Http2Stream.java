@@ -10,14 +10,17 @@ import org.slf4j.LoggerFactory;
  * A request and its response. Subclasses implement the protocol above HTTP/2. Unless
  * stated otherwise, all methods are called on the connection's event loop.
  * <p>
- * Parts of the body that exceed the client's flow-control window wait here, followed by
- * the end of the stream.
+ * Response data that exceeds the client's flow-control window is queued here. The stream
+ * only ends after the queued data has been sent.
  */
 public abstract class Http2Stream extends EventLoopTask implements MemoryAccount.Owner {
 
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(Http2Stream.class));
 
-	/** A larger part of a body has waited for the budget before it was created. */
+	/**
+	 * The maximum number of bytes that one part of a body counts toward the eviction
+	 * limit. Larger parts are only created after waiting for room in the memory budget.
+	 */
 	private static final int MAX_EXCESS_BYTES = 4 << 20;
 
 	private final Http2Connection connection;
@@ -32,42 +35,45 @@ public abstract class Http2Stream extends EventLoopTask implements MemoryAccount
 	/** How much the client may still send. */
 	int receiveWindow;
 
-	/** Received after the response was complete. */
+	/** The number of bytes received after the response was complete. */
 	int uselessBytes;
 
-	/** The rest of the declared body, -1 if its length was not declared. */
+	/**
+	 * The number of body bytes that are still expected, or -1 if the request did not
+	 * declare its length.
+	 */
 	long missingBytes;
 
-	/** The memory of the response, counted by the connection's memory. */
+	/** The memory of the response, counted in {@link OutboundMemory}. */
 	int responseBytes;
 
 	/** The response bytes that exceed the budget and count toward the eviction limit. */
 	private int excessBytes;
 
-	/** Bytes of the response that were sent since the last check. */
+	/** The number of response bytes sent since the watchdog's last check. */
 	int sentBytes;
 
 	/** Whether a part of the response's body was sent. */
 	boolean hasSent;
 
-	/** The memory of the body that has arrived and waits to be processed. */
+	/** The memory used by request data that is waiting to be processed. */
 	private long unreadBytes;
 
-	/** Whether data has arrived since the last check. */
+	/** Whether data has arrived since the watchdog's last check. */
 	boolean hasReceived;
 
-	/** For how long the client has hardly read the response. */
+	/** How long the client has been reading the response too slowly. */
 	int stalledSeconds;
 
-	/** The deadline by {@code System.nanoTime()}, 0 for none. */
+	/** The deadline as a {@code System.nanoTime()} value, or 0 for none. */
 	long deadlineNanos;
 
-	/** For how long memory has been reserved for a request that is not parsed yet. */
+	/** How long the stream has held memory for a request that has not been parsed yet. */
 	int incompleteSeconds;
 
 	boolean remoteEnded;
 
-	/** Whether the response ends after the waiting data. */
+	/** Whether the response ends once the queued data has been sent. */
 	boolean finishing;
 
 	/** Volatile, since other threads check it to avoid needless work. */
@@ -80,14 +86,14 @@ public abstract class Http2Stream extends EventLoopTask implements MemoryAccount
 
 	@Nullable Payload lastPayload;
 
-	/** Whether the stream is in the connection's queue of those with data to send. */
+	/** Whether the stream is in the connection's send queue. */
 	boolean queued;
 
 	@Nullable Http2Stream nextQueued;
 
 	@Nullable Http2Stream previousQueued;
 
-	/** Creates a stream, which is not open before {@link #onOpen()}. */
+	/** Creates a stream. It is not open until {@link #onOpen()} is called. */
 	@SuppressWarnings("this-escape") // not evicted before it is open
 	protected Http2Stream(Http2Connection connection, int id) {
 		this.connection = connection;
@@ -144,7 +150,7 @@ public abstract class Http2Stream extends EventLoopTask implements MemoryAccount
 			reset(Http2Error.INTERNAL_ERROR);
 		}
 		catch (Throwable ex) {
-			// Otherwise the client would wait for a response that never comes.
+			// Abort the connection, or the client would wait forever for a response.
 			this.connection.abort(ex);
 		}
 	}
@@ -178,8 +184,8 @@ public abstract class Http2Stream extends EventLoopTask implements MemoryAccount
 	}
 
 	/**
-	 * Handles an exception of this class or of code that it calls. Ends the stream,
-	 * without affecting others.
+	 * Handles an exception thrown by this class or by code that it calls. Ends this
+	 * stream without affecting other streams.
 	 * @param failure any exception or error
 	 */
 	protected void onFailure(Throwable failure) {
@@ -197,20 +203,21 @@ public abstract class Http2Stream extends EventLoopTask implements MemoryAccount
 		// Nothing to do.
 	}
 
-	/** Called when data was sent that had to wait. */
+	/** Called when queued data has been sent. */
 	protected void onSent(int bytes) {
 		// Nothing to do.
 	}
 
 	/**
-	 * Called when the stream has to end because clients keep too much, unless a part of
-	 * the response is waiting. The stream is reset unless this method ends it.
+	 * Called when the stream is evicted because clients retain too much memory. Not
+	 * called if a part of the response is waiting to be sent. The stream is reset unless
+	 * this method ends it.
 	 */
 	protected void onEvicted() {
 		// The reset is all that the client gets.
 	}
 
-	/** Whether the response has waited for the budget before it was created. */
+	/** Whether the response was only created after waiting for room in the budget. */
 	protected boolean isBackpressured() {
 		return false;
 	}
@@ -220,28 +227,29 @@ public abstract class Http2Stream extends EventLoopTask implements MemoryAccount
 		this.connection.streams().evict(this);
 	}
 
-	/** Counts what is kept for this stream until it ends. Thread-safe. */
+	/** The account for memory that is retained until this stream ends. Thread-safe. */
 	public final MemoryAccount account() {
 		return this.account;
 	}
 
 	/**
-	 * Whether more of the request's body can be processed. Otherwise the client cannot
-	 * send more than its window allows.
+	 * Whether the stream can process more of the request's body. While it cannot, it
+	 * sends no window updates, so the client can only use up its remaining window.
 	 */
 	protected boolean isReading() {
 		return true;
 	}
 
 	/**
-	 * The budget in which memory is reserved for a request that is not parsed yet.
+	 * The budget from which this stream has reserved memory for a request that has not
+	 * been parsed yet.
 	 * @return {@code null} if there is no such request
 	 */
 	protected @Nullable MemoryBudget reservedIn() {
 		return null;
 	}
 
-	/** Starts to measure how long a request takes for which memory was reserved. */
+	/** Starts to measure how long a request with reserved memory takes to arrive. */
 	protected final void watchRequest() {
 		this.incompleteSeconds = 0;
 		this.connection.watchdog().watchProgress();
@@ -297,10 +305,11 @@ public abstract class Http2Stream extends EventLoopTask implements MemoryAccount
 	}
 
 	/**
-	 * Starts a part of the body that fits into one frame, if it can be sent now.
-	 * @param bytes its size, above 0
-	 * @return the index in {@link #buffer()} where the caller must write the part at
-	 * once, -1 if it cannot be sent now
+	 * Starts a DATA frame for a part of the body, if the part fits into one frame and can
+	 * be sent now.
+	 * @param bytes the size of the part, above 0
+	 * @return the index in {@link #buffer()} where the caller must write the part
+	 * immediately, or -1 if the part cannot be sent now
 	 */
 	protected final int beginData(int bytes) {
 		return this.connection.output().beginData(this, bytes);
@@ -316,13 +325,13 @@ public abstract class Http2Stream extends EventLoopTask implements MemoryAccount
 		this.connection.output().send(this, payload);
 	}
 
-	/** Ends the response after the data that waits to be sent. */
+	/** Ends the response once all queued data has been sent. */
 	protected final void finish() {
 		this.connection.streams().finish(this);
 	}
 
 	/**
-	 * Resets the stream at once. Data that waits to be sent is discarded.
+	 * Resets the stream immediately, and discards any queued data.
 	 * @param error the error code for the client
 	 */
 	protected final void reset(Http2Error error) {
@@ -332,8 +341,8 @@ public abstract class Http2Stream extends EventLoopTask implements MemoryAccount
 	}
 
 	/**
-	 * Marks the client as the cause of the stream's end. Too many of them close the
-	 * connection.
+	 * Marks the client as the cause of the stream's end. The connection is closed if too
+	 * many streams end this way.
 	 */
 	protected final void markClientFault() {
 		this.clientFault = true;
@@ -345,14 +354,14 @@ public abstract class Http2Stream extends EventLoopTask implements MemoryAccount
 
 	/**
 	 * Sets the deadline of the request.
-	 * @param nanos by {@code System.nanoTime()}
+	 * @param nanos the deadline as a {@code System.nanoTime()} value
 	 */
 	public final void setDeadline(long nanos) {
 		this.deadlineNanos = (nanos != 0) ? nanos : 1;
 		this.connection.deadlines().add(this.deadlineNanos);
 	}
 
-	/** Counts response bytes. Those outside the budget can cause an eviction. */
+	/** Counts response bytes. Bytes that exceed the budget can cause an eviction. */
 	final void holdResponse(int bytes) {
 		this.responseBytes += bytes;
 		this.account.inTransit(bytes);
@@ -369,8 +378,8 @@ public abstract class Http2Stream extends EventLoopTask implements MemoryAccount
 	}
 
 	/**
-	 * Counts the part of the request's body that waits to be processed.
-	 * @param bytes its memory, which replaces the previous value
+	 * Records how much memory is used by request data that is waiting to be processed.
+	 * @param bytes the new total, which replaces the previous value
 	 */
 	protected final void setUnread(long bytes) {
 		long more = (this.over ? 0 : bytes) - this.unreadBytes;
@@ -379,7 +388,10 @@ public abstract class Http2Stream extends EventLoopTask implements MemoryAccount
 		this.connection.window().addUnread(more);
 	}
 
-	/** Whether only small requests fit into the initial window of a stream. */
+	/**
+	 * Whether the initial stream window is currently narrowed, so that only small
+	 * requests fit into it.
+	 */
 	protected final boolean hasNarrowWindow() {
 		return this.connection.window().isNarrow();
 	}
@@ -404,13 +416,13 @@ public abstract class Http2Stream extends EventLoopTask implements MemoryAccount
 		OPEN,
 		/** The request is complete. */
 		END,
-		/** Others need the memory of the stream. */
+		/** The stream is evicted because its memory is needed elsewhere. */
 		EVICTED,
 		/** The response was sent. */
 		FINISHED,
 		/** The deadline has passed. */
 		DEADLINE,
-		/** The stream has ended before its response. */
+		/** The stream has ended before its response was complete. */
 		CANCELLED
 
 	}

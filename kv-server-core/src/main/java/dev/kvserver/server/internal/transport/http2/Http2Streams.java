@@ -6,29 +6,35 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * The streams of a connection, from their start to their end. Confined to the
- * connection's event loop.
+ * Manages the lifecycle of a connection's streams. Confined to the connection's event
+ * loop.
  */
 final class Http2Streams {
 
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(Http2Streams.class));
 
 	/**
-	 * The limit for a client that has not acknowledged the settings; it may assume at
-	 * least this many.
+	 * The stream limit for a client that has not acknowledged the settings yet. Until
+	 * then, a client may assume that at least this many streams are allowed.
 	 */
 	private static final int MAX_UNACKNOWLEDGED = 100;
 
 	/**
-	 * How many streams are remembered that were reset by the server and may still receive
-	 * frames.
+	 * The number of stream ids that are remembered after the server has reset the
+	 * streams. Frames may still arrive for these streams.
 	 */
 	private static final int ABANDONED_KEPT = 32;
 
-	/** How many requests may be incomplete after their response was sent. */
+	/**
+	 * The maximum number of streams that stay open because their response is complete but
+	 * their request is not.
+	 */
 	private static final int MAX_RESPONDED = 100;
 
-	/** The objects of a stream, its interceptors and its service, without its head. */
+	/**
+	 * The heap usage of a stream, including its interceptors and its service, but
+	 * excluding the request's head.
+	 */
 	private static final int STREAM_BYTES = 1536;
 
 	private final Http2Connection connection;
@@ -54,8 +60,8 @@ final class Http2Streams {
 	private int abandonedNext;
 
 	/**
-	 * Whether more streams were reset than are remembered. Then every closed stream may
-	 * be one of them.
+	 * Whether more streams were reset than are remembered. If so, any closed stream may
+	 * have been reset by the server.
 	 */
 	private boolean abandonedMany;
 
@@ -234,7 +240,10 @@ final class Http2Streams {
 		}
 	}
 
-	/** Resets the stream if the client continues to send its body. */
+	/**
+	 * Discards data that arrives after the response is complete. Resets the stream if the
+	 * client keeps sending.
+	 */
 	private void dataAfterResponse(Http2Stream stream, int frameBytes, boolean end) {
 		stream.uselessBytes += frameBytes;
 		if (end) {
@@ -254,8 +263,8 @@ final class Http2Streams {
 	}
 
 	/**
-	 * More frames may arrive for a stream that the server has reset, but not for other
-	 * closed streams.
+	 * Handles data for a stream that is not open for input. Late frames are allowed if
+	 * the server has reset the stream, but not if it was closed in another way.
 	 */
 	private void unexpected(int id, @Nullable Http2Stream stream) {
 		if (stream != null) {
@@ -306,9 +315,10 @@ final class Http2Streams {
 		}
 		stream.remoteEnded = true;
 		cancel(stream);
-		// Proxies written in Go send a ping with a reset.
+		// Reset the ping count: Go proxies send a PING along with a RST_STREAM.
 		this.connection.pings().clear();
-		// A reset after a response is the ordinary end of a watch or a keep-alive.
+		// Clients normally end a watch or a keep-alive by resetting it after a response,
+		// so that reset is not counted.
 		if (!stream.hasSent) {
 			this.connection.guard().reset();
 		}
@@ -369,9 +379,9 @@ final class Http2Streams {
 	}
 
 	/**
-	 * Handles a response that is complete before the request. The end of the request may
-	 * be on its way, so the server waits for it, unless the request has caused the end of
-	 * the stream.
+	 * Handles a stream whose response is complete while its request is not. The rest of
+	 * the request may be in flight, so the server waits for it. The server does not wait
+	 * if a client error has ended the stream.
 	 */
 	private void endRequest(Http2Stream stream) {
 		if (stream.isClientFault()) {
@@ -406,8 +416,9 @@ final class Http2Streams {
 	}
 
 	/**
-	 * Ends a stream because others need its memory. Clients of etcd repeat a call that
-	 * ends with INTERNAL_ERROR, but give up a watch after the other codes.
+	 * Ends a stream because its memory is needed elsewhere. The reset uses
+	 * INTERNAL_ERROR, because etcd's clients retry a call after that code. After any
+	 * other code, they give up a watch.
 	 */
 	void evict(Http2Stream stream) {
 		this.connection.guard().evicted();
@@ -419,7 +430,10 @@ final class Http2Streams {
 		}
 	}
 
-	/** The memory of the tables, without the streams. */
+	/**
+	 * The memory used by the stream map and the cached heads, excluding the streams
+	 * themselves.
+	 */
 	int heapBytes() {
 		return this.open.heapBytes() + this.heads.heapBytes();
 	}

@@ -10,23 +10,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state that the connections of an event loop share: tasks of other threads, and
- * buffers that are only needed during a turn.
+ * The state that the connections of an event loop share: tasks submitted by other
+ * threads, and buffers that a connection only needs during its turn (see
+ * {@link Http2Connection}).
  * <p>
- * Other threads push their tasks on a lock-free stack. Only a thread that finds it empty
- * wakes the event loop, which then runs all tasks and sends their output with one write
- * per connection. A batch of responses therefore costs one wake-up.
+ * Other threads push their tasks on a lock-free stack. Only a thread that finds the stack
+ * empty wakes the event loop, which then runs all tasks and sends their output with one
+ * write per connection. A batch of responses therefore costs one wake-up.
  */
 public final class Http2Worker {
 
-	/** The size of an output buffer, in which every frame fits. */
+	/** The size of an output buffer. It is large enough for any frame. */
 	static final int CHUNK_BYTES = 64 << 10;
 
 	private static final int MIN_INPUT_BYTES = 64 << 10;
 
 	private static final int CHUNKS_KEPT = 8;
 
-	/** Limits the connections with unflushed output, since each holds a buffer. */
+	/**
+	 * The maximum number of connections with unflushed output. Each of them holds a
+	 * buffer.
+	 */
 	private static final int MAX_UNSENT = 32;
 
 	/** Smaller tasks are not counted in the memory budget. */
@@ -42,7 +46,9 @@ public final class Http2Worker {
 
 	private final Runnable work = this::work;
 
-	/** Whether tasks wait although the event loop was not woken, for lack of memory. */
+	/**
+	 * Whether tasks are pending because waking the event loop failed for lack of memory.
+	 */
 	private volatile boolean missedWakeUp;
 
 	/* Confined to the event loop. */
@@ -62,7 +68,7 @@ public final class Http2Worker {
 
 	private int unsentCount;
 
-	/** When the last connection that had to pause continues. */
+	/** The time at which the most recently paused connection resumes. */
 	private long pausedUntilNanos = System.nanoTime();
 
 	/**
@@ -76,9 +82,9 @@ public final class Http2Worker {
 	}
 
 	/**
-	 * Returns how long a connection has to pause after a long turn. Such connections
-	 * continue one after the other, so that together they use half of the time of the
-	 * event loop.
+	 * Returns how long a connection has to pause after a long turn. Paused connections
+	 * resume one after the other, so that together they use half of the event loop's
+	 * time.
 	 */
 	long pauseAfter(long usedNanos) {
 		long now = System.nanoTime();
@@ -93,8 +99,8 @@ public final class Http2Worker {
 	}
 
 	/**
-	 * Runs a task on the event loop, in the order of submission. It is dropped if the
-	 * port was closed. Thread-safe.
+	 * Runs a task on the event loop. Tasks run in the order of submission, and are
+	 * dropped if the port has been closed. Thread-safe.
 	 * @param task the task
 	 * @param bytes the memory that the task uses until it runs
 	 */
@@ -129,7 +135,8 @@ public final class Http2Worker {
 			}
 		}
 		catch (Throwable ex) {
-			// The task is in the queue, so the caller must not handle a failure.
+			// Do not rethrow: the task is already queued, so the caller must not treat it
+			// as failed.
 			this.missedWakeUp = true;
 		}
 	}
@@ -162,7 +169,7 @@ public final class Http2Worker {
 		return first;
 	}
 
-	/** Runs a task. Its failure must not affect others. */
+	/** Runs a task. If it fails, other tasks must not be affected. */
 	private void run(EventLoopTask task) {
 		int bytes = task.countedBytes;
 		task.countedBytes = 0;
@@ -217,7 +224,10 @@ public final class Http2Worker {
 		}
 	}
 
-	/** Borrows a buffer for input; a nested call gets a new one. */
+	/**
+	 * Borrows the input buffer. Allocates a new buffer if the shared one is in use or too
+	 * small.
+	 */
 	byte[] takeInput(int bytes) {
 		byte[] lent = this.input;
 		this.input = null;

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 /**
  * Decodes the Huffman-coded strings of HPACK (RFC 7541, section 5.2).
  * <p>
- * The code is canonical: symbols of the same length have consecutive codes in their own
+ * The code is canonical: symbols of the same length have consecutive codes in symbol
  * order, and longer codes are greater than shorter ones. So the lengths define the whole
  * code. The length of the next code is found by comparing the next 30 bits with the first
  * code of each greater length:
@@ -22,7 +22,10 @@ final class Huffman {
 
 	private static final int END = 256;
 
-	/** The code lengths of the symbols 0 to 255 and of the end: RFC 7541, appendix B. */
+	/**
+	 * The code lengths of the symbols 0 to 255 and of the end-of-string symbol (RFC 7541,
+	 * appendix B).
+	 */
 	private static final byte[] LENGTHS = { 13, 23, 28, 28, 28, 28, 28, 28, 28, 24, 30, 28, 28, 30, 28, 28, 28, 28, 28,
 			28, 28, 28, 30, 28, 28, 28, 28, 28, 28, 28, 28, 28, 6, 10, 10, 12, 13, 6, 8, 11, 10, 10, 8, 11, 8, 6, 6, 6,
 			5, 5, 5, 6, 6, 6, 6, 6, 6, 6, 7, 8, 15, 6, 12, 10, 13, 6, 7, 7, 7, 7, 7, 7, 7, 7, 7, 7, 7, 7, 7, 7, 7, 7, 7,
@@ -37,7 +40,7 @@ final class Huffman {
 	/** All symbols, ordered by their codes. */
 	private static final short[] SYMBOLS = new short[LENGTHS.length];
 
-	/** The first longer code as 30 bits, by length. */
+	/** For each length, the first code that is longer, left-aligned to 30 bits. */
 	private static final int[] LIMITS = new int[MAX_LENGTH + 1];
 
 	/** The difference between a code and its index in {@link #SYMBOLS}, by length. */
@@ -67,8 +70,8 @@ final class Huffman {
 	 * @param in the buffer
 	 * @param from the index of the first byte
 	 * @param to the end index, exclusive
-	 * @return one character for each byte
-	 * @throws ConnectionError if it is malformed
+	 * @return the string, with one character for each decoded byte
+	 * @throws ConnectionError if the input is malformed
 	 */
 	static String decode(byte[] in, int from, int to) {
 		byte[] out = new byte[(to - from) * 8 / MIN_LENGTH];
@@ -98,7 +101,7 @@ final class Huffman {
 		}
 	}
 
-	/** The next 30 bits, padded with ones at the end. */
+	/** Returns the next 30 bits. If fewer are left, they are padded with 1 bits. */
 	private static int window(long bits, int have) {
 		int missing = MAX_LENGTH - have;
 		long window = (missing <= 0) ? bits >>> -missing : (bits << missing) | ((1L << missing) - 1);

@@ -3,9 +3,10 @@ package dev.kvserver.server.internal.transport.http2;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 
 /**
- * The memory of a connection's responses that were not sent yet. A small amount is free,
- * so that ordinary clients do not touch the shared budget. The rest is taken in steps.
- * Confined to the connection's event loop.
+ * Tracks the memory used by a connection's unsent responses. A small amount is not
+ * counted, so that ordinary clients do not touch the shared budget. Anything above that
+ * amount is taken from the budget in fixed increments. Confined to the connection's event
+ * loop.
  */
 final class OutboundMemory {
 

@@ -21,8 +21,8 @@ public abstract class Payload {
 	protected abstract int remaining();
 
 	/**
-	 * Returns the memory of an array.
-	 * @param bytes its length
+	 * Returns the heap usage of a byte array.
+	 * @param bytes the length of the array
 	 * @return the number of bytes on the heap
 	 */
 	protected static int heapBytes(int bytes) {
@@ -30,9 +30,10 @@ public abstract class Payload {
 	}
 
 	/**
-	 * Returns how much memory the payload uses. It is counted until the last byte was
-	 * written, since a client can leave any part unread.
-	 * @return the number of bytes; called once, before the first byte is written
+	 * Returns how much memory the payload uses. Called once, before the first byte is
+	 * written. The whole amount is counted until the last byte has been written, since a
+	 * client can stop reading at any point.
+	 * @return the number of bytes
 	 */
 	protected int heapBytes() {
 		return remaining();

@@ -3,9 +3,9 @@ package dev.kvserver.server.internal.transport.http2;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the pings of a client in the same way as grpc-go: a ping that comes too early is
- * a strike, the third strike closes the connection, and headers or data that are sent
- * reset the count.
+ * Limits a client's pings in the same way as grpc-go. A ping that comes too early is a
+ * strike, and the third strike closes the connection. The count is reset whenever the
+ * server sends headers or data.
  */
 final class PingPolicy {
 

@@ -6,11 +6,12 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
  * The flow control for data that a client sends on a connection. Confined to the
  * connection's event loop.
  * <p>
- * The window of the connection starts with the size that HTTP/2 prescribes, and doubles
- * with each update. It is never withheld, since that would stop all clients of a proxy:
- * the windows of streams hold back single requests. While much of the received data waits
- * to be processed, the initial window of streams is narrowed. Further requests then wait
- * in the client, and small ones still pass.
+ * The connection window starts with the size that HTTP/2 prescribes, and doubles with
+ * each update. These updates are never withheld, since that would stop all clients behind
+ * a proxy. Instead, the stream windows apply backpressure to individual requests. While a
+ * lot of received data is waiting to be processed, the initial stream window is narrowed.
+ * Further requests then wait in the client, unless they are small enough for the narrow
+ * window.
  */
 final class ReceiveWindow {
 
@@ -25,10 +26,10 @@ final class ReceiveWindow {
 	/** The size of the window. */
 	private int bytes = Frames.FIRST_WINDOW;
 
-	/** Received since the last window update. */
+	/** The number of bytes received since the last window update. */
 	private int unreturned;
 
-	/** The memory of all requests that wait to be processed. */
+	/** The memory used by all requests that are waiting to be processed. */
 	private long unreadBytes;
 
 	/** The initial window of streams, as last sent to the client. */
@@ -64,16 +65,20 @@ final class ReceiveWindow {
 	}
 
 	/**
-	 * Returns by how much to extend the window of a stream.
-	 * @param left what the stream may still receive, if its window is not narrowed
-	 * @return 0 if enough is left
+	 * Returns the number of bytes to add to a stream's window.
+	 * @param left the stream's remaining window in bytes, calculated as if the initial
+	 * window had not been narrowed
+	 * @return the increment, or 0 if the remaining window is large enough
 	 */
 	int streamUpdate(int left) {
 		int cut = Frames.FIRST_WINDOW - this.streamBytes;
 		return (left - cut > this.streamBytes / 2) ? 0 : Math.max(this.maxBytes, Frames.FIRST_WINDOW + cut) - left;
 	}
 
-	/** Needs no overflow check, since a frame is smaller than half of the window. */
+	/**
+	 * Counts received bytes. The client cannot overrun the window, since an update is
+	 * sent when half of the window is used, and a frame is smaller than the other half.
+	 */
 	void receive(int received) {
 		this.unreturned += received;
 		if (this.unreturned >= this.bytes / 2) {

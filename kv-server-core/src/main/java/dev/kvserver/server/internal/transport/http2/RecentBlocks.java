@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recently decoded header blocks and their fields. The same bytes mean the same fields as
  * long as the header table does not change. Most clients refer to the table for repeated
- * fields, but some, such as those with nghttp2, always send the path as a literal.
+ * fields, but some, such as clients based on nghttp2, always send the path as a literal.
  * Confined to the connection's event loop.
  */
 final class RecentBlocks {
 
-	/** Most clients call few methods. */
+	/** The cache is small, since most clients call only a few methods. */
 	private static final int KEPT = 4;
 
 	private static final int MAX_KEPT_BYTES = 256;
@@ -33,8 +33,8 @@ final class RecentBlocks {
 	private boolean empty = true;
 
 	/**
-	 * Adds the fields of a block if it is known.
-	 * @return whether it is known
+	 * Looks up a header block, and adds its cached fields to the given list.
+	 * @return whether the block was in the cache
 	 */
 	boolean add(byte[] in, int from, int to, HeaderList fields) {
 		if (this.empty) {
@@ -51,7 +51,10 @@ final class RecentBlocks {
 		return false;
 	}
 
-	/** Stores the fields of a block that has not changed the table. */
+	/**
+	 * Offers a decoded block to the cache. The block must not have changed the header
+	 * table.
+	 */
 	void decoded(byte[] in, int from, int to, HeaderList fields) {
 		if (to - from > MAX_KEPT_BYTES || fields.perRequest() != null || fields.isTooLarge()
 				|| fields.count() > MAX_KEPT_FIELDS) {
@@ -73,7 +76,7 @@ final class RecentBlocks {
 		this.nextHash = (this.nextHash + 1) % KEPT;
 	}
 
-	/** The memory of the blocks, at most. */
+	/** An upper bound for the memory used by the cached blocks. */
 	int heapBytes() {
 		return this.empty ? 0 : KEPT * MAX_KEPT_FIELDS * FIELD_BYTES;
 	}

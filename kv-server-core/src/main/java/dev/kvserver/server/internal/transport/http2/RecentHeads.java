@@ -3,14 +3,18 @@ package dev.kvserver.server.internal.transport.http2;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes repeated requests of a connection. Confined to its event loop.
+ * Recognizes repeated request heads on a connection. Confined to the connection's event
+ * loop.
  */
 final class RecentHeads {
 
-	/** Most clients call few methods. */
+	/** The cache is small, since most clients call only a few methods. */
 	private static final int KEPT = 8;
 
-	/** Larger heads are not stored, to limit the memory of many connections. */
+	/**
+	 * Larger heads are not cached, which limits memory usage when there are many
+	 * connections.
+	 */
 	private static final int MAX_KEPT_BYTES = 4096;
 
 	private @Nullable Http2Head @Nullable [] heads;

@@ -1,8 +1,8 @@
 package dev.kvserver.server.internal.transport.http2;
 
 /**
- * Fields of most responses. A connection sends them once, and then refers to the header
- * table.
+ * Header fields that occur in most responses. A connection sends each field once, and
+ * afterwards refers to its entry in the header table.
  */
 public enum RepeatedField {
 

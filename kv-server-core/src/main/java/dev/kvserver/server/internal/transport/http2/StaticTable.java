@@ -22,7 +22,7 @@ final class StaticTable {
 	private StaticTable() {
 	}
 
-	/** The field of an index from 1 to {@link #SIZE}. */
+	/** Returns the field at an index, which ranges from 1 to {@link #SIZE}. */
 	static HeaderField get(int index) {
 		return FIELDS[index - 1];
 	}

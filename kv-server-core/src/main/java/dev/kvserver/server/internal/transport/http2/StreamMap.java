@@ -5,8 +5,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open streams of a connection by id, as a hash table with linear probing. Confined
- * to the connection's event loop.
+ * A connection's open streams, keyed by id. Implemented as a hash table with linear
+ * probing. Confined to the connection's event loop.
  */
 final class StreamMap {
 
@@ -59,7 +59,8 @@ final class StreamMap {
 	}
 
 	/**
-	 * Removes a stream, and moves up later ones that could not be found any more.
+	 * Removes a stream, and shifts later entries into the gap so that lookups still find
+	 * them.
 	 * @param stream the stream
 	 * @return {@code false} if the stream is not in the map
 	 */
@@ -115,8 +116,9 @@ final class StreamMap {
 	}
 
 	/**
-	 * Scatters the ids in a way that the client cannot know. If they were next to each
-	 * other, a single frame could make a search or a removal visit all streams.
+	 * Hashes the id with a seed that the client cannot know. Otherwise a client could
+	 * place its streams in adjacent slots, and a single frame could force a lookup or a
+	 * removal to visit all of them.
 	 */
 	private int place(int id, int mask) {
 		int mixed = (id ^ this.seed) * 0x9e3779b1;

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 
 /**
  * Closes a connection if the client does not send its settings, or does not respond to a
- * ping. Resets streams that stall while others need their memory; the other streams of
- * the connection continue. Confined to the connection's event loop.
+ * ping. Also resets a stalled stream if its memory is needed elsewhere; the connection's
+ * other streams continue. Confined to the connection's event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // closing is asynchronous
 final class Watchdog {
@@ -25,14 +25,18 @@ final class Watchdog {
 
 	private static final LogLimit WARNINGS = new LogLimit(1, System::nanoTime);
 
-	/** How long a request may be incomplete while others wait for its memory. */
+	/**
+	 * How long a request may stay incomplete while other requests are waiting for the
+	 * memory that it holds.
+	 */
 	private static final int MAX_INCOMPLETE_SECONDS = 5;
 
 	/** A client that reads fewer bytes per second counts as stalled. */
 	private static final int MIN_PROGRESS_BYTES = 1024;
 
 	/**
-	 * Each second, a client must also read 1/64 of its buffered bytes, up to a cap.
+	 * Each second, a client must also read 1/64 of the bytes that are buffered for it.
+	 * {@link #PROGRESS_BYTES_ENOUGH} bytes are always sufficient.
 	 */
 	private static final int MIN_PROGRESS_PART = 64;
 
@@ -148,8 +152,8 @@ final class Watchdog {
 	}
 
 	/**
-	 * Ends requests that stay incomplete while others wait for their memory.
-	 * @return whether any request has memory
+	 * Ends requests that stay incomplete while other requests are waiting for memory.
+	 * @return whether any request holds reserved memory
 	 */
 	private static boolean checkRequests(Http2Stream[] streams) {
 		boolean any = false;
@@ -167,7 +171,10 @@ final class Watchdog {
 		return any;
 	}
 
-	/** A stream that only waits for its turn on a busy connection is not stalled. */
+	/**
+	 * Returns the stalled streams. A stream does not count as stalled if it is merely
+	 * waiting for its turn on a busy connection.
+	 */
 	private static List<Http2Stream> stalledStreams(Http2Stream[] streams, long sentBytes) {
 		long responseBytes = 0;
 		for (Http2Stream stream : streams) {

@@ -4,25 +4,28 @@
  * <p>
  * Start reading at {@code Http2Connection}, {@code Http2Streams} and {@code Http2Output}.
  * <p>
- * All state of a connection is changed on its event loop. Input is split into frames
- * ({@code FrameReader}), and the output of a turn is sent at its end. A turn takes at
- * most half a millisecond; then other connections are served.
+ * All state of a connection is changed on its event loop. The connections of an event
+ * loop take turns. In its turn, a connection splits its input into frames
+ * ({@code FrameReader}), and sends the resulting output at the end. A turn takes at most
+ * half a millisecond; then other connections are served.
  * <p>
- * Most requests of a connection have the same header block, which is recognized without
+ * Most requests on a connection have the same header block, which is recognized without
  * decoding it again ({@code RecentBlocks}, {@code Http2Head}). That is only correct while
- * the header table is unchanged. Netty's decoder does not report this, hence
- * {@code HpackDecoder}.
+ * the header table is unchanged. Netty's decoder does not report changes to the table,
+ * which is why this package has its own {@code HpackDecoder}.
  * <p>
  * Responses are only encoded when they can be sent. Until then they wait as objects
  * ({@code Payload}). Long lists are encoded a few keys at a time, and streams take turns.
- * {@code MemoryBudget} counts responses in transit, each until its last byte was sent.
- * Large responses and watches wait while it is exhausted ({@code StreamingResponseCall}),
- * and {@code Watchdog} resets streams that are hardly read while others wait. Nothing
- * holds back a whole connection, since all clients of a proxy share one. Large requests
- * have a budget of their own. A stream only gets a window for one when all its memory is
- * reserved, and keeps that until its service responds ({@code RequestMemory}). While many
- * wait, new streams start with a small window ({@code ReceiveWindow}).
- * {@code MessageSizeEstimator} estimates the objects of requests before they are parsed.
+ * {@code MemoryBudget} counts responses in transit, and releases each response's memory
+ * once its last byte has been sent. Large responses and watches wait while the budget is
+ * exhausted ({@code StreamingResponseCall}), and {@code Watchdog} resets stalled streams
+ * while other streams wait for memory. Backpressure never applies to a whole connection,
+ * since all clients behind a proxy share one connection. Large requests have a budget of
+ * their own. A stream only gets the flow-control window for a large request once the
+ * memory for the whole request is reserved. The stream holds the reservation until its
+ * service responds ({@code RequestMemory}). While many requests wait, new streams start
+ * with a small window ({@code ReceiveWindow}). {@code MessageSizeEstimator} estimates the
+ * heap usage of a request before it is parsed.
  * <p>
  * Internal: may change in every release.
  */

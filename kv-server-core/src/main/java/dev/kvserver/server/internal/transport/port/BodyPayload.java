@@ -4,7 +4,10 @@ import io.netty.buffer.ByteBuf;
 
 import dev.kvserver.server.internal.transport.http2.Payload;
 
-/** The body of an HTTP response that waits to be sent. It can be too large for a copy. */
+/**
+ * An HTTP response body that is waiting to be sent. The body is not copied, since it can
+ * be very large.
+ */
 final class BodyPayload extends Payload {
 
 	private final ByteBuf body;

@@ -31,8 +31,8 @@ final class CallCounters {
 	}
 
 	/**
-	 * Returns the metrics of a method. Like etcd, reports those of its own services
-	 * before their first call.
+	 * Returns the metrics of a method. For etcd's own services, they are reported even
+	 * before the first call, as they are in etcd.
 	 */
 	static CallCounters of(CallMetrics calls, MethodDescriptor<?, ?> method) {
 		String service = String.valueOf(method.getServiceName());

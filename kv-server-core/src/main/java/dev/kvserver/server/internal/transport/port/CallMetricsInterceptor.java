@@ -8,8 +8,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 
 /**
- * Counts the calls of the JSON gateway, which etcd includes in its metrics. The port
- * counts its own calls. Thread-safe.
+ * Counts calls that do not arrive as gRPC on a {@link KvPort}, such as in-process calls
+ * and JSON gateway calls. etcd also includes gateway calls in its metrics. A
+ * {@link KvPort} counts its gRPC calls itself. Thread-safe.
  */
 public final class CallMetricsInterceptor implements ServerInterceptor {
 

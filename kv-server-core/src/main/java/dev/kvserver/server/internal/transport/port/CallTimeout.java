@@ -22,7 +22,7 @@ final class CallTimeout {
 	/**
 	 * Validates a timeout.
 	 * @param timeout the header's value
-	 * @return the error message of grpc-go, {@code null} if the timeout is valid
+	 * @return grpc-go's error message, or {@code null} if the timeout is valid
 	 */
 	static @Nullable String refusal(String timeout) {
 		int digits = timeout.length() - 1;

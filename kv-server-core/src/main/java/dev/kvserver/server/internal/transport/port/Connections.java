@@ -26,13 +26,13 @@ import io.netty.util.concurrent.EventExecutor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open connections of a port: adds the handlers for their protocols, and closes them.
- * Thread-safe.
+ * Manages a port's open connections. Installs the protocol handlers for each connection,
+ * and closes the connections on request. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // closing is asynchronous
 final class Connections {
 
-	/** The channel, its handlers and its timers. */
+	/** The heap usage of a channel with its handlers and timers. */
 	private static final int CONNECTION_BYTES = 4 << 10;
 
 	private static final AttributeKey<MemoryAccount> ACCOUNT = AttributeKey.valueOf(Connections.class, "account");
@@ -81,7 +81,8 @@ final class Connections {
 	 */
 	boolean admit(Channel channel) {
 		this.all.add(channel);
-		// Checked after it was added, so a connection is either awaited or never read.
+		// Check only after adding the channel. That way, either the shutdown waits for
+		// this connection, or the connection is never read.
 		if (this.draining) {
 			return false;
 		}
@@ -101,7 +102,8 @@ final class Connections {
 
 	/**
 	 * Netty removes the handlers of a closed channel in a later task. Thousands of other
-	 * connections can be read before that, so their memory is released here.
+	 * connections can be read before that task runs, so this method removes the handlers
+	 * immediately to release their memory.
 	 */
 	private static void evict(Channel channel) {
 		channel.unsafe().close(channel.newPromise());
@@ -111,14 +113,14 @@ final class Connections {
 		}
 	}
 
-	/** What is kept for a connection that was admitted. */
+	/** Returns the memory account of an admitted connection. */
 	static MemoryAccount account(Channel channel) {
 		return channel.attr(ACCOUNT).get();
 	}
 
 	/**
 	 * Adds the handlers for HTTP/1 to a connection. Called on its event loop.
-	 * @param channel a connection without handlers after that of the caller
+	 * @param channel a connection whose pipeline ends with the calling handler
 	 * @param served the routes
 	 */
 	void serveHttp1(Channel channel, HttpRoutes served) {
@@ -128,7 +130,7 @@ final class Connections {
 
 	/**
 	 * Adds the handler for HTTP/2 to a connection. Called on its event loop.
-	 * @param before the handler after which it is added
+	 * @param before the handler that precedes the new handler in the pipeline
 	 * @param session the TLS session, {@code null} without TLS
 	 * @param routes the routes for requests that are not gRPC calls, {@code null} for
 	 * none
@@ -157,7 +159,7 @@ final class Connections {
 	}
 
 	/**
-	 * Closes every connection after the requests that it is processing.
+	 * Closes each connection once its in-flight requests have completed.
 	 */
 	void drain() {
 		this.draining = true;
@@ -179,7 +181,7 @@ final class Connections {
 	}
 
 	/**
-	 * Closes all connections, and new ones immediately.
+	 * Closes all connections. Connections that arrive later are closed immediately.
 	 */
 	void close() {
 		this.draining = true;

@@ -20,16 +20,18 @@ import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.support.metrics.Histogram;
 
 /**
- * A call that is counted in the same way as by etcd (etcd-contract section 5.2):
+ * A call that updates the metrics in the same way as etcd does (etcd-contract section
+ * 5.2):
  * <ul>
- * <li>A unary call starts with its request: it is not counted if the request never
- * arrives, is malformed or too large. It has one message in each direction, regardless of
- * the result.</li>
- * <li>A stream starts with its headers. If the client may send several messages, their
- * end counts as another one, even if the call is cancelled.</li>
+ * <li>A unary call starts when its request arrives. The call is not counted if the
+ * request is missing, malformed or too large. A counted call has one message in each
+ * direction, regardless of the result.</li>
+ * <li>A streaming call starts when its headers arrive. If the client may send several
+ * messages, the end of the client's stream counts as one more message, even if the call
+ * is cancelled.</li>
  * </ul>
- * The end of a call and its cancellation may be reported by different threads; the first
- * one counts.
+ * The end of a call and its cancellation may be reported by different threads; only the
+ * first report is counted.
  *
  * @param <Q> the request
  * @param <S> the response
@@ -54,11 +56,15 @@ class CountedCall<Q, S> extends ForwardingServerCall.SimpleForwardingServerCall<
 
 	private long begin;
 
-	/** Whether a message of a stream was counted. Confined to the event loop. */
+	/**
+	 * Whether a request message has been counted for this streaming call. Confined to the
+	 * event loop.
+	 */
 	private boolean messageCounted;
 
 	/**
-	 * Whether the end of the client's messages was counted. Confined to the event loop.
+	 * Whether the end of the client's stream has been counted. Confined to the event
+	 * loop.
 	 */
 	private boolean endCounted;
 
@@ -99,7 +105,7 @@ class CountedCall<Q, S> extends ForwardingServerCall.SimpleForwardingServerCall<
 		this.counters.calls().received(bytes);
 	}
 
-	/** Counts the end of the requests, unless it was counted before. */
+	/** Counts the end of the client's stream, unless it has already been counted. */
 	final void receivedAll() {
 		if (this.counters.takesStream() && !this.endCounted) {
 			this.endCounted = true;
@@ -108,9 +114,9 @@ class CountedCall<Q, S> extends ForwardingServerCall.SimpleForwardingServerCall<
 	}
 
 	/**
-	 * Counts the end of a call that was cancelled, or ended by the server instead of the
-	 * service. A rejected message is counted, too. If the client may send several
-	 * messages, etcd then records a cancellation, regardless of the status.
+	 * Counts the end of a call that the client has cancelled or the transport has ended.
+	 * A rejected message is counted as received. If the transport rejects a
+	 * client-streaming call, etcd records a cancellation instead of the actual status.
 	 * @param why the status from the server; {@code null} if the client has cancelled the
 	 * call
 	 */

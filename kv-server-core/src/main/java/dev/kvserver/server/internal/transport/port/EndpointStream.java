@@ -33,9 +33,9 @@ import dev.kvserver.server.internal.transport.http2.Http2Head;
 import dev.kvserver.server.internal.transport.http2.Http2Stream;
 
 /**
- * A request over HTTP/2 that is not a gRPC call. Passes it to an {@link Exchange}, as an
- * HTTP/1 connection does. Confined to the connection's event loop, unless stated
- * otherwise.
+ * An HTTP/2 request that is not a gRPC call. Like an HTTP/1 connection, this stream
+ * passes the request to an {@link Exchange}. Confined to the connection's event loop,
+ * unless stated otherwise.
  */
 final class EndpointStream extends Http2Stream implements HttpTransport {
 
@@ -44,7 +44,7 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 	/** Connection-specific headers, which HTTP/2 forbids. */
 	private static final Set<String> HTTP1_HEADERS = Set.of("connection", "transfer-encoding", "keep-alive");
 
-	/** The memory for a part of a body, in addition to its content. */
+	/** The memory overhead of each body part, in addition to its content. */
 	private static final int PART_BYTES = 128;
 
 	private final Exchange exchange;
@@ -54,12 +54,15 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 	/** Whether the response must not have a body. */
 	private final boolean headOnly;
 
-	/** Parts of the body that the exchange does not want yet. */
+	/** Parts of the request body that the exchange is not ready to receive yet. */
 	private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>(0);
 
 	private boolean bodyEnded;
 
-	/** Whether a streamed response is complete, although parts may wait to be sent. */
+	/**
+	 * Whether the last part of a streamed response has been written. Some parts may still
+	 * be waiting to be sent.
+	 */
 	private volatile boolean streamEnded;
 
 	/** Bytes that were not sent yet. */
@@ -199,7 +202,7 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 		}
 	}
 
-	/** Sends a response in parts. Any thread. */
+	/** Sends a response in parts. May be called from any thread. */
 	private final class Sink implements HttpSink {
 
 		@Override

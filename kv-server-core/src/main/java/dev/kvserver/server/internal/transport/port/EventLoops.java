@@ -28,10 +28,10 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 
 /**
- * The threads of a port: one accepts connections, the others serve them. gRPC's shared
- * threads are not used, since they end with gRPC's last connection, while HTTP/1
- * connections may still be open. The accepting thread is not a daemon, so that an
- * application that only serves requests does not exit.
+ * The threads of a port: one accepts connections, the others serve them. The port does
+ * not use gRPC's shared threads, since they stop when the last gRPC connection closes,
+ * even if HTTP/1 connections are still open. By default, the accepting thread is not a
+ * daemon. This keeps an application running even if it does nothing but serve requests.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the termination is awaited
 final class EventLoops {
@@ -39,8 +39,9 @@ final class EventLoops {
 	private static final int CLOSE_TIMEOUT_SECONDS = 5;
 
 	/**
-	 * An event loop serves at most this many sockets before it runs its tasks. These can
-	 * reference requests that were evicted meanwhile, whose memory is no longer counted.
+	 * With epoll, an event loop serves at most this many sockets before it runs its
+	 * tasks. The limit is needed because pending tasks can retain evicted requests, whose
+	 * memory is no longer counted.
 	 */
 	private static final int SOCKETS_PER_ROUND = 64;
 
@@ -58,9 +59,10 @@ final class EventLoops {
 
 	/**
 	 * Creates the threads, which start when they are first needed.
-	 * @param options have the transport and the number of serving threads
-	 * @param use the use of the port
-	 * @param onFailure run by a thread that ends before the port is closed
+	 * @param options provides the transport and the number of serving threads
+	 * @param use the role of the port
+	 * @param onFailure called on any of these threads that terminates before the port is
+	 * closed
 	 * @throws PortException if the transport is not available here
 	 */
 	EventLoops(PortOptions options, PortRole use, Runnable onFailure) {
@@ -98,22 +100,23 @@ final class EventLoops {
 	}
 
 	/**
-	 * Ends the threads, and closes the channels that they still serve. Blocks until they
-	 * have ended, so it must not be called by one of them.
+	 * Stops the threads, and closes the channels that they still serve. Blocks until the
+	 * threads have terminated, so it must not be called from one of them.
 	 */
 	void close() {
 		this.closed = true;
 		this.acceptor.shutdownGracefully(0, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
 		this.workers.forEach(EventLoops::awaitQueuedTasks);
 		this.workers.shutdownGracefully(0, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-		// The termination futures of the groups are not sufficient: they complete on
-		// another thread of Netty, and before the threads have ended.
+		// Join the threads instead of waiting for the groups' termination futures. Those
+		// complete on another Netty thread, before these threads have ended.
 		this.threads.forEach(Uninterruptibles::joinUninterruptibly);
 	}
 
 	/**
-	 * A connection that was just accepted may still wait for its registration. An event
-	 * loop that is shutting down would refuse that, and log a warning.
+	 * Waits until an event loop has run its queued tasks. One of them may register a
+	 * connection that was just accepted. An event loop that is shutting down would reject
+	 * that registration and log a warning.
 	 */
 	private static void awaitQueuedTasks(EventExecutor loop) {
 		try {

@@ -20,8 +20,8 @@ import dev.kvserver.server.internal.transport.http2.Http2Requests;
 import dev.kvserver.server.internal.transport.http2.Http2Stream;
 
 /**
- * Creates the streams for the requests of an HTTP/2 connection. Confined to its event
- * loop, except for attributes and limits.
+ * Creates a stream for each request on an HTTP/2 connection. Confined to the connection's
+ * event loop, except that any thread may read the attributes and limits.
  */
 final class GrpcConnection implements Http2Requests {
 
@@ -33,7 +33,10 @@ final class GrpcConnection implements Http2Requests {
 	/** The attributes of each call. */
 	private final Attributes attributes;
 
-	/** Serves requests without the content type of gRPC; {@code null} to refuse them. */
+	/**
+	 * Serves requests that do not have gRPC's content type. If {@code null}, these
+	 * requests are rejected.
+	 */
 	private final @Nullable HttpRoutes routes;
 
 	/** The options of HTTP/1 connections. */
@@ -56,7 +59,9 @@ final class GrpcConnection implements Http2Requests {
 		return this.attributes;
 	}
 
-	/** The attributes of the calls of a connection. Without TLS, it has no session. */
+	/**
+	 * The attributes for a connection's calls. The session is {@code null} without TLS.
+	 */
 	static Attributes attributesOf(Channel channel, @Nullable SSLSession session) {
 		Attributes.Builder attributes = Attributes.newBuilder()
 			.set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress())

@@ -13,9 +13,9 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the head of a request means to gRPC. Created once for equal requests of a
- * connection. Like grpc-go, refuses requests that are not valid calls with an HTTP status
- * in addition to that of gRPC.
+ * The gRPC interpretation of a request's head. Requests with equal heads on a connection
+ * share one instance. As in grpc-go, a request that is not a valid call is rejected with
+ * both an HTTP status and a gRPC status.
  */
 final class GrpcHead {
 
@@ -31,7 +31,7 @@ final class GrpcHead {
 
 	private final @Nullable GrpcMethod<?, ?> method;
 
-	/** The compression of messages, empty if there is none. */
+	/** The name of the message compression, or an empty string if there is none. */
 	private String encoding = "";
 
 	private String responseType = TYPE;
@@ -49,7 +49,8 @@ final class GrpcHead {
 	private @Nullable Metadata metadata;
 
 	/**
-	 * Whether a call with this head, and so with these credentials, had a valid login.
+	 * Whether a call with this head, and therefore with the same credentials, has been
+	 * authenticated.
 	 */
 	private boolean loggedIn;
 
@@ -108,7 +109,10 @@ final class GrpcHead {
 				+ HeaderText.quoted(field.name()) + ": illegal base64 data at input byte " + at;
 	}
 
-	/** Checks in the same order as grpc-go. */
+	/**
+	 * Rejects a request that is not a valid gRPC call. The checks run in the same order
+	 * as in grpc-go.
+	 */
 	private void refuse(boolean validType, String invalidType, @Nullable String malformed, int hosts) {
 		if (hosts > 1) {
 			refuse(400, Status.INTERNAL, "num values of :authority: " + (this.head.authority().isEmpty() ? 0 : 1)
@@ -129,7 +133,7 @@ final class GrpcHead {
 		}
 	}
 
-	/** Refuses a well-formed call that is not supported. */
+	/** Rejects a well-formed call that is not supported. */
 	private void refuseCall(GrpcMethods methods) {
 		if (this.method == null) {
 			this.refusal = methods.missing(this.head.path());
@@ -155,12 +159,12 @@ final class GrpcHead {
 		return (type.length() <= subtype) ? TYPE : TYPE + "+" + type.substring(subtype);
 	}
 
-	/** Why the request is refused, {@code null} if it is not. */
+	/** Why the request is rejected, {@code null} if it is not. */
 	@Nullable Status refusal() {
 		return this.refusal;
 	}
 
-	/** Whether the same request may succeed later. */
+	/** Whether the request is only rejected temporarily, and may succeed later. */
 	boolean isRefusedForNow() {
 		return this.refusal != null && this.refusal.getCode() == Status.Code.UNAVAILABLE;
 	}
@@ -169,22 +173,25 @@ final class GrpcHead {
 		return this.httpStatus;
 	}
 
-	/** Whether the request has a content type of gRPC, valid or not. */
+	/**
+	 * Whether the request's content type contains {@code application/grpc}, even if the
+	 * type is not valid.
+	 */
 	boolean hasGrpcType() {
 		return this.grpcType;
 	}
 
-	/** Whether the client does not use gRPC, and expects a body. */
+	/** Whether the client is not a gRPC client and expects a response body. */
 	boolean expectsText() {
 		return !this.grpcType && !this.head.method().equals("HEAD");
 	}
 
-	@SuppressWarnings("NullAway") // only called if the request is not refused
+	@SuppressWarnings("NullAway") // only called if the request is not rejected
 	GrpcMethod<?, ?> method() {
 		return this.method;
 	}
 
-	/** The client's name for the server. */
+	/** The name under which the client addresses the server. */
 	String authority() {
 		return this.head.authority();
 	}
@@ -226,7 +233,10 @@ final class GrpcHead {
 		}
 	}
 
-	/** A copy of the request's metadata, since interceptors may change it. */
+	/**
+	 * Returns the request's metadata. Each call gets a copy, since interceptors may
+	 * change it.
+	 */
 	Metadata metadata() {
 		if (this.metadata == null) {
 			this.metadata = MetadataFields.of(this.head);

@@ -17,22 +17,29 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
 /**
- * {@code grpc.health.v1.Health} for the only service "", as in etcd (etcd-contract
- * section 2.15): SERVING at first, NOT_SERVING after {@link #fail()} or {@link #drain()},
- * and while the server hangs. Thread-safe. The responses of a watch are sent while a lock
- * is held, which preserves their order.
+ * Implements {@code grpc.health.v1.Health}. As in etcd, the only known service name is
+ * the empty string (etcd-contract section 2.15). The initial status is SERVING. The
+ * status is NOT_SERVING while the server hangs, and after {@link #fail()} or
+ * {@link #drain()} has been called. Thread-safe. Watch responses are sent while a lock is
+ * held, which preserves their order.
  */
 public final class GrpcHealth extends HealthGrpc.HealthImplBase {
 
-	/** The error of Check, as in grpc-go; Watch reports SERVICE_UNKNOWN instead. */
+	/**
+	 * The error that {@code Check} returns for an unknown service, as in grpc-go.
+	 * {@code Watch} reports SERVICE_UNKNOWN instead.
+	 */
 	private static final Status UNKNOWN_SERVICE = Status.NOT_FOUND.withDescription("unknown service");
 
-	/** Polls for watchers, since a hanging thread cannot report its own state. */
+	/**
+	 * Polls the server's state on behalf of watchers, since a hanging thread cannot
+	 * report its own state.
+	 */
 	private static final Executor LATER = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
 
 	private final BooleanSupplier hanging;
 
-	/** The requested service by watcher; guarded by the lock. */
+	/** The service that each watcher has requested; guarded by the lock. */
 	private final Map<StreamObserver<HealthCheckResponse>, String> watchers = new LinkedHashMap<>();
 
 	/** Guarded by the lock. */
@@ -44,7 +51,7 @@ public final class GrpcHealth extends HealthGrpc.HealthImplBase {
 	/** Guarded by the lock. */
 	private boolean failed;
 
-	/** Whether the next check for watchers is scheduled; guarded by the lock. */
+	/** Whether the next poll of the server's state is scheduled; guarded by the lock. */
 	private boolean scheduled;
 
 	/**
@@ -81,7 +88,7 @@ public final class GrpcHealth extends HealthGrpc.HealthImplBase {
 	}
 
 	/**
-	 * Reports NOT_SERVING from now on, also to watchers.
+	 * Changes the status to NOT_SERVING permanently, and notifies the watchers.
 	 */
 	public synchronized void fail() {
 		this.failed = true;

@@ -32,15 +32,18 @@ record GrpcMethod<Q, S>(ServerMethodDefinition<Q, S> definition, CallCounters co
 		return KvPort.isShortLived(descriptor());
 	}
 
-	/** The memory for the objects of the current message of a reader. */
+	/**
+	 * The estimated heap usage of the objects parsed from the reader's current message.
+	 */
 	long objectBytes(MessageReader reader) {
 		return (this.shape != null)
 				? this.shape.objectBytes(reader.message(), reader.start(), reader.start() + reader.length()) : 0;
 	}
 
 	/**
-	 * The memory for a call that keeps its request while it is open. Locks and elections
-	 * make several keys of their name, and have a watcher.
+	 * Returns the memory needed by a call that retains its request while the call is
+	 * open. Locks and elections need more, since they derive several keys from the name
+	 * in the request and also hold a watcher.
 	 */
 	long keptBytes(int requestBytes, long objectBytes) {
 		boolean coordinates = descriptor().getFullMethodName().startsWith("v3");

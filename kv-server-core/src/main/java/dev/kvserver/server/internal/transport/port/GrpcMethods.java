@@ -25,7 +25,7 @@ final class GrpcMethods {
 	private final CallMetrics calls;
 
 	/**
-	 * Creates the methods of services.
+	 * Collects the methods of the given services.
 	 * @param services the services, including their interceptors
 	 * @param calls the metrics of all calls
 	 * @throws IllegalArgumentException if two services have the same name
@@ -43,7 +43,10 @@ final class GrpcMethods {
 		this.services.complete(added, this::add);
 	}
 
-	/** The metrics exist at once, but the descriptors are loaded by the first call. */
+	/**
+	 * Registers the method's metrics immediately, but loads its protobuf descriptors
+	 * lazily on the first call.
+	 */
 	private void add(ServerMethodDefinition<?, ?> method) {
 		MethodDescriptor<?, ?> descriptor = method.getMethodDescriptor();
 		CallCounters counters = CallCounters.of(this.calls, descriptor);
@@ -52,13 +55,13 @@ final class GrpcMethods {
 						MessageSizeEstimator.of(descriptor.getRequestMarshaller())))::get);
 	}
 
-	/** The method of a path, {@code null} if it does not exist. */
+	/** Returns the method for a path, or {@code null} if there is none. */
 	@Nullable GrpcMethod<?, ?> find(String path) {
 		Supplier<GrpcMethod<?, ?>> method = this.byPath.get(path);
 		return (method != null) ? method.get() : null;
 	}
 
-	/** Why a method does not exist, with the message of grpc-go. */
+	/** Returns the error for a method that does not exist, with grpc-go's message. */
 	Status missing(String path) {
 		Status status = path.startsWith("/") ? this.services.missing(path.substring(1))
 				: Status.UNIMPLEMENTED.withDescription("malformed method name: " + HeaderText.quoted(path));

@@ -42,14 +42,15 @@ abstract class GrpcStream extends Http2Stream {
 		this.head = head;
 	}
 
-	/** Only available until {@link #forgetHead()}. */
+	/** Returns the head. Must not be called after {@link #forgetHead()}. */
 	final GrpcHead head() {
 		return requireNonNull(this.head);
 	}
 
 	/**
-	 * Called when the stream is over. Its head can be large and is no longer counted,
-	 * while queues of the server may still reference the call.
+	 * Drops the reference to the head when the stream is over. The server's queues may
+	 * still reference the call, and would otherwise retain the head, which can be large
+	 * and is no longer counted.
 	 */
 	final void forgetHead() {
 		this.head = null;
@@ -77,7 +78,7 @@ abstract class GrpcStream extends Http2Stream {
 	}
 
 	/**
-	 * Sends a message, at once or when the client can receive it. Calls
+	 * Sends a message immediately, or queues it until the client can receive it. Calls
 	 * {@link #onSent(int)} in both cases.
 	 * @param encoded the result of {@link MessageEncoder#encode}
 	 */
@@ -115,7 +116,7 @@ abstract class GrpcStream extends Http2Stream {
 			throw new UncheckedIOException("Unexpected failure of an in-memory stream", ex);
 		}
 		catch (Throwable ex) {
-			// The buffer may contain data of other clients.
+			// Clear the range, since the buffer may still contain other clients' data.
 			Arrays.fill(target, from, from + bytes, (byte) 0);
 			throw ex;
 		}
@@ -130,7 +131,7 @@ abstract class GrpcStream extends Http2Stream {
 	}
 
 	/**
-	 * Ends the call after the messages that still have to be sent.
+	 * Ends the call once all queued messages have been sent.
 	 * @param end the status
 	 * @param metadata the trailers, {@code null} for none
 	 */

@@ -24,10 +24,10 @@ import io.grpc.protobuf.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves stubs in the same JVM, by name and without a network. The limits of
- * {@link KvPort} for connections do not apply, since there are none. Calls run on the
- * threads of the server; a channel passes responses to its own executor, unless it was
- * configured otherwise. Thread-safe.
+ * Serves gRPC stubs in the same JVM. The stubs connect by name, without a network. There
+ * are no connections, so the connection limits of {@link KvPort} do not apply. Calls run
+ * on the server's threads. By default, a channel delivers responses on its own executor.
+ * Thread-safe.
  */
 public final class InProcessPort implements AutoCloseable {
 
@@ -42,8 +42,8 @@ public final class InProcessPort implements AutoCloseable {
 	/**
 	 * Creates the port without opening it.
 	 * @param name a name that is unique in the JVM while the port is open
-	 * @param services the services, as returned by {@link #guard}; calls of others fail
-	 * as unknown
+	 * @param services the services, as returned by {@link #guard}; calls to any other
+	 * service fail with UNIMPLEMENTED
 	 */
 	public InProcessPort(String name, List<ServerServiceDefinition> services) {
 		this.name = name;
@@ -74,7 +74,7 @@ public final class InProcessPort implements AutoCloseable {
 	/**
 	 * Prepares services for this port.
 	 * @param services the services
-	 * @param interceptors called in this order for every call of a known method
+	 * @param interceptors invoked in this order for every call to a known method
 	 * @param calls the metrics of all calls
 	 * @return the services with their interceptors
 	 */
@@ -123,7 +123,7 @@ public final class InProcessPort implements AutoCloseable {
 		this.server.shutdownNow();
 	}
 
-	/** Unknown methods fail with the same errors as on the port. */
+	/** Unknown methods fail with the same errors as on a {@link KvPort}. */
 	private final class Registry extends HandlerRegistry {
 
 		@Override

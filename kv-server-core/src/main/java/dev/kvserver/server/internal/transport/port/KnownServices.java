@@ -18,7 +18,7 @@ final class KnownServices {
 
 	private final Set<String> names = ConcurrentHashMap.newKeySet();
 
-	/** Whether services will be added. */
+	/** Whether more services will be added later. */
 	private volatile boolean expectsMore;
 
 	/** Reports missing methods as unavailable until {@link #complete} is called. */
@@ -29,7 +29,7 @@ final class KnownServices {
 	/**
 	 * Adds the remaining services.
 	 * @param added the services
-	 * @param methods gets each of their methods
+	 * @param methods called with each method of the added services
 	 * @throws IllegalArgumentException if a service with the same name exists
 	 */
 	void complete(List<ServerServiceDefinition> added, Consumer<ServerMethodDefinition<?, ?>> methods) {
@@ -44,8 +44,8 @@ final class KnownServices {
 	}
 
 	/**
-	 * Why a method does not exist, with the message of grpc-go (etcd-contract section
-	 * 3.2).
+	 * Returns the error for a method that does not exist, with grpc-go's message
+	 * (etcd-contract section 3.2).
 	 * @param path service and method, without the first slash
 	 */
 	Status missing(String path) {

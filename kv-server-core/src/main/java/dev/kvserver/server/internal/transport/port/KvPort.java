@@ -29,21 +29,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * A listening port for gRPC and HTTP/1, on one or more addresses.
  * <p>
- * To stop without losing a call: {@link #shutdown()}, end the streams that do not end by
- * themselves, {@link #awaitDrained(Duration)}, {@link #close()}. Closing alone is safe,
- * but cancels all calls. Thread-safe, but must not be called on the port's own threads,
- * on which handlers run, since methods that wait for these threads would never return.
+ * To stop without losing a call, first call {@link #shutdown()}, and end the streams that
+ * do not end by themselves. Then call {@link #awaitDrained(Duration)} and
+ * {@link #close()}. Calling only {@code close()} is safe, but cancels all calls.
+ * Thread-safe, but must not be called on the port's own threads, which run the handlers.
+ * A method that waits for these threads would never return.
  */
 public final class KvPort implements AutoCloseable {
 
 	/**
-	 * The common name in the verified certificate of the client, empty if the certificate
-	 * has none; not set without a certificate.
+	 * The common name in the client's verified certificate. The value is empty if the
+	 * certificate has no common name. The attribute is absent if the client has no
+	 * certificate.
 	 */
 	public static final Attributes.Key<String> COMMON_NAME = Attributes.Key
 		.create("dev.kvserver.server.internal.transport.port.KvPort.COMMON_NAME");
 
-	/** How long closing waits until services know that their calls were cancelled. */
+	/**
+	 * How long {@link #close()} waits for services to be notified that their calls were
+	 * cancelled.
+	 */
 	private static final int CLOSE_WAIT_MILLIS = 500;
 
 	private static final int MIN_PEER_CONNECTIONS = 128;
@@ -65,7 +70,7 @@ public final class KvPort implements AutoCloseable {
 
 	private final Object lock = new Object();
 
-	/** Written under the lock, once by start and once by close. */
+	/** Written under the lock, once by {@link #start()} and once by {@link #close()}. */
 	private volatile @Nullable Running running;
 
 	/** Guarded by the lock. */
@@ -78,7 +83,7 @@ public final class KvPort implements AutoCloseable {
 	 * @param services the gRPC services, including their interceptors
 	 * @param calls the metrics of all calls
 	 * @param memory counts requests and responses in transit
-	 * @param memoryLimiter counts what clients keep open
+	 * @param memoryLimiter counts the memory of open connections, calls and watchers
 	 * @throws IllegalArgumentException if two services have the same name
 	 */
 	public KvPort(PortOptions options, HttpRoutes routes, List<ServerServiceDefinition> services, CallMetrics calls,
@@ -98,7 +103,8 @@ public final class KvPort implements AutoCloseable {
 
 	/**
 	 * Creates the peer port without opening it. Its calls and memory are counted
-	 * separately. Callers count as unauthenticated until a service accepts them.
+	 * separately from the client port's. Callers count as unauthenticated until a service
+	 * accepts them.
 	 * @param options the addresses and the limits
 	 * @param routes the HTTP routes
 	 * @param plan the memory of the server
@@ -115,7 +121,7 @@ public final class KvPort implements AutoCloseable {
 	/**
 	 * Adds interceptors to services.
 	 * @param services the services
-	 * @param interceptors called in this order for every call of a known method
+	 * @param interceptors invoked in this order for every call to a known method
 	 * @return the services with their interceptors
 	 */
 	public static List<ServerServiceDefinition> intercept(List<ServerServiceDefinition> services,
@@ -125,23 +131,26 @@ public final class KvPort implements AutoCloseable {
 	}
 
 	/**
-	 * Whether calls of a method end without the help of another client. A lock or a
-	 * campaign waits for any time, and so may a method of the application.
+	 * Whether calls to a method complete without waiting for another client. A lock or a
+	 * campaign can wait indefinitely, and so can a method that the application defines.
 	 */
 	public static boolean isShortLived(MethodDescriptor<?, ?> method) {
 		return method.getType() == MethodDescriptor.MethodType.UNARY
 				&& method.getFullMethodName().startsWith("etcdserverpb.");
 	}
 
-	/** Returns the memory that is in use. Any thread; does not block. */
+	/**
+	 * Returns the memory that is in use. May be called from any thread, and does not
+	 * block.
+	 */
 	public Usage usage() {
 		return new Usage(this.memory.budget().bytes(), this.memory.requestBytes(), this.memoryLimiter.bytes());
 	}
 
 	/**
-	 * Sets the listener for the unexpected end of a thread that serves connections.
-	 * Called before the port is opened.
-	 * @param listener run on that thread; must not allocate memory
+	 * Sets the listener that is notified when a thread that serves connections terminates
+	 * unexpectedly. Call this method before the port is opened.
+	 * @param listener runs on the terminating thread; must not allocate memory
 	 */
 	public void onFailure(Runnable listener) {
 		this.onFailure = listener;
@@ -234,8 +243,8 @@ public final class KvPort implements AutoCloseable {
 	}
 
 	/**
-	 * Reloads keys and certificates. Open connections keep theirs. Does nothing if the
-	 * port is not open or does not use TLS. Blocks.
+	 * Reloads keys and certificates. Open connections keep using the previous ones. Does
+	 * nothing if the port is not open or does not use TLS. Blocks.
 	 * @throws dev.kvserver.server.failure.TlsException if they cannot be used; the
 	 * previous ones are kept
 	 */
@@ -248,8 +257,8 @@ public final class KvPort implements AutoCloseable {
 	}
 
 	/**
-	 * Replaces the TLS options by equal ones, from which keys and certificates are
-	 * reloaded. Has no effect without TLS.
+	 * Replaces the TLS options with equivalent ones. Later reloads read the keys and
+	 * certificates from the new options. Has no effect without TLS.
 	 * @param same the options
 	 */
 	public void replaceTls(@Nullable TlsOptions same) {
@@ -261,8 +270,9 @@ public final class KvPort implements AutoCloseable {
 	}
 
 	/**
-	 * The addresses on which everything is served.
-	 * @return the addresses in the order of the options, with the actual port numbers
+	 * The addresses that serve all protocols.
+	 * @return the addresses in the order in which they are configured, with the actual
+	 * port numbers
 	 * @throws IllegalStateException if the port is not open
 	 */
 	public List<SocketAddress> addresses() {
@@ -271,8 +281,9 @@ public final class KvPort implements AutoCloseable {
 
 	/**
 	 * The addresses on which certain protocols are served.
-	 * @param serves what is served
-	 * @return the addresses in the order of the options, with the actual port numbers
+	 * @param serves the protocols
+	 * @return the addresses in the order in which they are configured, with the actual
+	 * port numbers
 	 * @throws IllegalStateException if the port is not open
 	 */
 	public List<SocketAddress> addresses(Serves serves) {
@@ -302,8 +313,8 @@ public final class KvPort implements AutoCloseable {
 	}
 
 	/**
-	 * Closes all connections abruptly, like a failing network, and continues to listen.
-	 * Does not wait. Does nothing if the port is not open.
+	 * Closes all connections abruptly, as a network failure would. The port keeps
+	 * listening. Does not block, and does nothing if the port is not open.
 	 */
 	public void cutConnections() {
 		Running current = this.running;
@@ -325,8 +336,8 @@ public final class KvPort implements AutoCloseable {
 	}
 
 	/**
-	 * Waits after {@link #shutdown()} until all connections are closed. This depends on
-	 * the clients, which have to respond and to end their calls.
+	 * Waits after {@link #shutdown()} until all connections are closed. A connection only
+	 * closes after its client has responded and has ended its calls.
 	 * @param timeout the maximum time to wait
 	 * @return {@code false} if some connections are still open
 	 * @throws InterruptedException if interrupted
@@ -371,14 +382,14 @@ public final class KvPort implements AutoCloseable {
 	 *
 	 * @param responseBytes for responses
 	 * @param requestBytes for large requests
-	 * @param openBytes for what its clients keep open
+	 * @param openBytes for open connections, calls and watchers
 	 */
 	public record Usage(long responseBytes, long requestBytes, long openBytes) {
 
 	}
 
 	/**
-	 * What exists while the port is open.
+	 * The resources of an open port.
 	 */
 	private record Running(Sockets sockets, EventLoops loops, Connections connections, @Nullable PortTls tls) {
 	}

@@ -21,7 +21,8 @@ import dev.kvserver.server.internal.service.rpc.EncodedMessages;
 import dev.kvserver.server.internal.service.watch.ResponsePart;
 
 /**
- * Encodes the responses of a call, with their prefixes. Used by one thread at a time.
+ * Encodes a call's responses, including their gRPC length prefixes. Used by one thread at
+ * a time.
  */
 final class MessageEncoder {
 
@@ -29,7 +30,9 @@ final class MessageEncoder {
 
 	private boolean enabled = true;
 
-	/** Uses the compression of the client, as grpc-go does. */
+	/**
+	 * Creates an encoder that uses the same compression as the client, as grpc-go does.
+	 */
 	MessageEncoder(GrpcHead head) {
 		this.compressor = head.isGzip() ? new Codec.Gzip() : null;
 	}
@@ -73,7 +76,10 @@ final class MessageEncoder {
 		return target.toByteArray();
 	}
 
-	/** The message is not compressed, since its size has to be known at its start. */
+	/**
+	 * Adds the gRPC prefix to the first part of a message. A message that is sent in
+	 * parts is never compressed, since the prefix must already contain its final size.
+	 */
 	private static byte[] withPrefix(ResponsePart first) {
 		byte[] bytes = new byte[MessageReader.PREFIX_BYTES + first.bytes().length];
 		GrpcStream.writePrefix(false, first.responseBytes(), bytes, 0);
@@ -81,7 +87,10 @@ final class MessageEncoder {
 		return bytes;
 	}
 
-	/** The size of a result of {@link #encode}, including the prefixes. */
+	/**
+	 * Returns the size of a value that {@link #encode} has returned, including the
+	 * prefixes.
+	 */
 	static int size(Object encoded) {
 		return (encoded instanceof MessageLite message) ? MessageReader.PREFIX_BYTES + message.getSerializedSize()
 				: ((byte[]) encoded).length;

@@ -11,7 +11,7 @@ final class MessagePayload extends Payload {
 
 	private static final byte[] NONE = {};
 
-	/** Released when it is encoded. */
+	/** Set to {@code null} once the message has been encoded. */
 	private @Nullable MessageLite message;
 
 	private final int messageBytes;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * Complete messages are read without a copy. The rest is copied to a buffer, which grows
- * with what has arrived and not with the declared size. Confined to the connection's
+ * with the received data rather than with the declared size. Confined to the connection's
  * event loop.
  */
 final class MessageReader {
@@ -42,7 +42,8 @@ final class MessageReader {
 	private int to;
 
 	/**
-	 * Whether the bytes belong to the caller, and are only valid until {@link #keep()}.
+	 * Whether the buffer belongs to the caller. If so, it is only valid until
+	 * {@link #keep()} is called.
 	 */
 	private boolean borrowed;
 
@@ -66,7 +67,9 @@ final class MessageReader {
 		this.maxBytes = maxBytes;
 	}
 
-	/** Adds data, which must not change until {@link #keep()}. */
+	/**
+	 * Adds data. The caller must not change the data until it has called {@link #keep()}.
+	 */
 	void add(byte[] in, int first, int count) {
 		if (this.from == this.to) {
 			this.bytes = in;
@@ -87,7 +90,10 @@ final class MessageReader {
 		this.to += count;
 	}
 
-	/** Twice the size that is needed now, but not more than the whole message. */
+	/**
+	 * Returns the new buffer size: twice the size that is needed now, but not more than
+	 * the whole message.
+	 */
 	private int capacity(int needed) {
 		int whole = (needed >= PREFIX_BYTES && this.to - this.from >= PREFIX_BYTES)
 				? (int) Math.min(Integer.MAX_VALUE - 8, PREFIX_BYTES + size()) : needed;
@@ -102,8 +108,8 @@ final class MessageReader {
 	}
 
 	/**
-	 * Copies the data that was not read yet, and forgets the current message; returns the
-	 * size of the buffer.
+	 * Copies the unread data so that the caller can reuse its array, and discards the
+	 * current message. Returns the size of the reader's buffer.
 	 */
 	int keep() {
 		this.message = NONE;
@@ -122,7 +128,8 @@ final class MessageReader {
 	}
 
 	/**
-	 * Whether a complete message has arrived, or one that has to be refused.
+	 * Whether a complete message has arrived. Also true if only the prefix has arrived,
+	 * but shows that the message is too large.
 	 * @return {@code true} if {@link #next()} can be called
 	 */
 	boolean hasNext() {
@@ -132,8 +139,8 @@ final class MessageReader {
 
 	/**
 	 * The memory that the next message may need while it arrives and when it is parsed.
-	 * Only called if {@link #hasPartialMessage()}.
-	 * @param shape its structure, {@code null} if it is unknown
+	 * Must only be called if {@link #hasPartialMessage()} returns {@code true}.
+	 * @param shape the message's structure, {@code null} if it is unknown
 	 */
 	long nextHeapBytes(@Nullable MessageSizeEstimator shape) {
 		long size = size();
@@ -148,7 +155,10 @@ final class MessageReader {
 				+ ((shape != null && hasNext()) ? shape.objectBytes(this.bytes, first, first + (int) size) : 0);
 	}
 
-	/** Whether a message is incomplete, and larger than the given size. */
+	/**
+	 * Whether the next message is still incomplete and its declared size exceeds the
+	 * given size.
+	 */
 	boolean isReceivingAbove(int sizeBytes) {
 		return hasPartialMessage() && !hasNext() && size() > sizeBytes;
 	}
@@ -159,15 +169,15 @@ final class MessageReader {
 		keep();
 	}
 
-	/** Whether a message is incomplete. Like grpc-go, ignores a part of a prefix. */
+	/** Whether a message is incomplete. Like grpc-go, ignores an incomplete prefix. */
 	boolean hasPartialMessage() {
 		return this.to - this.from >= PREFIX_BYTES;
 	}
 
 	/**
-	 * Reads the next message, for {@link #message()}, {@link #start()} and
-	 * {@link #length()}.
-	 * @return {@code false} if it has to be refused, see {@link #refusal()}
+	 * Reads the next message, and makes it available through {@link #message()},
+	 * {@link #start()} and {@link #length()}.
+	 * @return {@code false} if the message has to be rejected; see {@link #refusal()}
 	 */
 	boolean next() {
 		long size = size();
@@ -229,7 +239,7 @@ final class MessageReader {
 		return false;
 	}
 
-	/** Why the last message is refused. */
+	/** Why the last message was rejected. */
 	@SuppressWarnings("NullAway") // only called after next() has returned false
 	Status refusal() {
 		return this.refusal;

@@ -11,9 +11,9 @@ import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates the memory of a request before it is parsed. Its encoded size says little,
- * since two bytes can become a 60-byte object, and an unknown field needs even more.
- * Immutable after its creation.
+ * Estimates a request's heap usage before the request is parsed. The encoded size is a
+ * poor guide, since two bytes can become a 60-byte object, and an unknown field needs
+ * even more. Immutable once created.
  */
 final class MessageSizeEstimator {
 
@@ -21,10 +21,16 @@ final class MessageSizeEstimator {
 
 	private static final int VALUE_BYTES = 32;
 
-	/** The builder of an unknown field, its lists, and its entry in a tree. */
+	/**
+	 * The heap usage of an unknown field, including its builder, its lists and its tree
+	 * entry.
+	 */
 	private static final int UNKNOWN_BYTES = 320;
 
-	/** An element of a packed list, which may have been a single byte. */
+	/**
+	 * The heap usage of an element in a packed list. The encoded element can be as small
+	 * as one byte.
+	 */
 	private static final int ELEMENT_BYTES = 8;
 
 	/** Protobuf rejects messages and groups that are nested more deeply. */
@@ -42,8 +48,8 @@ final class MessageSizeEstimator {
 	}
 
 	/**
-	 * The shape of the requests of a marshaller; {@code null} if they are not of
-	 * protobuf.
+	 * Returns an estimator for a marshaller's requests, or {@code null} if they are not
+	 * protobuf messages.
 	 */
 	static @Nullable MessageSizeEstimator of(MethodDescriptor.Marshaller<?> marshaller) {
 		return (marshaller instanceof MethodDescriptor.PrototypeMarshaller<?> typed
@@ -70,8 +76,9 @@ final class MessageSizeEstimator {
 	}
 
 	/**
-	 * Estimates the memory of the objects of a message, without the content of its
-	 * strings. Of a malformed message, at least the part that protobuf parses is counted.
+	 * Estimates the heap usage of a parsed message, excluding the content of its strings.
+	 * For a malformed message, the estimate covers at least the part that protobuf
+	 * parses.
 	 * @param in the buffer
 	 * @param from the index of the first byte
 	 * @param to the end index, exclusive
@@ -117,7 +124,7 @@ final class MessageSizeEstimator {
 		return field.isPackable() ? (long) ELEMENT_BYTES * (to - from) : 0;
 	}
 
-	/** The lower 32 bits of a number. */
+	/** Reads a varint, and returns its lower 32 bits. */
 	private static int varint(byte[] in, int from, int to) {
 		int value = 0;
 		for (int at = from, shift = 0; at < to && shift < Integer.SIZE; at++, shift += 7) {

@@ -13,7 +13,10 @@ final class MetadataFields {
 
 	private static final Metadata.Key<String> TIMEOUT = text("grpc-timeout");
 
-	/** What gRPC allows in a name; HTTP allows more. Excludes pseudo-header fields. */
+	/**
+	 * The characters that gRPC allows in a header name; HTTP allows more. The names of
+	 * pseudo-header fields do not match.
+	 */
 	private static final CharMatcher NAME = CharMatcher.anyOf("abcdefghijklmnopqrstuvwxyz0123456789-_.").precomputed();
 
 	private MetadataFields() {
@@ -29,7 +32,7 @@ final class MetadataFields {
 
 	/**
 	 * Creates the metadata of a request.
-	 * @param head the head, without malformed binary values
+	 * @param head the head, which must not contain malformed binary values
 	 * @return the metadata
 	 */
 	static Metadata of(Http2Head head) {

@@ -11,10 +11,11 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 
 /**
  * Counts the sockets that a port has accepted, and stops accepting while there are too
- * many. A socket uses a file descriptor before its event loop applies the connection
- * limit, so a flood on a busy loop could exhaust the descriptors that the log needs.
+ * many. An accepted socket already uses a file descriptor before its event loop applies
+ * the connection limit. While that loop is busy, a flood of connections could therefore
+ * use up the descriptors that the log needs.
  * <p>
- * The handler of all listening sockets of a port. Thread-safe.
+ * All listening sockets of a port share this handler. Thread-safe.
  */
 @Sharable
 final class OpenSockets extends ChannelInboundHandlerAdapter {
@@ -23,13 +24,13 @@ final class OpenSockets extends ChannelInboundHandlerAdapter {
 
 	private final AtomicInteger count = new AtomicInteger();
 
-	/** The listening sockets that do not accept. */
+	/** The listening sockets that have stopped accepting connections. */
 	private final Queue<Channel> paused = new ConcurrentLinkedQueue<>();
 
 	/**
 	 * Creates the handler.
-	 * @param maxConnections the limit. One more is accepted, which either displaces
-	 * another connection or is closed
+	 * @param maxConnections the connection limit. One connection beyond the limit is
+	 * accepted, and either displaces another connection or is closed
 	 */
 	OpenSockets(int maxConnections) {
 		this.maxConnections = maxConnections;
@@ -41,7 +42,7 @@ final class OpenSockets extends ChannelInboundHandlerAdapter {
 		if (this.count.incrementAndGet() > this.maxConnections && context.channel().config().isAutoRead()) {
 			context.channel().config().setAutoRead(false);
 			this.paused.add(context.channel());
-			// Check again: connections may have closed before the listener was queued.
+			// Check again: connections may have closed before this socket was queued.
 			resumeIfRoom(this.count.get());
 		}
 		((Channel) accepted).closeFuture().addListener((closed) -> resumeIfRoom(this.count.decrementAndGet()));

@@ -1,7 +1,7 @@
 package dev.kvserver.server.internal.transport.port;
 
 /**
- * The use of a port, which determines the names of its threads and its name in the log.
+ * The role of a port, which determines the names of its threads and its name in the log.
  */
 enum PortRole {
 
@@ -20,12 +20,12 @@ enum PortRole {
 		this.threads = threads;
 	}
 
-	/** The name in the messages of etcd's log. */
+	/** The port's name in log messages, as in etcd. */
 	String endpoint() {
 		return this.endpoint;
 	}
 
-	/** The start of the names of its threads. */
+	/** The prefix of the port's thread names. */
 	String threads() {
 		return this.threads;
 	}

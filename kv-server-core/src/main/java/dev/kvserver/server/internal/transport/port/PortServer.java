@@ -41,8 +41,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
  *            +- a TLS record, if it may be one -> TlsHandshakeHandler, which uses ALPN
  *            +- any other byte                -> HTTP/1
  * </pre> The sniffer waits for the complete preface. As soon as a byte differs, the
- * connection is treated as HTTP/1, and its handlers get all bytes that were read. If
- * there is only TLS or only HTTP/1, the sniffer removes itself at once.
+ * connection is treated as HTTP/1, and its handlers get all bytes that were read. If the
+ * address serves only TLS or only HTTP/1, the sniffer removes itself at once.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // closing is asynchronous
 final class PortServer {
@@ -51,10 +51,10 @@ final class PortServer {
 
 	private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
 
-	/** The engine of TLS, its session, and an incomplete record. */
+	/** The heap usage of a TLS engine, its session, and an incomplete record. */
 	private static final int TLS_BYTES = 24 << 10;
 
-	/** What a handshake needs in addition, mainly for an incomplete message. */
+	/** The additional memory of a handshake, mainly for an incomplete message. */
 	private static final int HANDSHAKE_BYTES = 32 << 10;
 
 	private final EventLoops loops;
@@ -110,8 +110,9 @@ final class PortServer {
 	}
 
 	/**
-	 * Sets the TCP user timeout like grpc-go does with its keepalive: a client that
-	 * disappears while data is unacknowledged is detected as early as an idle one.
+	 * Sets the socket options. As in grpc-go, the TCP user timeout is set to the
+	 * keepalive timeout. A client that disappears with unacknowledged data is then
+	 * detected as quickly as one that disappears while idle.
 	 */
 	private void setSocketOptions(ServerBootstrap bootstrap) {
 		bootstrap.option(ChannelOption.SO_REUSEADDR, this.options.reuseAddress())
@@ -171,7 +172,8 @@ final class PortServer {
 		@Override
 		public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
 			if (event == HttpConnection.DRAIN) {
-				// The next handler would run these requests without a connection.
+				// Discard buffered bytes, or the next handler would run their requests on
+				// a closed connection.
 				internalBuffer().skipBytes(actualReadableBytes());
 				context.close();
 			}
@@ -200,7 +202,8 @@ final class PortServer {
 
 		private void toTls(ChannelHandlerContext context, PortTls settings) {
 			MemoryAccount account = Connections.account(context.channel());
-			// Thousands of handshakes can begin before the event loop runs its tasks.
+			// Evict now: thousands of handshakes can begin before the event loop runs a
+			// scheduled eviction.
 			account.evictIfNeeded();
 			if (context.isRemoved()) {
 				return;
@@ -213,8 +216,8 @@ final class PortServer {
 		}
 
 		/**
-		 * The calling handler is removed last, since it passes what it has read to its
-		 * successor.
+		 * Installs the protocol handlers after the TLS handshake. The calling handler is
+		 * removed last, since its removal passes its buffered bytes to the next handler.
 		 */
 		private void secured(ChannelHandlerContext context, SSLSession session, boolean http2) {
 			Connections.account(context.channel()).keep(-HANDSHAKE_BYTES);

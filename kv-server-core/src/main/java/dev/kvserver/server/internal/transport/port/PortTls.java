@@ -19,13 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The TLS of a port: the current keys, and the threads that compute handshakes, so that
- * many handshakes do not delay open connections. The queue of these threads has at most
- * one task per connection. Thread-safe.
+ * The TLS state of a port: the current keys, and a thread pool for handshakes. The pool
+ * keeps a burst of handshakes from delaying open connections. Its queue holds at most one
+ * task per connection. Thread-safe.
  */
 final class PortTls implements AutoCloseable {
 
-	/** The first byte of a TLS handshake, with which no text starts. */
+	/** The first byte of a TLS handshake. No plaintext request starts with this byte. */
 	static final byte HANDSHAKE_RECORD = 0x16;
 
 	private static final Logger logger = LoggerFactory.getLogger(PortTls.class);
@@ -40,22 +40,25 @@ final class PortTls implements AutoCloseable {
 
 	private final ThreadPoolExecutor handshakes;
 
-	/** Replaced when keys are reloaded; open connections keep theirs. */
+	/**
+	 * Replaced when keys are reloaded; open connections keep using the previous context.
+	 */
 	private volatile TlsContext context;
 
 	/**
 	 * Loads keys and certificates. Blocks.
 	 * @param options the TLS options
 	 * @param handshakeNanos how long a handshake may take
-	 * @param use the use of the port
-	 * @throws TlsException if they cannot be used
+	 * @param use the role of the port
+	 * @throws TlsException if the keys or certificates cannot be used
 	 */
 	PortTls(TlsOptions options, long handshakeNanos, PortRole use) {
 		this.rejected = new RejectedConnections(use.endpoint(), System::nanoTime);
 		this.options = options;
 		this.handshakeNanos = handshakeNanos;
 		this.context = TlsContext.open(options);
-		// On a busy machine, one thread gets too little time when all clients reconnect.
+		// Use several threads: on a busy machine, a single thread gets too little CPU
+		// time when all clients reconnect.
 		int threads = Math.max(4, Runtime.getRuntime().availableProcessors() / 2);
 		this.handshakes = new ThreadPoolExecutor(threads, threads, IDLE_SECONDS, TimeUnit.SECONDS,
 				new LinkedBlockingQueue<>(), new DefaultThreadFactory("kv-handshake", true));
@@ -78,7 +81,7 @@ final class PortTls implements AutoCloseable {
 
 	/**
 	 * Adds the handlers for TLS to a connection. Called on its event loop.
-	 * @param before the handler after which they are added
+	 * @param before the handler that precedes the new handlers in the pipeline
 	 * @param protocols the protocols that are offered to the client
 	 * @param next called after the handshake
 	 */
@@ -95,8 +98,9 @@ final class PortTls implements AutoCloseable {
 	}
 
 	/**
-	 * Returns an executor that drops the waiting tasks of a connection when it is closed.
-	 * They reference its whole state, which is no longer counted then.
+	 * Returns an executor that drops the waiting tasks of a connection when the
+	 * connection is closed. These tasks reference the connection's whole state, whose
+	 * memory is no longer counted after the close.
 	 */
 	@SuppressWarnings("FutureReturnValueIgnored") // only the listener matters
 	static Executor untilClosed(Channel channel, Executor threads) {

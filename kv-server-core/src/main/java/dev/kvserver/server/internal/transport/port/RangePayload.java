@@ -12,8 +12,9 @@ import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.internal.transport.http2.Payload;
 
 /**
- * A list of keys that waits to be sent. It is encoded step by step while it is sent, so
- * that a long list does not need its memory twice. Large values are not copied at all.
+ * A range response that is waiting to be sent. It is encoded incrementally while it is
+ * sent, so that a long list of keys is not held in memory twice. Large values are not
+ * copied at all.
  */
 final class RangePayload extends Payload {
 
@@ -23,14 +24,20 @@ final class RangePayload extends Payload {
 
 	private int remaining;
 
-	/** First the prefix, then the header and some of the keys, and finally the rest. */
+	/**
+	 * The encoded bytes being sent: first the gRPC prefix, then the header and the keys
+	 * in batches, and finally the remaining fields.
+	 */
 	private byte[] part;
 
 	private int partAt;
 
 	private int partEnd;
 
-	/** What follows the part: the rest of a large value, and the fields after it. */
+	/**
+	 * The bytes to send after {@link #part}: the rest of a large value, and the fields
+	 * that follow the value.
+	 */
 	private ByteString large = ByteString.EMPTY;
 
 	private int nextKey;
@@ -88,7 +95,10 @@ final class RangePayload extends Payload {
 				&& this.response.getKvs(key).getValue().size() > MIN_PART_BYTES;
 	}
 
-	/** Encodes what precedes the bytes of the value. */
+	/**
+	 * Encodes a key-value pair with a large value, up to the point where the value's
+	 * bytes begin.
+	 */
 	private void encodeLarge(KeyValue kv) {
 		KeyValue before = KeyValue.newBuilder()
 			.setKey(kv.getKey())
@@ -138,7 +148,7 @@ final class RangePayload extends Payload {
 			bytes += size(last++);
 		}
 		boolean end = last == keys;
-		// The fields after the keys are encoded like a response that only has those.
+		// The fields after the keys are encoded as a response without header and keys.
 		RangeResponse rest = end ? this.response.toBuilder().clearHeader().clearKvs().build()
 				: RangeResponse.getDefaultInstance();
 		try {
@@ -151,7 +161,10 @@ final class RangePayload extends Payload {
 		this.endIsEncoded = end;
 	}
 
-	/** The size of a key, or of the header, which precedes the first key. */
+	/**
+	 * Returns the encoded size of the key-value pair at an index. A negative index stands
+	 * for the response header.
+	 */
 	private int size(int key) {
 		if (key >= 0) {
 			return CodedOutputStream.computeMessageSize(RangeResponse.KVS_FIELD_NUMBER, this.response.getKvs(key));

@@ -10,8 +10,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps an event loop alive after an error such as {@code OutOfMemoryError}. Netty would
- * end its thread, and its connections would neither be served nor closed. Some of them
- * may have missed an event, so all are closed, and their clients reconnect.
+ * terminate the loop's thread, leaving its connections neither served nor closed. After
+ * an error, some connections may have missed an event, so all of the loop's connections
+ * are closed. Their clients then reconnect.
  */
 final class RecoveringIoHandler implements IoHandler {
 
@@ -45,7 +46,7 @@ final class RecoveringIoHandler implements IoHandler {
 		}
 	}
 
-	/** There may not be enough memory to log the failure. */
+	/** Logs a failure. Logging itself may fail if there is not enough memory. */
 	private static void report(Throwable failure) {
 		try {
 			FAILURES.report("An event loop has failed, so all its connections are closed", failure);

@@ -31,8 +31,9 @@ import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * gRPC's reflection service, which describes the available services to tools. The one of
- * grpc-java needs the server of grpc-java. Immutable.
+ * gRPC's reflection service, which describes the available services to tools. The
+ * implementation in grpc-java cannot be used, since it only works with grpc-java's own
+ * server. Immutable.
  */
 public final class ReflectionService {
 
@@ -43,13 +44,15 @@ public final class ReflectionService {
 
 	private final Map<String, FileDescriptor> files = new LinkedHashMap<>();
 
-	/** The files by the full names of their symbols. */
+	/** Maps the full name of each symbol to the file that defines it. */
 	private final Map<String, FileDescriptor> symbols = new LinkedHashMap<>();
 
-	/** By the full name of the extended type. */
+	/** The extensions, keyed by the full name of the extended type. */
 	private final ListMultimap<String, FieldDescriptor> extensions = ArrayListMultimap.create();
 
-	/** Describes services, in addition to reflection itself. */
+	/**
+	 * Creates a description of the given services and of the reflection service itself.
+	 */
 	public ReflectionService(List<ServerServiceDefinition> described) {
 		add(ServerReflectionRequest.getDescriptor().getFile());
 		add(io.grpc.reflection.v1alpha.ServerReflectionRequest.getDescriptor().getFile());
@@ -63,7 +66,7 @@ public final class ReflectionService {
 
 	/**
 	 * Creates both versions of the service.
-	 * @param reflection returns the current description, for each call
+	 * @param reflection supplies the current description; invoked for each call
 	 * @return the services
 	 */
 	public static List<ServerServiceDefinition> services(Supplier<ReflectionService> reflection) {
@@ -144,7 +147,7 @@ public final class ReflectionService {
 		this.extensions.get(type).forEach((extension) -> numbers.addExtensionNumber(extension.getNumber()));
 	}
 
-	/** Includes all dependencies, so that tools do not need further requests. */
+	/** Adds a file and all its dependencies, so that tools need no further requests. */
 	private static void addFile(ServerReflectionResponse.Builder response, @Nullable FileDescriptor file) {
 		if (file == null) {
 			addError(response, Status.Code.NOT_FOUND, "not found");
@@ -167,7 +170,8 @@ public final class ReflectionService {
 	}
 
 	/**
-	 * A call. The next request is only read when the client is ready for its response.
+	 * Handles one call. The next request is only read when the client is ready to receive
+	 * a response.
 	 */
 	private static final class Responder implements StreamObserver<ServerReflectionRequest> {
 

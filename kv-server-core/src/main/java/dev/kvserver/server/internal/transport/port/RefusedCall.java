@@ -20,8 +20,8 @@ final class RefusedCall extends GrpcStream {
 	}
 
 	/**
-	 * The response only consists of the fields with the status. Clients that do not use
-	 * gRPC also get its text as the body.
+	 * Responds with only the header fields that carry the status. Clients that do not use
+	 * gRPC also get the status description as the body.
 	 */
 	@Override
 	protected void onOpen() {

@@ -7,7 +7,7 @@ import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 
-/** The bytes of a request, for marshallers. */
+/** A request's bytes, as the input stream that a marshaller reads. */
 final class RequestBytes extends ByteArrayInputStream implements KnownLength {
 
 	private RequestBytes(byte[] bytes, int offset, int length) {
@@ -15,8 +15,8 @@ final class RequestBytes extends ByteArrayInputStream implements KnownLength {
 	}
 
 	/**
-	 * The last message of a reader. It is copied, unless the marshaller is that of
-	 * protobuf, since others may keep the stream.
+	 * Returns the reader's current message as a stream. The bytes are copied unless the
+	 * marshaller is a protobuf marshaller, since other marshallers may retain the stream.
 	 */
 	static RequestBytes of(Marshaller<?> marshaller, MessageReader message) {
 		if (marshaller instanceof PrototypeMarshaller) {

@@ -18,9 +18,9 @@ import dev.kvserver.server.internal.transport.http2.EventLoopTask;
 
 /**
  * A call as its service and the interceptors see it. As gRPC requires, any thread may use
- * it, but only one at a time. All operations are performed on the event loop in their
- * order, and ignored after the end of the call. Only {@link #request} may be called
- * concurrently, and can overtake others.
+ * it, but only one at a time. Operations are performed on the event loop in the order in
+ * which they were invoked, and are ignored once the call has ended. The exception is
+ * {@link #request}, which may be called concurrently and can overtake other operations.
  *
  * @param <Q> the request
  * @param <S> the response
@@ -31,7 +31,7 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Call
 	/** Marks that the memory was released. */
 	private static final ResponseMemory RELEASED = ResponseMemory.uncounted(0);
 
-	/** Several times the longest host name. */
+	/** Several times the maximum length of a host name. */
 	private static final int MAX_AUTHORITY_LENGTH = 1024;
 
 	private final ServiceStream<Q, S> stream;
@@ -44,10 +44,10 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Call
 
 	private final MessageEncoder encoder;
 
-	/** The operations of other threads that the event loop has not performed yet. */
+	/** The number of submitted operations that the event loop has not performed yet. */
 	private final AtomicInteger steps = new AtomicInteger();
 
-	/** Reserved for the response. */
+	/** The memory that is reserved for the response. */
 	private final AtomicReference<@Nullable ResponseMemory> memory = new AtomicReference<>();
 
 	private volatile boolean cancelled;
@@ -72,8 +72,8 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Call
 	public final void request(int messages) {
 		Runnable operation = () -> this.stream.request(messages);
 		if (this.stream.isOnEventLoop()) {
-			// Does not wait for queued responses, or later calls of the connection would
-			// overtake the next message.
+			// Run ahead of queued responses. Otherwise later calls on this connection
+			// would overtake this call's next message.
 			performNow(operation);
 		}
 		else {
@@ -81,7 +81,10 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Call
 		}
 	}
 
-	/** Encodes the message on the thread of the service, unless that is cheap. */
+	/**
+	 * Encodes the message on the service's thread, unless encoding is cheap enough for
+	 * the event loop.
+	 */
 	@Override
 	public final void sendMessage(S message) {
 		if (this.cancelled) {
@@ -98,10 +101,10 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Call
 		sendEncoded(encoded);
 	}
 
-	/** Sends a result of {@link MessageEncoder#encode}. */
+	/** Sends a value that {@link MessageEncoder#encode} has returned. */
 	abstract void sendEncoded(Object encoded);
 
-	/** Called on the event loop when bytes of messages were sent. */
+	/** Called on the event loop when message bytes have been sent. */
 	abstract void onSent(int bytes);
 
 	/** The compression of messages, {@code null} for none. */
@@ -109,15 +112,16 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Call
 		return this.encoder.encoding();
 	}
 
-	/** Ends the call because of a fault of its service. */
+	/** Ends the call because its service has failed. */
 	final void fail(Throwable failure) {
 		perform(() -> this.stream.onFailure(failure), 0);
 	}
 
 	/**
-	 * Performs an operation on the event loop, at once if no earlier one is waiting.
+	 * Performs an operation on the event loop. It runs immediately if the caller is on
+	 * the event loop and no earlier operation is waiting.
 	 * @param operation the operation
-	 * @param bytes the memory that it uses while it waits
+	 * @param bytes the memory that the operation uses while it waits
 	 */
 	final void perform(Runnable operation, int bytes) {
 		if (this.steps.get() == 0 && this.stream.isOnEventLoop()) {
@@ -141,14 +145,14 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Call
 	}
 
 	/**
-	 * Passes a message to the connection, which counts its encoded size from now on.
-	 * Called on the event loop.
+	 * Passes a message to the connection. From then on, the connection accounts for the
+	 * message's encoded size. Called on the event loop.
 	 */
 	final void write(Object encoded) {
 		ResponseMemory taken = this.memory.get();
 		this.reserved = taken != null && MessageEncoder.size(encoded) > ResponseMemory.FREE_BYTES;
 		if (taken != null && encoded instanceof MessageLite) {
-			// The objects of the message are needed until it is encoded.
+			// Release only a part: the message's objects are needed until it is encoded.
 			taken.releasePart(MessageEncoder.size(encoded));
 		}
 		else if (taken != null) {
@@ -158,7 +162,8 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Call
 	}
 
 	/**
-	 * Memory for a call that has ended is released, since nothing else would release it.
+	 * Holds memory for the response. If the call has already ended, the memory is
+	 * released immediately, since nothing else would release it.
 	 */
 	@Override
 	public final void hold(ResponseMemory taken) {
@@ -168,8 +173,8 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Call
 	}
 
 	/**
-	 * Releases the memory of the response, even if it is reserved later. Called on the
-	 * event loop.
+	 * Releases the memory of the response. Memory that is passed to {@link #hold} later
+	 * is released immediately. Called on the event loop.
 	 */
 	final void releaseMemory() {
 		ResponseMemory taken = this.memory.getAndSet(RELEASED);
@@ -178,7 +183,7 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Call
 		}
 	}
 
-	/** Whether responses wait for the budget before they are created. */
+	/** Whether responses are only created after waiting for room in the budget. */
 	boolean isBackpressured() {
 		return this.reserved;
 	}
@@ -232,7 +237,7 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Call
 		return this.connection.securityLevel();
 	}
 
-	/** An operation of another thread. */
+	/** An operation that has been submitted to the event loop. */
 	private final class Step extends EventLoopTask {
 
 		private final Runnable operation;

@@ -29,13 +29,14 @@ import dev.kvserver.server.internal.transport.http2.Http2Connection;
 import dev.kvserver.server.internal.transport.http2.Http2Memory;
 
 /**
- * The HTTP/2 stream of a gRPC call. Delivers the events of the call to its interceptors
- * and its service, in its context and one at a time. They respond through a
- * {@link ServiceCall}. Confined to the connection's event loop, unless stated otherwise.
+ * The HTTP/2 stream of a gRPC call. Delivers the call's events to the interceptors and
+ * the service, one at a time and within the call's gRPC context. The interceptors and the
+ * service respond through a {@link ServiceCall}. Confined to the connection's event loop,
+ * unless stated otherwise.
  * <p>
- * Events are recorded first. {@link #deliver()} then delivers them in order. Events that
- * occur while the service handles another one, such as those that it causes itself, are
- * delivered afterwards.
+ * Events are recorded first. {@link #deliver()} then delivers them in order. An event
+ * that occurs while the service handles another event, for example one that the service
+ * triggers itself, is delivered afterwards.
  *
  * @param <Q> the request
  * @param <S> the response
@@ -50,7 +51,10 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 	private static final Status OUT_OF_MEMORY = Status.RESOURCE_EXHAUSTED
 		.withDescription("the server is out of memory");
 
-	/** Uses UNAVAILABLE, since etcd's clients retry a call after that code. */
+	/**
+	 * The status for an evicted call. It is UNAVAILABLE, since etcd's clients retry a
+	 * call after that code.
+	 */
 	private static final Status EVICTED = Status.UNAVAILABLE
 		.withDescription("kvserver: open connections, calls and watchers take too much memory");
 
@@ -61,8 +65,9 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		.withDescription("cardinality violation: received multiple request messages for non-client-streaming RPC");
 
 	/**
-	 * Discards the timer that a context wants for its deadline. The connection has one
-	 * timer for all calls, which cancels the context in {@link #onDeadline()}.
+	 * Discards the timer that a gRPC context schedules for its deadline. Instead, the
+	 * connection has one timer for all calls. That timer calls {@link #onDeadline()},
+	 * which cancels the context.
 	 */
 	private static final ScheduledExecutorService NO_TIMERS = discardingScheduler();
 
@@ -76,13 +81,15 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 
 	private final MessageReader reader;
 
-	/** The memory for the next message, if that is large. */
+	/** The memory reservation for the next message. Only large messages have one. */
 	private @Nullable RequestMemory nextMemory;
 
-	/** Whether the stream waits for that memory. */
+	/** Whether the stream is waiting for {@link #nextMemory} to be granted. */
 	private boolean waitsForMemory;
 
-	/** Whether the memory was granted, and other connections are served first. */
+	/**
+	 * Whether the stream was granted its memory, but lets other connections run first.
+	 */
 	private boolean yielded;
 
 	private final Context.CancellableContext context;
@@ -111,10 +118,12 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 	 */
 	private volatile @Nullable RequestMemory requestMemory;
 
-	/** Whether the service has closed the call; only set if it has a large request. */
+	/**
+	 * Whether the service has closed the call. Only set for calls with a large request.
+	 */
 	private volatile boolean responded;
 
-	/** Whether operations of the service are ignored. */
+	/** Whether further operations by the service are ignored. */
 	private boolean closing;
 
 	private End end = End.NONE;
@@ -125,7 +134,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 
 	private int messageBytes;
 
-	/** The status that the client has received instead of the service's. */
+	/** The status that was sent to the client instead of the service's status. */
 	private @Nullable Status refusal;
 
 	ServiceStream(Http2Connection connection, int id, GrpcHead head, GrpcMethod<Q, S> method, GrpcConnection owner,
@@ -160,7 +169,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		if (!this.method.isUnary()) {
 			this.counted.begin();
 		}
-		// Events that occur meanwhile are delivered when there is a listener.
+		// Defer events until the call has started and has a listener.
 		this.delivering = true;
 		if (head.isLoggedIn()) {
 			account().logIn();
@@ -198,7 +207,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 	@Override
 	protected void onData(byte[] in, int from, int length) {
 		if (hasUnaryRequest() || this.end != End.NONE) {
-			// Like grpc-go, ignores what follows the request.
+			// Like grpc-go, ignore any data that follows the request.
 			return;
 		}
 		this.reader.add(in, from, length);
@@ -210,7 +219,10 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		return this.messageSeen && this.method.isUnary();
 	}
 
-	/** A large message only gets a window when there is memory for all of it. */
+	/**
+	 * Counts the unread data. A large message only gets a flow-control window once memory
+	 * for the whole message is reserved.
+	 */
 	private void keepUnread() {
 		boolean wanted = this.requested > 0 || this.method.descriptor().getType().clientSendsOneMessage();
 		if (this.nextMemory == null && wanted && !this.closing && !hasUnaryRequest()
@@ -285,7 +297,8 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		if (this.end == End.NONE) {
 			this.end = how;
 			if (account().isLoggedIn()) {
-				// Recorded at the end, since an interceptor can authenticate later.
+				// Check again at the end, since an interceptor may authenticate the call
+				// after it has started.
 				head().setLoggedIn();
 			}
 			releaseRequest();
@@ -293,7 +306,10 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		}
 	}
 
-	/** A request that the service has received stays in memory until it responds. */
+	/**
+	 * Releases the request's memory. If the service is still processing the request, the
+	 * release is deferred, since the request stays in memory until the service responds.
+	 */
 	private void releaseRequest() {
 		releaseNext();
 		RequestMemory memory = this.requestMemory;
@@ -320,14 +336,14 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		return this.call.isBackpressured();
 	}
 
-	/** Runs when the memory that the next message has waited for is taken. */
+	/** Runs when the memory for the next message has been granted after a wait. */
 	@Override
-	@SuppressWarnings("FutureReturnValueIgnored") // has no effect on a stream that has
-													// ended
+	@SuppressWarnings("FutureReturnValueIgnored") // a no-op once the stream has ended
 	protected void run() {
 		this.yielded = !this.yielded;
 		if (this.yielded) {
-			// Each request can admit the next one, and the event loop runs new tasks
+			// Yield by scheduling a timer. Each request can free the memory for the next
+			// one, so the event loop would otherwise run a whole chain of these tasks
 			// before it serves its connections.
 			connection().channel().eventLoop().schedule(() -> submit(this, 0), 1, TimeUnit.NANOSECONDS);
 			return;
@@ -338,8 +354,8 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 	}
 
 	/**
-	 * Continues after an event other than data. The service may request further messages
-	 * meanwhile.
+	 * Resumes the delivery after an event other than incoming data. The service may
+	 * request further messages during the delivery.
 	 */
 	private void resume() {
 		if (!this.delivering) {
@@ -403,7 +419,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 			return;
 		}
 		this.end = End.DELIVERED;
-		// Queues of the server can reference the call for longer.
+		// Drop these references, since the server's queues can still hold the call.
 		this.listener = null;
 		this.reader.clear();
 		try {
@@ -456,8 +472,9 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		}
 		finally {
 			if (reserved != null) {
-				// Release only after any eviction that the message has triggered.
-				// Otherwise one event loop task could decompress unlimited messages.
+				// Release the memory only after any eviction that the message has
+				// triggered. Otherwise a single event loop task could decompress any
+				// number of messages.
 				account().afterSubmitted(reserved::release);
 			}
 		}
@@ -475,14 +492,18 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 	}
 
 	/**
-	 * Raft messages, which are raw bytes, must not wait for memory: the requests that
-	 * hold the memory are waiting for them.
+	 * Whether this call's messages may wait for memory. Raft messages, which are raw
+	 * bytes, must not wait, because the requests that hold the memory are themselves
+	 * waiting for Raft messages.
 	 */
 	private boolean mayWait() {
 		return this.method.shape() != null || head().isCompressed();
 	}
 
-	/** A large request waits until others are processed. */
+	/**
+	 * Whether enough memory is reserved for the next request. A large request may have to
+	 * wait until other requests release their memory.
+	 */
 	private boolean hasMemory() {
 		long bytes = this.reader.nextHeapBytes(this.method.shape());
 		if (bytes > ((this.nextMemory != null) ? this.nextMemory.requestBytes() : RequestMemory.SMALL_BYTES)) {
@@ -492,10 +513,11 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 	}
 
 	/**
-	 * Calls that can wait for other clients, such as locks, count toward the eviction
-	 * limit, since holding the request budget could deadlock. Streamed requests are
-	 * counted by the code that retains them.
-	 * @return the memory that is only reserved for the delivery, {@code null} for none
+	 * Accounts for the memory of a request that is about to be delivered. If the call can
+	 * wait for other clients, as a lock does, its request counts toward the eviction
+	 * limit. Holding memory from the request budget during that wait could cause a
+	 * deadlock. Streamed requests are counted by the code that retains them.
+	 * @return the reservation to release after the delivery, or {@code null} for none
 	 */
 	private @Nullable RequestMemory countRequest(long objectBytes) {
 		long bytes = MemoryAccount.arrayBytes(this.reader.length()) + objectBytes;
@@ -534,7 +556,10 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		}
 	}
 
-	/** The half-close of a unary call follows its message immediately. */
+	/**
+	 * Delivers the half-close if it is due. For a unary call, it is due immediately after
+	 * the request message.
+	 */
 	private boolean deliverHalfClose(ServerCall.Listener<Q> target) {
 		boolean due = hasUnaryRequest() || (this.bodyEnded && !this.reader.hasNext());
 		if (this.halfClosed || this.waitsForMemory || !due) {
@@ -565,7 +590,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		endWith((failure instanceof OutOfMemoryError) ? OUT_OF_MEMORY : Statuses.UNEXPECTED);
 	}
 
-	/** Ends the call instead of the service, to which it looks cancelled. */
+	/** Rejects the call in the transport. The service sees a cancellation. */
 	private void refuse(Status status) {
 		markClientFault();
 		endWith(status);
@@ -610,7 +635,10 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		return connection().budget();
 	}
 
-	/** Whether a response of the connection is not being read. Thread-safe. */
+	/**
+	 * Whether the client is reading any response on this connection too slowly.
+	 * Thread-safe.
+	 */
 	boolean isBehind() {
 		return connection().isBehind();
 	}
@@ -629,7 +657,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		submit(step, bytes);
 	}
 
-	/** Whether operations of the service are ignored. */
+	/** Whether further operations by the service are ignored. */
 	boolean isClosing() {
 		return this.closing;
 	}
@@ -646,7 +674,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		resume();
 	}
 
-	/** Ends the call with the status of the service. */
+	/** Ends the call with the status that the service has set. */
 	void close(Status status, Metadata trailers) {
 		this.closing = true;
 		finish(status, trailers);
@@ -661,7 +689,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		COMPLETE,
 		/** The call was cancelled. */
 		CANCELLED,
-		/** The end was delivered to the service. */
+		/** The service has been notified that the call has ended. */
 		DELIVERED
 
 	}

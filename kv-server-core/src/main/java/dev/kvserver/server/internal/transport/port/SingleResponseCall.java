@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A call with one response. As in grpc-java, its headers and its message are sent
- * together with its status. A thread that responds therefore passes only one task to the
+ * together with its status. The responding thread therefore submits only one task to the
  * event loop.
  *
  * @param <Q> the request

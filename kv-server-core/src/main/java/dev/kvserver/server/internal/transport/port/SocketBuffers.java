@@ -19,15 +19,18 @@ import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.channel.FileRegion;
 
 /**
- * Keeps the input and output of a connection on the heap, where they are counted. Direct
- * memory can be limited to a few megabytes, so each event loop has one direct buffer,
- * which only has content during a read or a write. A connection holds no direct memory,
- * however slow its client is. Confined to the connection's event loop.
+ * Keeps the input and output of a connection on the heap, where their memory is accounted
+ * for. Direct memory may be limited to a few megabytes, so each event loop has a single
+ * direct buffer. That buffer holds data only during a read or a write. A connection holds
+ * no direct memory, however slow its client is. Confined to the connection's event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the promises of the writes are completed
 final class SocketBuffers extends ChannelDuplexHandler {
 
-	/** With more than 32 processors, the buffers are smaller, and take 2 MB together. */
+	/**
+	 * The size of each event loop's direct buffer. With more than 32 processors, the size
+	 * is reduced so that the buffers take 2 MB in total.
+	 */
 	private static final int DIRECT_BYTES = Math.max(8 << 10,
 			(2 << 20) / Math.max(32, Runtime.getRuntime().availableProcessors()));
 
@@ -38,8 +41,9 @@ final class SocketBuffers extends ChannelDuplexHandler {
 			() -> Unpooled.unreleasableBuffer(Unpooled.wrappedBuffer(ByteBuffer.allocateDirect(DIRECT_BYTES))));
 
 	/**
-	 * With Netty's default, each thread would keep 4 MB of the heap for ever. These
-	 * chunks have 32 pages of 8 KB. Only OpenSSL asks for direct buffers.
+	 * With Netty's default allocator, each thread would permanently retain 4 MB of heap.
+	 * This allocator uses smaller chunks of 32 pages of 8 KB. Only OpenSSL asks for
+	 * direct buffers.
 	 */
 	private static final ByteBufAllocator HEAP = new PooledByteBufAllocator(false,
 			PooledByteBufAllocator.defaultNumHeapArena(), PooledByteBufAllocator.defaultNumDirectArena(), 8 << 10, 5,
@@ -52,7 +56,10 @@ final class SocketBuffers extends ChannelDuplexHandler {
 		this.unflushed = new CoalescingBufferQueue(channel);
 	}
 
-	/** Adds the handler next to the socket of a connection that was not read yet. */
+	/**
+	 * Adds this handler at the head of the pipeline. Must be called before anything is
+	 * read from the connection.
+	 */
 	static void addTo(Channel channel) {
 		channel.config().setAllocator(HEAP).setRecvByteBufAllocator(new Input().maxMessagesPerRead(MAX_READS_PER_TURN));
 		channel.pipeline().addFirst(new SocketBuffers(channel));
@@ -64,8 +71,9 @@ final class SocketBuffers extends ChannelDuplexHandler {
 	}
 
 	/**
-	 * Only the content of a buffer is counted while it waits, so a buffer that is mostly
-	 * empty is replaced. TLS allocates 16 KB for even the smallest record.
+	 * Queues the buffer. Only the readable bytes of a queued buffer are accounted for,
+	 * not its capacity, so a mostly empty buffer is copied into a smaller one. TLS
+	 * allocates 16 KB for even the smallest record.
 	 */
 	@Override
 	public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
@@ -99,7 +107,7 @@ final class SocketBuffers extends ChannelDuplexHandler {
 		}
 	}
 
-	/** Lets the socket read into the buffer of the event loop. */
+	/** Makes socket reads use the event loop's direct buffer. */
 	private static final class Input extends DefaultMaxMessagesRecvByteBufAllocator {
 
 		@Override
@@ -122,9 +130,10 @@ final class SocketBuffers extends ChannelDuplexHandler {
 	}
 
 	/**
-	 * Bytes that wait for the socket. Netty would copy a plain buffer into direct memory
-	 * as a whole, but lets a region write itself whenever the socket has room. Since this
-	 * is also a holder of a buffer, its size counts for the writability of the channel.
+	 * Bytes that are waiting to be written to the socket. Netty would copy a plain buffer
+	 * into direct memory as a whole, but lets a {@link FileRegion} write itself whenever
+	 * the socket has room. This class is also a {@code ByteBufHolder}, so its size counts
+	 * toward the channel's writability.
 	 */
 	private static final class Output extends DefaultByteBufHolder implements FileRegion {
 

@@ -28,7 +28,7 @@ final class Sockets implements AutoCloseable {
 		}
 	}
 
-	/** The network addresses of a kind, with the actual port numbers. */
+	/** The network addresses of the given kind, with the actual port numbers. */
 	List<SocketAddress> addresses(Serves serves) {
 		return List.copyOf(this.addresses.getOrDefault(serves, List.of()));
 	}

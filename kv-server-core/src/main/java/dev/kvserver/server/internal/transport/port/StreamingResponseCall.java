@@ -9,8 +9,8 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call with a stream of responses. Each one is sent at once. The call is ready for more
- * as long as its client keeps up and the server has memory.
+ * A call with a stream of responses. Each response is sent immediately. The call is ready
+ * for more as long as its client keeps up and the server has memory.
  *
  * @param <Q> the request
  * @param <S> the response
@@ -24,10 +24,13 @@ final class StreamingResponseCall<Q, S> extends ServiceCall<Q, S> {
 	/** Bytes that were not sent yet. */
 	private final AtomicInteger unsent = new AtomicInteger();
 
-	/** Whether the call becomes ready when there is memory. */
+	/** Whether the call is waiting for free memory before it becomes ready. */
 	private final AtomicBoolean waiting = new AtomicBoolean();
 
-	/** Whether the call becomes ready when all messages are sent. */
+	/**
+	 * Whether the call is waiting for all its messages to be sent before it becomes
+	 * ready.
+	 */
 	private volatile boolean unsentRefused;
 
 	private volatile int readyBytes = READY_BYTES;
@@ -71,9 +74,9 @@ final class StreamingResponseCall<Q, S> extends ServiceCall<Q, S> {
 	}
 
 	/**
-	 * Limits services with a raised ready threshold, which can send large messages on
-	 * many streams at once. If memory is short, a stream is only ready when its previous
-	 * messages have been sent and the budget has room.
+	 * Applies backpressure to services that have raised their ready threshold, since they
+	 * can send large messages on many streams at once. If memory is short, a stream is
+	 * only ready when its previous messages have been sent and the budget has room.
 	 */
 	private boolean hasMemory(int unsentBytes) {
 		MemoryBudget budget = stream().responses();
@@ -85,7 +88,8 @@ final class StreamingResponseCall<Q, S> extends ServiceCall<Q, S> {
 			// The last message may have been sent before the flag was set.
 			return this.unsent.get() == 0 && hasMemory(0);
 		}
-		// Clients that read are not held up by those that do not.
+		// Clients that keep up may overdraw the budget, so that slow clients do not block
+		// them.
 		if (stream().isBehind() ? !budget.isUsedUp() : !budget.isOverdrawn()) {
 			return true;
 		}

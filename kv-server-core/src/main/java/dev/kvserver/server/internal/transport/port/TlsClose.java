@@ -9,19 +9,22 @@ import io.netty.channel.ChannelPromise;
 import io.netty.handler.ssl.SslHandler;
 
 /**
- * Closes a connection with TLS whose client does not read its last message. Netty's own
- * timeout logs a warning each time, which any client could repeat. Confined to the
- * connection's event loop.
+ * Closes a TLS connection whose client does not read the final {@code close_notify}
+ * message. Replaces Netty's own timeout, which logs a warning each time and would let any
+ * client flood the log. Confined to the connection's event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // closing is asynchronous
 final class TlsClose extends ChannelOutboundHandlerAdapter {
 
-	/** The default of Netty. */
+	/** Netty's default timeout. */
 	static final int TIMEOUT_SECONDS = 3;
 
 	private final SslHandler handler;
 
-	/** Replaces the timeout of a handler, directly after which this one is added. */
+	/**
+	 * Disables the timeout of the given handler. The new instance must be added directly
+	 * after that handler.
+	 */
 	TlsClose(SslHandler handler) {
 		this.handler = handler;
 		handler.setCloseNotifyFlushTimeoutMillis(0);

@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Waits for the end of a connection's TLS handshake. A failed handshake is logged in one
- * line, and not reported to the handlers behind. Confined to the connection's event loop.
+ * line, and not reported to later handlers. Confined to the connection's event loop.
  * <p>
  * After the handshake, the client's certificate is checked on the handshake threads,
- * because that may read a file. Input that arrives meanwhile is kept, which is at most
- * one read, since no more is requested.
+ * because the check may read a file. Input that arrives during the check is buffered.
+ * Auto-read is off during the check, so at most one read is buffered.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // closing is asynchronous
 final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
@@ -43,7 +43,7 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
 
 	private final long checkNanos;
 
-	/** What has arrived during the check of the certificate, in order. */
+	/** The events that have arrived during the certificate check, in order. */
 	private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
 	/** The timeout of the check; {@code null} if no check is running. */
@@ -52,12 +52,12 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
 	private boolean ended;
 
 	/**
-	 * Creates the stage of a connection.
-	 * @param handler the TLS handler before it
+	 * Creates the handler for a connection.
+	 * @param handler the TLS handler that precedes this handler
 	 * @param tls checks the certificates of clients
 	 * @param rejected logs rejected connections
-	 * @param next continues with the connection
-	 * @param checks runs checks, which may block
+	 * @param next takes over the connection after the handshake
+	 * @param checks runs the certificate checks, which may block
 	 * @param checkNanos how long a check may take
 	 */
 	TlsHandshakeHandler(SslHandler handler, TlsContext tls, RejectedConnections rejected, Secured next, Executor checks,
@@ -155,8 +155,8 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
 	}
 
 	/**
-	 * Passes on what was kept: the next handlers have been added, if the connection
-	 * continues.
+	 * Passes the buffered events to the next handlers, which have been added by now. If
+	 * the connection was rejected or closed, releases the events instead.
 	 */
 	@Override
 	public void handlerRemoved(ChannelHandlerContext context) {
@@ -176,7 +176,8 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
 	}
 
 	/**
-	 * Netty reports a failure twice: as the end of the handshake, and as an exception.
+	 * Closes the connection, and logs only the first failure. Netty reports a failure
+	 * twice: as the handshake's completion event, and as an exception.
 	 */
 	private void reject(ChannelHandlerContext context, Throwable failure) {
 		if (!this.ended) {
@@ -202,14 +203,15 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
 	}
 
 	/**
-	 * Continues with a connection after the handshake.
+	 * Takes over a connection after the handshake.
 	 */
 	@FunctionalInterface
 	interface Secured {
 
 		/**
 		 * Adds the next handlers.
-		 * @param context the context of the calling handler, which has to be removed
+		 * @param context the context of the calling handler. The implementation must
+		 * remove that handler from the pipeline
 		 * @param session the TLS session
 		 * @param http2 whether HTTP/2 was negotiated; otherwise HTTP/1 is used
 		 */

@@ -13,8 +13,8 @@ import java.nio.file.attribute.BasicFileAttributes;
 import dev.kvserver.server.failure.PortException;
 
 /**
- * Removes stale unix sockets. A server that was killed leaves the file of its socket
- * behind, which prevents the next one from listening.
+ * Removes stale unix sockets. A server that was killed leaves its socket file behind,
+ * which prevents the next server from listening.
  */
 final class UnixSocket {
 
@@ -22,9 +22,9 @@ final class UnixSocket {
 	}
 
 	/**
-	 * Deletes the file of a socket that is not used any more. Blocks.
+	 * Deletes a socket file that is no longer in use. Blocks.
 	 * @param file the path of the socket
-	 * @param loops the threads of the port
+	 * @param loops the port's event loops
 	 * @throws PortException if the path is another kind of file, if the socket is in use,
 	 * or if unix sockets are not available
 	 */

@@ -4,11 +4,12 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The errors for malformed requests, with the messages of grpc-go and protobuf for Go.
+ * The errors for malformed requests. They use the same messages as grpc-go and Go's
+ * protobuf library.
  */
 final class UnreadableMessage {
 
-	/** The message of protobuf for Java about invalid UTF-8. */
+	/** The error message that protobuf-java uses for invalid UTF-8. */
 	private static final String NO_TEXT = "Protocol message had invalid UTF-8.";
 
 	private UnreadableMessage() {
@@ -16,8 +17,8 @@ final class UnreadableMessage {
 
 	/**
 	 * The status for a malformed message.
-	 * @param unary whether the method has one request and one response
-	 * @param cause the exception of protobuf
+	 * @param unary whether the method takes only one request
+	 * @param cause the exception that protobuf threw
 	 * @return the status
 	 */
 	static Status status(boolean unary, @Nullable Throwable cause) {

@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A release of KV Server, and the format levels that it reads and writes. One release
- * raises {@code maxLevel}, and only the next one raises {@code defaultLevel}, so that the
- * previous release can always run on what this one has written.
+ * raises {@code maxLevel}, but {@code defaultLevel} is not raised until the following
+ * release. That way, the data that a release writes can always be used by the release
+ * before it.
  *
- * @param version the Maven version, which is only for people to read
+ * @param version the Maven version, for display only
  * @param minLevel the lowest level that it reads and writes
  * @param defaultLevel the highest level that it activates
  * @param maxLevel the highest level that it reads and writes
@@ -29,19 +30,27 @@ public record Build(String version, int minLevel, int defaultLevel, int maxLevel
 
 	private static final Pattern ENCODED = Pattern.compile("(\\d{1,9}) (\\d{1,9}) (\\d{1,9}) (.{1,200})");
 
-	/** Reads the text of {@link #encode()}. Returns {@code null} for any other. */
+	/**
+	 * Parses the output of {@link #encode()}. Returns {@code null} for any other text.
+	 */
 	public static @Nullable Build decode(@Nullable String text) {
 		Matcher parts = ENCODED.matcher(String.valueOf(text));
 		return parts.matches() ? new Build(parts.group(4), Integer.parseInt(parts.group(1)),
 				Integer.parseInt(parts.group(2)), Integer.parseInt(parts.group(3))) : null;
 	}
 
-	/** Returns the text that peers send to each other. Its form never changes. */
+	/**
+	 * Returns the text that peers send to each other. The format of this text never
+	 * changes.
+	 */
 	public String encode() {
 		return this.minLevel + " " + this.defaultLevel + " " + this.maxLevel + " " + this.version;
 	}
 
-	/** Returns this build as one that activates no level above a limit; 0 for none. */
+	/**
+	 * Returns a variant of this build that activates no level above the limit. A limit of
+	 * 0 means no limit.
+	 */
 	public Build limitedTo(int limit) {
 		return (limit == 0 || limit >= this.defaultLevel) ? this
 				: new Build(this.version, this.minLevel, Math.max(this.minLevel, limit), this.maxLevel);
@@ -52,7 +61,7 @@ public record Build(String version, int minLevel, int defaultLevel, int maxLevel
 	}
 
 	/**
-	 * Refuses data of a level that this build does not support.
+	 * Rejects data whose format level this build does not support.
 	 * @param what the start of a sentence, such as "The backup a.db"
 	 * @param level the level of the data
 	 * @param writer the version that wrote the data, empty if it is not known
@@ -71,7 +80,8 @@ public record Build(String version, int minLevel, int defaultLevel, int maxLevel
 		return "KV Server " + this.version + " (format " + levels + ")";
 	}
 
-	// A resource, because an application that merges JARs replaces the manifest.
+	// The version is read from a resource, because an application that merges JARs
+	// replaces the manifest.
 	private static String readVersion() {
 		try (InputStream in = Build.class.getResourceAsStream("version.txt")) {
 			return (in != null) ? new String(in.readAllBytes(), StandardCharsets.UTF_8).strip() : "unknown";

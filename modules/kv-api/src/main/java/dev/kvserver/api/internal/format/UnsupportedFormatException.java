@@ -1,8 +1,9 @@
 package dev.kvserver.api.internal.format;
 
 /**
- * Data is intact, but needs another release of KV Server or of a library. It is not
- * damage: nothing may be discarded or replaced for it, and trying again does not help.
+ * Thrown when data is intact, but requires a different release of KV Server or of a
+ * library. Callers must not treat the data as damaged by discarding or replacing it, and
+ * retrying does not help.
  */
 public final class UnsupportedFormatException extends RuntimeException {
 
@@ -13,7 +14,7 @@ public final class UnsupportedFormatException extends RuntimeException {
 	private final String remedy;
 
 	/**
-	 * Creates the exception from whole sentences, each with its full stop.
+	 * Creates the exception from whole sentences, each ending in a period.
 	 * @param problem what is not supported, with both versions
 	 * @param remedy what the user can do
 	 */
@@ -24,11 +25,11 @@ public final class UnsupportedFormatException extends RuntimeException {
 	}
 
 	/**
-	 * Creates the exception for a level outside the range of a build.
+	 * Creates the exception for a format level that a build does not support.
 	 * @param what the start of a sentence, such as "The backup a.db"
 	 * @param level the level of the data
 	 * @param writer the version that wrote the data, empty if it is not known
-	 * @param reader the build that refuses it
+	 * @param reader the build that rejects it
 	 */
 	public UnsupportedFormatException(String what, int level, String writer, Build reader) {
 		this(what + " has format level " + level + (writer.isEmpty() ? "" : ", written by KV Server " + writer)

@@ -1,4 +1,4 @@
-/** Internal: which formats a release reads and writes, and how it refuses the others. */
+/** Internal: which formats a release reads and writes, and how it rejects the others. */
 @NullMarked
 package dev.kvserver.api.internal.format;
 

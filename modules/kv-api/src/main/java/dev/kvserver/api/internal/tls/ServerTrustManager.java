@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies servers whose host names Go accepts and the JDK does not, such as
- * {@code stack_etcd_1}. The JDK refuses every certificate for them. For such a host, the
- * chain is verified as usual, and the name is compared here, as Go does it. For all
- * hosts, it accepts the key usages that Go does, see {@link SigningCertificate}.
+ * {@code stack_etcd_1}. The JDK rejects every certificate for such a host. In that case,
+ * the chain is verified as usual, and this class compares the name by Go's rules. For all
+ * hosts, this class accepts the same key usages as Go; see {@link SigningCertificate}.
  * Thread-safe.
  */
 public final class ServerTrustManager extends X509ExtendedTrustManager {
@@ -38,10 +38,11 @@ public final class ServerTrustManager extends X509ExtendedTrustManager {
 	}
 
 	/**
-	 * Extends trust managers to all host names.
-	 * @param managers the trust managers, {@code null} for those of the JDK
+	 * Wraps trust managers so that they support all host names.
+	 * @param managers the trust managers, {@code null} for the JDK's defaults
 	 * @return the trust managers to use instead
-	 * @throws IllegalStateException if the authorities of the JDK cannot be loaded
+	 * @throws IllegalStateException if the JDK's trusted certificate authorities cannot
+	 * be loaded
 	 */
 	public static TrustManager[] of(TrustManager @Nullable [] managers) {
 		return Stream.of((managers != null) ? managers : ofJava())
@@ -62,9 +63,9 @@ public final class ServerTrustManager extends X509ExtendedTrustManager {
 	}
 
 	/**
-	 * Compares a name in a certificate with a host, as Go does. Case and a dot at the end
-	 * do not matter, and {@code *} can replace the first label.
-	 * @param pattern a DNS name of a certificate
+	 * Compares a name in a certificate with a host, as Go does. The comparison ignores
+	 * case and a trailing dot, and {@code *} can replace the first label.
+	 * @param pattern a DNS name from a certificate
 	 * @param host the name of the host
 	 * @return whether the certificate is for the host
 	 */
@@ -110,7 +111,8 @@ public final class ServerTrustManager extends X509ExtendedTrustManager {
 		if (peer == null || isValidSniName(peer)) {
 			return false;
 		}
-		// gRPC leaves the port in a name that is not valid in a URI.
+		// Strip the port, which gRPC does not remove if the host name is invalid in a
+		// URI.
 		String host = peer.replaceFirst(":\\d+$", "");
 		Collection<List<?>> names = certificate.getSubjectAlternativeNames();
 		return names != null && !host.contains(":") && names.stream()

@@ -17,11 +17,12 @@ import java.util.Date;
 import java.util.Set;
 
 /**
- * A view of a certificate whose key usage includes {@code digitalSignature}. Go ignores
- * the key usage of a client or a server, so clusters of etcd run with certificates that
- * only have {@code keyEncipherment}. The JDK refuses them, and has no option for that.
- * With this view, it checks all else as usual: the signature of the original bytes, the
- * chain, the dates, the name and the extended key usage. Immutable.
+ * A view of a certificate that adds {@code digitalSignature} to the certificate's key
+ * usage. Go ignores the key usage in client and server certificates, so etcd clusters run
+ * with certificates that only have {@code keyEncipherment}. The JDK rejects these
+ * certificates, and has no option to accept them. With this view, the JDK checks
+ * everything else as usual: the signature of the original bytes, the chain, the dates,
+ * the name and the extended key usage. Immutable.
  */
 public final class SigningCertificate extends X509Certificate {
 
@@ -36,11 +37,10 @@ public final class SigningCertificate extends X509Certificate {
 	}
 
 	/**
-	 * Returns the chain for a trust manager. The certificates of authorities are not
-	 * changed.
+	 * Returns the chain to pass to a trust manager. CA certificates are not changed.
 	 * @param chain the chain that the other side has sent, not empty
-	 * @return the same array if its first certificate may sign, otherwise a copy with a
-	 * view
+	 * @return the same array if its first certificate already permits signing; otherwise
+	 * a copy in which that certificate is wrapped in a {@code SigningCertificate}
 	 */
 	public static X509Certificate[] inChain(X509Certificate[] chain) {
 		boolean[] usage = chain[0].getKeyUsage();

@@ -13,14 +13,17 @@ import dev.kvserver.server.internal.service.watch.WatchAuthorizer;
 import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.store.key.KeyRange;
 
-/** Checks the permissions for watchers by the credentials of their call. */
+/** Checks the permissions of watchers, using the credentials of their call. */
 public final class CallWatchAuthorizer implements WatchAuthorizer {
 
 	private final Authorizer authorizer;
 
 	private final Credentials credentials;
 
-	/** Kept, since a watcher outlives its token. Watch thread. */
+	/**
+	 * The user name is cached, since a watcher can outlive the caller's token. Watch
+	 * thread.
+	 */
 	private String user = "";
 
 	private CallWatchAuthorizer(Authorizer authorizer, Credentials credentials) {

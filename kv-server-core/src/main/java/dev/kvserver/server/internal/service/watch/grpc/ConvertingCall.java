@@ -10,8 +10,8 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch that passes everything on to one with another type of responses. The public
- * wrappers of gRPC cannot change that type.
+ * A watch call that delegates to a call with a different response type. gRPC's public
+ * forwarding wrappers cannot change the response type.
  *
  * @param <A> the responses that this call takes
  * @param <D> the responses that its delegate takes

@@ -12,14 +12,14 @@ import io.grpc.ServerCall;
 import dev.kvserver.server.internal.service.watch.ResponsePart;
 
 /**
- * Which calls take a {@link ResponsePart}, and how it passes a forwarding replica. That
- * replica can only read complete messages, so it gets each part wrapped in one: a zero
- * byte, with which no protobuf message begins, the offset, the size of the response, and
- * the content.
+ * Determines which calls support a {@link ResponsePart}, and how a part passes through a
+ * forwarding replica. A forwarding replica can only read complete messages, so each part
+ * is wrapped in its own message. The wrapper consists of a zero byte (no protobuf message
+ * begins with zero), the offset, the size of the response, and the content.
  */
 public final class ResponseParts {
 
-	/** Set for calls with a transport that joins parts into one message. */
+	/** Set for calls whose transport joins parts into one message. */
 	public static final Attributes.Key<Boolean> TAKEN = Attributes.Key
 		.create("dev.kvserver.server.internal.service.watch.grpc.ResponseParts.TAKEN");
 
@@ -29,8 +29,9 @@ public final class ResponseParts {
 	private static final int WRAPPER_BYTES = 1 + 2 * Integer.BYTES;
 
 	/**
-	 * In the metadata of each call that a replica forwards. It keeps etcd's clients from
-	 * getting all permissions by using an unprotected peer port by mistake.
+	 * The header that a replica adds to each call that it forwards. An etcd client may
+	 * connect to an unprotected peer port by mistake. That client does not send the
+	 * header, so it does not get all permissions.
 	 */
 	public static final Metadata.Key<String> REPLICA_HEADER = Metadata.Key.of("kv-replica",
 			Metadata.ASCII_STRING_MARSHALLER);
@@ -49,7 +50,10 @@ public final class ResponseParts {
 		return new ByteArrayInputStream(message.array());
 	}
 
-	/** Returns the part in a message of a member, or the message if it is a response. */
+	/**
+	 * Unwraps a message from another member. Returns the part that it contains, or the
+	 * message itself if the message is a complete response.
+	 */
 	public static InputStream unwrap(byte[] message) {
 		if (message.length == 0 || message[0] != 0) {
 			return new ByteArrayInputStream(message);

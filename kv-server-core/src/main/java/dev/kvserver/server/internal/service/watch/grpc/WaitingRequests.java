@@ -3,10 +3,10 @@ package dev.kvserver.server.internal.service.watch.grpc;
 import dev.kvserver.server.internal.support.memory.RequestMemory;
 
 /**
- * Limits the requests of a call that wait for the watch loop. The call stops reading
- * after a few small requests or a large one, until all are handled. Further requests wait
- * in the client, so they do not count toward the limit above which the call is evicted.
- * Thread-safe.
+ * Limits how many of a call's requests can wait for the watch loop. The call stops
+ * reading after a few small requests or one large request, and resumes when all of them
+ * are handled. Further requests stay in the client, so they do not count toward the
+ * memory limit above which the call is evicted. Thread-safe.
  */
 final class WaitingRequests {
 

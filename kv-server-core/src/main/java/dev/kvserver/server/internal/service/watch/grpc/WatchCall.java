@@ -29,17 +29,17 @@ import dev.kvserver.server.internal.service.watch.WatchStream;
 import dev.kvserver.server.internal.support.proto.UnknownFields;
 
 /**
- * One Watch call. The callbacks of gRPC only signal the watch loop. Its thread sends
+ * One Watch call. The gRPC callbacks only signal the watch loop. The loop's thread sends
  * everything, including headers and the final status, so the call needs no lock.
  * <p>
- * A client that half-closes keeps receiving events, on which the JSON gateway depends.
- * The stream only ends when the call is cancelled.
+ * A client that half-closes keeps receiving events. The JSON gateway depends on this. The
+ * stream only ends when the call is cancelled.
  */
 final class WatchCall extends ServerCall.Listener<WatchRequest> implements WatchSink, PartSink {
 
 	/**
-	 * The call is not ready while more bytes are queued. Enough for one event for a
-	 * thousand watchers.
+	 * The call is not ready while more than this many bytes are queued. The threshold is
+	 * high enough to send one event to a thousand watchers.
 	 */
 	private static final int READY_BYTES = 1 << 20;
 
@@ -83,7 +83,8 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 		this.takesMany = Boolean.TRUE.equals(call.getAttributes().get(EncodedMessages.TAKEN));
 		this.wrapsParts = headers.containsKey(ResponseParts.WRAPPED)
 				&& headers.containsKey(ResponseParts.REPLICA_HEADER);
-		// Another replica must not get a message that its heap cannot hold.
+		// A forwarding replica must not get a message that is too large for its heap, so
+		// it only gets parts if each part is wrapped in its own message.
 		this.takesParts = headers.containsKey(ResponseParts.REPLICA_HEADER) ? this.wrapsParts
 				: ResponseParts.areSupportedBy(call);
 		this.jetcd = JetcdWatches.matches(headers);
@@ -169,7 +170,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 			return;
 		}
 		for (int i = 0; i < batch.count(); i++) {
-			// Copied, since the transport may keep it.
+			// Copy the bytes, since the transport may keep them and the batch is reused.
 			byte[] message = Arrays.copyOfRange(batch.array(), batch.start(i), batch.end(i));
 			this.call.sendMessage(new ByteArrayInputStream(message));
 		}

@@ -26,27 +26,29 @@ import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows the application a watch as the protocol declares it. Watch is the only method
- * whose responses are already encoded when they leave the service, so they are parsed for
- * the application's interceptors, and what these pass on is encoded again: <pre>
+ * Presents watch calls to the application with the message types that the protocol
+ * declares. Watch is the only method whose responses are already encoded when they leave
+ * the service. The responses are therefore parsed for the application's interceptors, and
+ * encoded again afterwards: <pre>
  * transport &lt;- bytes - EncodingCall &lt;- interceptors &lt;- ParsingCall &lt;- bytes - service
  * </pre>
  *
- * A message has to be in memory as a whole. So such a call takes no {@link ResponseParts
- * parts}, and a revision that would need them cancels its watcher.
+ * A parsed message must be in memory as a whole. An intercepted call therefore does not
+ * support {@link ResponseParts parts}, and a watcher is cancelled if a revision would
+ * have to be sent in parts.
  */
 public final class WatchMessages {
 
-	/** The estimated memory of the objects of an event, without its keys and values. */
+	/** The estimated object overhead of a parsed event, excluding keys and values. */
 	private static final long EVENT_BYTES = 300;
 
 	private WatchMessages() {
 	}
 
 	/**
-	 * Returns interceptors, with the conversions around them if one of them needs
-	 * messages.
-	 * @param interceptors in the order in which a call passes them
+	 * Returns the interceptor chain. If any interceptor needs parsed messages, the chain
+	 * is wrapped in two interceptors that parse and re-encode the responses.
+	 * @param interceptors the interceptors, in the order in which they are invoked
 	 */
 	public static List<ServerInterceptor> around(List<ServerInterceptor> interceptors) {
 		if (interceptors.stream()
@@ -60,7 +62,10 @@ public final class WatchMessages {
 		return all;
 	}
 
-	/** Returns a service with the descriptors and the messages of the protocol. */
+	/**
+	 * Adapts a service so that it uses the descriptors and message types that the
+	 * protocol declares.
+	 */
 	public static ServerServiceDefinition declared(ServerServiceDefinition service) {
 		ServerMethodDefinition<?, ?> watch = service.getMethod(WatchService.WATCH.getFullMethodName());
 		if (watch == null) {
@@ -91,7 +96,7 @@ public final class WatchMessages {
 		return call.getMethodDescriptor().getFullMethodName().equals(WatchService.WATCH.getFullMethodName());
 	}
 
-	/** Takes messages for a call that takes bytes. */
+	/** Encodes each response for a delegate that expects bytes. */
 	private static final class EncodingCall extends ConvertingCall<WatchResponse, InputStream> {
 
 		EncodingCall(ServerCall<WatchRequest, InputStream> call) {
@@ -105,7 +110,7 @@ public final class WatchMessages {
 
 	}
 
-	/** Takes bytes for a call that takes messages. */
+	/** Parses each response for a delegate that expects messages. */
 	private static final class ParsingCall extends ConvertingCall<InputStream, WatchResponse> {
 
 		private final @Nullable CallMemoryTracker tracker = CallMemoryTracker.CURRENT.get();
@@ -146,7 +151,10 @@ public final class WatchMessages {
 			}
 		}
 
-		/** The message is counted while interceptors have it, since they may block. */
+		/**
+		 * Counts the message against the memory budget while the interceptors run, since
+		 * they may block.
+		 */
 		private void send(WatchResponse response) {
 			long bytes = response.getSerializedSize() + EVENT_BYTES * response.getEventsCount();
 			if (this.tracker == null || bytes <= CallMemory.SMALL_BYTES) {

@@ -46,7 +46,7 @@ public final class WatchService implements BindableService {
 
 	/**
 	 * Creates the service.
-	 * @param loop delivers the events; may be used after the service has ended
+	 * @param loop delivers the events; the loop may outlive this service
 	 * @param authorizers creates the authorizer for the current gRPC call; called on the
 	 * network thread, must not block
 	 */

@@ -22,9 +22,9 @@ import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
 
 /**
- * Reads the changes of a key or a prefix from the index. It visits each key once, and its
- * earlier changes only if they can be part of the response. If a revision changes a key
- * twice, only the result counts.
+ * Uses the index to find the changes to a key, or to the keys under a prefix. Visits each
+ * key once, and visits a key's earlier changes only if they can be part of the response.
+ * If a revision changes a key twice, only the result counts.
  */
 public final class ChangeReader {
 
@@ -37,7 +37,7 @@ public final class ChangeReader {
 	}
 
 	/**
-	 * Reads one page of the revisions that have changed keys.
+	 * Reads one page of the revisions in which the requested keys changed.
 	 * @param request the request
 	 * @param times returns when a revision was applied
 	 * @return the page
@@ -64,7 +64,7 @@ public final class ChangeReader {
 		return response.build();
 	}
 
-	/** Finds the newest revisions, and never keeps more than these. */
+	/** Finds the newest revisions, keeping at most {@code wanted} of them in memory. */
 	private NavigableMap<Long, Changed> newest(HistoryRequest request, int wanted) {
 		NavigableMap<Long, Changed> found = new TreeMap<>();
 		long last = (request.getBeforeRevision() > 0) ? request.getBeforeRevision() - 1 : Long.MAX_VALUE;

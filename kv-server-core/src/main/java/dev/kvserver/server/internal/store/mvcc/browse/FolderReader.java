@@ -13,9 +13,10 @@ import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
 import dev.kvserver.server.internal.store.mvcc.index.TreeIndex;
 
 /**
- * Lists the keys and folders below a prefix. It takes the first key, cuts it behind the
- * separator, counts that folder, and continues after it. At the current revision, each
- * child therefore takes O(log n), however many keys it has.
+ * Lists the keys and folders below a prefix. It takes the first key, truncates it after
+ * the separator to get a folder name, counts that folder, and continues after it. At the
+ * current revision, listing a child therefore takes O(log n), regardless of how many keys
+ * the child contains.
  */
 public final class FolderReader {
 
@@ -50,7 +51,10 @@ public final class FolderReader {
 		return response.build();
 	}
 
-	/** The folder of a key, or the single key if it has no separator after the prefix. */
+	/**
+	 * Returns the range of the folder that contains a key. If the key has no separator
+	 * after the prefix, the range contains only that key.
+	 */
 	public static KeyRange childOf(byte[] key, int prefixBytes, byte[] separator) {
 		for (int at = prefixBytes; separator.length > 0 && at <= key.length - separator.length; at++) {
 			if (Arrays.equals(key, at, at + separator.length, separator, 0, separator.length)) {

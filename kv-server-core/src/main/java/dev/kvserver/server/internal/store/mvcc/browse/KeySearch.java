@@ -19,7 +19,7 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * Finds keys by a part of their name or value. Values from the disk are not cached, so a
- * search does not displace those that clients read.
+ * search does not evict the values that clients read.
  */
 public final class KeySearch {
 
@@ -42,8 +42,8 @@ public final class KeySearch {
 	 * Reads one page of the latest view. Blocks on the disk.
 	 * @param store the store
 	 * @param readable the keys that the caller may read
-	 * @param request the request, with a valid enum
-	 * @param timeIsUp asked after each key; ends the page
+	 * @param request the request, whose enum value must be valid
+	 * @param timeIsUp checked after each key; {@code true} ends the page
 	 * @return the page
 	 */
 	public static SearchResponse search(MvccStore store, KeyRanges readable, SearchRequest request,

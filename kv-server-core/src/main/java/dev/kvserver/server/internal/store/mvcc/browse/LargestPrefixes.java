@@ -17,8 +17,8 @@ import dev.kvserver.server.internal.store.mvcc.index.HistorySize;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 
 /**
- * Describes which prefixes take the space of the store. It names folders, and never a
- * whole key. Any thread; only reads the index, and a bounded part of it.
+ * Describes which prefixes take the most space in the store. The description names only
+ * folders, never a whole key. Any thread; reads only a bounded part of the index.
  */
 public final class LargestPrefixes {
 
@@ -30,14 +30,20 @@ public final class LargestPrefixes {
 
 	private static final int MAX_NAME_BYTES = 80;
 
-	/** Tried in this order, until the reported folders cover half of the space. */
+	/**
+	 * The separators to try, in this order. The search stops as soon as the reported
+	 * folders cover at least half of the used space.
+	 */
 	private static final List<String> SEPARATORS = List.of("/", ":", ".", "-", "_");
 
 	private final VisibleKeys keys;
 
 	private final ByteString separator;
 
-	/** Many small keys can take more than a few large ones. */
+	/**
+	 * The overhead per key. Because of this overhead, many small keys can take more space
+	 * than a few large ones.
+	 */
 	private final long bytesPerKey;
 
 	private LargestPrefixes(MvccStore store, String separator) {
@@ -46,7 +52,7 @@ public final class LargestPrefixes {
 		this.bytesPerKey = store.keyCost(0).heapBytes();
 	}
 
-	/** Returns sentences for the log. */
+	/** Returns a description of the largest prefixes, for use in a log message. */
 	public static String describe(MvccStore store) {
 		LargestPrefixes prefixes = SEPARATORS.stream()
 			.map((separator) -> new LargestPrefixes(store, separator))
@@ -73,7 +79,10 @@ public final class LargestPrefixes {
 		return keys + ((keys == 1) ? " key" : " keys") + " with " + (bytes >> 10) + " KB";
 	}
 
-	/** Descends for as long as one folder has nearly all of the space. */
+	/**
+	 * Descends into subfolders as long as a single subfolder takes nearly all of the top
+	 * folder's space.
+	 */
 	private Child narrow(Child top) {
 		Child folder = top;
 		for (int depth = 1; depth < MAX_DEPTH; depth++) {

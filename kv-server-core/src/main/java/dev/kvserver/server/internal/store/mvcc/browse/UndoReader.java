@@ -26,19 +26,23 @@ import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Adds to each difference what {@link RestoreRule} says about its key. That takes values
- * from the disk, so their size limits a page, too. One instance for each page.
+ * Annotates each difference with the {@link RestoreRule}'s decision for its key. The rule
+ * reads values from the disk, so a page is also limited by the size of those values. Each
+ * page uses a new instance.
  */
 public final class UndoReader {
 
 	private final VisibleKeys keys;
 
-	/** A marker also protects its keys from a caller who may not read it. */
+	/**
+	 * An unrestricted view for reading {@link Marker} keys. A marker must protect its
+	 * counter's keys even if the caller may not read the marker.
+	 */
 	private final VisibleKeys markers;
 
 	private final ValueReader values;
 
-	/** What was read for the current key. */
+	/** The number of bytes read for the current key. */
 	private long readBytes;
 
 	private UndoReader(StoreView view, KeyRanges readable) {
@@ -53,8 +57,9 @@ public final class UndoReader {
 	 * @param readable the keys that the caller may read
 	 * @param request the request
 	 * @param leaseExists whether the lease of a key exists
-	 * @param now the time of day
-	 * @return the page, without the keys for which there is nothing to do or to list
+	 * @param now the current time
+	 * @return the page. It contains only the keys that the undo would either write or
+	 * report as skipped
 	 * @throws dev.kvserver.api.EtcdException {@code FUTURE_REV} or {@code COMPACTED}
 	 */
 	public static DifferenceResponse read(MvccStore store, KeyRanges readable, DifferenceRequest request,

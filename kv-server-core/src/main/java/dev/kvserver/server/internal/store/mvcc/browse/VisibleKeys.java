@@ -14,8 +14,8 @@ import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a view that a caller may read. No result depends on another key. Immutable;
- * only uses the index.
+ * The part of a view that a caller may read. No result depends on a key that the caller
+ * may not read. Immutable; only uses the index.
  */
 public final class VisibleKeys {
 
@@ -41,7 +41,10 @@ public final class VisibleKeys {
 		return state(key, key.olderCount()).setKey(Bytes.wrap(key.key())).build();
 	}
 
-	/** Describes a put, counted from the oldest change, without the key. */
+	/**
+	 * Describes a put, without its key. {@code change} is the put's position in the key's
+	 * history, starting at the oldest change.
+	 */
 	static KeyState.Builder state(KeyIndex key, int change) {
 		KeyState.Builder state = KeyState.newBuilder()
 			.setModRevision(key.mainAt(change))
@@ -54,12 +57,17 @@ public final class VisibleKeys {
 		return this.view.revision();
 	}
 
-	/** The index can still have older changes, since a compaction takes time. */
+	/**
+	 * The oldest readable revision. The index can still contain older changes, since a
+	 * compaction takes time.
+	 */
 	long oldestRevision() {
 		return Math.max(1, this.view.compactRevision());
 	}
 
-	/** Returns the revision, or the current one for 0, if it can be read. */
+	/**
+	 * Checks that a revision is readable and returns it. 0 means the current revision.
+	 */
 	long requireReadable(long revision) {
 		if (revision > revision()) {
 			throw EtcdError.FUTURE_REV.exception();
@@ -80,7 +88,10 @@ public final class VisibleKeys {
 		return key;
 	}
 
-	/** Counts the keys of a range. Only visits them at an earlier revision. */
+	/**
+	 * Counts the keys of a range. At the current revision, the index provides the count.
+	 * At an earlier revision, each key has to be visited.
+	 */
 	TreeIndex.Extent extent(KeyRange range, long revision) {
 		int keys = 0;
 		long bytes = 0;
@@ -107,7 +118,7 @@ public final class VisibleKeys {
 		return new Walk(this.view.index(), this.readable.clip(range).iterator(), liveOnly);
 	}
 
-	/** Iterates over the keys of several ranges in ascending order. One thread. */
+	/** Iterates over the keys of several ranges in ascending order. Not thread-safe. */
 	static final class Walk {
 
 		private final TreeIndex index;
@@ -118,7 +129,7 @@ public final class VisibleKeys {
 
 		private KeyRange part = KeyRange.all();
 
-		/** None before the first part. */
+		/** The cursor in the current range, or {@code null} before the first range. */
 		private TreeIndex.@Nullable Cursor cursor;
 
 		private Walk(TreeIndex index, Iterator<KeyRange> parts, boolean liveOnly) {

@@ -8,18 +8,18 @@ import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
 
 /**
  * A block of keys in a checkpoint of the index. It starts with the length of its content
- * and a checksum, which includes the number of the block, so that a block at a wrong
- * position is detected. Then follows one entry per key, in ascending order: <pre>
+ * and a checksum. The checksum includes the block number, so that a misplaced block is
+ * detected. One entry per key follows, in ascending order: <pre>
  *   shared     number of leading bytes that equal those of the previous key
  *   rest       number of remaining bytes, and these bytes
- *   flags      number of earlier changes * 4 + 2 with a lease + 1 if deleted
+ *   flags      4 * number of earlier changes, plus 2 if leased, plus 1 if deleted
  *   mod        revision of the checkpoint - mod revision, then the sub revision
- *   create     mod - create revision, version, size of the value; not if deleted
- *   lease      8 bytes, if there is one
- *   earlier    for each earlier change, newest first, the distance to the next newer one,
- *              then sub * 2 + 1 for a delete, and the size of the value
- * </pre> All other numbers are varints as in protobuf. A typical key takes its own
- * different bytes and eleven more.
+ *   create     mod - create revision, version, value size (all omitted if deleted)
+ *   lease      8 bytes, only if the key has a lease
+ *   earlier    for each earlier change, newest first: the revision distance to the next
+ *              newer change, 2 * sub revision (plus 1 for a delete), value size
+ * </pre> All other numbers are varints as in protobuf. A typical entry takes eleven bytes
+ * plus the key bytes that are not shared with the previous key.
  */
 final class CheckpointBlock {
 
@@ -107,7 +107,10 @@ final class CheckpointBlock {
 		this.bytes[this.position++] = (byte) left;
 	}
 
-	/** Returns the block with its header, only valid until the next block starts. */
+	/**
+	 * Returns the block with its header. The buffer is only valid until the next block
+	 * starts.
+	 */
 	ByteBuffer encode(long number) {
 		ByteBuffer block = ByteBuffer.wrap(this.bytes, 0, this.position);
 		block.putInt(0, this.position - HEADER_BYTES);
@@ -115,7 +118,10 @@ final class CheckpointBlock {
 		return block;
 	}
 
-	/** The length of the content according to a header, which may be damaged. */
+	/**
+	 * Returns the content length that a block header states. The length may be wrong if
+	 * the header is damaged.
+	 */
 	static int contentBytes(ByteBuffer header) {
 		return header.getInt(0);
 	}

@@ -6,24 +6,27 @@ import dev.kvserver.server.internal.store.storage.Disk;
 
 /**
  * The file for checkpoints of the index, and how often they are written. A checkpoint
- * only makes the next start faster; it may be deleted at any time.
+ * only makes the next startup faster; it may be deleted at any time.
  */
 public final class CheckpointFile {
 
-	/** Reading this many changes at a start takes a tenth of a second. */
+	/**
+	 * The default for {@link #minChanges}. Reading this many changes at startup takes a
+	 * tenth of a second.
+	 */
 	public static final int DEFAULT_MIN_CHANGES = 50_000;
 
 	private final Disk disk;
 
 	/**
-	 * The file, in an existing directory; a file with {@code .tmp} appended to its name
-	 * is used as well.
+	 * The path of the checkpoint file. Its directory must exist. The temporary file has
+	 * the same path with {@code .tmp} appended.
 	 */
 	private final Path path;
 
 	/**
-	 * A checkpoint is written if a start would otherwise read at least this many changes,
-	 * above 0.
+	 * A checkpoint is written if the next startup would otherwise read at least this many
+	 * changes. Must be above 0.
 	 */
 	private final int minChanges;
 

@@ -12,19 +12,19 @@ import dev.kvserver.server.internal.store.storage.Checksums;
 /**
  * The header of a checkpoint of the index. All numbers are big-endian.
  * <p>
- * {@code lastChange} connects it with the storage: it is the checksum of the last change
- * in the checkpoint. If the storage has that change, it also has all earlier ones, and
- * the checkpoint was made from it.
+ * {@code lastChange} ties the checkpoint to the storage: it is the checksum of the last
+ * change in the checkpoint. A storage that contains this change also contains all earlier
+ * changes, and is the storage that the checkpoint was made from.
  *
  * @param revision the revision of the index
  * @param compactRevision history below this revision may be missing, -1 for none
  * @param keys the number of keys
  * @param blocks the number of blocks that follow
- * @param lastChange the checksum of the last change of that revision
+ * @param lastChange the checksum of the last change in {@code revision}
  */
 record CheckpointHeader(long revision, long compactRevision, long keys, long blocks, int lastChange) {
 
-	/** Must be changed with the format. */
+	/** Must be changed whenever the format changes. */
 	private static final byte[] MAGIC = "kvindex3".getBytes(StandardCharsets.US_ASCII);
 
 	static final int BYTES = 8 + 4 * Long.BYTES + 2 * Integer.BYTES;

@@ -14,13 +14,16 @@ import dev.kvserver.server.internal.store.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a checkpoint of the index to a temporary file. It replaces the previous
- * checkpoint when it is complete and durable, and when the changes in it are durable in
- * the storage.
+ * Writes a checkpoint of the index to a temporary file. Once that file is complete and
+ * durable, the storage is flushed so that the same changes are durable there. Only then
+ * does the file replace the previous checkpoint.
  */
 final class CheckpointWriter {
 
-	/** Syncs in small steps, since a large sync would delay the syncs of the log. */
+	/**
+	 * The file is synced each time this many bytes have been written, since one large
+	 * sync would delay the log's syncs.
+	 */
 	private static final int BYTES_PER_SYNC = 2 << 20;
 
 	private final CheckpointFile file;
@@ -106,7 +109,7 @@ final class CheckpointWriter {
 	}
 
 	/**
-	 * The checksum of the last stored change of a revision, or {@code null} if there is
+	 * The checksum of the last stored change in a revision, or {@code null} if there is
 	 * no change.
 	 */
 	static @Nullable Integer lastChange(Storage storage, long revision) {

@@ -11,17 +11,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides when to write a checkpoint of the index: when enough has changed since the last
- * one, and when the store is closed. A start then only reads the history after the
- * checkpoint.
+ * one, and when the store is closed. At startup, the store then only reads the history
+ * after the checkpoint.
  * <p>
- * The cost of a checkpoint grows with the number of changes in it. The next one is
+ * The cost of a checkpoint grows with the number of changes in it. The next checkpoint is
  * written after at least as many new changes, so the cost per change is constant,
  * regardless of the size of the store.
  * <p>
- * A compaction above the revision of a checkpoint makes it unusable, since a start could
- * not distinguish a key without later changes from one that was deleted and removed. So a
- * new checkpoint is written after such a compaction, which has visited every key anyway.
- * Apply thread, except for the writing itself.
+ * A compaction above a checkpoint's revision makes the checkpoint unusable: the loader
+ * could not distinguish a key without later changes from a key that was deleted and then
+ * compacted away. A new checkpoint is therefore written after that compaction. Writing it
+ * visits every key, but so does the compaction itself. Apply thread only, except that
+ * checkpoints are written in the background.
  */
 public final class Checkpoints {
 
@@ -33,10 +34,13 @@ public final class Checkpoints {
 
 	private final BackgroundJobs jobs;
 
-	/** The number of changes since the loaded checkpoint, or since the first change. */
+	/**
+	 * The number of changes since the checkpoint that was loaded at startup. If none was
+	 * loaded, all changes are counted.
+	 */
 	private long changes;
 
-	/** The last checkpoint that was started, including failed ones. */
+	/** The last checkpoint that was started, even if writing it failed. */
 	private Mark begun;
 
 	/** The last checkpoint that was written or loaded. */
@@ -48,10 +52,10 @@ public final class Checkpoints {
 	private volatile boolean writing;
 
 	/**
-	 * Creates the checkpoints of a store.
+	 * Creates an instance that manages a store's checkpoints.
 	 * @param file the file
 	 * @param storage the storage that the index is built from
-	 * @param jobs runs the writing
+	 * @param jobs writes checkpoints in the background
 	 * @param loaded the result of loading the index
 	 */
 	public Checkpoints(CheckpointFile file, Storage storage, BackgroundJobs jobs, IndexLoader.Loaded loaded) {
@@ -94,8 +98,8 @@ public final class Checkpoints {
 	}
 
 	/**
-	 * Whether a compaction has made a checkpoint unusable that would save much time at a
-	 * start.
+	 * Whether a compaction has made a checkpoint unusable, and the store is large enough
+	 * for a new checkpoint to speed up startup noticeably.
 	 */
 	private boolean isUnusable(Mark mark, StoreView view) {
 		long history = view.revision() - Math.max(0, view.compactRevision());
@@ -103,8 +107,8 @@ public final class Checkpoints {
 	}
 
 	/**
-	 * Writes a final checkpoint if a start would otherwise read many changes. Must be
-	 * called after all jobs have ended.
+	 * Writes a final checkpoint if the next startup would otherwise read many changes.
+	 * Must be called after all jobs have ended.
 	 */
 	public void close(StoreView last) {
 		long since = this.changes - this.written.changes();
@@ -128,7 +132,7 @@ public final class Checkpoints {
 	}
 
 	/**
-	 * When a checkpoint was started.
+	 * The position in the history at which a checkpoint was started.
 	 *
 	 * @param changes the number of changes at that time
 	 * @param revision the revision of the checkpoint, 0 for none

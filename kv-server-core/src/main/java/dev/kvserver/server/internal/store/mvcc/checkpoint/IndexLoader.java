@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds the index at a start: from a checkpoint and the history after it, or from the
+ * Builds the index at startup: from a checkpoint and the history after it, or from the
  * whole history if there is no usable checkpoint.
  */
 public final class IndexLoader {
@@ -62,9 +62,9 @@ public final class IndexLoader {
 	}
 
 	/**
-	 * A restore that raised the revision has added a change without content. It is
-	 * treated as a key with an empty name, which no request can read, so that compactions
-	 * keep it and hashes equal those of etcd.
+	 * Fills in the missing fields of an empty change. A restore adds this change when it
+	 * raises the revision. The change is indexed under the empty key, so that compactions
+	 * keep it and hashes match etcd's. No request can read the empty key.
 	 */
 	private static KeyValue completed(long main, KeyValue stored) {
 		return (stored.getVersion() > 0) ? stored
@@ -116,8 +116,9 @@ public final class IndexLoader {
 					"its revision " + header.revision() + " is below the compact revision " + this.marks.scheduled(),
 					null);
 		}
-		// A compaction finds changes through the index. It would never remove a stored
-		// change that the checkpoint lacks, and a deleted key could return.
+		// Reject a checkpoint that lacks changes which may still be in the storage. A
+		// compaction finds changes through the index, so it would never remove those
+		// changes, and a deleted key could reappear.
 		if (header.compactRevision() > this.marks.finished()) {
 			throw new StorageException(
 					"the store has not finished its compaction, at revision " + header.compactRevision(), null);

@@ -1,5 +1,5 @@
 /**
- * Saves the index to a file, and loads it at the start.
+ * Saves the index to a file, and loads it at startup.
  * <p>
  * Start reading at {@code IndexLoader} and {@code Checkpoints}. The index is built from
  * the stored history, or from a checkpoint and the history after it. Checkpoints are

@@ -24,10 +24,10 @@ import dev.kvserver.server.internal.support.metrics.Histogram;
  * A key may have more revisions than one step may remove. They are then removed from the
  * storage over several steps, oldest first, and the last step updates the index.
  * <p>
- * Compacted revisions cannot be read as soon as the compaction is published, so the time
- * of their removal does not matter. The removal starts after the publication and after
- * the history has been hashed. After a crash, it starts again from the first key. Apply
- * thread only.
+ * Compacted revisions become unreadable as soon as the compaction is published, so it
+ * does not matter when they are removed. The removal starts after the publication and
+ * after the history has been hashed. After a crash, the removal restarts from the first
+ * key. Apply thread only.
  */
 public final class Compaction {
 
@@ -41,38 +41,45 @@ public final class Compaction {
 
 	private final CompactionMetrics metrics;
 
-	/** When the first step of the active compaction began; undefined before. */
+	/** When the first step of the active compaction began; undefined until then. */
 	private long begin;
 
-	/** The time its steps have taken; below 0 before the first one. */
+	/**
+	 * The total duration of the active compaction's steps; negative before the first
+	 * step.
+	 */
 	private long busyNanos = -1;
 
 	/** The revision of the active compaction, or -1. */
 	private long active = -1;
 
 	/**
-	 * The previous compact revision. As in etcd, there is no hash if the previous removal
-	 * was still running, since the history between the two revisions may then be
-	 * incomplete.
+	 * The previous compact revision, or {@code NOT_HASHED}. As in etcd, a compaction is
+	 * not hashed if it was scheduled while the previous compaction was still running. In
+	 * that case, the history between the two revisions may be incomplete.
 	 */
 	private long previous = NOT_HASHED;
 
-	/** Whether readers see the compaction; nothing is removed before. */
+	/** Whether readers see the compaction; nothing is removed until they do. */
 	private boolean published;
 
 	/**
-	 * Whether the history has been hashed or will not be. Each compaction has its own,
-	 * since a background thread can set it after the hash was skipped.
+	 * Whether hashing the history has finished or was skipped. Each compaction has its
+	 * own flag, since a background thread can still set the flag after the hash was
+	 * skipped.
 	 */
 	private AtomicBoolean hashed = new AtomicBoolean();
 
-	/** The highest revision that was scheduled during the active compaction, or -1. */
+	/**
+	 * The revision of the next compaction, or -1. If several compactions are scheduled
+	 * while one is active, this is the highest of their revisions.
+	 */
 	private long next = -1;
 
 	/** The first key of the next step. */
 	private byte[] position = {};
 
-	/** The number of revisions of that key that have been removed. */
+	/** The number of revisions already removed from the key at {@link #position}. */
 	private int removedAtPosition;
 
 	private List<Runnable> waiting = new ArrayList<>();
@@ -80,7 +87,7 @@ public final class Compaction {
 	private List<Runnable> waitingForNext = new ArrayList<>();
 
 	/**
-	 * Creates a compaction without work.
+	 * Creates an idle instance.
 	 * @param hashes stores the hash of each compaction
 	 * @param whenReady called on any thread when {@link #isReady} becomes true
 	 * @param replaced called for each replaced state of a key
@@ -93,7 +100,7 @@ public final class Compaction {
 		this.replaced = replaced;
 	}
 
-	/** Continues a compaction that was interrupted by a stop of the server. */
+	/** Resumes a compaction that was interrupted when the server stopped. */
 	public void resume(long revision) {
 		this.active = revision;
 	}
@@ -145,8 +152,9 @@ public final class Compaction {
 	}
 
 	/**
-	 * Removes up to {@code limit} revisions, above 0. A key without compacted revisions
-	 * counts as one. Returns what to run after the batch was written.
+	 * Removes up to {@code limit} revisions; the limit must be above 0. A key that has
+	 * nothing to remove counts as one revision. Returns the callbacks to run after the
+	 * batch has been written.
 	 */
 	public List<Runnable> step(TreeIndex.Editor index, WriteBatch batch, int limit) {
 		long stepBegin = Histogram.begin();
@@ -226,7 +234,7 @@ public final class Compaction {
 		return done;
 	}
 
-	/** Called for each state of a key that is replaced or removed. */
+	/** Called whenever a compaction replaces or removes a key's state. */
 	@FunctionalInterface
 	public interface Replaced {
 

@@ -28,7 +28,7 @@ public final class CompactionHashes {
 
 	private final BackgroundJobs jobs;
 
-	/** In order of revisions. */
+	/** The latest hashes, sorted by revision. */
 	private volatile List<KvHash> newest = List.of();
 
 	/** The hash of a compaction that is not finished yet. */
@@ -44,8 +44,7 @@ public final class CompactionHashes {
 	 * @param previous the previous compact revision; its removal is complete
 	 * @param at the revision of the compaction; nothing has been removed for it yet
 	 * @param skipped whether the removal has begun without the hash
-	 * @param whenDone called when the removal may begin, on the thread that computed the
-	 * hash
+	 * @param whenDone called on the hashing thread when the removal may begin
 	 */
 	void start(StoreView view, long previous, long at, BooleanSupplier skipped, Runnable whenDone) {
 		this.jobs.start((stopped) -> {

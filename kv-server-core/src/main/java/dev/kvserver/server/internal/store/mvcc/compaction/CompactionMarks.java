@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The stored progress of compactions.
  *
  * @param scheduled the latest compact revision, -1 for none
- * @param finished the latest compact revision with a complete removal, -1 for none
+ * @param finished the latest compact revision whose removal has finished, -1 for none
  */
 public record CompactionMarks(long scheduled, long finished) {
 
@@ -23,7 +23,7 @@ public record CompactionMarks(long scheduled, long finished) {
 		return (stored != null) ? Revision.decode(stored).main() : -1;
 	}
 
-	/** The compaction that was interrupted by a stop of the server, or -1. */
+	/** The compaction that was interrupted when the server stopped, or -1. */
 	public long unfinished() {
 		return (this.scheduled > this.finished) ? this.scheduled : -1;
 	}

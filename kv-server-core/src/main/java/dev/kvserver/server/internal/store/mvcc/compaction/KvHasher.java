@@ -18,10 +18,11 @@ import dev.kvserver.server.internal.store.storage.Storage;
  * bucket's name and of all stored changes up to a revision.
  * <p>
  * The result must not depend on the progress of a compaction. A change at or below the
- * compact revision is therefore only included if the compaction keeps it, and if a
- * compaction at the hashed revision would keep it, too. If the latter would keep nothing
- * at all, etcd omits the second condition. A tombstone exactly at the compact revision is
- * never included, since only some versions of etcd keep it.
+ * compact revision is therefore included only if two conditions hold. First, the
+ * compaction keeps the change. Second, a compaction at the hashed revision would also
+ * keep it. If a compaction at the hashed revision would keep nothing at all, etcd omits
+ * the second condition. A tombstone exactly at the compact revision is never included,
+ * since only some versions of etcd keep it.
  */
 final class KvHasher {
 
@@ -36,8 +37,9 @@ final class KvHasher {
 	/**
 	 * Creates a hasher.
 	 * @param view a view at {@code revision} or later
-	 * @param compactRevision the compact revision to use: that of the view, or the
-	 * previous one if nothing has been removed since
+	 * @param compactRevision the compact revision to use, normally the view's. The
+	 * previous compact revision may be used if the view's compaction has not removed
+	 * anything yet
 	 * @param revision the last revision to hash
 	 */
 	KvHasher(StoreView view, long compactRevision, long revision) {
@@ -53,7 +55,7 @@ final class KvHasher {
 
 	/**
 	 * Computes the hash that etcd computes during a compaction at {@link #revision}. The
-	 * result is undefined if it was stopped.
+	 * result is undefined if the computation was stopped.
 	 */
 	int computeForCompaction(BooleanSupplier stopped) {
 		return compute(isAnyKept(true), stopped);
@@ -88,7 +90,10 @@ final class KvHasher {
 		return index != null && at.equals(index.at(keptAt));
 	}
 
-	/** Whether a compaction would keep any change, optionally including tombstones. */
+	/**
+	 * Whether a compaction at the hashed revision would keep any change. Tombstones count
+	 * only if {@code orTombstone} is true.
+	 */
 	private boolean isAnyKept(boolean orTombstone) {
 		TreeIndex.Cursor cursor = this.view.index().cursor(new byte[0]);
 		for (KeyIndex key = cursor.next(); key != null; key = cursor.next()) {

@@ -7,14 +7,17 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A self-contained state of a key, unlike a {@code Tombstone}. Every live key has one. So
- * does a deleted key after a compaction, or when it is loaded from a checkpoint.
+ * A key's state that holds its own history, whereas a {@code Tombstone} refers to the
+ * previous state. Every live key is represented by this class. A deleted key uses this
+ * class only if a compaction has shortened its history or if the key was loaded from a
+ * checkpoint.
  */
 final class FullKeyIndex extends KeyIndex {
 
 	/**
-	 * The memory estimate of a longer history includes the larger array that the next put
-	 * may allocate, since one batch can grow the arrays of thousands of keys.
+	 * If a key's history is larger than this, its memory estimate includes the larger
+	 * array that the next put may allocate. The reserve is needed because one batch can
+	 * grow the arrays of thousands of keys.
 	 */
 	private static final int LONG_HISTORY_BYTES = 2 << 10;
 
@@ -42,14 +45,18 @@ final class FullKeyIndex extends KeyIndex {
 
 	private final int olderCount;
 
-	/** The size of key and value. Fits into the padding of the object. */
+	/**
+	 * The combined size of the key and the value. This field takes no extra memory, since
+	 * it fits into the object's padding.
+	 */
 	private final int dataBytes;
 
 	@SuppressWarnings("UnusedVariable") // accessed through VALUE
 	private volatile byte @Nullable [] value;
 
 	/**
-	 * Set by readers. {@link ValueCache} clears it and drops the value in its next round.
+	 * Set by readers of the value. The {@link ValueCache} sweep clears the flag, and
+	 * evicts the value if the flag is still clear in the next round.
 	 */
 	private boolean used;
 
@@ -64,7 +71,10 @@ final class FullKeyIndex extends KeyIndex {
 		this.olderCount = olderCount;
 	}
 
-	/** Returns the revision history for the next state, including the latest change. */
+	/**
+	 * Appends this state's latest change to the earlier changes, and returns the array
+	 * for the next state to use.
+	 */
 	long[] appended() {
 		int at = 2 * this.olderCount;
 		long[] pairs = this.older;
@@ -76,7 +86,7 @@ final class FullKeyIndex extends KeyIndex {
 		return pairs;
 	}
 
-	/** The same state without that many of its earlier changes. */
+	/** Returns a copy of this state without its {@code count} oldest changes. */
 	FullKeyIndex withoutOldest(int count) {
 		long[] left = Arrays.copyOfRange(this.older, 2 * count, 2 * this.olderCount);
 		FullKeyIndex compacted = new FullKeyIndex(key(), modRevision(), sub(), this.createRevision, this.version,

@@ -16,7 +16,10 @@ package dev.kvserver.server.internal.store.mvcc.index;
 public record HistorySize(long revision, long compactRevision, boolean removing, long liveBytes, long obsoleteBytes,
 		long obsoleteIndexBytes) {
 
-	/** Returns the heap of the history, with the values in memory or on a disk. */
+	/**
+	 * Returns the history's heap usage. {@code withValues} is true if the storage keeps
+	 * the values in memory, and false if it keeps them on disk.
+	 */
 	public long obsoleteHeapBytes(boolean withValues) {
 		return this.obsoleteIndexBytes + (withValues ? this.obsoleteBytes : 0);
 	}

@@ -14,7 +14,7 @@ import dev.kvserver.server.internal.support.memory.MemoryAccount;
  * Earlier changes are pairs of longs in an array that successive states share. A state
  * only reads its own {@code olderCount} pairs, and only the newest state appends to the
  * array. So a put on a key with a thousand revisions adds 16 bytes and copies nothing.
- * The first long of a pair is the main revision. The second one has the details of the
+ * The first long of a pair is the main revision. The second long holds the details of the
  * change: its sub revision, the size of its value, and a tombstone flag. An example,
  * after put(2) put(5) delete(7) put(9):
  *
@@ -26,20 +26,26 @@ import dev.kvserver.server.internal.support.memory.MemoryAccount;
  * compact(8) ->  older empty
  * </pre>
  *
- * The value is a cache of the stored value of the latest change. It may be dropped and
- * loaded again at any time, since the value of a revision never changes.
+ * An entry can cache the stored value of its latest change. The cached value may be
+ * evicted and loaded again at any time, since the value of a revision never changes.
  * <p>
- * The accessors of this class return what applies to a deleted key. {@link FullKeyIndex}
+ * The accessors of this class return the values for a deleted key. {@link FullKeyIndex}
  * overrides them.
  */
 public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 
-	/** The number of low bits of the details that hold the sub revision. */
+	/**
+	 * A change's details are packed into one long. This many low bits hold the sub
+	 * revision.
+	 */
 	private static final int SUB_BITS = 31;
 
 	private static final long TOMBSTONE = 1L << 62;
 
-	/** What a typical stored change has besides key and value: revisions and lengths. */
+	/**
+	 * The bytes that a typical stored change needs for revisions and length fields, in
+	 * addition to its key and value.
+	 */
 	static final int CHANGE_BYTES = 40;
 
 	/** The size of this object and of its reference in the tree. */
@@ -51,8 +57,9 @@ public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 	static final int LEASE_BYTES = 64;
 
 	/**
-	 * Reserved for each live key, since one request can delete them all: for the
-	 * {@link Tombstone}, the copy of the leaf, and the lists of the batch.
+	 * The memory that is reserved for deleting a live key. It covers the
+	 * {@link Tombstone} and the key's share of the copied leaf and of the batch's lists.
+	 * It is reserved for every live key, since one request can delete them all.
 	 */
 	private static final int DELETION_BYTES = Tombstone.BYTES + 24;
 
@@ -71,7 +78,8 @@ public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 	}
 
 	/**
-	 * The first state of a key: its creation, or the oldest stored change when loading.
+	 * Creates a key's first state. This is either the put that creates the key or, when
+	 * the index is being loaded, the key's oldest stored change.
 	 */
 	public static KeyIndex first(byte[] key, long modRevision, int sub, long createRevision, long version, long lease,
 			int valueBytes) {
@@ -87,7 +95,7 @@ public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 
 	/**
 	 * An earlier state of a key, for reading an earlier revision. {@code stored} may be
-	 * empty if only the revision is needed. Such a state never caches a value.
+	 * empty if only the revision is needed. The returned state never caches a value.
 	 */
 	public static KeyIndex earlier(byte[] key, Revision at, KeyValue stored) {
 		KeyIndex earlier = restored(key, at.main(), (int) at.sub(), stored.getCreateRevision(),
@@ -119,8 +127,8 @@ public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 	abstract FullKeyIndex full();
 
 	/**
-	 * The {@code i}th long of the earlier changes: a main revision at an even index, and
-	 * its details at the following one.
+	 * Returns element {@code i} of the array of earlier changes. An even index holds a
+	 * change's main revision, and the next index holds that change's details.
 	 */
 	public abstract long older(int i);
 
@@ -147,8 +155,7 @@ public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 	}
 
 	/**
-	 * The number of changes, oldest first, that {@link #compact} at {@code revision}
-	 * removes.
+	 * Returns how many of the oldest changes a compaction at {@code revision} removes.
 	 */
 	public int countCompactable(long revision) {
 		if (olderCount() == 0 && isLive()) {
@@ -333,7 +340,7 @@ public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 		return bytes;
 	}
 
-	/** The heap that all changes take in a storage in memory. Visits each of them. */
+	/** The heap that all changes take in an in-memory storage. Visits every change. */
 	long storedHeapBytes() {
 		long bytes = MemoryStorage.heapBytesOf((int) latestStoredBytes());
 		for (int i = 0; i < olderCount(); i++) {
@@ -342,7 +349,7 @@ public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 		return bytes;
 	}
 
-	/** The sub revision and the tombstone flag of a change, as a small number. */
+	/** Packs a change's sub revision and tombstone flag into a small number. */
 	public static long packedSub(long details) {
 		return (details & Integer.MAX_VALUE) << 1 | ((details & TOMBSTONE) != 0 ? 1 : 0);
 	}
@@ -370,8 +377,8 @@ public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 	}
 
 	/**
-	 * Caches a value; returns {@code false} if there is one or the state has been
-	 * replaced.
+	 * Caches a value; returns {@code false} if a value is already cached or the state has
+	 * been replaced.
 	 */
 	boolean fillValue(byte[] bytes) {
 		return false;
@@ -383,8 +390,8 @@ public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 	}
 
 	/**
-	 * Drops the value for good because a newer state has replaced this one. Returns the
-	 * dropped value.
+	 * Drops the value permanently because a newer state has replaced this one. Returns
+	 * the dropped value.
 	 */
 	byte @Nullable [] retire() {
 		return null;

@@ -15,22 +15,31 @@ import dev.kvserver.server.internal.store.key.Bytes;
 
 /**
  * Converts index entries to {@code mvccpb.KeyValue} messages and to their stored form.
- * The stored bytes equal those of protobuf, since they are hashed.
+ * The stored bytes must match protobuf's own encoding exactly, since they are hashed.
  */
 public final class KeyValues {
 
 	private static final int KEY_TAG = KeyValue.KEY_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
-	/** The size of a message without key and value, and of its reference in a list. */
+	/**
+	 * The heap size of a message, excluding its key and value. Includes the reference to
+	 * the message in a list.
+	 */
 	public static final int MESSAGE_BYTES = 128;
 
-	/** Below half of the smallest region of the G1 collector. */
+	/**
+	 * The size of the pieces that a large value is split into. It is less than half of
+	 * the smallest G1 region, so that a piece is never a humongous object.
+	 */
 	private static final int PIECE_BYTES = 250 << 10;
 
 	private KeyValues() {
 	}
 
-	/** The memory use of a message. The cache may count the value, too. */
+	/**
+	 * The memory use of a message. Includes the value, even if the value cache already
+	 * accounts for it.
+	 */
 	public static long memoryBytes(KeyValue kv) {
 		return MESSAGE_BYTES + kv.getKey().size() + (long) kv.getValue().size();
 	}
@@ -93,8 +102,9 @@ public final class KeyValues {
 	}
 
 	/**
-	 * Splits a large value, for a response that may wait for its client. The collector
-	 * cannot move a large array, and leaves the rest of its last region unused.
+	 * Splits a large value into pieces, because a response may stay in memory until a
+	 * slow client reads it. The garbage collector cannot move a single large array, and
+	 * wastes the rest of the last heap region that the array occupies.
 	 */
 	static KeyValue inPieces(KeyValue kv) {
 		ByteString value = kv.getValue();

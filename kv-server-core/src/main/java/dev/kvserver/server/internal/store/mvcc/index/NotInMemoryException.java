@@ -1,8 +1,8 @@
 package dev.kvserver.server.internal.store.mvcc.index;
 
 /**
- * A value is not in memory, and the reader must not block on the disk. Has no stack
- * trace.
+ * Thrown if a value is not in memory and the reader must not block on the disk. Has no
+ * stack trace.
  */
 public final class NotInMemoryException extends RuntimeException {
 

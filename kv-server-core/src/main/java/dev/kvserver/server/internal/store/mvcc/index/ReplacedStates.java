@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The states of keys that have been replaced since the last commit. Their cached values
- * are dropped after the commit, since readers need them until the new view is published.
- * Apply thread.
+ * The key states that have been replaced since the last commit. Their cached values are
+ * not dropped until after the next commit, since readers need them until the new view is
+ * published. Apply thread.
  */
 public final class ReplacedStates {
 
@@ -16,7 +16,10 @@ public final class ReplacedStates {
 
 	private List<KeyIndex> states = new ArrayList<>();
 
-	/** Pairs of a state and the one that now represents the same change. */
+	/**
+	 * The states that a compaction has replaced. Each is followed by its successor, which
+	 * has the same latest change and takes over the cached value.
+	 */
 	private final List<KeyIndex> moves = new ArrayList<>();
 
 	public ReplacedStates(ValueCache cache) {
@@ -42,7 +45,8 @@ public final class ReplacedStates {
 			this.cache.retire(this.states.get(i));
 		}
 		if (!this.states.isEmpty()) {
-			// Not cleared, since a large batch would leave large arrays.
+			// Replace the list, since clear() would retain the large backing array of a
+			// large batch.
 			this.states = new ArrayList<>();
 		}
 	}

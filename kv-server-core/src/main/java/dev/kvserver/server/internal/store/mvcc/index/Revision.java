@@ -50,7 +50,7 @@ public record Revision(long main, long sub) {
 		return key.length == KEY_LENGTH + 1 && key[KEY_LENGTH] == TOMBSTONE;
 	}
 
-	/** Returns the key that the stored change at this revision is about. */
+	/** Extracts the key from the stored change at this revision. */
 	public byte[] keyOf(byte[] stored) {
 		return KeyValues.decodeKey(this.main, this.sub, ByteBuffer.wrap(stored));
 	}

@@ -11,7 +11,7 @@ public final class SizeCounters {
 	/** The memory use of the index. */
 	private long indexBytes;
 
-	/** The number and the size of all changes that are not removed. */
+	/** The number and the size of all changes that compactions have not removed yet. */
 	private long changes;
 
 	private long storedBytes;
@@ -21,13 +21,13 @@ public final class SizeCounters {
 
 	private long liveStoredBytes;
 
-	/** The heap that a storage in memory takes for all changes. */
+	/** The heap that an in-memory storage takes for all changes. */
 	private long storedHeapBytes;
 
-	/** The part of it that no compaction frees. */
+	/** The part of {@link #storedHeapBytes} that no compaction frees. */
 	private long liveStoredHeapBytes;
 
-	/** The heap that it would need for the deletions of all live keys. */
+	/** The heap that an in-memory storage would need to delete all live keys. */
 	private long reservedBytes;
 
 	public SizeCounters(TreeIndex index) {
@@ -73,7 +73,10 @@ public final class SizeCounters {
 		this.storedHeapBytes += sign * key.storedHeapBytes();
 	}
 
-	/** Only a storage in memory knows its exact heap. */
+	/**
+	 * Returns the exact heap usage of an in-memory storage. For an on-disk storage,
+	 * estimates what its data would take in memory.
+	 */
 	private long storedHeapBytes(Storage storage) {
 		return storage.isInHeap() ? storage.heapBytes() : this.storedHeapBytes;
 	}

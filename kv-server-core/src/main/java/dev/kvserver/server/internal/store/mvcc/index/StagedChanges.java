@@ -8,15 +8,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored form of the puts in the current batch, in order of revisions. Requests of
- * the same batch read earlier changes here, since the storage only gets them at the end
- * of the batch. Apply thread only.
+ * The stored form of the puts in the current batch, in order of revisions. Later requests
+ * in the same batch read these puts from here, since the puts do not reach the storage
+ * until the batch ends. Apply thread only.
  */
 public final class StagedChanges implements ValueReader.Staged {
 
 	private static final int CAPACITY_FIRST = 64;
 
-	/** A larger capacity is released after the batch. */
+	/** Arrays that have grown beyond this capacity are released after the batch. */
 	private static final int MAX_CAPACITY_KEPT = 64 << 10;
 
 	private long[] mains = new long[CAPACITY_FIRST];
@@ -44,7 +44,10 @@ public final class StagedChanges implements ValueReader.Staged {
 		this.sizeBytes += bytes.length;
 	}
 
-	/** Adds a put whose stored form is not kept, but created again for each read. */
+	/**
+	 * Adds a put without keeping its stored form in memory. The stored form is encoded
+	 * again for each read.
+	 */
 	public void addCopy(long main, long sub, Supplier<byte[]> encoder) {
 		this.copies.put(new Revision(main, sub), encoder);
 	}

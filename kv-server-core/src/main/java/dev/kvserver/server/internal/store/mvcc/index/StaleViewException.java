@@ -1,9 +1,9 @@
 package dev.kvserver.server.internal.store.mvcc.index;
 
 /**
- * A compaction has removed a value that a reader of an older view needs. The reader uses
- * a newer view, or fails with {@code COMPACTED} if exactly that revision was requested.
- * Has no stack trace.
+ * Thrown if a reader of an older view needs a value that a compaction has removed. The
+ * reader then retries on a newer view, or fails with {@code COMPACTED} if the request
+ * requires the compacted revision. Has no stack trace.
  */
 public final class StaleViewException extends RuntimeException {
 

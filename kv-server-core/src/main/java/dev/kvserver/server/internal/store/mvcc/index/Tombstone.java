@@ -2,10 +2,10 @@ package dev.kvserver.server.internal.store.mvcc.index;
 
 /**
  * The state of a deleted key. It stores the revision of the deletion, and reads the key's
- * history from the previous state instead of holding it itself.
+ * history from the previous state instead of holding a copy.
  * <p>
- * That keeps it small. A single request can delete all keys, and their previous states
- * stay in memory until the deletion is published. A {@code FullKeyIndex} for each
+ * This keeps a tombstone small. A single request can delete all keys, and their previous
+ * states stay in memory until the deletion is published. A {@code FullKeyIndex} for each
  * deletion would more than double the size of the index during that time.
  */
 final class Tombstone extends KeyIndex {

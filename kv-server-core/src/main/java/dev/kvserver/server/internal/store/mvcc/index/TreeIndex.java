@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All keys in byte order. Each branch has the number and size of the live keys below it,
- * so counting the keys in a range takes O(log n), where etcd visits every key.
+ * so counting the keys in a range takes O(log n), whereas etcd visits every key.
  * <p>
  * A persistent B+ tree. A {@code TreeIndex} is immutable, so readers need no lock. An
  * {@link Editor} creates the next version: it copies the nodes on the paths to changed
@@ -26,7 +26,9 @@ public final class TreeIndex {
 
 	private static final int SMALL = WIDTH / 4;
 
-	/** Enough for any number of keys, even if nodes are only a quarter full. */
+	/**
+	 * This depth is enough for any number of keys, even if nodes are only a quarter full.
+	 */
 	private static final int MAX_DEPTH = 16;
 
 	private static final TreeIndex EMPTY = new TreeIndex(new Leaf(new Object(), new KeyIndex[0], 0));
@@ -51,8 +53,8 @@ public final class TreeIndex {
 	}
 
 	/**
-	 * The state of a key, possibly of a deleted one that is not yet compacted, or
-	 * {@code null}.
+	 * Returns a key's state, or {@code null} if the index does not contain the key. A
+	 * deleted key remains in the index until it is compacted.
 	 */
 	public @Nullable KeyIndex get(byte[] key) {
 		return find(this.root, key);
@@ -83,7 +85,7 @@ public final class TreeIndex {
 		return upTo.without(before);
 	}
 
-	/** The number and size of the live keys below a key. */
+	/** The number and size of the live keys that sort before the given key. */
 	Extent below(byte[] key) {
 		int keys = 0;
 		long bytes = 0;
@@ -137,24 +139,30 @@ public final class TreeIndex {
 
 		public static final Extent NONE = new Extent(0, 0);
 
-		/** The difference to a part of these keys; nothing if {@code part} is larger. */
+		/**
+		 * Subtracts a subset of these keys; returns {@link #NONE} if {@code part} is
+		 * larger.
+		 */
 		Extent without(Extent part) {
 			return (this.keys > part.keys) ? new Extent(this.keys - part.keys, this.bytes - part.bytes) : NONE;
 		}
 
 	}
 
-	/** Iterates over all keys from {@code from} on, including deleted ones. */
+	/** Iterates over all keys at or after {@code from}, including deleted ones. */
 	public Cursor cursor(byte[] from) {
 		return new Cursor(this.root, from, false);
 	}
 
-	/** Iterates over the live keys from {@code from} on. */
+	/** Iterates over the live keys at or after {@code from}. */
 	public Cursor liveCursor(byte[] from) {
 		return new Cursor(this.root, from, true);
 	}
 
-	/** Starts the next version of the tree. One thread; one editor at a time. */
+	/**
+	 * Starts the next version of the tree. The editor is not thread-safe, and only one
+	 * editor may be in use at a time.
+	 */
 	public Editor edit() {
 		return new Editor(this.root);
 	}
@@ -182,8 +190,8 @@ public final class TreeIndex {
 	}
 
 	/**
-	 * Creates the next version of a tree. It may change the nodes that it has copied,
-	 * until {@link #snapshot()} publishes them.
+	 * Creates the next version of a tree. The editor may change the nodes that it has
+	 * copied until {@link #snapshot()} publishes them.
 	 */
 	public static final class Editor {
 
@@ -208,7 +216,8 @@ public final class TreeIndex {
 
 		/** The current tree. Later edits copy its nodes again before changing them. */
 		public TreeIndex snapshot() {
-			// The last path would keep keys in memory that a compaction removes.
+			// Clear the last path, which would otherwise retain keys that a compaction
+			// removes.
 			Arrays.fill(this.branches, null);
 			this.owner = new Object();
 			return new TreeIndex(this.root);
@@ -267,7 +276,11 @@ public final class TreeIndex {
 			return right;
 		}
 
-		/** Keeps nodes full if keys are inserted in ascending order. */
+		/**
+		 * Returns the position at which to split a full node. If the new entry goes at
+		 * the end, the node stays full, so that inserting keys in ascending order leaves
+		 * no half-empty nodes.
+		 */
 		private static int splitPoint(int at) {
 			return (at == WIDTH) ? WIDTH : WIDTH / 2;
 		}
@@ -375,7 +388,7 @@ public final class TreeIndex {
 
 	}
 
-	/** Iterates over a tree in ascending order. One thread. */
+	/** Iterates over a tree in ascending order. Not thread-safe. */
 	public static final class Cursor {
 
 		private final boolean liveOnly;

@@ -9,10 +9,10 @@ import java.util.Arrays;
  * A node of a {@link TreeIndex}: a leaf or a branch. Only the editor that owns it may
  * change it.
  * <p>
- * Neighboring keys often have a common prefix, and each comparison of keys accesses
- * another place in memory. So a node has the length of the common prefix of its keys, and
- * the next eight bytes of each key as a number. Keys are only compared if these are
- * equal: <pre>
+ * Neighboring keys often have a common prefix, and each key comparison accesses a
+ * different memory location. A node therefore stores the length of its keys' common
+ * prefix, and the next eight bytes of each key as a number. Full keys are only compared
+ * if their numbers are equal: <pre>
  * keys     registry/pods/a   registry/pods/ab   registry/pods/web-1
  * prefix   14 bytes
  * numbers  "a"               "ab"               "web-1"
@@ -36,8 +36,8 @@ abstract sealed class TreeNode permits TreeNode.Leaf, TreeNode.Branch {
 	private long[] numbers;
 
 	/**
-	 * Whether the numbers may be changed. Copies of a node share them until a key is
-	 * inserted.
+	 * Whether this node may change the {@code numbers} array. A copied node shares the
+	 * array with the original until a key is inserted.
 	 */
 	private boolean ownsNumbers;
 
@@ -113,7 +113,10 @@ abstract sealed class TreeNode permits TreeNode.Leaf, TreeNode.Branch {
 		}
 	}
 
-	/** The length of the common prefix, which is that of the first and the last key. */
+	/**
+	 * The length of the prefix that all keys share. Since the keys are sorted, comparing
+	 * the first and the last key is enough.
+	 */
 	private int prefixBytes() {
 		if (this.size == 0) {
 			return 0;

@@ -8,19 +8,23 @@ import java.util.function.LongSupplier;
 /**
  * Limits the size of the values that are cached in the index. It uses the clock
  * algorithm: a hand moves over the keys and drops values that were not read since its
- * last round. A written value is only cached if the previous one was, since most values
- * are never read and would only increase the work of the garbage collector.
+ * last round. A written value is only cached if the key's previous value was cached,
+ * since most values are never read and would only increase the work of the garbage
+ * collector.
  * <p>
  * Space is reserved before a value is cached, so the limit is never exceeded. The apply
- * thread moves the hand after each batch if the cache is nearly full. A reader moves it a
- * little if the cache is full. The hand only visits published trees, not the changes of
- * the current batch.
+ * thread moves the hand after each batch if the cache is nearly full. A reader advances
+ * the hand by a few keys if the cache is full. The hand only visits published trees, not
+ * the changes of the current batch.
  */
 public final class ValueCache {
 
 	private static final int KEYS_PER_COMMIT = 2_000;
 
-	/** Extra keys to sweep per change, so that eviction keeps up with large batches. */
+	/**
+	 * The number of extra keys that a sweep visits for each change in a batch, so that
+	 * eviction keeps up with large batches.
+	 */
 	private static final int KEYS_PER_CHANGE = 4;
 
 	private static final int KEYS_PER_MISS = 32;
@@ -48,7 +52,10 @@ public final class ValueCache {
 		this.limit = maxBytes;
 	}
 
-	/** Sets a source of further limits. Values that exceed them are dropped gradually. */
+	/**
+	 * Sets the supplier of an additional, dynamic limit. If the cache exceeds that limit,
+	 * values are evicted gradually.
+	 */
 	public void limit(LongSupplier freeBytes) {
 		this.freeBytes = freeBytes;
 	}
@@ -82,7 +89,10 @@ public final class ValueCache {
 		}
 	}
 
-	/** Moves the value to the state that now represents the same change. */
+	/**
+	 * Moves the cached value from a replaced state to its successor, which has the same
+	 * latest change.
+	 */
 	void move(KeyIndex replaced, KeyIndex by) {
 		byte[] value = replaced.retire();
 		if (value != null && !by.fillValue(value)) {
@@ -110,7 +120,8 @@ public final class ValueCache {
 			moveHand(maxKeys);
 		}
 		finally {
-			// Reset even after an OutOfMemoryError, or eviction would stop forever.
+			// Clear the flag even after an OutOfMemoryError, or eviction would stop
+			// forever.
 			this.sweeping.set(false);
 		}
 	}

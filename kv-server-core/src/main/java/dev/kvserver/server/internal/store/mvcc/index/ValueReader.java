@@ -39,7 +39,7 @@ public final class ValueReader {
 		return new ValueReader(this.storage, this.cache, this.staged, true);
 	}
 
-	/** The key value of the latest change of a live key. */
+	/** Returns the {@link KeyValue} for a live key's latest change. */
 	public KeyValue keyValue(KeyIndex key) {
 		byte[] value = key.cachedValue();
 		if (value != null) {
@@ -55,7 +55,7 @@ public final class ValueReader {
 		this.cache.fill(key, value);
 	}
 
-	/** The key value of the change at a revision. */
+	/** Returns the {@link KeyValue} for the change at a revision. */
 	public KeyValue keyValue(Revision at) {
 		return KeyValues.inPieces(keyValue(at.main(), at.sub()));
 	}

@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs long jobs of the store on other threads. A job reads a view and stops early when
- * the store is closed. {@link #close()} waits for running jobs, since they read the
- * storage, which is closed next.
+ * the store is closed. {@link #close()} waits for running jobs, so that the storage is
+ * not closed while they read it.
  */
 public final class BackgroundJobs implements AutoCloseable {
 
@@ -29,10 +29,11 @@ public final class BackgroundJobs implements AutoCloseable {
 	}
 
 	/**
-	 * Starts a job, on the calling thread if the executor runs tasks there.
+	 * Submits a job to the executor. A direct executor runs the job on the calling
+	 * thread.
 	 * @param job the job
-	 * @param whenNotRun run instead if the executor rejects the job or the store is
-	 * closed
+	 * @param whenNotRun called instead of the job if the executor rejects the job or the
+	 * store is closed
 	 */
 	public void start(Job job, Runnable whenNotRun) {
 		try {

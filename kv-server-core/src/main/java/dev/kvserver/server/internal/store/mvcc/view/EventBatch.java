@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.store.mvcc.view;
 import java.util.List;
 
 /**
- * All changes of one revision, in order of their sub revisions.
+ * All changes in one revision, in order of their sub revisions.
  *
  * @param revision the main revision
  * @param events at least one event

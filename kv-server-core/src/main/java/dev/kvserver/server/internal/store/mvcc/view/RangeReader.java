@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Executes a Range request on one state of the index (etcd-contract section 2.3).
  * <p>
- * It first selects the keys of the response without reading values. The index has
- * everything that keys are filtered and sorted by, except values and earlier states. Then
- * it reads the selected keys. The memory use therefore depends on the size of the
- * response, not on the number of keys in the range.
+ * It first selects the keys of the response without reading values. The index has all the
+ * data needed for filtering and sorting, except for values and earlier states. The reader
+ * then loads the values of the selected keys. The memory use therefore depends on the
+ * size of the response, not on the number of keys in the range.
  * <p>
- * Without filters and in key order, it visits one key more than the limit, enough to set
- * {@code more}. As in etcd, a sort target without a sort order only sorts the keys within
- * the limit.
+ * Without filters and in key order, the reader visits only one key more than the limit,
+ * which is enough to set {@code more}. As in etcd, a sort target without a sort order
+ * only sorts the keys within the limit.
  */
 public final class RangeReader {
 
@@ -88,8 +88,9 @@ public final class RangeReader {
 	}
 
 	/**
-	 * Reads a part of the range in key order, up to the limit, without header and count.
-	 * It ends before the limit if keys and values exceed {@code maxBytes}.
+	 * Reads one part of the range in key order, up to the request's limit. The part ends
+	 * earlier if its keys and values exceed {@code maxBytes}. The header and the count
+	 * are not set.
 	 */
 	public RangeChunk readChunk(long maxBytes) {
 		RangeResponse.Builder response = RangeResponse.newBuilder();
@@ -102,7 +103,7 @@ public final class RangeReader {
 
 	/**
 	 * The first key after a part. As in etcd, this is derived from the last key in the
-	 * part, even if sorting has moved a smaller key there.
+	 * part, even if that key is not the largest one because of sorting.
 	 */
 	private static byte[] after(ByteString key) {
 		return Arrays.copyOf(key.toByteArray(), key.size() + 1);
@@ -171,8 +172,8 @@ public final class RangeReader {
 	}
 
 	/**
-	 * Selects the keys that pass the filters, until there are enough keys or bytes. The
-	 * last key is then one too many, which shows that there are more.
+	 * Selects the keys that pass the filters, until there are enough keys or bytes. If it
+	 * stops early, the result includes one extra key, which shows that more keys follow.
 	 */
 	private List<KeyIndex> find(long maxKeys, long maxBytes) {
 		List<KeyIndex> found = new ArrayList<>();
@@ -195,7 +196,10 @@ public final class RangeReader {
 		return found;
 	}
 
-	/** Whether an earlier state is needed in full, not only its revision. */
+	/**
+	 * Whether the request needs all fields of a key's earlier state, rather than just its
+	 * revision.
+	 */
 	private boolean needsFullState() {
 		return this.request.getKeysOnly() || isFiltered(this.request)
 				|| this.request.getSortTarget() == RangeRequest.SortTarget.VERSION

@@ -7,7 +7,7 @@ import dev.kvserver.server.internal.store.mvcc.index.KeyValues;
 import dev.kvserver.server.internal.store.mvcc.index.TreeIndex;
 
 /**
- * How much a read visits and returns, as far as the index knows it.
+ * An estimate of how much data a read visits and returns, based on the index alone.
  *
  * @param keys the number of keys to read
  * @param bytes the minimum memory use of the response; 0 if it is only known after

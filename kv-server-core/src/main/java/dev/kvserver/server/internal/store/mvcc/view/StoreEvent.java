@@ -61,7 +61,7 @@ public final class StoreEvent {
 	}
 
 	/**
-	 * The event without the previous key value.
+	 * The event without the previous key-value pair.
 	 * @return a new message
 	 */
 	public Event message() {
@@ -69,8 +69,9 @@ public final class StoreEvent {
 	}
 
 	/**
-	 * The event with the previous key value. It has none if the change created the key or
-	 * if the previous revision has been compacted. May block on the disk.
+	 * The event with the previous key-value pair. The pair is omitted if the change
+	 * created the key or if the previous revision has been compacted. May block on the
+	 * disk.
 	 * @return a new message
 	 */
 	public Event messageWithPrevious() {
@@ -107,7 +108,8 @@ public final class StoreEvent {
 		try {
 			KeyValue stored = this.values.keyValue(this.previous);
 			if (this.value != null) {
-				// The next event of this key needs it as the previous value.
+				// Cache the new value, since the next event for this key needs it as the
+				// previous value.
 				this.values.keep(this.current, this.value);
 			}
 			return stored;

@@ -16,7 +16,7 @@ import dev.kvserver.server.internal.store.storage.Storage;
 
 /**
  * The store at one revision. Immutable; any thread may read it without a lock. A later
- * compaction may remove data that it refers to. Reading such data fails as if the
+ * compaction may remove data that it refers to. Reading removed data fails as if the
  * revision were compacted.
  * <p>
  * Counts, keys, revisions and cached values are read from memory. Reading other values
@@ -103,7 +103,7 @@ public final class StoreView {
 
 	/**
 	 * The size of a range. Takes O(log n).
-	 * @param request the request, with a key and valid enums
+	 * @param request the request, which must have a key and valid enum values
 	 * @return the size
 	 */
 	public RangeSize size(RangeRequest request) {
@@ -114,7 +114,7 @@ public final class StoreView {
 	 * Reads one key as it was at an earlier revision.
 	 * @param key the key
 	 * @param atRevision the revision, at most this view's
-	 * @return the key value, or {@code null} if the key did not exist then or that
+	 * @return the key-value pair, or {@code null} if the key did not exist then or that
 	 * revision has been compacted
 	 */
 	public @Nullable KeyValue getAt(byte[] key, long atRevision) {
@@ -159,16 +159,17 @@ public final class StoreView {
 		}
 	}
 
-	/** Whether a stored change is the value of its key in this view. */
+	/** Whether a stored change is the current value of its key in this view. */
 	public boolean isCurrent(Revision at, byte[] stored) {
 		KeyIndex key = live(at.keyOf(stored));
 		return key != null && key.modRevision() == at.main() && key.sub() == at.sub();
 	}
 
 	/**
-	 * Returns the index's array for a key, also for a deleted one, which takes no further
-	 * memory to keep.
-	 * @return an array that must not be changed; the argument if the index lacks the key
+	 * Returns the byte array in which the index stores a key, even if the key is deleted.
+	 * Callers can retain that array without using additional memory.
+	 * @return the index's array, or the argument if the index does not contain the key.
+	 * The array must not be changed
 	 */
 	public byte[] sharedKey(byte[] key) {
 		KeyIndex found = this.index.get(key);
@@ -196,7 +197,7 @@ public final class StoreView {
 		 * Receives one change.
 		 * @param at its revision
 		 * @param delete whether it is a delete
-		 * @param stored the stored key value; a delete only has the key
+		 * @param stored the stored key-value pair; for a delete, only the key is set
 		 * @return whether to continue
 		 */
 		boolean accept(Revision at, boolean delete, KeyValue stored);

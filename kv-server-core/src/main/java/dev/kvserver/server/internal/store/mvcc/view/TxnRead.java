@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 /**
- * The read operations of a transaction. A read-only one reads the published store; one
- * that writes also sees the changes of the current batch. Reading values that are not in
- * memory blocks on the disk.
+ * The read operations of a transaction. A read-only transaction reads the published
+ * store; a write transaction also sees the changes of the current batch. Reading values
+ * that are not in memory blocks on the disk.
  */
 public abstract class TxnRead {
 
@@ -32,7 +32,10 @@ public abstract class TxnRead {
 	 */
 	public abstract long compactRevision();
 
-	/** Counts a range operation that does not call {@link #range}. */
+	/**
+	 * Counts a range operation in the metrics. Used for reads that do not call
+	 * {@link #range}.
+	 */
 	public abstract void noteRange();
 
 	protected abstract TreeIndex index();
@@ -59,7 +62,8 @@ public abstract class TxnRead {
 			KeyIndex key = find(range.start());
 			return (key != null) ? List.of(key) : List.of();
 		}
-		// Counting is much faster than comparing each key with the end.
+		// Count the keys first, which is much faster than comparing each key with the end
+		// of the range.
 		TreeIndex index = index();
 		int count = range.isEmpty() ? 0 : index.count(range.start(), range.end());
 		List<KeyIndex> found = new ArrayList<>(count);
@@ -71,10 +75,12 @@ public abstract class TxnRead {
 	}
 
 	/**
-	 * Counts the keys that a read of an earlier revision visits. Visits them, too.
+	 * Counts the keys that a read at an earlier revision would visit. This method has to
+	 * visit those keys itself to count them.
 	 * @param range a range with an end
 	 * @param maxKeys counting ends at this number
-	 * @return the number of live keys and of deleted ones that are not compacted
+	 * @return the number of live keys plus the number of deleted keys that are not
+	 * compacted yet
 	 */
 	public long countWithDeleted(KeyRange range, long maxKeys) {
 		long count = 0;
@@ -87,19 +93,20 @@ public abstract class TxnRead {
 	}
 
 	/**
-	 * The key value of a state.
-	 * @param key a state that this transaction found live
-	 * @return the key value
+	 * Returns the key-value pair for a key's state.
+	 * @param key a live state that this transaction has read
+	 * @return the key-value pair
 	 */
 	public KeyValue keyValue(KeyIndex key) {
 		return values().keyValue(key);
 	}
 
 	/**
-	 * The key value of a state, for a response.
-	 * @param key a state that this transaction found live
+	 * Returns the key-value pair for a key's state, and counts it toward a response's
+	 * memory use.
+	 * @param key a live state that this transaction has read
 	 * @param memory counts the memory use of the response
-	 * @return the key value
+	 * @return the key-value pair
 	 */
 	public KeyValue keyValue(KeyIndex key, ResponseMemory memory) {
 		KeyValue kv = keyValue(key);
@@ -109,7 +116,7 @@ public abstract class TxnRead {
 
 	/**
 	 * The size of a range.
-	 * @param request the request, with a key and valid enums
+	 * @param request the request, which must have a key and valid enum values
 	 * @return the size
 	 */
 	public RangeSize size(RangeRequest request) {
@@ -123,7 +130,7 @@ public abstract class TxnRead {
 
 	/**
 	 * Reads a range.
-	 * @param request the request, with a key and valid enums
+	 * @param request the request, which must have a key and valid enum values
 	 * @param memory counts the memory use of the response
 	 * @return the response, with {@link #revision()} in its header
 	 * @throws dev.kvserver.api.EtcdException {@code COMPACTED}, {@code FUTURE_REV} or
