@@ -37,10 +37,10 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 
 /**
- * A client for applications, which reads and writes keys as text or bytes. It works on a
- * {@link KvStore}, which is either the store of an embedded server or a
- * {@link GrpcKvStore}. To that store, it adds watches that reconnect, leases that are
- * renewed, a namespace, and a timeout for all requests.
+ * The client that applications use to read and write keys, with text or bytes as values.
+ * It works on a {@link KvStore}, which is either the store of an embedded server or a
+ * {@link GrpcKvStore}. On top of that store, it adds watches that reconnect, leases that
+ * are renewed, a namespace, and a timeout for all requests.
  * <p>
  * Typed values, locks and service discovery are built on this client. They are in the
  * packages {@code value}, {@code concurrency} and {@code naming}.
@@ -80,7 +80,7 @@ public final class KvClient implements AutoCloseable {
 	}
 
 	/**
-	 * Creates a builder for a client of a store.
+	 * Creates a builder for a client that uses the given store.
 	 * @param store the store; it is not closed with the client
 	 * @return a builder
 	 */
@@ -89,8 +89,9 @@ public final class KvClient implements AutoCloseable {
 	}
 
 	/**
-	 * The underlying store, restricted to the namespace. It supports etcd's own requests,
-	 * and any bytes as keys. The store of an embedded server has no timeout.
+	 * The underlying store, restricted to the client's namespace. It accepts etcd's
+	 * request types, and keys can contain any bytes. If the store belongs to an embedded
+	 * server, requests to it have no timeout.
 	 * @return the store
 	 */
 	public KvStore store() {
@@ -125,22 +126,22 @@ public final class KvClient implements AutoCloseable {
 	}
 
 	/**
-	 * Reads all keys with a prefix as of one revision, in pages. The request timeout is
-	 * that of each page.
+	 * Reads all keys with a prefix as of one revision, in pages. The request timeout
+	 * applies to each page.
 	 * @param prefix the prefix; empty for all keys
-	 * @return the keys in their order
-	 * @throws KvException if they take more than a quarter of the maximum heap
+	 * @return the entries in key order
+	 * @throws KvException if the entries take more than a quarter of the maximum heap
 	 */
 	public List<KvEntry> getAll(String prefix) {
 		return BlockingCall.run(() -> getAllAsync(prefix));
 	}
 
 	/**
-	 * Reads all keys with a prefix as of one revision, in pages. The request timeout is
-	 * that of each page.
+	 * Reads all keys with a prefix as of one revision, in pages. The request timeout
+	 * applies to each page.
 	 * @param prefix the prefix; empty for all keys
-	 * @return the keys in their order; fails if they take more than a quarter of the
-	 * maximum heap
+	 * @return the entries in key order; fails if the entries take more than a quarter of
+	 * the maximum heap
 	 */
 	public CompletableFuture<List<KvEntry>> getAllAsync(String prefix) {
 		return PagedRead.all(this.parts.reader(), Requests.prefix(Keys.of(prefix)).build());
@@ -230,24 +231,24 @@ public final class KvClient implements AutoCloseable {
 	}
 
 	/**
-	 * Sets a key if it has not changed since a revision. It keeps its lease.
+	 * Sets a key if it has not changed since a revision. The key keeps its lease.
 	 * @param key the key, not empty
 	 * @param modRevision the {@link KvEntry#modRevision()} it must have; 0 for a key that
 	 * must not exist
 	 * @param value the new value
-	 * @return the revision of the write, or 0 if the key has another revision
+	 * @return the revision of the write, or 0 if the key has a different revision
 	 */
 	public long compareAndSet(String key, long modRevision, ByteString value) {
 		return BlockingCall.run(() -> compareAndSetAsync(key, modRevision, value));
 	}
 
 	/**
-	 * Sets a key if it has not changed since a revision. It keeps its lease.
+	 * Sets a key if it has not changed since a revision. The key keeps its lease.
 	 * @param key the key, not empty
 	 * @param modRevision the {@link KvEntry#modRevision()} it must have; 0 for a key that
 	 * must not exist
 	 * @param value the new value
-	 * @return the revision of the write, or 0 if the key has another revision
+	 * @return the revision of the write, or 0 if the key has a different revision
 	 */
 	public CompletableFuture<Long> compareAndSetAsync(String key, long modRevision, ByteString value) {
 		return putIf(Requests.modifiedAt(Keys.of(key), modRevision),
@@ -315,7 +316,7 @@ public final class KvClient implements AutoCloseable {
 	}
 
 	/**
-	 * Ends a lease of any client, and so deletes all its keys.
+	 * Revokes a lease, which deletes all its keys. The lease may belong to any client.
 	 * @param lease the id, as in {@link KvEntry#lease()}
 	 * @return whether the lease existed
 	 */
@@ -327,10 +328,10 @@ public final class KvClient implements AutoCloseable {
 	}
 
 	/**
-	 * Watches keys until the watch or the client is closed, or the server rejects it. The
-	 * watch reconnects after lost connections and server restarts. Does not block.
-	 * Changes are certainly delivered if they are made after {@link KvWatch#started()}
-	 * has completed.
+	 * Watches keys until the watch or the client is closed, or until the server rejects
+	 * the watch. The watch reconnects after lost connections and server restarts. Does
+	 * not block. Changes are guaranteed to be delivered if they are made after
+	 * {@link KvWatch#started()} has completed.
 	 * @param request what to watch
 	 * @param listener receives the events
 	 * @return the watch
@@ -342,13 +343,13 @@ public final class KvClient implements AutoCloseable {
 
 	/**
 	 * Creates a watch for reactive code. Reactor, RxJava and Kotlin's coroutines can
-	 * convert it to their own types. Each subscriber has its own watch. It ends when the
-	 * subscription is cancelled, when the server rejects it, or, without a signal, when
-	 * the client is closed.
+	 * convert it to their own types. Each subscriber has its own watch, which ends when
+	 * the subscription is cancelled or the server rejects the watch. The watch also ends
+	 * when the client is closed, in which case the subscriber receives no signal.
 	 * <p>
-	 * Subscribers are called on threads of the client's listeners. A subscriber without
-	 * demand blocks such a thread while there are events for it; further events wait on
-	 * the server.
+	 * Subscribers are called on the client's listener threads. If an event arrives while
+	 * a subscriber has no demand, the listener thread blocks until the subscriber
+	 * requests more. Further events wait on the server.
 	 * @param request the keys and events to watch
 	 * @return a publisher, which does not watch before it has a subscriber
 	 */
@@ -359,7 +360,7 @@ public final class KvClient implements AutoCloseable {
 	/**
 	 * Creates a lease and renews it until the lease or the client is closed.
 	 * @param timeToLive how long the lease remains valid without a renewal; rounded up to
-	 * seconds. The server may extend it
+	 * seconds. The server may grant a longer time
 	 * @param listener notified if the lease is lost
 	 * @return the lease
 	 */
@@ -370,7 +371,7 @@ public final class KvClient implements AutoCloseable {
 	/**
 	 * Creates a lease and renews it until the lease or the client is closed.
 	 * @param timeToLive how long the lease remains valid without a renewal; rounded up to
-	 * seconds. The server may extend it
+	 * seconds. The server may grant a longer time
 	 * @param listener notified if the lease is lost
 	 * @return the lease
 	 * @throws IllegalStateException if the client is closed
@@ -383,10 +384,10 @@ public final class KvClient implements AutoCloseable {
 	 * Ends all elections and watches, and releases all locks and leases. Closing the
 	 * client again has no effect.
 	 * <p>
-	 * This method waits for the work of leaders, at most for their hand-over timeout. It
-	 * waits for everything else for at most twice the request timeout. An interrupt does
-	 * not end the waiting, and the interrupt flag stays set. Calls of listeners may still
-	 * be in progress when this method returns.
+	 * If this client leads an election, this method waits up to the hand-over timeout for
+	 * the leader's work to stop. All other cleanup may take up to twice the request
+	 * timeout. An interrupt does not end the wait, and the interrupt flag stays set.
+	 * Listener calls may still be in progress when this method returns.
 	 */
 	@Override
 	public void close() {

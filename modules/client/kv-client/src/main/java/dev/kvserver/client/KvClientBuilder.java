@@ -72,8 +72,9 @@ public final class KvClientBuilder {
 	}
 
 	/**
-	 * Restricts the client to the keys with a prefix, which it adds to requests and
-	 * removes from responses, like the namespaces of etcd's Go client.
+	 * Restricts the client to the keys with a prefix, like a namespace in etcd's Go
+	 * client. The client adds the prefix to the keys in requests, and removes it from the
+	 * keys in responses.
 	 * @param prefix the prefix; empty for none, which is the default
 	 * @return this builder
 	 */
@@ -83,11 +84,11 @@ public final class KvClientBuilder {
 	}
 
 	/**
-	 * Sets the secrets of encrypted values, sessions and shared caches. By default there
-	 * are none. A client can read the values of all clients with which it has a secret in
-	 * common.
-	 * @param secrets returns the current secret, followed by up to 7 previous ones, each
-	 * with at least 32 random characters; called when encryption is first needed
+	 * Sets the secrets for encrypted values, sessions and shared caches. By default there
+	 * are none. Two clients can read each other's values if they have a secret in common.
+	 * @param secrets returns the current secret, followed by up to 7 previous ones. Each
+	 * secret must have at least 32 random characters. The supplier is called when
+	 * encryption is first needed
 	 * @return this builder
 	 */
 	public KvClientBuilder secrets(Supplier<List<String>> secrets) {
@@ -109,8 +110,9 @@ public final class KvClientBuilder {
 	/**
 	 * Limits the space that HTTP sessions take in the store. Near the limit, sessions are
 	 * evicted.
-	 * @param bytes at least 1 MB, and capped at three quarters of the store; by default,
-	 * the part of those three quarters that other data leaves free, or 3/8 of an etcd
+	 * @param bytes the limit, which must be at least 1 MB and is capped at three quarters
+	 * of the store. The default is three quarters of the store minus the size of all
+	 * other data. If the server is etcd, the default is 3/8 of the store
 	 * @return this builder
 	 */
 	public KvClientBuilder sessionBudgetBytes(long bytes) {
@@ -120,8 +122,8 @@ public final class KvClientBuilder {
 	/**
 	 * Limits the space that the values of shared caches take in the store. Near the
 	 * limit, old values are evicted.
-	 * @param bytes at least 1 MB, and capped at three quarters of the store; by default,
-	 * 3/16 of the store
+	 * @param bytes the limit, which must be at least 1 MB and is capped at three quarters
+	 * of the store. The default is 3/16 of the store
 	 * @return this builder
 	 */
 	public KvClientBuilder cacheBudgetBytes(long bytes) {
@@ -129,10 +131,10 @@ public final class KvClientBuilder {
 	}
 
 	/**
-	 * Limits the space that rate limits take in the store. At the limit, new names are
-	 * refused.
-	 * @param bytes at least 1 MB, and capped at three quarters of the store; by default,
-	 * 3/16 of the store
+	 * Limits the space that rate limits take in the store. At the limit, requests for new
+	 * rate limit names are rejected.
+	 * @param bytes the limit, which must be at least 1 MB and is capped at three quarters
+	 * of the store. The default is 3/16 of the store
 	 * @return this builder
 	 */
 	public KvClientBuilder rateLimitBudgetBytes(long bytes) {
@@ -146,9 +148,9 @@ public final class KvClientBuilder {
 	}
 
 	/**
-	 * Holds requests back while an embedded server waits for its cluster. They are sent
-	 * in their order, and their timeouts begin, when the stage is done or the client is
-	 * closed.
+	 * Holds requests back while an embedded server waits for its cluster. When the stage
+	 * completes or the client is closed, the requests are sent in order and their
+	 * timeouts start.
 	 * @param stage completes, normally or not, when requests should be sent
 	 * @return this builder
 	 * @throws IllegalStateException if the store is a {@link GrpcKvStore}, which has its
@@ -163,7 +165,8 @@ public final class KvClientBuilder {
 	}
 
 	/**
-	 * The delays between the attempts of a watch to reconnect, which double each time.
+	 * The backoff between a watch's attempts to reconnect. The delay doubles with each
+	 * attempt.
 	 * @param initial the initial delay, above 0; 100 milliseconds by default
 	 * @param max the maximum delay, not less than {@code initial}; 3 seconds by default
 	 * @return this builder
@@ -176,9 +179,9 @@ public final class KvClientBuilder {
 	}
 
 	/**
-	 * The executor of listeners. It must neither run tasks on the calling thread nor
-	 * discard them. Tasks that it rejects, for example because its queue is full, are
-	 * submitted again, so no event is lost.
+	 * The executor that runs listeners. It must neither run tasks on the calling thread
+	 * nor discard them. If it rejects a task, for example because its queue is full, the
+	 * client submits the task again, so no event is lost.
 	 * @param value the executor, which the client does not shut down; by default, the
 	 * client has its own pool with a thread for each running listener
 	 * @return this builder
@@ -189,7 +192,7 @@ public final class KvClientBuilder {
 	}
 
 	/**
-	 * Creates spans for requests, for waiting for locks, and for the calls of watch
+	 * Sets the tracer that creates spans for requests, lock waits, and calls to watch
 	 * listeners. If the store is a {@link GrpcKvStore}, traces continue on its servers.
 	 * @param value the tracer; by default, there is none
 	 * @return this builder
@@ -200,8 +203,9 @@ public final class KvClientBuilder {
 	}
 
 	/**
-	 * Whether work outside of a trace starts a new one. Turn it off for a client that
-	 * polls: it then only continues traces, and its listeners have no spans.
+	 * Whether work outside of a trace starts a new trace. Turn this off for a client that
+	 * polls. The client then only continues existing traces, and its listeners have no
+	 * spans.
 	 * @param value {@code true} by default
 	 * @return this builder
 	 */

@@ -28,13 +28,13 @@ import dev.kvserver.client.watch.KvWatchListener;
  *
  * A watch updates the copy, so a read can return a value that has just been replaced in
  * the store. While the server is unavailable, the copy stays as it was. When the server
- * is back, the copy becomes correct again. That also holds if the server has compacted
- * the missed changes, or has lost its data.
+ * is back, the copy catches up, even if the server has compacted the missed changes, or
+ * has lost its data.
  * <p>
  * The updates end when the mirror or the client is closed, or when the server rejects the
  * watch. The copy can still be read after that.
  * <p>
- * If the copy would take more than a quarter of the maximum heap, it is given up, and
+ * If the copy would take more than a quarter of the maximum heap, it is discarded, and
  * each read throws a {@link KvException}. This class is thread-safe.
  */
 public final class KvMirror implements KvWatch {
@@ -45,10 +45,13 @@ public final class KvMirror implements KvWatch {
 	private final SortedMap<ByteString, KvEntry> entries = new TreeMap<>(
 			ByteString.unsignedLexicographicalComparator());
 
-	/** The values of {@link #entries}, {@code null} after a change. Guarded by this. */
+	/**
+	 * A cached list of the values in {@link #entries}. Each change resets it to
+	 * {@code null}. Guarded by this.
+	 */
 	private @Nullable List<KvEntry> all;
 
-	/** Why the copy was given up, if it was. Guarded by this. */
+	/** Why the copy was discarded, if it was. Guarded by this. */
 	private @Nullable KvException tooLarge;
 
 	private final KvWatch watch;
@@ -73,10 +76,10 @@ public final class KvMirror implements KvWatch {
 
 	/**
 	 * Opens a mirror with a listener, without blocking. The listener first receives the
-	 * existing keys. It then receives each change, with the previous value, after the
-	 * change was applied to the mirror. If the server no longer has changes that the
-	 * mirror has missed, the listener receives one change for each key that differs,
-	 * including deletions.
+	 * existing keys. It then receives each change after the mirror has applied it. Each
+	 * event includes the previous value. If the mirror has missed changes and the server
+	 * can no longer provide them, the listener receives one change for each key that
+	 * differs, including deletions.
 	 * @param client the client
 	 * @param prefix the prefix; empty for all keys
 	 * @param listener receives the changes
@@ -99,7 +102,7 @@ public final class KvMirror implements KvWatch {
 
 	/**
 	 * Returns all keys as of one revision.
-	 * @return the keys in their order, an immutable list
+	 * @return an immutable list of the entries in key order
 	 */
 	public synchronized List<KvEntry> getAll() {
 		requireCopy();
@@ -112,7 +115,8 @@ public final class KvMirror implements KvWatch {
 	/**
 	 * Completes when the mirror contains the existing keys. Fails if the server rejects
 	 * the watch, or if the mirror is closed before that.
-	 * @return the revision of these keys; a new future for each call
+	 * @return a future for the revision at which the keys were read. Each call returns a
+	 * new future
 	 */
 	@Override
 	public CompletableFuture<Long> started() {
@@ -141,7 +145,7 @@ public final class KvMirror implements KvWatch {
 		this.all = null;
 	}
 
-	/** Applies changes, and returns those that differ from the known values. */
+	/** Applies events to the copy, and returns the events that actually changed it. */
 	private synchronized List<KvEvent> apply(List<KvEvent> events) {
 		List<KvEvent> changes = new ArrayList<>(events.size());
 		for (KvEvent event : events) {

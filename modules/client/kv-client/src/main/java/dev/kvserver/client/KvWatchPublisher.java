@@ -50,7 +50,10 @@ final class KvWatchPublisher implements Flow.Publisher<KvEvent> {
 
 		private final Flow.Subscriber<? super KvEvent> subscriber;
 
-		/** The client's close actions, which include this subscription until it ends. */
+		/**
+		 * The actions that run when the client is closed. This subscription is one of
+		 * them until it ends.
+		 */
 		private final Set<Supplier<CompletableFuture<?>>> closeActions;
 
 		/** The number of requested events. Guarded by this. */
@@ -63,8 +66,8 @@ final class KvWatchPublisher implements Flow.Publisher<KvEvent> {
 		private boolean ended;
 
 		/**
-		 * An invalid request of the subscriber, which is reported when no other call is
-		 * in progress. Guarded by this.
+		 * The error for an invalid {@code request} call. It is signaled as soon as no
+		 * {@code onNext} call is in progress. Guarded by this.
 		 */
 		private @Nullable RuntimeException invalidRequest;
 
@@ -162,8 +165,8 @@ final class KvWatchPublisher implements Flow.Publisher<KvEvent> {
 					return;
 				}
 				this.invalidRequest = new IllegalArgumentException("requested: " + count + " (expected: above 0)");
-				// Otherwise, onFailed could report another error before the subscription
-				// ends.
+				// Mark the subscription as ended now, so that onFailed cannot report a
+				// second error.
 				this.ended = true;
 			}
 			cancel();

@@ -34,18 +34,21 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds to a counter. Each transaction compares and sets one of its {@link Cells}, and
- * then reads all of them. The sum is the value of the counter right after that write, so
- * each addition gets a result of its own, although instances with different cells never
- * conflict. A writer stays in its cell until it competes with another one there. Not
- * thread-safe: one write follows the other.
+ * Adds to a counter. The counter is split into several keys, called {@link Cells cells},
+ * and instances that write to different cells never conflict. Each transaction does a
+ * compare-and-set on one cell, and then reads all cells. Their sum is the counter's value
+ * right after that write, so each addition still gets its own result. A writer keeps
+ * using the same cell until another writer contends for it. Not thread-safe: writes run
+ * one at a time.
  */
 final class CellWriter implements KeyQueues.Memory {
 
-	/** Conflicts that are further apart are not worth a further key. */
+	/**
+	 * Conflicts that are further apart than this are no reason to switch to another cell.
+	 */
 	private static final long COMPETITION_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-	/** How long a new cell may outlast a counter whose expiry keeps changing. */
+	/** How long a new cell may outlive a counter whose expiry keeps changing. */
 	private static final Duration EXPIRY_MARGIN = Duration.ofMinutes(1);
 
 	private final StoreReader reader;
@@ -58,7 +61,7 @@ final class CellWriter implements KeyQueues.Memory {
 
 	private ByteString cell;
 
-	/** What the last response has shown; {@code null} if the cells must be read. */
+	/** The state from the last response; {@code null} if the cells must be read. */
 	private @Nullable Known known;
 
 	private @Nullable Long lastConflictNanos;
@@ -73,11 +76,13 @@ final class CellWriter implements KeyQueues.Memory {
 
 	private Step write(List<Addition> batch) {
 		this.scheduler.checkOpen();
-		// If a step fails, the next write reads the cells.
+		// Clear the known state, so that the next write reads the cells again if this
+		// write fails.
 		Known remembered = this.known;
 		this.known = null;
 		Attempts attempts = new Attempts(batch);
-		// After an expiry, the counter may have begun again with another lease.
+		// An expired counter may have been recreated with another lease, so read it
+		// again.
 		KvEntry first = (remembered != null) ? remembered.first() : null;
 		return (remembered != null && first != null && !Expiry.isExpired(this.scheduler.timer(), first))
 				? attempts.attempt(remembered, false) : attempts.read();
@@ -117,19 +122,22 @@ final class CellWriter implements KeyQueues.Memory {
 	}
 
 	/**
-	 * What a writer needs of the cells.
+	 * The last known state of the cells, on which the next write is based.
 	 *
 	 * @param sum the value of the counter
 	 * @param part what the cell of this writer contributes to the sum
 	 * @param own the cell of this writer; {@code null} if it does not exist
 	 * @param first the key of the counter itself; {@code null} if it is absent or expired
-	 * @param marked whether the counter has its marker
+	 * @param marked whether the counter has its marker key
 	 * @param revision the revision of the store
 	 */
 	private record Known(long sum, long part, @Nullable KvEntry own, @Nullable KvEntry first, boolean marked,
 			long revision) {
 
-		/** Whether the cell exists, and lasts at least as long as the counter. */
+		/**
+		 * Whether this writer's cell can keep its lease. That is the case if the cell
+		 * exists and does not expire before the counter.
+		 */
 		boolean keepsLease() {
 			return this.own != null && this.first != null
 					&& (this.own.lease() == this.first.lease() || (Cells.hasDeadline(this.own)
@@ -138,7 +146,7 @@ final class CellWriter implements KeyQueues.Memory {
 
 	}
 
-	/** The attempts for one batch. */
+	/** The attempts to write one batch of additions. */
 	private final class Attempts {
 
 		private final ByteString key = CellWriter.this.key;
@@ -161,7 +169,10 @@ final class CellWriter implements KeyQueues.Memory {
 					(cells) -> attempt(toKnown(cells, false), true));
 		}
 
-		/** A cell that was just written counts even if it has expired since then. */
+		/**
+		 * Derives the known state from the cells. Right after a write, the cells are
+		 * included in the sum even if the counter has expired since that write.
+		 */
 		private Known toKnown(Cells cells, boolean written) {
 			Cells counted = written ? cells.beforeExpiry(this.clock) : cells.live(this.clock);
 			KvEntry first = counted.find(this.key);
@@ -174,7 +185,7 @@ final class CellWriter implements KeyQueues.Memory {
 		}
 
 		/**
-		 * Sends the additions that are still wanted.
+		 * Sends the additions that have not been withdrawn.
 		 * @param current whether the cells were read after all additions had begun
 		 */
 		Step attempt(Known before, boolean current) {
@@ -192,7 +203,10 @@ final class CellWriter implements KeyQueues.Memory {
 							: onConflict(Cells.of(this.key, response), before));
 		}
 
-		/** Computes the results as if no other cell changed, and returns the last one. */
+		/**
+		 * Computes the result of each addition, assuming that no other cell changes.
+		 * Returns the counter's value after the last addition.
+		 */
 		private long apply(long sum) {
 			long value = sum;
 			for (Addition addition : this.batch) {
@@ -210,28 +224,34 @@ final class CellWriter implements KeyQueues.Memory {
 		}
 
 		private Write toWrite(Known before, long delta) {
-			// Another instance in this cell may compute the same value.
+			// Finding the new value in the cell's history does not prove that this write
+			// succeeded. Another instance may write the same value to the cell.
 			WriteEvidence evidence = new WriteEvidence(before.revision(), false);
 			KvEntry first = before.first();
 			long lease = (first != null) ? first.lease() : 0;
 			Instant deadline = DeadlineLeases.deadline(lease);
 			if (this.expiryChanged && deadline != null && !before.keepsLease()) {
-				// The lease of the counter may change again before the write arrives.
+				// Give the cell a later deadline than the counter, since the counter's
+				// expiry may be extended again before the write arrives.
 				return Write.expiring(deadline.plus(EXPIRY_MARGIN), (later) -> request(before, delta, later))
 					.atMostOnce(evidence);
 			}
 			return Write.of(request(before, delta, lease)).atMostOnce(evidence);
 		}
 
-		/** The lease is for a cell that cannot keep its own. */
+		/**
+		 * Builds the transaction. The given lease is only used if the cell cannot keep
+		 * its current lease.
+		 */
 		private TxnRequest request(Known before, long delta, long lease) {
 			KvEntry own = before.own();
 			KvEntry first = before.first();
 			ByteString cell = CellWriter.this.cell;
 			TxnRequest.Builder txn = TxnRequest.newBuilder();
 			if (own != null && first != null && before.keepsLease() && Cells.hasDeadline(first)) {
-				// Each new expiry changes the revision of the cell. Without that
-				// condition, the client stops a lost attempt with a fence.
+				// Do not compare the mod revision, which changes with each new expiry. If
+				// the response is lost, the client writes a fence key, which prevents
+				// this attempt from being applied later.
 				txn.addCompare(Requests.createdAt(cell, own.createRevision()))
 					.addCompare(Cells.sameLifetime(this.clock, first));
 			}
@@ -239,7 +259,7 @@ final class CellWriter implements KeyQueues.Memory {
 				txn.addCompare(Requests.modifiedAt(cell, (own != null) ? own.modRevision() : 0));
 			}
 			if (own != null) {
-				// Also needed beside the revision, which a restored store uses again.
+				// Compare the value as well, since a restored store reuses revisions.
 				txn.addCompare(Requests.hasValue(cell, own.value()));
 			}
 			PutRequest.Builder put = Requests.put(cell, Cells.format(before.part() + delta), 0).toBuilder();
@@ -250,13 +270,14 @@ final class CellWriter implements KeyQueues.Memory {
 				put.setIgnoreLease(true);
 			}
 			else if (lease != first.lease()) {
-				// The cell may end after the counter, but never before it.
+				// The cell may expire after the counter, but never before it.
 				put.setLease(lease);
 				txn.addCompare(Cells.sameLifetime(this.clock, first))
 					.addCompare(Requests.hasLease(this.key, lease).toBuilder().setResult(Compare.CompareResult.LESS));
 			}
 			else {
-				// The cell expires with the counter, whose expiry may just have changed.
+				// The cell shares the counter's lease. Check that the counter still has
+				// this lease, since its expiry may just have changed.
 				put.setLease(first.lease());
 				txn.addCompare(Requests.hasLease(this.key, first.lease()));
 			}
@@ -271,7 +292,11 @@ final class CellWriter implements KeyQueues.Memory {
 			return txn.addAllSuccess(reads).addAllFailure(reads).build();
 		}
 
-		/** Another client of etcd may have created the first key, also with a lease. */
+		/**
+		 * Returns the operation that writes the marker key and attaches it to the same
+		 * lease as the counter's first key. The first key may have a lease if another
+		 * etcd client created it.
+		 */
 		private RequestOp mark(@Nullable KvEntry first) {
 			if (first == null) {
 				return Cells.mark(this.key, 0);
@@ -280,7 +305,11 @@ final class CellWriter implements KeyQueues.Memory {
 			return Requests.op(Requests.txnIf(Requests.hasLease(this.key, lease), Cells.mark(this.key, lease)));
 		}
 
-		/** Of a write whose response was lost, only the revision is known. */
+		/**
+		 * Returns the state of the cells after a successful write. If the response was
+		 * lost, only the write's revision is known, so the cells are read at that
+		 * revision.
+		 */
 		private CompletableFuture<Known> cellsAfter(TxnResponse success) {
 			CompletableFuture<Cells> cells = (success.getResponsesCount() > 0)
 					? CompletableFuture.completedFuture(Cells.of(this.key, success))
@@ -294,7 +323,11 @@ final class CellWriter implements KeyQueues.Memory {
 			});
 		}
 
-		/** This ends the recovery of a write, so it has to outlast a further failover. */
+		/**
+		 * Reads the cells at a revision. This is the last step in recovering from a lost
+		 * response. The read is submitted as an idempotent write, so that it survives
+		 * another failover.
+		 */
 		private CompletableFuture<Cells> readAt(long revision) {
 			TxnRequest reads = TxnRequest.newBuilder().addAllSuccess(Cells.reads(this.key, revision)).build();
 			return CellWriter.this.writer.submit(Write.of(reads).idempotent())
@@ -314,7 +347,7 @@ final class CellWriter implements KeyQueues.Memory {
 				this.expiryChanged = true;
 				Known current = toKnown(cells, false);
 				if (current.part() == compared.part()) {
-					// A new expiry changes all cells, so another would not help.
+					// A new expiry changes all cells, so switching cells would not help.
 					return attempt(current, true);
 				}
 			}

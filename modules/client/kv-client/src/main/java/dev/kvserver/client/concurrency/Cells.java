@@ -26,11 +26,12 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a counter at one revision. Its value is the sum of these cells. The first
- * one is the key of the counter itself. The others, {@code <key>/cell-00} to
- * {@code <key>/cell-63}, only exist if instances have competed for it. They only count
- * while the first one exists. The {@link Marker} is a cell to which nobody adds, so it is
- * read, and gets its expiry, like the others.
+ * The keys that make up a counter, as of one revision. Each key is called a cell, and the
+ * counter's value is the sum of its cells. The first cell is the key of the counter
+ * itself. The others, {@code <key>/cell-00} to {@code <key>/cell-63}, only exist if
+ * instances have contended for the counter. They are ignored unless the first cell
+ * exists. The {@link Marker} key is treated like a cell: it is read with the cells and
+ * gets the same expiry. However, nothing is ever added to it.
  *
  * @param key the key of the counter
  * @param entries the cells that exist
@@ -46,7 +47,10 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 
 	private static final Pattern AMONG_CELLS = Pattern.compile(INFIX + "\\d");
 
-	/** Whether a name may sort among the cells of another counter. */
+	/**
+	 * Whether a counter with this name could have its key in the range that holds another
+	 * counter's cells.
+	 */
 	static boolean collidesWithCells(String name) {
 		return AMONG_CELLS.matcher(name).find();
 	}
@@ -67,13 +71,16 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 				Requests.op(read.setKey(cell(key, 0)).setRangeEnd(cell(key, COUNT)).build()));
 	}
 
-	/** Takes the cells from the response to {@link #reads}. */
+	/**
+	 * Extracts the cells from the response to a transaction that ran the {@link #reads}
+	 * operations.
+	 */
 	static Cells of(ByteString key, TxnResponse response) {
 		ByteString marker = Marker.key(key);
 		List<KvEntry> entries = response.getResponsesList()
 			.stream()
 			.flatMap((result) -> result.getResponseRange().getKvsList().stream())
-			// Others may have written further keys into the range.
+			// Skip unrelated keys that other clients may have written in the range.
 			.filter((pair) -> pair.getKey().size() == key.size() || pair.getKey().equals(marker)
 					|| (pair.getKey().size() == key.size() + SUFFIX_BYTES
 							&& Character.isDigit(pair.getKey().byteAt(key.size() + SUFFIX_BYTES - 1))))
@@ -91,19 +98,22 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 		return Requests.putOp(Marker.key(key), format(0), lease);
 	}
 
-	/** Whether the counter has a marker that ends with it. */
+	/** Whether the counter has a marker with the same lease as its first key. */
 	boolean isMarked() {
 		KvEntry first = find(this.key);
 		KvEntry marker = find(Marker.key(this.key));
 		return first != null && marker != null && marker.lease() == first.lease();
 	}
 
-	/** The operation that deletes all cells but the first one and the marker. */
+	/**
+	 * The operation that deletes the additional cells. It keeps the first cell and the
+	 * marker.
+	 */
 	static RequestOp deleteFurther(ByteString key) {
 		return Requests.op(DeleteRangeRequest.newBuilder().setKey(cell(key, 0)).setRangeEnd(Marker.key(key)).build());
 	}
 
-	/** The condition that no further cell was created since these were read. */
+	/** The condition that no cell has been created since these cells were read. */
 	Compare noneCreated() {
 		return Requests.createdAt(cell(this.key, 0), this.revision + 1)
 			.toBuilder()
@@ -113,8 +123,9 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 	}
 
 	/**
-	 * The condition that a counter is still live, or still expired, as its first key was
-	 * when it was read. A deadline that is still ahead may have moved.
+	 * The condition that a live counter is still live, or that an expired counter is
+	 * still expired. The given first key determines which case applies. Moving a live
+	 * counter's deadline does not break the condition.
 	 */
 	static Compare sameLifetime(Clock clock, KvEntry first) {
 		if (!hasDeadline(first) || Expiry.isExpired(clock, first)) {
@@ -127,19 +138,25 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 		return DeadlineLeases.deadline(cell.lease()) != null;
 	}
 
-	/** Returns what a cell stores for a number. */
+	/** Encodes a number as a cell value. */
 	static ByteString format(long number) {
 		return Keys.of(Long.toString(number));
 	}
 
-	/** Returns the cells that count now; none if the counter is deleted or expired. */
+	/**
+	 * Returns the cells that make up the counter's current value. The result is empty if
+	 * the counter was deleted or has expired.
+	 */
 	Cells live(Clock clock) {
 		KvEntry first = find(this.key);
 		return (first != null && Expiry.isExpired(clock, first)) ? new Cells(this.key, List.of(), this.revision)
 				: beforeExpiry(clock);
 	}
 
-	/** Returns the cells that count until the counter expires. */
+	/**
+	 * Returns the cells that make up the counter's value, ignoring whether the counter
+	 * itself has expired.
+	 */
 	Cells beforeExpiry(Clock clock) {
 		KvEntry first = find(this.key);
 		List<KvEntry> counted = this.entries.stream()
@@ -150,7 +167,7 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 
 	/**
 	 * Returns the sum of these cells.
-	 * @throws KvDecodeException if a cell has something other than a {@code long}
+	 * @throws KvDecodeException if a cell contains something other than a {@code long}
 	 */
 	long sum() {
 		return this.entries.stream().mapToLong(Cells::parse).sum();
@@ -173,11 +190,12 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 	}
 
 	/**
-	 * Chooses a cell that nobody else seems to use. One that exists is preferred, so a
-	 * counter has about as many cells as it ever had competing instances. Many instances
-	 * would all choose the same one, so further conflicts double the choice of new cells.
+	 * Chooses a cell that nobody else seems to use. Existing cells are preferred, so a
+	 * counter has about as many cells as its peak number of contending instances. To keep
+	 * many instances from all choosing the same cell, each further conflict doubles the
+	 * number of new cells to choose from.
 	 * @param since a cell counts as used if it was changed after this revision
-	 * @param conflicts how often the write has lost
+	 * @param conflicts how many conflicts the write has had
 	 */
 	ByteString unusedSince(long since, int conflicts) {
 		List<ByteString> unused = this.entries.stream()

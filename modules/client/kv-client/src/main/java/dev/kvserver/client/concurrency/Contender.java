@@ -48,9 +48,9 @@ import org.jspecify.annotations.Nullable;
  *     +------ lease lost ------+--------------------+ no
  * </pre>
  *
- * One step is in progress at a time, and starts the next one. If the outcome is done
- * meanwhile, for example because it was cancelled, the step deletes the key and releases
- * the lease.
+ * Only one step runs at a time, and each step starts the next. The {@link #outcome()}
+ * future may complete during a step, for example because it was cancelled. In that case,
+ * the step deletes the key and releases the lease.
  */
 final class Contender {
 
@@ -85,32 +85,35 @@ final class Contender {
 	/** Whether the wait time has a limit. Guarded by this. */
 	private boolean timed;
 
-	/** Whether a reset has forbidden any further wait. Guarded by this. */
+	/**
+	 * Whether the test server was reset, after which this contender must not wait.
+	 * Guarded by this.
+	 */
 	private boolean reset;
 
 	/** Set while waiting for older keys. Guarded by this. */
 	private @Nullable PredecessorWait predecessors;
 
-	/** The last failure, set until the next attempt. Guarded by this. */
+	/** The last failure. It is cleared when the next attempt begins. Guarded by this. */
 	private @Nullable RuntimeException failure;
 
 	/** How many responses were lost. Only used by the step in progress. */
 	private int losses;
 
-	/** The last key that had to wait for older ones. */
+	/** The most recent key with which this contender had to wait behind older keys. */
 	private volatile @Nullable OwnedKey queued;
 
 	/**
 	 * Creates a contender, which does not start yet.
 	 * @param reader reads from the store
 	 * @param writer writes to the store
-	 * @param scheduler the time and the threads of the client
-	 * @param tracing gives the wait its span
+	 * @param scheduler provides the client's timer and threads
+	 * @param tracing creates the span for the wait
 	 * @param sessions provides the leases
 	 * @param spec what to acquire
 	 * @param wait how long to wait for older keys
-	 * @param onEnd called, possibly more than once, when there is no key and none is
-	 * needed
+	 * @param onEnd called, possibly more than once, when the contender no longer has a
+	 * key and will not create another
 	 */
 	Contender(StoreReader reader, StoreWriter writer, ClientScheduler scheduler, ClientTracing tracing,
 			SessionPool sessions, LockSpec spec, Wait wait, Consumer<Contender> onEnd) {
@@ -143,16 +146,17 @@ final class Contender {
 	}
 
 	/**
-	 * Completes just before the outcome gets its ownership. The outcome's dependent
-	 * stages may block as long as they hold it.
+	 * Completes just before {@link #outcome()} completes with an ownership. This is a
+	 * separate future because the outcome's dependent stages may block for as long as
+	 * they hold the lock.
 	 */
 	CompletableFuture<Void> admitted() {
 		return this.admitted;
 	}
 
 	/**
-	 * Completes with the ownership, or fails with a {@link TimeoutException} if it was
-	 * not free in time. Cancelling it leaves the queue.
+	 * Completes with the ownership, or fails with a {@link TimeoutException} if the lock
+	 * was not free in time. Cancelling the future removes this contender from the queue.
 	 */
 	CompletableFuture<KvOwnership> outcome() {
 		return this.outcome;
@@ -169,15 +173,17 @@ final class Contender {
 		return this.left;
 	}
 
-	/** Leaves the queue, but keeps an ownership. */
+	/** Leaves the queue, but does not release an ownership that is already acquired. */
 	void cancel() {
 		this.outcome
 			.completeExceptionally(new CancellationException("The wait for '" + this.spec.name() + "' was cancelled"));
 	}
 
 	/**
-	 * Ends this request as soon as it has to wait. It can still get what is free.
-	 * @param blocked whether it waits for another request within the client
+	 * Called when the test server is reset. From now on, this request fails instead of
+	 * waiting. It can still acquire a lock or a permit that is free.
+	 * @param blocked whether this request is waiting behind another request from the same
+	 * client
 	 */
 	void reset(boolean blocked) {
 		synchronized (this) {
@@ -209,8 +215,8 @@ final class Contender {
 	}
 
 	/**
-	 * Leaves the queue, or revokes the ownership. Completes when the actions of the
-	 * holder have run.
+	 * Leaves the queue, or revokes the ownership. Completes when the holder's
+	 * {@code onLost} actions have run.
 	 */
 	CompletableFuture<?> stop() {
 		cancel();
@@ -235,8 +241,8 @@ final class Contender {
 	}
 
 	/**
-	 * Called when the wait time has elapsed. Pending requests can still succeed, within
-	 * one request timeout in total.
+	 * Called when the wait time has elapsed. Requests that are in flight can still
+	 * succeed. Together, they get one more request timeout to finish.
 	 */
 	void expire() {
 		Exception reason;
@@ -252,7 +258,10 @@ final class Contender {
 		}
 	}
 
-	/** Limits the wait, which then also ends if a request finds no majority. */
+	/**
+	 * Limits the wait time. A limited wait also ends early if a request fails because the
+	 * cluster has no majority.
+	 */
 	void expireAfter(Duration wait) {
 		synchronized (this) {
 			this.timed = true;
@@ -311,7 +320,10 @@ final class Contender {
 		return this.outcome.isDone();
 	}
 
-	/** Creates this contender's key if no key blocks it, or if it is willing to wait. */
+	/**
+	 * Creates this contender's key. If {@code queues} is {@code false}, the key is only
+	 * created if no other key blocks it.
+	 */
 	private void enter(Session session, boolean queues) {
 		ByteString key = LockKeys.key(this.spec.ownPrefix(), session.id());
 		RequestOp put = Requests.putOp(key, this.spec.value(), session.id());
@@ -340,8 +352,10 @@ final class Contender {
 	}
 
 	/**
-	 * All values of a semaphore begin with its number of permits and a space. The
-	 * character after the space is "!".
+	 * Returns the operations that count a semaphore's keys and check that all keys
+	 * specify the same number of permits. Each value begins with that number and a space.
+	 * "!" is the next character after the space in ASCII, so a lower and an upper bound
+	 * are enough to check this prefix.
 	 */
 	private List<RequestOp> countAndCheckPermits(List<RequestOp> queue) {
 		TxnRequest ifSamePermits = TxnRequest.newBuilder()
@@ -362,8 +376,9 @@ final class Contender {
 	}
 
 	/**
-	 * A request that does not wait only creates its key after it has seen a free permit.
-	 * Otherwise, the keys of many such requests could block each other.
+	 * Handles the response that counted a semaphore's keys. If the request must not wait,
+	 * it creates its key only after it has seen a free permit. Otherwise, many
+	 * non-waiting requests could block each other with their keys.
 	 */
 	private void counted(Session session, ByteString key, TxnResponse entered, boolean queued) {
 		RangeResponse older = entered.getResponses(0).getResponseRange();
@@ -394,9 +409,10 @@ final class Contender {
 	}
 
 	/**
-	 * The key may exist, or may still be created. The end of its lease rules out both, so
-	 * even a request that does not wait can try again. And a reused lease may have
-	 * expired on the server.
+	 * Handles a failed attempt to create the key. The key may exist, or the write may
+	 * still be applied. Revoking the lease rules out both, so even a request that does
+	 * not wait can retry after a lost connection. The attempt is also retried if the
+	 * lease is not found, since a reused lease may have expired on the server.
 	 */
 	private void rejected(Session session, @Nullable Throwable error) {
 		CompletableFuture<?> revoked = session.revoke();
@@ -421,14 +437,19 @@ final class Contender {
 		}
 	}
 
-	/** Reports the end only if the outcome is final, since a lost key is recreated. */
+	/**
+	 * Calls {@code onEnd} only if the outcome is complete. Until then, the contender
+	 * recreates a lost key.
+	 */
 	private void ended() {
 		if (this.outcome.isDone()) {
 			this.onEnd.accept(this);
 		}
 	}
 
-	/** Whether this contender waits with a key that was created after a revision. */
+	/**
+	 * Whether this contender is queued, and its key was created after the given revision.
+	 */
 	boolean isQueuedAfter(long revision) {
 		OwnedKey position = this.queued;
 		return position != null && position.isHeld() && position.token() > revision;
@@ -492,7 +513,10 @@ final class Contender {
 		}
 	}
 
-	/** Also reports the end if the key was lost before the outcome was complete. */
+	/**
+	 * Releases the key. Also calls {@code onEnd} if the key was lost before the outcome
+	 * completed, since {@link #ended()} skipped the call at that time.
+	 */
 	private void leave(OwnedKey position) {
 		position.close();
 		if (position.isLost()) {
@@ -506,8 +530,8 @@ final class Contender {
 	}
 
 	/**
-	 * Repeats a step after a delay. If that is useless, the step runs immediately to
-	 * clean up.
+	 * Retries a step after a delay. If the failure is final, fails the outcome and runs
+	 * the step immediately, so that the step cleans up.
 	 */
 	private void retry(@Nullable Throwable error, Runnable step) {
 		RuntimeException cause = Futures.unwrap((error != null) ? error : new CancellationException());
@@ -527,7 +551,7 @@ final class Contender {
 		}
 	}
 
-	/** Sends a request within the span of this wait, if it has one. */
+	/** Sends a request within the span of this wait, if the wait is traced. */
 	private <T> T inSpan(Supplier<T> request) {
 		return (this.outcome instanceof TracedFuture<?> traced) ? traced.span().run(request) : request.get();
 	}

@@ -33,10 +33,10 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
  * {@link KvCounters}. A counter that was never written, was deleted or has expired is 0.
  * <p>
  * A counter begins as one key with a decimal number. Instances that write the same key at
- * the same time have to repeat their writes. So an instance that competes with another
- * one moves to a further key, which is called a cell. A counter has up to 64 cells, and
- * its value is the sum of its first key and its cells. With or without cells, each read
- * and each addition sees all additions that have returned before it began.
+ * the same time have to retry their writes. So an instance that runs into contention
+ * moves to an additional key, which is called a cell. A counter has up to 64 cells, and
+ * its value is the sum of its first key and its cells. Whether or not the counter has
+ * cells, each operation sees all additions that completed before the operation began.
  * <p>
  * This class is thread-safe. Additions that arrive during a write are combined into the
  * next write, and each of them still receives its own result.
@@ -64,8 +64,8 @@ public final class KvCounter {
 	/**
 	 * Reads the value from the server.
 	 * @return the value
-	 * @throws KvDecodeException if one of its keys has something other than a
-	 * {@code long}
+	 * @throws KvDecodeException if one of the counter's keys contains something other
+	 * than a {@code long}
 	 */
 	public long get() {
 		return read().live(this.scheduler.timer()).sum();
@@ -80,27 +80,28 @@ public final class KvCounter {
 	}
 
 	/**
-	 * Adds a number, and blocks until that is durable. A write is only repeated if it
+	 * Adds a number, and blocks until the write is durable. A write is only retried if it
 	 * certainly had no effect.
 	 * <p>
-	 * An addition that would overflow is refused. That is checked against the value that
-	 * this instance has seen last, so additions in other cells can still make the value
-	 * wrap around.
+	 * An addition that would overflow is rejected. The check uses the last value that
+	 * this instance has seen, so additions in other cells can still make the value wrap
+	 * around.
 	 * @param delta the number, which may be negative
 	 * @return the new value
-	 * @throws KvDecodeException if one of its keys has something other than a
-	 * {@code long}
-	 * @throws KvConflictException if other writers have won for the whole request timeout
-	 * @throws KvException if the sum is not a {@code long}, or the request fails. If the
-	 * outcome is unknown, the number is added once or not at all
+	 * @throws KvDecodeException if one of the counter's keys contains something other
+	 * than a {@code long}
+	 * @throws KvConflictException if the write kept conflicting with other writers for
+	 * the whole request timeout
+	 * @throws KvException if the sum overflows a {@code long}, or the request fails. If
+	 * the outcome is unknown, the number is added once or not at all
 	 */
 	public long addAndGet(long delta) {
 		return Futures.await(addAndGetAsync(delta));
 	}
 
 	/**
-	 * Adds a number without blocking. A dependent stage that blocks delays the results of
-	 * the additions in the same write.
+	 * Adds a number without blocking. If a dependent stage blocks, it delays the results
+	 * of the other additions that were combined into the same write.
 	 * @param delta the number, which may be negative
 	 * @return the new value; fails like {@link #addAndGet}
 	 */
@@ -111,8 +112,8 @@ public final class KvCounter {
 	}
 
 	/**
-	 * Sets the value and removes any expiry, in one step, and blocks until that is
-	 * durable. A concurrent addition is either replaced, or added to the new value.
+	 * Atomically sets the value and removes any expiry. Blocks until the write is
+	 * durable. A concurrent addition is either overwritten, or added to the new value.
 	 * @param value the new value
 	 * @throws KvException if the request fails. If the outcome is unknown, the value is
 	 * set once or not at all
@@ -133,8 +134,8 @@ public final class KvCounter {
 	}
 
 	/**
-	 * Deletes the counter with its cells and its expiry, in one step, and blocks until
-	 * that is durable. The next addition begins at 0.
+	 * Atomically deletes the counter, including its cells and its expiry. Blocks until
+	 * the deletion is durable. The next addition begins at 0.
 	 * @return whether the counter existed
 	 * @throws KvException if the request fails. If the outcome is unknown, the counter is
 	 * deleted once or not at all
@@ -152,12 +153,12 @@ public final class KvCounter {
 	}
 
 	/**
-	 * Lets the whole counter expire after a time, in place of any earlier expiry, and
-	 * blocks until that is durable. Additions keep the expiry. After it, they begin a
-	 * counter without one.
-	 * @param timeToLive the time from now, above 0 and up to 100 years; its end is
+	 * Sets a time to live for the whole counter, replacing any earlier expiry, and blocks
+	 * until the change is durable. Additions do not change the expiry. Once the counter
+	 * has expired, the next addition starts a new counter that does not expire.
+	 * @param timeToLive the time from now, above 0 and up to 100 years; the deadline is
 	 * rounded up to a whole second
-	 * @return whether the counter exists; otherwise nothing has changed
+	 * @return whether the counter exists; if it does not, nothing has changed
 	 * @throws IllegalArgumentException if the time is out of range
 	 * @throws KvException if the request fails. If the outcome is unknown, the expiry is
 	 * set once or not at all
@@ -168,9 +169,10 @@ public final class KvCounter {
 	}
 
 	/**
-	 * Creates a source of unique numbers. Keep it, since each one has a block of its own.
+	 * Creates a generator of unique numbers. Reuse the generator, since each generator
+	 * reserves its own block of numbers.
 	 * @param blockSize how many numbers one write reserves, above 0
-	 * @return the source
+	 * @return the generator
 	 */
 	public KvIdGenerator idGenerator(int blockSize) {
 		return new KvIdGenerator(this, blockSize);
@@ -194,8 +196,10 @@ public final class KvCounter {
 	}
 
 	/**
-	 * Repeats an attempt until it succeeds, and returns whether the counter existed then.
-	 * @param attempt gets all cells, and those that count
+	 * Retries an attempt until it succeeds, and returns whether the counter existed at
+	 * that time.
+	 * @param attempt receives all cells and the live cells, and returns whether it
+	 * succeeded
 	 */
 	private boolean change(BiPredicate<Cells, Cells> attempt) {
 		this.scheduler.checkOpen();
@@ -210,7 +214,11 @@ public final class KvCounter {
 		}
 	}
 
-	/** Does not compare the value, so that concurrent additions cause no conflict. */
+	/**
+	 * Starts a transaction that only succeeds if the counter has not expired, and was not
+	 * created or deleted, since the cells were read. The value is not compared, so
+	 * concurrent additions cause no conflict.
+	 */
 	private TxnRequest.Builder ifSameCounter(Cells cells) {
 		KvEntry first = cells.find(this.key);
 		return TxnRequest.newBuilder()
@@ -226,13 +234,18 @@ public final class KvCounter {
 			.allMatch((cell) -> Objects.equals(deadline, DeadlineLeases.deadline(cell.lease())))) {
 			return true;
 		}
-		// It does not matter who has given the counter this lease during the call.
+		// If the response is lost, finding this change in the key's history counts as
+		// success. It does not matter which client attached the counter to this lease
+		// during the call.
 		Write write = Write.expiring(deadline, (lease) -> attaching(cells, live, lease))
 			.atMostOnce(new WriteEvidence(cells.revision(), true));
 		return this.writer.execute(write).getSucceeded();
 	}
 
-	/** Moves the live cells to a lease, with whatever numbers they have by then. */
+	/**
+	 * Returns a transaction that attaches the live cells to a lease without changing
+	 * their values.
+	 */
 	private TxnRequest attaching(Cells cells, Cells live, long lease) {
 		TxnRequest.Builder txn = ifSameCounter(cells).addCompare(cells.noneCreated());
 		for (KvEntry cell : cells.entries()) {

@@ -54,7 +54,7 @@ public final class KvCounters {
 	 * @param name the key after the prefix, not empty
 	 * @return the counter
 	 * @throws IllegalArgumentException if the name contains {@code /cell-} followed by a
-	 * digit, like the cells of another counter
+	 * digit, which could collide with the cells of another counter
 	 */
 	public KvCounter counter(String name) {
 		if (Cells.collidesWithCells(name)) {

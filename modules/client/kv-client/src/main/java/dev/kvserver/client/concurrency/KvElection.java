@@ -48,16 +48,19 @@ import dev.kvserver.client.watch.KvWatchListener;
  * Each candidate has a key below {@code <prefix><name>/}, and the candidate with the
  * oldest key leads. To make a leader step down from outside, delete that key.
  * <p>
- * Elections are shared with all clients of the same store. That includes {@code etcdctl
- * elect}, etcd's Election service, and the package {@code concurrency} of etcd's Go
- * client. For those, the prefix is a part of the name, and a slash within the name is
- * written as {@code %2F}.
+ * Elections are shared with all clients of the same store. That includes
+ * {@code etcdctl elect}, etcd's Election service, and the package {@code concurrency} of
+ * etcd's Go client. For these clients, the prefix is part of the election's name, and a
+ * slash within the name is written as {@code %2F}.
  * <p>
  * This class is thread-safe.
  */
 public final class KvElection implements AutoCloseable {
 
-	/** How long a leader's work may delay the next leader, unless a time is given. */
+	/**
+	 * The default hand-over timeout, which limits how long the next leader waits for the
+	 * previous leader's work to stop.
+	 */
 	public static final Duration DEFAULT_HAND_OVER_TIMEOUT = Duration.ofSeconds(20);
 
 	private static final Logger logger = LoggerFactory.getLogger(KvElection.class);
@@ -94,34 +97,42 @@ public final class KvElection implements AutoCloseable {
 
 	private final Recoverable recovery = this::recover;
 
-	/** The number of events that the listener has not finished. */
+	/** The number of events that the listener has not finished handling. */
 	private final AtomicInteger pendingEvents = new AtomicInteger();
 
 	/** The token of the last leadership that was lost. */
 	private volatile long lostToken;
 
-	/** The revocation of the lease of that leadership. Guarded by this. */
+	/** The request that revokes the lost leadership's lease. Guarded by this. */
 	private CompletableFuture<?> revocation = CompletableFuture.completedFuture(null);
 
-	/** Replaced when the server has rejected its watch. */
+	/** The watch on all candidates. It is replaced if the server rejects it. */
 	private volatile Candidates candidates;
 
 	/** The thread that is calling the listener, if any. */
 	private volatile @Nullable Thread listenerThread;
 
-	/** Written with the lock of this. */
+	/** Only written while synchronized on this. */
 	private volatile @Nullable OwnedKey leadership;
 
-	/** {@code null} while this candidate leads. Guarded by this. */
+	/**
+	 * The current attempt to become the leader; {@code null} while this candidate leads.
+	 * Guarded by this.
+	 */
 	private @Nullable Contender contender;
 
-	/** Done when no leadership is being released. Guarded by this. */
+	/**
+	 * Completes when the most recent leadership has been released. It is already complete
+	 * if no release is in progress. Guarded by this.
+	 */
 	private CompletableFuture<?> handedOver = CompletableFuture.completedFuture(null);
 
 	/** Guarded by this. */
 	private boolean closed;
 
-	/** The delays after leaderships whose work has failed. Guarded by this. */
+	/**
+	 * The delays before rejoining after the leader's work has failed. Guarded by this.
+	 */
 	private final Backoff backoff;
 
 	/** When the last leadership began, by the timer's clock. Guarded by this. */
@@ -154,7 +165,7 @@ public final class KvElection implements AutoCloseable {
 	 * @param client the client; closing it also closes the candidate
 	 * @param name the name of the election, not empty
 	 * @param identity the name of this candidate, which others can read
-	 * @param listener notified when it leads
+	 * @param listener notified when the candidate gains and loses the leadership
 	 * @return the candidate
 	 */
 	public static KvElection join(KvClient client, String name, String identity, KvElectionListener listener) {
@@ -172,7 +183,7 @@ public final class KvElection implements AutoCloseable {
 	 * or was disconnected from the server; rounded up to seconds, above 0
 	 * @param handOverTimeout how long {@link KvElectionListener#onRevoked} may delay the
 	 * next leader when the leadership is released
-	 * @param listener notified when it leads
+	 * @param listener notified when the candidate gains and loses the leadership
 	 * @return the candidate
 	 */
 	public static KvElection join(KvClient client, String prefix, String name, String identity, Duration timeToLive,
@@ -184,7 +195,10 @@ public final class KvElection implements AutoCloseable {
 		return election;
 	}
 
-	/** Only the first campaign is a call of the application, which may start a trace. */
+	/**
+	 * Starts the first campaign. Only the first campaign may start a trace, because the
+	 * application triggers it. Later campaigns run in the background.
+	 */
 	private void start(ClientTracing caller) {
 		this.features.use("leader election");
 		this.lifecycle.closeActions().add(this.onClientClose);
@@ -234,7 +248,7 @@ public final class KvElection implements AutoCloseable {
 		won.onLost(() -> lost(won));
 	}
 
-	/** A candidate has recovered when it leads, or waits for another one. */
+	/** A candidate has recovered when it leads, or is queued behind another candidate. */
 	private synchronized Progress recover() {
 		boolean notifying = this.pendingEvents.get() > 0;
 		if (leadership() != null) {
@@ -242,7 +256,7 @@ public final class KvElection implements AutoCloseable {
 		}
 		Contender waiting = this.contender;
 		if (waiting == null) {
-			// Without an event, the candidate pauses after its work has failed.
+			// If no event is pending, the candidate is backing off after its work failed.
 			return (notifying || this.leadership != null) ? Progress.PENDING : Progress.BUSY;
 		}
 		KvEntry first = this.candidates.first;
@@ -252,8 +266,8 @@ public final class KvElection implements AutoCloseable {
 		if (first.createRevision() != this.lostToken) {
 			return Progress.DONE;
 		}
-		// The client gives up a lease before the server does, whose clock a test may have
-		// stopped.
+		// Revoke the lost lease explicitly. The client considers a lease lost before it
+		// expires on the server, and a test may have stopped the server's clock.
 		if (this.revocation.isDone()) {
 			this.revocation = this.leases.revoke(first.lease());
 		}
@@ -284,7 +298,10 @@ public final class KvElection implements AutoCloseable {
 		}
 	}
 
-	/** The application may have closed the leadership like any other ownership. */
+	/**
+	 * Steps down if the application has called {@link KvOwnership#close()} on the
+	 * leadership.
+	 */
 	private void ended(Contender ended) {
 		OwnedKey ownership = ended.ownership();
 		if (ownership != null && ownership.isClosed()) {
@@ -304,7 +321,8 @@ public final class KvElection implements AutoCloseable {
 	}
 
 	/**
-	 * Does not block, since other actions for the loss of the ownership must not wait.
+	 * Handles a lost leadership. Does not block, so that the ownership's other
+	 * {@code onLost} actions are not delayed.
 	 */
 	private void lost(OwnedKey ownership) {
 		if (end(ownership)) {
@@ -315,8 +333,8 @@ public final class KvElection implements AutoCloseable {
 	}
 
 	/**
-	 * Ends the leadership of an ownership; returns whether this candidate was leading
-	 * with it.
+	 * Clears the current leadership if it is the given ownership. Returns whether the
+	 * leadership was cleared.
 	 */
 	private synchronized boolean end(OwnedKey ownership) {
 		boolean led = this.leadership == ownership;
@@ -379,7 +397,7 @@ public final class KvElection implements AutoCloseable {
 	/**
 	 * Releases the leadership and joins the election again, behind all other candidates.
 	 * Has no effect if this candidate does not lead.
-	 * @return completes when the next one can lead
+	 * @return completes when the next candidate can lead
 	 */
 	public CompletableFuture<Void> stepDown() {
 		CompletableFuture<?> given;
@@ -394,9 +412,9 @@ public final class KvElection implements AutoCloseable {
 	}
 
 	/**
-	 * Releases a leadership whose work has failed, as {@link #stepDown()} does, but joins
-	 * the election again after a delay. The delay grows up to the time to live while the
-	 * work keeps failing. Does not block.
+	 * Releases the leadership after the leader's work has failed. Unlike
+	 * {@link #stepDown()}, this method rejoins the election only after a delay. The delay
+	 * grows with repeated failures, up to the time to live. Does not block.
 	 * @param failed the leadership; nothing happens if it has already ended
 	 */
 	public void stepDownAfterFailure(KvOwnership failed) {
@@ -430,8 +448,8 @@ public final class KvElection implements AutoCloseable {
 	 * {@link KvElectionListener#onRevoked} has returned. If that call takes longer than
 	 * the hand-over timeout, the leadership is released after the timeout.
 	 * <p>
-	 * This method waits for the release, unless the listener itself calls it. A further
-	 * call only waits.
+	 * This method waits for the release, unless the listener itself calls it. Calling it
+	 * again only waits for the same release.
 	 */
 	@Override
 	public void close() {
@@ -439,8 +457,8 @@ public final class KvElection implements AutoCloseable {
 	}
 
 	/**
-	 * Closes the candidate. If the listener calls this, the result is already complete,
-	 * since the listener would otherwise wait for itself.
+	 * Closes the candidate. If the listener calls this method, the returned future is
+	 * already complete, since the listener would otherwise wait for itself.
 	 */
 	private CompletableFuture<Void> end() {
 		CompletableFuture<Void> over = closeAsync();
@@ -449,7 +467,7 @@ public final class KvElection implements AutoCloseable {
 
 	/**
 	 * Leaves the election without blocking.
-	 * @return completes when the next one can lead
+	 * @return completes when the next candidate can lead
 	 */
 	public CompletableFuture<Void> closeAsync() {
 		CompletableFuture<?> given;
@@ -493,7 +511,10 @@ public final class KvElection implements AutoCloseable {
 			this.first = sorted.isEmpty() ? null : sorted.get(0);
 		}
 
-		/** Retries even permanent errors, as for the candidate. */
+		/**
+		 * Reopens the watch even after a permanent error, since an administrator may
+		 * resolve its cause.
+		 */
 		@Override
 		public void onFailed(RuntimeException cause) {
 			KvElection.this.scheduler.timer()

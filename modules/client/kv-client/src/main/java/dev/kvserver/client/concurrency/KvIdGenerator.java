@@ -6,10 +6,11 @@ import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Futures;
 
 /**
- * Unique numbers from a {@link KvCounter}, which are reserved in blocks. No number is
- * returned twice, by any instance and also after a crash, unless the counter is decreased
- * or deleted, or expires. The numbers of one object increase. Those that it has not used
- * when its process ends remain unused. Thread-safe.
+ * Generates unique numbers by reserving blocks of them from a {@link KvCounter}. No
+ * number is returned twice, even across instances or after a crash, unless the counter is
+ * decreased or deleted, or expires. Each generator returns increasing numbers. When the
+ * process exits, the remaining numbers in the generator's block are never used.
+ * Thread-safe.
  */
 public final class KvIdGenerator {
 
@@ -23,7 +24,9 @@ public final class KvIdGenerator {
 	/** How many numbers of the current block are unused. Guarded by this. */
 	private int unused;
 
-	/** All threads wait for the same block. Guarded by this. */
+	/**
+	 * The latest reservation of a block, shared by all waiting threads. Guarded by this.
+	 */
 	private CompletableFuture<Void> reservation = CompletableFuture.completedFuture(null);
 
 	KvIdGenerator(KvCounter counter, int blockSize) {
@@ -33,8 +36,9 @@ public final class KvIdGenerator {
 	}
 
 	/**
-	 * Returns the next number. If the block is used up, this blocks and fails like
-	 * {@link KvCounter#addAndGet}. It is safe to call again after any failure.
+	 * Returns the next number. If the reserved numbers are used up, this method waits for
+	 * a new reservation, which can fail like {@link KvCounter#addAndGet}. It is safe to
+	 * call this method again after any failure.
 	 * @return the number; the first one of a new counter is 1
 	 */
 	public long next() {

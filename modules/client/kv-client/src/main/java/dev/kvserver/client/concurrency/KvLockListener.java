@@ -3,8 +3,8 @@ package dev.kvserver.client.concurrency;
 import java.time.Duration;
 
 /**
- * Notified when locks of a {@link KvLocks} are acquired and lost, for example for
- * metrics. Called on any thread, and must not block.
+ * Notified when a {@link KvLocks} instance acquires or loses a lock. A listener can
+ * record metrics, for example. It may be called on any thread, and must not block.
  */
 public interface KvLockListener {
 

@@ -54,22 +54,23 @@ import static java.util.Objects.requireNonNull;
  * }
  * }</pre>
  *
- * A lock can be lost while its holder still works. {@link KvOwnership} describes how to
- * protect writes against that.
+ * A lock can be lost while its holder is still working. {@link KvOwnership} describes how
+ * to protect writes against that.
  * <p>
  * Each request for a lock writes a key, and the request with the oldest key holds the
- * lock. So clients get a lock in the order of their requests. A client has only one
- * request for a lock in the server at a time, and its other requests wait within the
- * client.
+ * lock. So clients get a lock in the order of their requests. For each lock, a client
+ * queues only one request on the server at a time. Further requests for that lock wait
+ * within the client.
  * <p>
- * The locks are shared with all clients of the same store. That includes {@code etcdctl
- * lock}, etcd's Lock service, and the package {@code concurrency} of etcd's Go client.
- * For those, the prefix is a part of the name, as in {@code locks/prices}.
+ * The locks are shared with all clients of the same store. That includes
+ * {@code etcdctl lock}, etcd's Lock service, and the package {@code concurrency} of
+ * etcd's Go client. For these clients, the prefix is part of the lock's name, as in
+ * {@code locks/prices}.
  * <p>
  * As in etcd, a request for the lock {@code a} also waits for the holder of {@code a/b}.
  * A request for {@code a/b} does not wait for the holder of {@code a}. So avoid a name
- * that continues another name after a slash. Also use each name for only one kind: a
- * lock, a read-write lock or a semaphore.
+ * that starts with another lock's name followed by a slash. Also use each name for only
+ * one kind: a lock, a read-write lock or a semaphore.
  * <p>
  * This class is thread-safe. {@link #releaseAll()} and {@link #close()} release all locks
  * that were acquired through this object. Closing the client does the same.
@@ -78,7 +79,10 @@ public final class KvLocks implements AutoCloseable {
 
 	private static final int MAX_IDLE_LEASES = 8;
 
-	/** The time that the server has to grant a free lock, however short the wait is. */
+	/**
+	 * The minimum time that the server gets to grant a free lock, even if the wait time
+	 * is shorter.
+	 */
 	private static final Duration RESPONSE_TIME = Duration.ofSeconds(1);
 
 	private final StoreReader reader;
@@ -106,8 +110,8 @@ public final class KvLocks implements AutoCloseable {
 	private final Resettable reset = new Reset();
 
 	/**
-	 * The requests of this client by the name of the lock, in order. At most one of them
-	 * waits in the server's queue. Guarded by itself.
+	 * This client's requests, by lock name and in order of arrival. At most one request
+	 * per lock waits in the server's queue. Guarded by itself.
 	 */
 	private final Map<String, Deque<Contender>> queues = new HashMap<>();
 
@@ -134,7 +138,8 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	/**
-	 * Creates locks with a prefix. Their keys name the host and the id of this process.
+	 * Creates locks with a prefix. The value of each lock key contains the host name and
+	 * the id of this process.
 	 * @param client the client
 	 * @param prefix the prefix of the keys of all locks, such as {@code locks/}; may be
 	 * empty
@@ -148,7 +153,7 @@ public final class KvLocks implements AutoCloseable {
 
 	/**
 	 * Creates locks like {@link #KvLocks(KvClient, String, Duration, KvLockListener)},
-	 * with another name for their holder.
+	 * with a custom name for the holder.
 	 * @param client the client
 	 * @param prefix the prefix of the keys
 	 * @param timeToLive the time to live of the leases
@@ -178,15 +183,16 @@ public final class KvLocks implements AutoCloseable {
 	 * Acquires a lock. Waits until it is free, and until the server can be reached.
 	 * @param name the name of the lock, not empty
 	 * @return the lock; close it to release it
-	 * @throws InterruptedException if the thread is interrupted; the lock is not acquired
-	 * then
+	 * @throws InterruptedException if the thread is interrupted; in that case, the lock
+	 * is not acquired
 	 */
 	public KvOwnership acquire(String name) throws InterruptedException {
 		return acquire(lockOf(name));
 	}
 
 	/**
-	 * Acquires a lock without blocking. Cancelling the future leaves the queue.
+	 * Acquires a lock without blocking. Cancelling the future withdraws the request for
+	 * the lock.
 	 * @param name the name of the lock, not empty
 	 * @return the lock; close it to release it. Fails if the server returns an error, or
 	 * if the client is closed
@@ -206,14 +212,14 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	/**
-	 * Acquires a lock, and limits the wait for it. A request that is under way at the end
-	 * of the wait can still succeed, so the call can take up to one request timeout
+	 * Acquires a lock, waiting at most the given time. A request that is in flight when
+	 * that time elapses can still succeed, so the call can take up to one request timeout
 	 * longer.
 	 * @param name the name of the lock, not empty
-	 * @param wait how long to wait for other holders; 0 or less not to wait
+	 * @param wait how long to wait for other holders; 0 or less for no wait
 	 * @return the lock, or {@code null} if it was not free in time
-	 * @throws InterruptedException if the thread is interrupted; the lock is not acquired
-	 * then
+	 * @throws InterruptedException if the thread is interrupted; in that case, the lock
+	 * is not acquired
 	 * @throws RuntimeException if the server cannot be reached in time, has lost its
 	 * majority, or returns an error
 	 */
@@ -224,7 +230,8 @@ public final class KvLocks implements AutoCloseable {
 	/**
 	 * Returns a semaphore without sending a request.
 	 * @param name the name of the semaphore, not empty
-	 * @param permits the number of holders at a time, above 0; the same for all users
+	 * @param permits the maximum number of concurrent holders, above 0; must be the same
+	 * for all users of the semaphore
 	 * @return the semaphore; objects with the same name are the same semaphore
 	 */
 	public KvSemaphore semaphore(String name, int permits) {
@@ -274,7 +281,10 @@ public final class KvLocks implements AutoCloseable {
 		});
 	}
 
-	/** Returns {@code null} after the wait, even if the server has not responded. */
+	/**
+	 * Acquires a lock, or returns {@code null} once the wait time has elapsed, even if
+	 * the server has not responded.
+	 */
 	@Nullable KvOwnership acquireInTime(String name, Duration wait) throws InterruptedException {
 		try {
 			return await(contender(lockOf(name), Wait.LIMITED), (contender) -> {
@@ -294,10 +304,10 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	/**
-	 * Returns a lock as a {@link Lock} of Java. Such a lock belongs to a thread, and is
-	 * reentrant. If the thread ends without unlocking, the lock is released. Conditions
-	 * are not supported. If you need the fencing token, or want to be told of a loss, use
-	 * {@link #acquire} instead.
+	 * Returns a lock that implements Java's {@link Lock} interface. The lock belongs to a
+	 * thread, and is reentrant. If the thread ends without unlocking, the lock is
+	 * released. Conditions are not supported. If you need the fencing token, or want to
+	 * be notified when the lock is lost, use {@link #acquire} instead.
 	 * <p>
 	 * {@code lock()} and {@code unlock()} ignore interrupts, and keep the interrupt flag.
 	 * {@code unlock()} waits for the server. It throws an
@@ -305,11 +315,11 @@ public final class KvLocks implements AutoCloseable {
 	 * <p>
 	 * If the lock was lost, {@code unlock()} throws a
 	 * {@link java.util.ConcurrentModificationException}. The thread gets the same
-	 * exception if it acquires the lost lock once more.
+	 * exception if it tries to reenter the lost lock.
 	 * <p>
-	 * If the server is unavailable, {@code tryLock} with a time above 0 returns {@code
-	 * false} after that time. However short the time is, the server gets at least a
-	 * second to grant a free lock.
+	 * If the server is unavailable, {@code tryLock} with a timeout above 0 returns
+	 * {@code false} after that timeout. However, the server always gets at least one
+	 * second to grant a free lock, even if the timeout is shorter.
 	 * @param name the name of the lock, not empty
 	 * @return the lock; objects with the same name are equal, and are the same lock
 	 */
@@ -341,9 +351,9 @@ public final class KvLocks implements AutoCloseable {
 	/**
 	 * Releases all locks. Locks can be acquired again afterwards.
 	 * <p>
-	 * Each holder is told that its lock is lost. This method waits for the
-	 * {@link KvOwnership#onLost actions} of the holders, at most for the request timeout.
-	 * A request that waits for a lock fails with a
+	 * Each holder is notified that its lock is lost. This method waits up to the request
+	 * timeout for the holders' {@link KvOwnership#onLost onLost} actions to finish. A
+	 * request that waits for a lock fails with a
 	 * {@link java.util.concurrent.CancellationException}.
 	 */
 	public void releaseAll() {
@@ -351,9 +361,9 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	/**
-	 * Releases all locks like {@link #releaseAll()}, and removes the references of the
-	 * client to this object. Not required if the client is closed soon. Do not acquire
-	 * locks afterwards.
+	 * Releases all locks like {@link #releaseAll()}, and removes the client's references
+	 * to this object. Calling this method is not required if the client is about to be
+	 * closed. Do not acquire locks afterwards.
 	 */
 	@Override
 	public void close() {
@@ -363,7 +373,7 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	private CompletableFuture<?> stop() {
-		// Cancel waiters first, or one could acquire a lock that is revoked below.
+		// Cancel waiters first, or a waiter could acquire a lock that is revoked below.
 		cancelWaiters();
 		return this.sessions.endIdleAfter(contenders().stream().map(Contender::stop));
 	}
@@ -402,10 +412,13 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	/**
-	 * A request for a lock starts when all earlier ones have ended. The other kinds can
-	 * have several holders, so they start when no earlier request waits. They also let
-	 * earlier ones leave first, so that what was released is free for the next request.
-	 * @param own the request of the calling thread, which processes no other responses
+	 * Starts the requests whose turn has come. A request for a plain lock starts when all
+	 * earlier requests have ended. Semaphores and read-write locks can have several
+	 * holders, so their requests start as soon as no earlier request is waiting. These
+	 * requests still wait for any release that is in flight. Otherwise, a permit or lock
+	 * that was just released could appear to be held.
+	 * @param own the calling thread's request, if any; that thread must not process the
+	 * responses to other requests
 	 */
 	private void startNext(String name, @Nullable Contender own) {
 		List<Contender> next = new ArrayList<>();
@@ -448,8 +461,8 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	/**
-	 * Whether the request has ended, or its lock was closed, and only the server has not
-	 * responded yet.
+	 * Whether the request has failed or its lock was closed, so that it is only waiting
+	 * for the server to confirm the release.
 	 */
 	private static boolean isReleasing(Contender contender) {
 		OwnedKey ownership = contender.ownership();
@@ -507,7 +520,10 @@ public final class KvLocks implements AutoCloseable {
 		throw Futures.unwrap(ex);
 	}
 
-	/** Unlike {@link #releaseAll()}, spares the requests for locks that are free. */
+	/**
+	 * Resets the locks between tests. Unlike {@link #releaseAll()}, it does not cancel
+	 * pending requests for locks that are free.
+	 */
 	private final class Reset implements Resettable {
 
 		@Override
@@ -527,7 +543,8 @@ public final class KvLocks implements AutoCloseable {
 
 		@Override
 		public CompletableFuture<?> revokeAll() {
-			// The caller runs the next test. Other threads must still learn of the loss.
+			// Forget only the calling thread's locks, since that thread runs the next
+			// test. Other threads must still find out that their locks are lost.
 			KvLocks.this.owners.removeAll();
 			return KvLocks.this.sessions.endIdleAfter(contenders().stream()
 				.filter((contender) -> contender.outcome().isDone())

@@ -9,11 +9,11 @@ import dev.kvserver.client.lease.KvOwnership;
 
 /**
  * A lock for several readers or one writer. Get it from {@link KvLocks#readWriteLock}. It
- * is shared with {@code RWMutex} of the recipes of etcd's Go client. Thread-safe.
+ * interoperates with the {@code RWMutex} recipe of etcd's Go client. Thread-safe.
  * <p>
- * It is granted in the same order as other locks, so a waiting writer holds back later
- * readers. It is not reentrant, and cannot be upgraded: a holder that requests it again
- * may wait for itself.
+ * Like other locks, it is granted in request order, so a waiting writer blocks later
+ * readers. The lock is not reentrant, and cannot be upgraded: a holder that requests it
+ * again may wait for itself.
  */
 public final class KvReadWriteLock {
 
@@ -30,18 +30,19 @@ public final class KvReadWriteLock {
 	}
 
 	/**
-	 * Acquires the lock for reading. Waits until that is possible, and until the server
+	 * Acquires the lock for reading. Waits until it is available, and until the server
 	 * can be reached.
 	 * @return the ownership; close it to release it
-	 * @throws InterruptedException if the thread is interrupted; nothing is acquired then
+	 * @throws InterruptedException if the thread is interrupted; in that case, nothing is
+	 * acquired
 	 */
 	public KvOwnership acquireRead() throws InterruptedException {
 		return this.locks.acquire(this.read);
 	}
 
 	/**
-	 * Acquires the lock for reading without blocking. Cancelling the future leaves the
-	 * queue.
+	 * Acquires the lock for reading without blocking. Cancelling the future withdraws the
+	 * request for the lock.
 	 * @return the ownership; close it to release it. Fails if the server returns an
 	 * error, or if the client is closed
 	 */
@@ -50,7 +51,7 @@ public final class KvReadWriteLock {
 	}
 
 	/**
-	 * Acquires the lock for reading if that needs no waiting.
+	 * Acquires the lock for reading if it is available immediately.
 	 * @return the ownership, or {@code null} if a writer holds or requests the lock
 	 * @throws dev.kvserver.api.KvException if the server cannot be reached, or returns an
 	 * error
@@ -60,10 +61,11 @@ public final class KvReadWriteLock {
 	}
 
 	/**
-	 * Acquires the lock for reading within some time.
-	 * @param wait how long to wait for other holders; 0 or less not to wait
+	 * Acquires the lock for reading, waiting at most the given time.
+	 * @param wait how long to wait for other holders; 0 or less for no wait
 	 * @return the ownership, or {@code null} if the time has passed
-	 * @throws InterruptedException if the thread is interrupted; nothing is acquired then
+	 * @throws InterruptedException if the thread is interrupted; in that case, nothing is
+	 * acquired
 	 * @throws dev.kvserver.api.KvException if the server cannot be reached in time, or
 	 * returns an error
 	 */
@@ -72,18 +74,19 @@ public final class KvReadWriteLock {
 	}
 
 	/**
-	 * Acquires the lock for writing. Waits until that is possible, and until the server
+	 * Acquires the lock for writing. Waits until it is available, and until the server
 	 * can be reached.
 	 * @return the ownership; close it to release it
-	 * @throws InterruptedException if the thread is interrupted; nothing is acquired then
+	 * @throws InterruptedException if the thread is interrupted; in that case, nothing is
+	 * acquired
 	 */
 	public KvOwnership acquireWrite() throws InterruptedException {
 		return this.locks.acquire(this.write);
 	}
 
 	/**
-	 * Acquires the lock for writing without blocking. Cancelling the future leaves the
-	 * queue.
+	 * Acquires the lock for writing without blocking. Cancelling the future withdraws the
+	 * request for the lock.
 	 * @return the ownership; close it to release it. Fails if the server returns an
 	 * error, or if the client is closed
 	 */
@@ -92,7 +95,7 @@ public final class KvReadWriteLock {
 	}
 
 	/**
-	 * Acquires the lock for writing if that needs no waiting.
+	 * Acquires the lock for writing if it is available immediately.
 	 * @return the ownership, or {@code null} if anybody holds or requests the lock
 	 * @throws dev.kvserver.api.KvException if the server cannot be reached, or returns an
 	 * error
@@ -102,10 +105,11 @@ public final class KvReadWriteLock {
 	}
 
 	/**
-	 * Acquires the lock for writing within some time.
-	 * @param wait how long to wait for other holders; 0 or less not to wait
+	 * Acquires the lock for writing, waiting at most the given time.
+	 * @param wait how long to wait for other holders; 0 or less for no wait
 	 * @return the ownership, or {@code null} if the time has passed
-	 * @throws InterruptedException if the thread is interrupted; nothing is acquired then
+	 * @throws InterruptedException if the thread is interrupted; in that case, nothing is
+	 * acquired
 	 * @throws dev.kvserver.api.KvException if the server cannot be reached in time, or
 	 * returns an error
 	 */

@@ -15,10 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The locks that threads hold through a {@link ThreadBoundLock}. Those of a thread that
- * has ended are released, since no other thread can do that, and their leases would be
- * renewed as long as the process runs. A lock with a time to live need not be unlocked,
- * and is left to its timer. Thread-safe.
+ * The locks that threads hold through a {@link ThreadBoundLock}. When a thread
+ * terminates, this class releases that thread's locks. No other thread can unlock them,
+ * so their leases would otherwise be renewed as long as the process runs. A lock with a
+ * time to live is the exception: it need not be unlocked, and its timer releases it.
+ * Thread-safe.
  */
 final class LockOwners {
 
@@ -102,7 +103,8 @@ final class LockOwners {
 		this.checkScheduled.set(false);
 		int expired = 0;
 		for (Owner owner : List.copyOf(this.locks.keySet())) {
-			// In this order, the lock is read after the last change by its thread.
+			// Check whether the thread is alive before reading the lock. If the thread
+			// has terminated, this order guarantees that its last change is visible.
 			boolean ended = !owner.thread().isAlive();
 			ReentrantOwnership lock = this.locks.get(owner);
 			if (lock == null) {
@@ -127,9 +129,9 @@ final class LockOwners {
 	 * A lock that a thread holds.
 	 *
 	 * @param ownership the lock
-	 * @param times how often it was acquired and not released, from 1
-	 * @param expiry completes when the lock has expired; cancelling it prevents that. It
-	 * is {@code null} without a time to live
+	 * @param times the hold count, at least 1
+	 * @param expiry completes when the lock has expired; cancelling it prevents the
+	 * expiry. {@code null} if the lock has no time to live
 	 */
 	record ReentrantOwnership(KvOwnership ownership, int times, @Nullable CompletableFuture<Void> expiry) {
 
@@ -138,7 +140,7 @@ final class LockOwners {
 			return (this.expiry == null || this.expiry.cancel(false)) && this.ownership.isHeld();
 		}
 
-		/** Whether the lock had a time to live, and has ended for any reason. */
+		/** Whether the lock had a time to live and is no longer held, for any reason. */
 		boolean hasExpired() {
 			return this.expiry != null && !this.ownership.isHeld();
 		}

@@ -5,8 +5,10 @@ import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.LockKeys;
 
 /**
- * What a {@link Contender} acquires. It holds it when fewer of the keys that it waits for
- * are older than its own one than there are permits:
+ * Describes the lock, permit or leadership that a {@link Contender} acquires. Each kind
+ * of contender waits for the keys with a certain prefix. The contender counts how many of
+ * these keys are older than its own key, and becomes a holder when that count is less
+ * than the number of permits:
  *
  * <pre>
  *   kind            own key               waits for
@@ -24,7 +26,10 @@ import dev.kvserver.api.internal.LockKeys;
  */
 record LockSpec(Kind kind, String name, String key, ByteString value, int permits) {
 
-	/** Returns the first word of a semaphore's value, cut off for use in a message. */
+	/**
+	 * Returns the number of permits, which is the first word in a semaphore key's value.
+	 * The text is truncated for use in a message.
+	 */
 	static String permitsOf(ByteString value) {
 		return value.substring(0, Math.min(value.size(), 40)).toStringUtf8().split(" ", 2)[0];
 	}

@@ -13,8 +13,8 @@ import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
 
 /**
- * A lock of {@link KvLocks} that belongs to a thread. It has no state of its own: all
- * held locks are in a map, so names that are not in use need no memory.
+ * A lock of {@link KvLocks} that belongs to a thread. It has no state of its own:
+ * {@link LockOwners} tracks the held locks, so a lock that is not held needs no memory.
  */
 final class ThreadBoundLock implements ExpiringLock {
 
@@ -31,9 +31,9 @@ final class ThreadBoundLock implements ExpiringLock {
 	}
 
 	/**
-	 * Acquires the lock once more if the thread already holds it; returns whether it
-	 * does. That ends its time to live. A lock that had one and is over counts as
-	 * released.
+	 * Reenters the lock if the thread already holds it, and returns whether it did.
+	 * Reentering clears the lock's time to live. If a lock with a time to live has
+	 * expired or was lost, it is treated as released.
 	 */
 	private boolean reenter() {
 		ReentrantOwnership held = this.owners.get(this.name);

@@ -4,8 +4,9 @@ import dev.kvserver.api.KvException;
 import io.grpc.Status;
 
 /**
- * A transaction was given up: other clients kept changing the keys that it had read, or a
- * lock that it requires is lost. It has changed nothing.
+ * Thrown when a transaction is aborted because other clients kept changing the keys that
+ * it had read, or because a lock that it requires is lost. The transaction has changed
+ * nothing.
  */
 public final class KvConflictException extends KvException {
 

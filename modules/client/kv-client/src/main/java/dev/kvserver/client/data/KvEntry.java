@@ -17,17 +17,19 @@ public interface KvEntry {
 	/** The revision that created the key; 0 for a deleted key. */
 	long createRevision();
 
-	/** The revision that changed or deleted it last. */
+	/** The revision that last changed or deleted the key. */
 	long modRevision();
 
-	/** The number of writes since it was created, from 1; 0 for a deleted key. */
+	/**
+	 * The number of writes since the key was created, starting at 1; 0 for a deleted key.
+	 */
 	long version();
 
-	/** The lease it is attached to, 0 for none. */
+	/** The lease that the key is attached to, 0 for none. */
 	long lease();
 
 	/**
-	 * Converts a key and value of etcd.
+	 * Converts an etcd key-value pair.
 	 * @param pair etcd's key and value
 	 * @return the entry
 	 */

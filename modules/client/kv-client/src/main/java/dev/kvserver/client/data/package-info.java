@@ -1,5 +1,5 @@
 /**
- * What all features of the client share: an entry, and the conflict between its writers.
+ * Types that all client features share: the entry, and the exception for write conflicts.
  * <p>
  * Public: applications may use these types.
  */

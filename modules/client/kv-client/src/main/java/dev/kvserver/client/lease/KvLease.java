@@ -4,14 +4,15 @@ import java.time.Duration;
 
 /**
  * A lease that the client renews in the background. A lease is a timer in the server:
- * when it ends, the server deletes all keys that are attached to it. So these keys
- * disappear if the process dies. This type is thread-safe.
+ * when it expires or is revoked, the server deletes all keys that are attached to it. So
+ * these keys disappear if the process dies. This type is thread-safe.
  * <p>
  * The lease is lost if it no longer exists on the server, or if it could not be renewed
  * in time. The listener that was passed to {@code KvClient.lease} is then called once, on
- * a thread of the client's listeners, and may block. If the renewals have failed, that
- * call comes a tenth of the time to live before the lease can expire on the server. That
- * leaves time to stop the work that the lease protects.
+ * one of the client's listener threads, and may block. If the renewals have failed, the
+ * listener is called before the lease can expire on the server, with a safety margin of
+ * 10% of the time to live. This margin leaves time to stop the work that the lease
+ * protects.
  */
 public interface KvLease extends AutoCloseable {
 
@@ -28,10 +29,10 @@ public interface KvLease extends AutoCloseable {
 	Duration timeToLive();
 
 	/**
-	 * Whether the lease is certainly valid on the server. This is decided by the current
-	 * time, so it is correct even if the listener is notified late. It becomes
-	 * {@code false} a tenth of the time to live before the lease can expire on the
-	 * server.
+	 * Whether the lease is certainly valid on the server. The result is computed from the
+	 * current time, so it is correct even if the listener is notified late. The result
+	 * becomes {@code false} before the lease can expire on the server, with a safety
+	 * margin of 10% of the time to live.
 	 * @return {@code false} once the lease was closed or is lost
 	 */
 	boolean isAlive();
@@ -43,7 +44,7 @@ public interface KvLease extends AutoCloseable {
 	Duration remaining();
 
 	/**
-	 * Revokes the lease without waiting for the server, which deletes its keys. Has no
+	 * Revokes the lease, which deletes its keys. Does not wait for the server. Has no
 	 * effect if the lease is already closed or lost.
 	 */
 	@Override

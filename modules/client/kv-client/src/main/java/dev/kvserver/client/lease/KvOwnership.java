@@ -3,18 +3,17 @@ package dev.kvserver.client.lease;
 import dev.kvserver.proto.etcdserverpb.Compare;
 
 /**
- * Something that one holder has for a time: a lock, a permit of a semaphore, or a
- * leadership. Close it to release it. Any thread can use and close it, and no method
- * blocks.
+ * A lock, a semaphore permit or a leadership that has been acquired. Close it to release
+ * it. Any thread can use and close it, and no method blocks.
  * <p>
  * An ownership is a key with a lease, which the client renews in the background. The
- * ownership can be lost while its holder still works:
+ * ownership can be lost while its holder is still working:
  * <ul>
- * <li>The lease expires, because the server cannot be reached. The holder is told before
- * that happens, unless its process was paused.</li>
- * <li>Somebody deletes or overwrites the key, or revokes the lease. The holder is told a
- * moment later.</li>
- * <li>The store is restored without the key. The holder is told a moment later.</li>
+ * <li>The lease expires, because the server cannot be reached. The holder is notified
+ * before that happens, unless its process was paused.</li>
+ * <li>Somebody deletes or overwrites the key, or revokes the lease. The holder is
+ * notified a moment later.</li>
+ * <li>The store is restored without the key. The holder is notified a moment later.</li>
  * </ul>
  * So a former holder may still write. To prevent such writes in the same store, add
  * {@link #condition()} to their transactions. To prevent them in another system, send
@@ -24,44 +23,44 @@ public interface KvOwnership extends AutoCloseable {
 
 	/**
 	 * The name of the lock, semaphore or election.
-	 * @return the name, without the prefix of the locks
+	 * @return the name, without the key prefix
 	 */
 	String name();
 
 	/**
-	 * Returns the fencing token, which is a number that is greater for each later holder
-	 * of the same name. Send it with each write to another system. If that system
-	 * remembers the greatest token and rejects smaller ones, former holders cannot write
-	 * to it.
+	 * Returns the fencing token, a number that increases with each new holder of the same
+	 * name. Send it with each write to another system. If that system remembers the
+	 * greatest token and rejects smaller ones, former holders cannot write to it.
 	 * <p>
 	 * Some ownerships have several holders at a time, such as the readers of a read-write
-	 * lock. Their tokens have the order in which their requests have reached the server.
+	 * lock. Their tokens reflect the order in which their requests reached the server.
 	 * <p>
-	 * Store all 64 bits of a token, since a recovery raises the revision far above the
-	 * range of an {@code int}. If the server only has its data in memory, the tokens
-	 * start again after a restart.
-	 * @return the revision that created the key of this hold, above 0
+	 * Store all 64 bits of a token, since the token is a revision, and a recovery such as
+	 * restoring a backup raises the revision far above the range of an {@code int}. If
+	 * the server only has its data in memory, the tokens start again after a restart.
+	 * @return the revision that created this ownership's key, above 0
 	 */
 	long token();
 
 	/**
-	 * Whether the ownership is valid: its lease cannot have expired by the client's
-	 * clock, and the server has not reported that its key is gone. Sends no request.
+	 * Whether the ownership is still valid. It is valid if, according to the client's
+	 * clock, its lease cannot have expired yet, and the server has not reported that its
+	 * key is gone. Sends no request.
 	 * @return {@code false} once it was closed or is lost
 	 */
 	boolean isHeld();
 
 	/**
-	 * A condition for transactions that must only write while this is held.
-	 * @return a comparison that is true as long as the key of this hold exists
+	 * A condition for transactions that should write only while this ownership is held.
+	 * @return a comparison that is true as long as this ownership's key exists
 	 */
 	Compare condition();
 
 	/**
-	 * Registers an action for the loss of the ownership. If the lease expires, it runs
-	 * before another client can hold the same name, unless this process was suspended. It
-	 * does not run after {@link #close()}.
-	 * @param action runs once on a thread of the client's listeners, and may block; if
+	 * Registers an action to run when the ownership is lost. If the lease expires, the
+	 * action runs before another client can hold the same name, unless this process was
+	 * suspended. It does not run after {@link #close()}.
+	 * @param action runs once on one of the client's listener threads, and may block; if
 	 * the ownership is already lost, it runs immediately on the calling thread
 	 */
 	void onLost(Runnable action);

@@ -1,4 +1,4 @@
-/** Public: leases, and the ownership of what lasts as long as a lease. */
+/** Public: leases, and the ownerships that are based on them, such as a held lock. */
 @NullMarked
 package dev.kvserver.client.lease;
 

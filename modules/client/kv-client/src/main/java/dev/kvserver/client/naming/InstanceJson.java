@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class InstanceJson {
 
-	/** A value of two bytes takes a hundred in the tree of the parser. */
+	/**
+	 * Limits memory use, since two bytes of JSON can take up a hundred bytes in the parse
+	 * tree.
+	 */
 	private static final int MAX_TOKENS = 10_000;
 
 	private static final int MAX_DEPTH = 50;
@@ -64,7 +67,10 @@ final class InstanceJson {
 		return new KvServiceInstance(id, text.getAsString(), metadata(member(json.getAsJsonObject(), "Metadata")));
 	}
 
-	/** Reads the first JSON value of a text without keeping anything of it. */
+	/**
+	 * Checks the first JSON value in a text against the token and depth limits, without
+	 * building a tree.
+	 */
 	@SuppressWarnings("deprecation") // its successor needs Gson 2.11
 	private static boolean isWithinLimits(String json) {
 		try (JsonReader reader = new JsonReader(new StringReader(json))) {
@@ -83,7 +89,7 @@ final class InstanceJson {
 		}
 	}
 
-	/** Returns the change of the depth. */
+	/** Skips one token, and returns the change in nesting depth. */
 	private static int skipToken(JsonReader reader) throws IOException {
 		JsonToken token = reader.peek();
 		switch (token) {
@@ -100,7 +106,7 @@ final class InstanceJson {
 		};
 	}
 
-	/** Go ignores the case of names. */
+	/** Looks up a field in a JSON object by name, ignoring case as Go does. */
 	private static @Nullable JsonElement member(JsonObject object, String name) {
 		return object.entrySet()
 			.stream()
@@ -110,7 +116,10 @@ final class InstanceJson {
 			.orElse(null);
 	}
 
-	/** Go programs can store any JSON here. Values without names are ignored. */
+	/**
+	 * Converts the metadata. Go programs can store any JSON there, so anything but an
+	 * object is ignored.
+	 */
 	private static Map<String, String> metadata(@Nullable JsonElement json) {
 		Map<String, String> metadata = new TreeMap<>();
 		if (json instanceof JsonObject object) {

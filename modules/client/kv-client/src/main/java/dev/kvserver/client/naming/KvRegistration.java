@@ -3,21 +3,22 @@ package dev.kvserver.client.naming;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The registration of an instance of a service, which the client keeps in the store until
- * the registration is closed. This type is thread-safe, and no method blocks.
+ * The registration of a service instance. The client keeps the instance registered in the
+ * store until this registration is closed. This type is thread-safe, and no method
+ * blocks.
  * <p>
- * The registration is lost if the server cannot be reached until its lease expires, or if
+ * The registration is lost if its lease expires while the server is unreachable, or if
  * the server loses its data. It is also lost if somebody deletes or overwrites its key.
  * In each case, the client registers the instance again as soon as the server responds.
  * <p>
  * If another instance registers with the same id, this registration waits until the other
- * one is gone.
+ * instance's key is gone.
  */
 public interface KvRegistration extends AutoCloseable {
 
 	/**
-	 * Completes when the instance is registered for the first time. Fails if it is closed
-	 * before.
+	 * Completes when the instance is registered for the first time. Fails if the
+	 * registration is closed first.
 	 * @return a new future for each call
 	 */
 	CompletableFuture<Void> registered();
@@ -31,7 +32,7 @@ public interface KvRegistration extends AutoCloseable {
 
 	/**
 	 * Changes the address or the metadata without waiting for the server. The instance
-	 * remains registered meanwhile.
+	 * remains registered during the update.
 	 * @param instance the new values, with the same id
 	 */
 	void update(KvServiceInstance instance);

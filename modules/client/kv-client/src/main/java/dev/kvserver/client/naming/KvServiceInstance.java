@@ -7,8 +7,8 @@ import java.util.TreeMap;
 /**
  * An instance of a service.
  *
- * @param id the id, which is unique within the service, and the last part of its key; not
- * empty
+ * @param id the id, not empty. It is unique within the service, and forms the last part
+ * of the instance's key
  * @param address the address as {@code host:port}, IPv6 addresses in brackets; not empty
  * @param metadata additional properties, sorted by name
  */

@@ -25,10 +25,10 @@ import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.watch.KvWatch;
 
 /**
- * Registration and discovery of services. The keys and values are those of the package
- * {@code naming} of etcd's Go client, so programs in both languages find each other. The
- * instances of the service {@code orders} are the keys below {@code orders/}, where no
- * other keys are allowed.
+ * Registration and discovery of services. The keys and values have the same format as in
+ * the {@code naming} package of etcd's Go client, so programs in both languages find each
+ * other. The instances of the service {@code orders} are the keys below {@code orders/}.
+ * No other keys are allowed below that prefix.
  * <p>
  * gRPC channels resolve a service by its name:
  *
@@ -49,8 +49,8 @@ public final class KvServices {
 	}
 
 	/**
-	 * The argument with which a gRPC channel resolves targets like
-	 * {@code etcd:///orders}.
+	 * The name resolver argument that passes a {@code KvServices} to a gRPC channel. The
+	 * channel uses it to resolve targets like {@code etcd:///orders}.
 	 */
 	public static final NameResolver.Args.Key<KvServices> NAME_RESOLVER_ARG = NameResolver.Args.Key
 		.create("dev.kvserver.client.naming.KvServices");
@@ -74,7 +74,7 @@ public final class KvServices {
 
 	private final RequestTimeout timeouts;
 
-	/** By the names of the services. Guarded by itself. */
+	/** The watches by service name. Guarded by itself. */
 	private final Map<String, ServiceWatch> watches = new HashMap<>();
 
 	/**
@@ -107,7 +107,7 @@ public final class KvServices {
 	 * Registers an instance until the registration or the client is closed. Does not wait
 	 * for the server.
 	 * @param service the name of the service, not empty
-	 * @param instance the instance; it replaces one with the same id
+	 * @param instance the instance; it replaces any instance with the same id
 	 * @return the registration
 	 */
 	public KvRegistration register(String service, KvServiceInstance instance) {
@@ -119,11 +119,12 @@ public final class KvServices {
 	}
 
 	/**
-	 * The instances of a service. The first call waits for the server. Afterwards, the
-	 * instances are watched as long as there is a call at least every five minutes.
+	 * The instances of a service. The first call waits for the server. Afterwards, a
+	 * watch keeps the instances up to date, as long as this method is called at least
+	 * every five minutes.
 	 * @param service the name of the service, not empty
 	 * @return the instances in the order of their ids. If all have disappeared, the last
-	 * ones are returned for another time to live
+	 * known instances are still returned until the time to live has passed
 	 */
 	public List<KvServiceInstance> instances(String service) {
 		return Futures.await(instancesAsync(service));

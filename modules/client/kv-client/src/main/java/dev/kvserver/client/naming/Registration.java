@@ -29,11 +29,12 @@ import org.slf4j.LoggerFactory;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Keeps a key with a lease, and sets it again with a new lease when that is lost, or the
- * key is deleted or changed. A key with another lease belongs to an instance with the
- * same id, and is left alone as long as it exists: otherwise, the two would replace each
- * other all the time. If it is unknown whether the key was set, its lease is revoked, and
- * the key is deleted with it.
+ * Keeps an instance's key in the store, attached to a lease. Writes the key again with a
+ * new lease if the lease is lost, or if the key is deleted or overwritten. If the key has
+ * a different lease, another instance has registered with the same id. That key is left
+ * alone as long as it exists, since the two instances would otherwise keep overwriting
+ * each other. If the outcome of a write is unknown, the lease is revoked, which deletes
+ * the key if it was written.
  */
 final class Registration implements KvRegistration, Recoverable {
 
@@ -65,10 +66,10 @@ final class Registration implements KvRegistration, Recoverable {
 	/** The lease of the key that was set. Guarded by this. */
 	private @Nullable KvLease lease;
 
-	/** The watch of the key that was set. Guarded by this. */
+	/** The watch on the key that was set. Guarded by this. */
 	private @Nullable OwnKeyWatch watch;
 
-	/** Whether another instance has the key. Guarded by this. */
+	/** Whether another instance has taken over the key. Guarded by this. */
 	private boolean replaced;
 
 	private volatile boolean closed;
@@ -141,7 +142,7 @@ final class Registration implements KvRegistration, Recoverable {
 			end(next);
 		}
 		else if (!next.isAlive()) {
-			// The lease was lost before the field was set.
+			// The lease was lost before this.lease was set, so onLost ignored the loss.
 			onLost(next);
 		}
 		else {
@@ -156,7 +157,7 @@ final class Registration implements KvRegistration, Recoverable {
 			replaced(own);
 		}
 		else if (entry != null && entry.lease() == own.id()) {
-			// An update can overtake an earlier write.
+			// The value may be stale, since an update can overtake an earlier write.
 			if (!entry.value().equals(this.value)) {
 				rewrite(own);
 			}
@@ -181,7 +182,10 @@ final class Registration implements KvRegistration, Recoverable {
 		}
 	}
 
-	/** Sets the value if the key still has the lease. Otherwise, the watch reacts. */
+	/**
+	 * Sets the value if the key still has the given lease. Otherwise, the key's watch
+	 * sees the change and handles it.
+	 */
 	private void rewrite(KvLease own) {
 		ByteString name = Keys.of(this.key);
 		Compare leased = Requests.hasLease(name, own.id());
@@ -206,7 +210,10 @@ final class Registration implements KvRegistration, Recoverable {
 		}
 	}
 
-	/** Revokes a lease and ends its watch; returns whether it was the current one. */
+	/**
+	 * If the given lease is the current one, revokes it and closes the watch on the key.
+	 * Returns whether the lease was the current one.
+	 */
 	private boolean end(KvLease ended) {
 		OwnKeyWatch changes;
 		synchronized (this) {

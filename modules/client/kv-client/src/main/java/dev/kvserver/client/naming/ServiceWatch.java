@@ -20,7 +20,8 @@ import dev.kvserver.client.watch.KvWatchListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the instances of a service, for all its users in this process.
+ * Watches the instances of a service. All callers in this process that use the service
+ * share the watch.
  */
 final class ServiceWatch implements KvWatchListener {
 
@@ -36,18 +37,18 @@ final class ServiceWatch implements KvWatchListener {
 
 	private final CompletableFuture<List<KvServiceInstance>> first = new CompletableFuture<>();
 
-	/** By id. Guarded by this. */
+	/** The registered instances by id. Guarded by this. */
 	private final Map<String, KvServiceInstance> known = new TreeMap<>();
 
 	/**
-	 * By id: the instances that the server has lost, and that may register again. Guarded
-	 * by this.
+	 * The instances whose registrations the server may have lost, by id. They may
+	 * register again. Guarded by this.
 	 */
 	private Map<String, KvServiceInstance> lost = new TreeMap<>();
 
 	/**
-	 * The instances that were published last, {@code null} if there were none. Guarded by
-	 * this.
+	 * The instances that were published last, or {@code null} before the first
+	 * publication. Guarded by this.
 	 */
 	private @Nullable List<KvServiceInstance> published;
 
@@ -55,7 +56,7 @@ final class ServiceWatch implements KvWatchListener {
 	private Runnable cancelEmpty = () -> {
 	};
 
-	/** Changed with the lock of this. */
+	/** Subscribers are added while synchronized on this. */
 	private final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet();
 
 	/** The time of the last use. Guarded by this. */
@@ -64,7 +65,7 @@ final class ServiceWatch implements KvWatchListener {
 	/**
 	 * Starts the watch.
 	 * @param watcher opens the watches
-	 * @param scheduler the time and the threads of the client
+	 * @param scheduler provides the client's clock and threads
 	 * @param service the name of the service
 	 * @param timeToLive how long to wait for instances to register again
 	 * @param onFailure called when the server rejects the watch
@@ -77,7 +78,7 @@ final class ServiceWatch implements KvWatchListener {
 		this.timer = scheduler.timer();
 		this.timeToLive = timeToLive;
 		this.watch = watcher.copy(this.prefix, this);
-		// Without instances there are no events.
+		// Publish on start, since a service without instances produces no events.
 		this.watch.started().thenRun(this::publish);
 	}
 
@@ -104,9 +105,10 @@ final class ServiceWatch implements KvWatchListener {
 	}
 
 	/**
-	 * If there is no instance any more, the last ones are kept for some time, since they
-	 * may only have lost their registrations.
-	 * @param expired whether this time is over
+	 * Publishes the instances if they have changed. If no instance is left, the last
+	 * known instances are kept for one time to live, since they may only have lost their
+	 * registrations.
+	 * @param expired whether that time has elapsed
 	 */
 	private void publish(boolean expired) {
 		List<KvServiceInstance> instances;
@@ -125,14 +127,16 @@ final class ServiceWatch implements KvWatchListener {
 			this.published = instances;
 			this.subscribers.forEach((subscriber) -> subscriber.deliver(instances));
 		}
-		// Not while holding the lock, since dependent stages may use other services.
+		// Complete the future outside the lock, since dependent stages may use other
+		// services.
 		this.first.complete(instances);
 	}
 
 	/**
-	 * The server may have lost all registrations. The instances register again one by
-	 * one. The earlier ones are kept meanwhile, so that the first instance does not
-	 * receive all calls.
+	 * Handles a compaction, which can mean that the server has lost all registrations. In
+	 * that case, the instances register again one by one. The previous instances are kept
+	 * for one time to live, so that the first instance to register does not receive all
+	 * calls.
 	 */
 	@Override
 	public long onCompacted(long compactRevision) {
@@ -162,7 +166,10 @@ final class ServiceWatch implements KvWatchListener {
 		}
 	}
 
-	/** The instances that were published last; completes when there are any. */
+	/**
+	 * Returns the instances that were published last. If nothing has been published yet,
+	 * the future completes with the first publication.
+	 */
 	synchronized CompletableFuture<List<KvServiceInstance>> instances() {
 		return (this.published != null) ? CompletableFuture.completedFuture(this.published) : this.first.copy();
 	}
@@ -180,12 +187,15 @@ final class ServiceWatch implements KvWatchListener {
 		this.lastUse = this.timer.nanoTime();
 	}
 
-	/** Whether the server has not rejected the watch, and the client is open. */
+	/**
+	 * Whether the watch is still active. It ends when the server rejects it or the client
+	 * is closed.
+	 */
 	boolean isRunning() {
 		return this.watch.isRunning();
 	}
 
-	/** Whether it was not used for some time. */
+	/** Whether the watch has no subscribers and was not used for the given time. */
 	synchronized boolean isIdleFor(Duration time) {
 		return this.subscribers.isEmpty() && this.timer.nanoTime() - this.lastUse >= time.toNanos();
 	}
@@ -197,7 +207,7 @@ final class ServiceWatch implements KvWatchListener {
 		this.watch.close();
 	}
 
-	/** A listener, which is called in order and does not delay the others. */
+	/** Delivers updates to one listener in order, without delaying other listeners. */
 	private final class Subscriber implements KvWatch {
 
 		private final KvServiceListener listener;

@@ -10,8 +10,8 @@ import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a {@code KvClient} with a library for tracing. The Spring Boot starter
- * implements it with Micrometer's observations.
+ * Connects a {@code KvClient} to a tracing library. The Spring Boot starter implements it
+ * with Micrometer's observations.
  * <p>
  * Each span is started as a child of the {@link #current() current context}, or as a new
  * trace if there is none. Implementations must be thread-safe, and must not block.
@@ -25,17 +25,17 @@ public interface KvTracer {
 	@Nullable Context current();
 
 	/**
-	 * Starts the span of a request. Its result is the response.
+	 * Starts a span for a request. The span's result is the response.
 	 * @param method etcd's method
-	 * @param request the request, without the namespace of the client
+	 * @param request the request, without the client's namespace
 	 * @param headers receives the headers that continue the trace on an external server
 	 * @return the span
 	 */
 	Span call(MethodDescriptor<?, ?> method, Message request, Metadata headers);
 
 	/**
-	 * Starts the span of waiting for a lock or a leadership. If that was not free, the
-	 * span ends without a result, or with a
+	 * Starts a span that covers the wait for a lock or a leadership. If the lock or
+	 * leadership was not free, the span ends without a result, or with a
 	 * {@link java.util.concurrent.TimeoutException}.
 	 * @param name the name of the lock or the election
 	 * @param leadership whether it is an election
@@ -44,29 +44,31 @@ public interface KvTracer {
 	Span lock(String name, boolean leadership);
 
 	/**
-	 * Starts the span of a call of a listener.
+	 * Starts a span for a listener call.
 	 * @param name the name of the listener, which does not depend on keys
-	 * @param events the events of the call, at least one
+	 * @param events the events that are passed to the listener, at least one
 	 * @return the span
 	 */
 	Span listener(String name, List<KvEvent> events);
 
 	/**
-	 * A position in a trace. Can be used by any thread, also after its work has ended.
+	 * A position in a trace. Any thread can use a context, even after the work that the
+	 * context represents has ended.
 	 */
 	interface Context {
 
 		/**
-		 * Runs work with this as the current context, and then restores the previous one.
+		 * Makes this context the current one, runs the given work, and then restores the
+		 * previous context.
 		 * @param <T> the type of the result
-		 * @param work the work; what it throws is passed on
+		 * @param work the work; its exceptions are propagated
 		 * @return its result
 		 */
 		<T extends @Nullable Object> T run(Supplier<T> work);
 
 		/**
-		 * Whether the work that this context stands for has not ended yet.
-		 * @return {@code false} if it has, or if that is unknown
+		 * Whether the work that this context represents is still running.
+		 * @return {@code false} if the work has ended, or if that is unknown
 		 */
 		boolean isRunning();
 
@@ -83,9 +85,10 @@ public interface KvTracer {
 		void end(@Nullable Object result, @Nullable Throwable failure);
 
 		/**
-		 * Runs work within this span, and ends the span with its outcome.
+		 * Runs work within this span, and then ends the span with the work's result or
+		 * exception.
 		 * @param <T> the type of the result
-		 * @param work the work; what it throws is passed on
+		 * @param work the work; its exceptions are propagated
 		 * @return its result
 		 */
 		default <T extends @Nullable Object> T runAndEnd(Supplier<T> work) {

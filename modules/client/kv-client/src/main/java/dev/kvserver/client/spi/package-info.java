@@ -1,4 +1,4 @@
-/** Public: what connects a client with a tracing library or another clock. */
+/** Public: the interface that connects a client to a tracing library. */
 @NullMarked
 package dev.kvserver.client.spi;
 

@@ -9,17 +9,20 @@ import io.grpc.Metadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The token of a user. It is requested when it is first needed, and used until a server
- * rejects it.
+ * Holds a user's authentication token. The token is requested when it is first needed,
+ * and used until a server rejects it.
  */
 final class AuthTokens {
 
-	/** Stands for no token, if authentication is not enabled on the server. */
+	/** The placeholder token for a server that has authentication disabled. */
 	static final String NONE = "";
 
 	static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-	/** Makes a member without a leader fail the call instead of letting it wait. */
+	/**
+	 * The header that tells a member to fail the call immediately if there is no leader,
+	 * instead of waiting for one.
+	 */
 	static final Metadata.Key<String> HAS_LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
 	private final Supplier<CompletableFuture<String>> login;
@@ -30,7 +33,7 @@ final class AuthTokens {
 		this.login = login;
 	}
 
-	/** Returns the headers of a call that is made with a token. */
+	/** Returns the headers for a call that uses the given token. */
 	static Metadata headers(String token) {
 		Metadata headers = new Metadata();
 		headers.put(HAS_LEADER, "true");

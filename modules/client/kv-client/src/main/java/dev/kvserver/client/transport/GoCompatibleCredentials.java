@@ -25,15 +25,16 @@ import io.netty.handler.ssl.SslProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes TLS credentials accept the servers that Go does, see {@link ServerTrustManager}.
- * They use the JDK even if BoringSSL is available, which checks the key usage by itself.
+ * Makes TLS credentials accept the same server certificates as Go; see
+ * {@link ServerTrustManager}. The credentials use the JDK's TLS provider even if
+ * BoringSSL is available, because BoringSSL runs its own key usage check.
  */
 final class GoCompatibleCredentials {
 
 	private GoCompatibleCredentials() {
 	}
 
-	/** Returns credentials with the same keys and authorities. */
+	/** Returns credentials with the same keys and certificate authorities. */
 	static ChannelCredentials of(TlsChannelCredentials given) {
 		SslContextBuilder copy = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
 		List<KeyManager> keys = given.getKeyManagers();

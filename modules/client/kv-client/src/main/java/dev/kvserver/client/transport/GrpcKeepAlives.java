@@ -26,16 +26,16 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews all leases of a store over one stream, which is opened with the first renewal
- * and reopened with the next one after it has ended. Responses are assigned to requests
- * by their order, which is only right while none is missing, so the stream is closed if a
+ * Renews all of a store's leases over one stream. The first renewal opens the stream. If
+ * the stream ends, the next renewal opens a new one. Responses are matched to requests by
+ * their order. That only works while no response is missing, so the stream is closed if a
  * response is late.
  * <p>
- * Leases must survive a server that disappears without closing its connections, although
- * they may expire soon after the request timeout. Therefore, if a stream does not respond
- * for some time, further requests use a new stream. That leads to another member if the
- * client knows several addresses. Pending renewals are repeated there, and the first
- * response counts.
+ * A server can disappear without closing its connections. Leases must survive that, but
+ * could expire before the request times out. Therefore, if a stream does not respond for
+ * some time, further requests use a new stream. The new stream goes to another member if
+ * the client knows several addresses. Pending renewals are retried on the new stream, and
+ * whichever response arrives first is used.
  */
 final class GrpcKeepAlives {
 
@@ -51,12 +51,12 @@ final class GrpcKeepAlives {
 	private @Nullable Stream stream;
 
 	/**
-	 * Creates it without a stream.
+	 * Creates an instance without opening a stream.
 	 * @param channel the channel
 	 * @param timeout the request timeout
 	 * @param responseTimeout how long to wait for a response before another stream is
 	 * used
-	 * @param tokens the tokens of the user, {@code null} for none
+	 * @param tokens provides the user's tokens; {@code null} if there is no user
 	 */
 	GrpcKeepAlives(Channel channel, Duration timeout, Duration responseTimeout, @Nullable AuthTokens tokens) {
 		this.channel = channel;
@@ -73,7 +73,10 @@ final class GrpcKeepAlives {
 					? renewal.applyToEither(renewOnce(id), Function.identity()) : renewal);
 	}
 
-	/** If the token was rejected, repeats the request on a stream with a new one. */
+	/**
+	 * Sends a renewal. If the server rejects the token, this method gets a new token and
+	 * retries the renewal on a new stream.
+	 */
 	private CompletableFuture<LeaseKeepAliveResponse> renewOnce(long id) {
 		return send(id).exceptionallyCompose((failure) -> {
 			RuntimeException cause = Futures.unwrap(failure);
@@ -104,7 +107,7 @@ final class GrpcKeepAlives {
 
 		private final ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call;
 
-		/** By lease, in the order of the requests. Guarded by this. */
+		/** The pending renewals by lease id, in request order. Guarded by this. */
 		private final Map<Long, Queue<CompletableFuture<LeaseKeepAliveResponse>>> pending = new HashMap<>();
 
 		/**
@@ -113,7 +116,8 @@ final class GrpcKeepAlives {
 		private long waitingSinceNanos;
 
 		/**
-		 * Why it accepts no more requests, {@code null} while it does. Guarded by this.
+		 * Why the stream accepts no more requests; {@code null} while it accepts them.
+		 * Guarded by this.
 		 */
 		private @Nullable RuntimeException end;
 
@@ -125,7 +129,7 @@ final class GrpcKeepAlives {
 			this.call.request(1);
 		}
 
-		/** Whether it accepts no more requests. Responses may still arrive. */
+		/** Whether the stream accepts no more requests. Responses may still arrive. */
 		synchronized boolean isEnded() {
 			if (this.end == null && !this.pending.isEmpty()
 					&& System.nanoTime() - this.waitingSinceNanos >= GrpcKeepAlives.this.responseTimeout.toNanos()) {
@@ -154,7 +158,10 @@ final class GrpcKeepAlives {
 			});
 		}
 
-		/** Marks the stream as ended first, since a cancelled call cannot send. */
+		/**
+		 * Cancels the call. The stream is marked as ended beforehand, since no request
+		 * may be sent on a canceled call.
+		 */
 		private void cancel(RuntimeException cause) {
 			synchronized (this) {
 				this.end = cause;

@@ -55,13 +55,13 @@ import io.grpc.stub.MetadataUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store of an external KV Server or etcd, which is called over gRPC. It connects with
- * the first call, and connects again when a connection is lost. A call waits for a
- * connection until its deadline.
+ * A store that calls an external KV Server or etcd over gRPC. It connects on the first
+ * call, and reconnects when a connection is lost. A call waits for a connection until its
+ * deadline.
  * <p>
- * If a server becomes unavailable, reads are repeated. A write is only repeated if it
- * cannot have taken effect: either it was not sent, or the server has refused it for lack
- * of a leader. Watches are not resumed here, but {@code KvClient} resumes them.
+ * If a server becomes unavailable, reads are retried. A write is only retried if it
+ * cannot have taken effect: either it was not sent, or the server has rejected it for
+ * lack of a leader. This class does not resume watches; {@code KvClient} does.
  * <p>
  * If there has been no leader or no connection for most of a request timeout, further
  * calls fail at once instead of waiting. That lasts until the leader or the connection is
@@ -74,8 +74,9 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcKvStore implements KvStore, AutoCloseable {
 
 	/**
-	 * An option of calls, for interceptors of the channel. It is {@code true} if the call
-	 * has a span from the {@link KvTracer} of a client, and needs no other.
+	 * A call option for the channel's interceptors. It is {@code true} if the call
+	 * already has a span from a client's {@link KvTracer}, so an interceptor need not
+	 * create one.
 	 */
 	public static final CallOptions.Key<Boolean> TRACED = CallOptions.Key.createWithDefault("kv-traced", false);
 
@@ -83,7 +84,10 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 
 	private final ManagedChannel channel;
 
-	/** The same channel; in a view, it adds the headers of a trace. */
+	/**
+	 * The channel for calls. In a view from {@link #withTraceHeaders}, it wraps
+	 * {@link #channel} to add the trace headers.
+	 */
 	private final Channel calls;
 
 	private final Duration timeout;
@@ -95,12 +99,12 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	private final UnaryCall.@Nullable Retries retries;
 
 	/**
-	 * Creates it without a request.
+	 * Creates the store without sending a request.
 	 * @param channel the channel
-	 * @param timeout the timeout of a call, and of the first response to a watch
+	 * @param timeout the timeout for a call, and for a watch's first response
 	 * @param user the user to log in, {@code null} for none
 	 * @param password the password of the user
-	 * @param retries how calls are repeated, {@code null} if that is left to the channel
+	 * @param retries the retry policy, or {@code null} to leave retries to the channel
 	 */
 	GrpcKvStore(ManagedChannel channel, Duration timeout, @Nullable String user, String password,
 			UnaryCall.@Nullable Retries retries) {
@@ -122,12 +126,14 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	}
 
 	/**
-	 * Creates a view of this store whose calls continue a trace, and are {@link #TRACED}.
+	 * Creates a view of this store. Calls through the view continue a trace, and have the
+	 * {@link #TRACED} option set.
 	 * @param headers the headers of the trace
 	 * @return a view that shares the connections
 	 */
 	public KvStore withTraceHeaders(Metadata headers) {
-		// Logins and renewals are shared, and do not get the headers.
+		// Logins and lease renewals are shared with other callers, so they do not get the
+		// trace headers.
 		ClientInterceptor attach = MetadataUtils.newAttachHeadersInterceptor(headers);
 		return new GrpcKvStore(this, ClientInterceptors.intercept(this.calls, new ClientInterceptor() {
 
@@ -143,17 +149,18 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	/**
 	 * Creates a builder for a store.
 	 * @param endpoints each as {@code host:port}, {@code http://host:port} or
-	 * {@code https://host:port}; at least one. Without a port it is 2379
+	 * {@code https://host:port}; at least one. The default port is 2379
 	 * @return a builder
-	 * @throws IllegalArgumentException if one is not an endpoint; the message contains it
+	 * @throws IllegalArgumentException if an endpoint is invalid; the message names that
+	 * endpoint
 	 */
 	public static GrpcKvStoreBuilder builder(List<String> endpoints) {
 		return new GrpcKvStoreBuilder(endpoints);
 	}
 
 	/**
-	 * Creates a store on a channel whose connections, credentials and retries the caller
-	 * has set up.
+	 * Creates a store on an existing channel. The caller is responsible for configuring
+	 * the channel's connections, credentials and retries.
 	 * @param channel the channel, which is closed with the store
 	 * @param requestTimeout the timeout of a call, above 0
 	 * @return the store
@@ -164,7 +171,8 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	}
 
 	/**
-	 * The channel, for other services of the server. It does not add a token to calls.
+	 * Returns the channel, which you can use to call the server's other services. The
+	 * channel does not add an authentication token to calls.
 	 * @return the channel, open until {@link #close()}
 	 */
 	public Channel channel() {
@@ -268,9 +276,9 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	}
 
 	/**
-	 * Calls with a deadline and, if there is a user, with a token. If the server rejects
-	 * the token, it has not processed the call, so the call is repeated once with a new
-	 * token.
+	 * Sends a request with a deadline. If a user is configured, the request carries a
+	 * token. A request whose token is rejected has not been processed, so it is retried
+	 * once with a new token.
 	 */
 	private <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request, Duration limit) {
 		AuthTokens needed = this.tokens;

@@ -21,8 +21,9 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch with its own stream. It requests one message at a time, and none while the
- * listener is not ready, so that further responses wait on the server.
+ * A watch with its own stream. It requests one message at a time. While the listener is
+ * not ready, the watch requests no messages, so further responses are held back on the
+ * server.
  */
 final class GrpcWatch implements KvStore.Watch {
 
@@ -36,7 +37,7 @@ final class GrpcWatch implements KvStore.Watch {
 
 	private final @Nullable AuthTokens tokens;
 
-	/** Done when there is a response, or the watch has ended. */
+	/** Completes when the first response arrives or the watch ends. */
 	private final CompletableFuture<?> responded = new CompletableFuture<>();
 
 	/** Whether {@link #ready()} has to request the next message. */
@@ -52,8 +53,8 @@ final class GrpcWatch implements KvStore.Watch {
 	 * Creates a watch, which is not open yet.
 	 * @param channel the channel
 	 * @param request the request
-	 * @param listener receives the timeouts
-	 * @param timeout the timeout of the first response
+	 * @param listener receives the responses, and the failure that ends the watch
+	 * @param timeout how long to wait for the first response
 	 * @param tokens the source of tokens, {@code null} without a user
 	 */
 	GrpcWatch(Channel channel, WatchCreateRequest request, KvStore.WatchListener listener, Duration timeout,
@@ -65,7 +66,10 @@ final class GrpcWatch implements KvStore.Watch {
 		this.tokens = tokens;
 	}
 
-	/** A stream has no deadline, so the time until its first response is limited here. */
+	/**
+	 * Opens the stream. A stream has no deadline, so this method applies a timeout to the
+	 * first response.
+	 */
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	void open() {
 		this.responded.orTimeout(TimeUnit.NANOSECONDS.convert(this.timeout), TimeUnit.NANOSECONDS)

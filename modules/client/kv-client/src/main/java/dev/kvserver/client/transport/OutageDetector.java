@@ -11,23 +11,29 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.KvUnavailableException;
 
 /**
- * Concludes from the outcomes of calls that waiting for external servers is useless. A
- * client cannot tell a slow election or a restart from an outage. So an outage is only
- * assumed when it has lasted for most of a request timeout, after which calls would fail
- * anyway. Thread-safe.
+ * Tracks the outcomes of calls to detect when the external servers are down, so that
+ * further calls can fail fast. A client cannot tell a slow election or a restart from an
+ * outage. An outage is therefore assumed only after the problem has lasted for most of
+ * the request timeout. Calls that wait much longer would fail anyway. Thread-safe.
  */
 final class OutageDetector {
 
 	private static final Duration MIN_GRACE = Duration.ofSeconds(4);
 
-	/** After so long without a refusal, the next one may belong to another election. */
+	/**
+	 * If two "no leader" errors are further apart than this, they may belong to different
+	 * elections.
+	 */
 	private static final Duration MAX_REFUSAL_GAP = Duration.ofSeconds(30);
 
 	private final ManagedChannel channel;
 
 	private final long graceNanos;
 
-	/** Whether all responses since the first refusal were refusals. */
+	/**
+	 * Whether a "no leader" error has been received, and no other kind of response has
+	 * arrived since.
+	 */
 	private volatile boolean leaderless;
 
 	/** Guarded by this. */
@@ -44,14 +50,17 @@ final class OutageDetector {
 		this.graceNanos = Math.max(MIN_GRACE.toNanos(), requestTimeout.toNanos() / 5 * 4);
 	}
 
-	/** Called for a response of a member that has a leader. */
+	/** Called when a response arrives from a member that has a leader. */
 	void served() {
 		if (this.leaderless) {
 			this.leaderless = false;
 		}
 	}
 
-	/** Called for the error "no leader". Returns whether the majority counts as lost. */
+	/**
+	 * Called when a "no leader" error arrives. Returns whether these errors have lasted
+	 * long enough to assume that the cluster has lost its majority.
+	 */
 	synchronized boolean refused(long nowNanos) {
 		if (!this.leaderless || nowNanos - this.lastRefusalNanos > MAX_REFUSAL_GAP.toNanos()) {
 			this.leaderless = true;
@@ -68,7 +77,10 @@ final class OutageDetector {
 		}
 	}
 
-	/** Returns the failure of a new call, or {@code null} if it should be sent. */
+	/**
+	 * Returns the exception with which a new call fails fast, or {@code null} if the call
+	 * should be sent.
+	 */
 	@Nullable KvUnavailableException unreachable(long nowNanos) {
 		Unreachable first = this.unreachable.get();
 		return (first != null && nowNanos - first.startNanos >= this.graceNanos && isDisconnected())

@@ -10,8 +10,8 @@ import io.grpc.ManagedChannel;
 import dev.kvserver.client.internal.call.Backoff;
 
 /**
- * Limits the time between the attempts of a channel to reconnect. gRPC itself waits up to
- * two minutes. It ends when the channel is shut down.
+ * Limits the time between a channel's attempts to reconnect, since gRPC itself waits up
+ * to two minutes. The reconnector stops when the channel is shut down.
  */
 final class Reconnector {
 

@@ -25,9 +25,9 @@ import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.CallFailures;
 
 /**
- * A unary call and its attempts, of which one runs at a time. A member without a leader
- * refuses a call before it executes it, so any call is repeated then. After other
- * failures only reads are. gRPC itself repeats calls that it has not sent.
+ * A unary call and its attempts, which run one at a time. A member without a leader
+ * rejects a call before executing it, so any call is retried after that error. After
+ * other failures, only reads are retried. gRPC itself retries calls that it has not sent.
  */
 final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 
@@ -35,7 +35,10 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 
 	private static final Executor RETRY_THREADS = DaemonThreads.cachedPool("kv-client-retry");
 
-	/** The name of one endpoint can stand for all members. */
+	/**
+	 * The minimum number of members to try, since a single endpoint's host name can
+	 * resolve to all members.
+	 */
 	private static final int MIN_MEMBERS = 3;
 
 	private final CompletableFuture<R> future = new CompletableFuture<>();
@@ -155,13 +158,19 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 		}
 	}
 
-	/** gRPC reports some lost connections as UNKNOWN. */
+	/**
+	 * Whether the call is a read that can be retried after this status. UNKNOWN is
+	 * included, since gRPC reports some lost connections with that code.
+	 */
 	private boolean isRepeatableRead(Status status) {
 		return Requests.isRead(this.request)
 				&& (status.getCode() == Status.Code.UNAVAILABLE || status.getCode() == Status.Code.UNKNOWN);
 	}
 
-	/** The other members are asked first, since this one may be isolated. */
+	/**
+	 * Handles a "no leader" error. The other members are tried first, without a delay,
+	 * since the member that responded may be isolated.
+	 */
 	private void refused(Retries policy, RuntimeException failure) {
 		boolean lost = policy.outages.refused(System.nanoTime());
 		if (++this.refusals < Math.max(MIN_MEMBERS, policy.endpoints)) {
@@ -181,8 +190,8 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 			this.future.completeExceptionally(failure);
 			return;
 		}
-		// Interceptors of the application must not run on the JDK's only thread for
-		// timeouts.
+		// Retry on a thread pool, since the application's interceptors must not run on
+		// the JDK's single timeout thread.
 		Executor later = CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, RETRY_THREADS);
 		Futures.onDone(CompletableFuture.runAsync(this.context.wrap(this::attempt), later), (sent, thrown) -> {
 			if (thrown != null) {
@@ -191,7 +200,7 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 		});
 	}
 
-	/** How the calls of a store are repeated. */
+	/** The retry policy for a store's calls. */
 	record Retries(int readAttempts, Duration initialBackoff, Duration maxBackoff, int endpoints,
 			OutageDetector outages) {
 	}

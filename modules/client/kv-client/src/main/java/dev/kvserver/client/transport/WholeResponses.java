@@ -17,18 +17,20 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 
 /**
- * Passes the response to a unary call on in one task, if possible to the thread that
- * {@link BlockingCall waits for it}. gRPC would wake a thread of its pool for the
- * headers, for the message and for the status, and that thread would wake the caller.
+ * Delivers the response to a unary call in a single task, if possible on the thread that
+ * {@link BlockingCall waits for it}. Otherwise, gRPC would wake a thread of its pool for
+ * the headers, for the message and for the status, and that thread would wake the caller.
  * <p>
- * This must be the interceptor next to the transport. Then the event loop only parses and
- * collects, and never runs other interceptors or dependent stages, which may block.
+ * This interceptor must be the one closest to the transport. In that position, the event
+ * loop only parses and buffers the response. The event loop never runs other interceptors
+ * or dependent stages, which may block.
  */
 final class WholeResponses implements ClientInterceptor {
 
 	@Override
 	public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-		// A blocking stub has its own executor, and waits until that gets a task.
+		// A blocking stub has its own executor, and waits until that executor receives a
+		// task.
 		if (method.getType() != MethodDescriptor.MethodType.UNARY || options.getExecutor() != null) {
 			return next.newCall(method, options);
 		}
@@ -71,7 +73,7 @@ final class WholeResponses implements ClientInterceptor {
 			this.executor.execute(() -> this.listener.onClose(replay(status), trailers));
 		}
 
-		/** As in gRPC, a listener that throws fails the call. */
+		/** If the listener throws an exception, the call fails, as it does in gRPC. */
 		private Status replay(Status status) {
 			try {
 				this.events.forEach(Runnable::run);

@@ -1,4 +1,4 @@
-/** Public: the store of an external server, over gRPC. */
+/** Public: access to an external server's store over gRPC. */
 @NullMarked
 package dev.kvserver.client.transport;
 

@@ -22,7 +22,7 @@ public interface KvCodec<T> {
 	ByteString encode(T value);
 
 	/**
-	 * Decodes a value. Any client can have written the bytes.
+	 * Decodes a value. Any client may have written the bytes.
 	 * @param bytes the stored bytes, possibly empty
 	 * @return the value
 	 * @throws RuntimeException if the bytes are invalid; callers receive a
@@ -32,7 +32,7 @@ public interface KvCodec<T> {
 
 	/**
 	 * Decodes the value of a key.
-	 * @param entry the key as it is stored
+	 * @param entry the entry as it is stored
 	 * @return the value
 	 * @throws KvDecodeException if the bytes are invalid
 	 */
@@ -74,8 +74,8 @@ public interface KvCodec<T> {
 	}
 
 	/**
-	 * Text as UTF-8, without quotes. Other bytes cannot be decoded, and half of a
-	 * surrogate pair cannot be encoded.
+	 * Text as UTF-8, without quotes. Bytes that are not valid UTF-8 cannot be decoded,
+	 * and an unpaired surrogate cannot be encoded.
 	 * @return the codec
 	 */
 	static KvCodec<String> text() {

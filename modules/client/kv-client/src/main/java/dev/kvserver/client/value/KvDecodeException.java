@@ -4,7 +4,10 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.client.data.KvEntry;
 import io.grpc.Status;
 
-/** A stored value cannot be decrypted or decoded. The call has changed nothing. */
+/**
+ * Thrown when a stored value cannot be decrypted or decoded. The call has changed
+ * nothing.
+ */
 public final class KvDecodeException extends KvException {
 
 	private static final long serialVersionUID = 1L;
@@ -15,7 +18,7 @@ public final class KvDecodeException extends KvException {
 
 	/**
 	 * Creates the exception.
-	 * @param entry the key with the value
+	 * @param entry the entry whose value cannot be read
 	 * @param cause the failure of the codec
 	 */
 	public KvDecodeException(KvEntry entry, RuntimeException cause) {
@@ -35,7 +38,7 @@ public final class KvDecodeException extends KvException {
 	}
 
 	/**
-	 * The revision that has written the value.
+	 * The revision at which the value was written.
 	 * @return the revision; 0 if a {@link KvStm} has not committed the value yet
 	 */
 	public long revision() {

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some keys of a {@link KvValues}, as of one revision.
+ * A page of entries from a {@link KvValues}, as of one revision.
  *
  * @param <T> the type of the values
  */
@@ -16,7 +16,7 @@ public interface KvPage<T> {
 
 	/**
 	 * The token for the next page, which is safe in URLs; {@code null} if this is the
-	 * last one.
+	 * last page.
 	 */
 	@Nullable String next();
 

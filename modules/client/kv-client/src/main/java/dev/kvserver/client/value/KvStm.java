@@ -70,7 +70,11 @@ public final class KvStm {
 
 	private static final Duration MAX_BACKOFF = Duration.ofMillis(50);
 
-	/** Larger values are read one by one, since the size of a response is limited. */
+	/**
+	 * The maximum total size of the values that the server is asked to return if a commit
+	 * conflicts. If the values are larger, the next attempt reads the values one by one,
+	 * since the response size is limited.
+	 */
 	private static final long MAX_RETURNED_BYTES = 1 << 20;
 
 	private final KvClient client;
@@ -83,16 +87,20 @@ public final class KvStm {
 
 	private final NestedWrites nestedWrites;
 
-	/** The values that the conflict of the previous attempt has returned. */
+	/**
+	 * The values that the server returned when the previous attempt ended in a conflict.
+	 */
 	private final Map<ByteString, RangeResponse> returned = new HashMap<>();
 
-	/** The keys whose values a conflict of this attempt returns. */
+	/** The keys whose values the server returns if this attempt conflicts. */
 	private List<ByteString> requested = List.of();
 
-	/** The response with those values, after a conflict. */
+	/** The response to a conflicting commit. It contains the requested keys' values. */
 	private @Nullable TxnResponse conflict;
 
-	/** What the server has, {@code null} for a key that does not exist. */
+	/**
+	 * The entries as read from the server; {@code null} for a key that does not exist.
+	 */
 	private final Map<ByteString, @Nullable KvEntry> stored = new HashMap<>();
 
 	/** The keys that existed and had not expired when they were read. */
@@ -100,7 +108,7 @@ public final class KvStm {
 
 	private final Map<ByteString, BufferedWrite> writes = new LinkedHashMap<>();
 
-	/** The keys for which the function of an {@link #update} is running. */
+	/** The keys whose {@link #update} function is currently running. */
 	private final Set<ByteString> updating = new HashSet<>();
 
 	private final List<KvOwnership> ownerships = new ArrayList<>();
@@ -108,7 +116,7 @@ public final class KvStm {
 	/** The revision of the first read, or 0 before that read. */
 	private long revision;
 
-	/** Whether the server no longer has that revision. */
+	/** Whether {@link #revision} is no longer available on the server. */
 	private boolean revisionLost;
 
 	private boolean ended;
@@ -127,30 +135,31 @@ public final class KvStm {
 	 * throws an exception, nothing is written.
 	 * <p>
 	 * If another client changes a key that the function has read, the function is called
-	 * again, for up to 30 seconds. So the function should have no side effects. It is not
-	 * called again after a failed request. After a timeout, the outcome of the
-	 * transaction is {@link KvException#isOutcomeUnknown() unknown}.
+	 * again, for up to 30 seconds. So the function should have no side effects. The
+	 * function is not called again after a failed request. After a timeout, the
+	 * transaction's outcome is {@link KvException#isOutcomeUnknown() unknown}.
 	 * <p>
-	 * The function gets an {@link IllegalStateException} if it writes a key that it has
-	 * read through another call of the same client.
+	 * If the function reads a key, it must not use the same client to write that key
+	 * outside the transaction. Doing so causes an {@link IllegalStateException}.
 	 * @param <R> the type of the result
 	 * @param client the client
 	 * @param function reads and writes through its argument, on the calling thread
-	 * @return the result of its last call, when the writes are durable
-	 * @throws KvConflictException if there were only conflicts
+	 * @return the result of the function's last call, once the writes are durable
+	 * @throws KvConflictException if every attempt ended in a conflict
 	 */
 	public static <R extends @Nullable Object> R atomically(KvClient client, Function<KvStm, R> function) {
 		return atomically(client, DEFAULT_TIMEOUT, function);
 	}
 
 	/**
-	 * Runs a function like {@link #atomically(KvClient, Function)}, with another limit.
+	 * Runs a function like {@link #atomically(KvClient, Function)}, with a custom
+	 * timeout.
 	 * @param <R> the type of the result
 	 * @param client the client
 	 * @param timeout how long conflicts are retried; 0 for a single attempt
 	 * @param function reads and writes through its argument, on the calling thread
-	 * @return the result of its last call, when the writes are durable
-	 * @throws KvConflictException if there were only conflicts
+	 * @return the result of the function's last call, once the writes are durable
+	 * @throws KvConflictException if every attempt ended in a conflict
 	 */
 	public static <R extends @Nullable Object> R atomically(KvClient client, Duration timeout,
 			Function<KvStm, R> function) {
@@ -186,8 +195,10 @@ public final class KvStm {
 	}
 
 	/**
-	 * Returned values would be old after a pause. So attempts that use them at once
-	 * alternate with those that pause and read.
+	 * Creates the next attempt. After a conflict, the server can return the current
+	 * values, but they would be stale after a backoff. So two kinds of attempts
+	 * alternate: one uses the returned values immediately, and the other backs off and
+	 * then reads the keys again.
 	 */
 	private KvStm next(Backoff backoff) {
 		KvStm next = new KvStm(this.client);
@@ -214,7 +225,7 @@ public final class KvStm {
 	/**
 	 * Reads a value.
 	 * @param <T> the type of the value
-	 * @param values the values, of the same client
+	 * @param values the view that contains the key; must belong to the same client
 	 * @param key the key without the prefix
 	 * @return the value, or {@code null} if there is none
 	 * @throws KvDecodeException if it cannot be decoded
@@ -226,7 +237,7 @@ public final class KvStm {
 
 	/**
 	 * Finds out whether a key has a value, without decoding it.
-	 * @param values the values, of the same client
+	 * @param values the view that contains the key; must belong to the same client
 	 * @param key the key without the prefix
 	 * @return whether there is a value
 	 * @throws KvDecodeException if it cannot be decrypted
@@ -242,9 +253,9 @@ public final class KvStm {
 	/**
 	 * Sets a value that does not expire.
 	 * @param <T> the type of the value
-	 * @param values the values, of the same client
+	 * @param values the view that contains the key; must belong to the same client
 	 * @param key the key without the prefix
-	 * @param value the value, which is encoded at once
+	 * @param value the value, which is encoded immediately
 	 */
 	public <T> void put(KvValues<T> values, String key, T value) {
 		add(BufferedWrite.put(name(values, key), values.toStored(key, value), null));
@@ -253,10 +264,10 @@ public final class KvStm {
 	/**
 	 * Sets a value that expires.
 	 * @param <T> the type of the value
-	 * @param values the values, of the same client
+	 * @param values the view that contains the key; must belong to the same client
 	 * @param key the key without the prefix
-	 * @param value the value, which is encoded at once
-	 * @param timeToLive from the commit on, see {@link KvValues}
+	 * @param value the value, which is encoded immediately
+	 * @param timeToLive measured from the commit; see {@link KvValues}
 	 */
 	public <T> void put(KvValues<T> values, String key, T value, Duration timeToLive) {
 		add(BufferedWrite.put(name(values, key), values.toStored(key, value),
@@ -264,10 +275,10 @@ public final class KvStm {
 	}
 
 	/**
-	 * Changes a value. It expires when it would have before. If its bytes stay the same,
+	 * Changes a value. The value keeps its expiry time. If its bytes stay the same,
 	 * nothing is written.
 	 * @param <T> the type of the value
-	 * @param values the values, of the same client
+	 * @param values the view that contains the key; must belong to the same client
 	 * @param key the key without the prefix
 	 * @param function gets the value or {@code null}, and returns the new one, or
 	 * {@code null} to delete it
@@ -297,7 +308,7 @@ public final class KvStm {
 
 	/**
 	 * Deletes a value, if there is one.
-	 * @param values the values, of the same client
+	 * @param values the view that contains the key; must belong to the same client
 	 * @param key the key without the prefix
 	 */
 	public void delete(KvValues<?> values, String key) {
@@ -305,8 +316,9 @@ public final class KvStm {
 	}
 
 	/**
-	 * Only commits while a lock or a leadership is held. Otherwise, the transaction fails
-	 * with a {@link KvConflictException}, and is not retried.
+	 * Makes the transaction commit only if a lock or a leadership is still held.
+	 * Otherwise, the transaction fails with a {@link KvConflictException}, and is not
+	 * retried.
 	 * @param ownership a lock or a leadership of the same client
 	 */
 	public void require(KvOwnership ownership) {
@@ -325,7 +337,10 @@ public final class KvStm {
 		}
 	}
 
-	/** The result of the running update would silently replace a nested write. */
+	/**
+	 * Rejects a write to a key whose update function is running, since the function's
+	 * result would silently overwrite that write.
+	 */
 	private void checkNotUpdating(ByteString key) {
 		if (this.updating.contains(key)) {
 			throw NestedWrites.refusal(key);
@@ -337,7 +352,10 @@ public final class KvStm {
 		this.writes.put(write.key(), write);
 	}
 
-	/** A value that this transaction has written has no revisions yet. */
+	/**
+	 * Returns the entry as this transaction sees it. If the transaction has written the
+	 * value, the entry has no revisions yet.
+	 */
 	private @Nullable KvEntry current(ByteString key) {
 		BufferedWrite own = this.writes.get(key);
 		if (own == null) {
@@ -402,7 +420,8 @@ public final class KvStm {
 		this.writes.values().forEach((write) -> request.addSuccess(write.toOp(leases)));
 		if (!this.ownerships.isEmpty()) {
 			List<Compare> held = this.ownerships.stream().map(KvOwnership::condition).toList();
-			// The second comparison tells a lost ownership from a conflict.
+			// The failure branch checks the ownerships again, to distinguish a lost
+			// ownership from a conflict.
 			request.addAllCompare(held).addFailure(Requests.op(TxnRequest.newBuilder().addAllCompare(held).build()));
 		}
 		this.requested.forEach((key) -> request.addFailure(Requests.getOp(key)));

@@ -49,14 +49,15 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
  *     .commit();
  * }</pre>
  *
- * The transaction is never applied twice. It survives a lost response if its first branch
- * only writes, and its second one at most reads. If you need logic between reading and
+ * The transaction is never applied twice. If the response is lost, the client can still
+ * determine the result, provided that the {@code then} branch contains only writes and
+ * the {@code otherwise} branch contains no writes. If you need logic between reading and
  * writing, use {@link KvStm} instead.
  * <p>
- * All {@link KvValues} must belong to the client of the transaction, and keys are given
+ * All {@link KvValues} must belong to the same client as the transaction. Keys are given
  * without their prefix. A branch can write each key only once. By default, a transaction
- * can have 128 conditions, and 128 operations in each branch. The server's setting {@code
- * max-txn-ops} changes that limit.
+ * can have 128 conditions, and 128 operations in each branch. The server's setting
+ * {@code max-txn-ops} changes that limit.
  * <p>
  * This class is not thread-safe. Only {@link Branch#commit()} sends requests and blocks.
  */
@@ -72,10 +73,12 @@ public final class KvTxn {
 
 	private final NestedWrites nestedWrites;
 
-	/** Each is created from the current entries of the compared keys. */
+	/**
+	 * The functions that build the conditions from the compared keys' current entries.
+	 */
 	private final List<Function<Map<ByteString, KvEntry>, Compare>> conditions = new ArrayList<>();
 
-	/** The values that conditions are about. */
+	/** The keys that the conditions compare. */
 	private final Set<ByteString> compared = new LinkedHashSet<>();
 
 	private final Branch success = new Branch();
@@ -165,8 +168,8 @@ public final class KvTxn {
 	}
 
 	/**
-	 * Requires any of etcd's conditions, such as {@link KvOwnership#condition()}.
-	 * @param condition the condition, with a whole key
+	 * Adds an arbitrary etcd condition, such as {@link KvOwnership#condition()}.
+	 * @param condition the condition, with the full key, including its prefix
 	 * @return this transaction
 	 */
 	public KvTxn when(Compare condition) {
@@ -175,7 +178,7 @@ public final class KvTxn {
 	}
 
 	/**
-	 * Begins what is done if all conditions hold, or if there are none.
+	 * Begins the branch that runs if all conditions hold, or if there are none.
 	 * @return the branch
 	 */
 	public Branch then() {
@@ -210,16 +213,18 @@ public final class KvTxn {
 	}
 
 	/**
-	 * Whether the result can be reconstructed after a lost response. The store then only
-	 * reveals whether the first branch has written.
+	 * Whether the result can be reconstructed after a lost response. Without the
+	 * response, the client can only find out whether the writes in the {@code then}
+	 * branch were applied.
 	 */
 	private boolean isRecoverable() {
 		return !this.success.writes.isEmpty() && this.success.reads.isEmpty() && this.failure.writes.isEmpty();
 	}
 
 	/**
-	 * Fills the map, and returns the revision of the read, or 0 if none is needed. Also
-	 * deletes expired keys, since the server's comparisons would see them.
+	 * Reads the compared keys into the map, and returns the revision of the read, or 0 if
+	 * there is nothing to read. Also deletes expired keys, since the server's comparisons
+	 * would see them.
 	 */
 	private long readCompared(Map<ByteString, KvEntry> stored) {
 		if (this.compared.isEmpty()) {
@@ -244,7 +249,7 @@ public final class KvTxn {
 		return response.getHeader().getRevision();
 	}
 
-	/** The operations of one outcome, in their order. */
+	/** A branch of the transaction, whose operations run in order. */
 	public final class Branch {
 
 		private final List<Function<LongSupplier, RequestOp>> operations = new ArrayList<>();
@@ -262,7 +267,7 @@ public final class KvTxn {
 		 * @param <T> the type of the value
 		 * @param values the values
 		 * @param key the key
-		 * @param value the value, which is encoded at once
+		 * @param value the value, which is encoded immediately
 		 * @return this branch
 		 */
 		public <T> Branch put(KvValues<T> values, String key, T value) {
@@ -274,8 +279,8 @@ public final class KvTxn {
 		 * @param <T> the type of the value
 		 * @param values the values
 		 * @param key the key
-		 * @param value the value, which is encoded at once
-		 * @param timeToLive from the commit on, see {@link KvValues}
+		 * @param value the value, which is encoded immediately
+		 * @param timeToLive measured from the commit; see {@link KvValues}
 		 * @return this branch
 		 */
 		public <T> Branch put(KvValues<T> values, String key, T value, Duration timeToLive) {
@@ -313,7 +318,7 @@ public final class KvTxn {
 		}
 
 		/**
-		 * Begins what is done if a condition does not hold.
+		 * Begins the branch that runs if a condition does not hold.
 		 * @return that branch
 		 */
 		public Branch otherwise() {
@@ -359,7 +364,7 @@ public final class KvTxn {
 
 		/**
 		 * The revision of the store after the transaction.
-		 * @return the revision, which is that of its writes
+		 * @return the revision, which is also the revision of the transaction's writes
 		 */
 		public long revision() {
 			return this.revision;

@@ -8,9 +8,9 @@ import dev.kvserver.client.data.KvEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key of a {@link KvValues} with its value, as of one revision. The value is decoded
- * when it is asked for, so an invalid one affects no other key of a list or a watch.
- * Immutable.
+ * A key and its value from a {@link KvValues} view, as of one revision. The value is
+ * decoded on demand, so an invalid value does not affect the other keys in a list or a
+ * watch. Immutable.
  *
  * @param <T> the type of the value
  */
@@ -58,7 +58,7 @@ public final class KvTypedEntry<T> {
 	}
 
 	/**
-	 * The revision that has changed or deleted the key.
+	 * The revision at which the key was changed or deleted.
 	 * @return the revision, above 0
 	 */
 	public long revision() {
@@ -74,7 +74,7 @@ public final class KvTypedEntry<T> {
 	}
 
 	/**
-	 * The key as it is stored, except that an encrypted value is decrypted.
+	 * The entry as it is stored, except that an encrypted value is decrypted.
 	 * @return the key with its prefix, the bytes of the value, and its revisions
 	 */
 	public KvEntry entry() {

@@ -48,22 +48,22 @@ import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.Compare;
 
 /**
- * A view of all keys with a prefix, whose values have one type. A {@link KvCodec}
- * converts the values. The store only has the encoded bytes, so other clients can read
- * and write them, too. All methods take and return keys without the prefix.
+ * A view of all keys that share a prefix. All values in the view have the same type. A
+ * {@link KvCodec} converts the values. The store only has the encoded bytes, so other
+ * clients can read and write them, too. All methods take and return keys without the
+ * prefix.
  * <p>
  * A value can have a time to live. Its deadline is fixed when the value is written, and
- * is rounded up to a whole second. From the deadline on, this class treats the value as
- * absent, by the clock of the machine that reads it. The server deletes the key a moment
- * later. That takes longer after a restart of the server, or after a change of the
- * cluster's leader. Watches and other clients see the key until the server has deleted
- * it.
+ * is rounded up to a whole second. Once the deadline has passed on the reading machine's
+ * clock, this class treats the value as absent. The server deletes the key a moment
+ * later. The deletion takes longer after a server restart or a leader change. Watches and
+ * other clients see the key until the server has deleted it.
  * <p>
  * This class is thread-safe, and cheap to create. Except for {@code updateAsync}, its
- * methods block. They wait for each request at most for the request timeout, and throw a
+ * methods block. They wait up to the request timeout for each request, and throw a
  * {@link KvException} if a request fails. A stored value is never {@code null}. If the
- * response to a write is lost, the client tries to find out its outcome, and never
- * applies it twice.
+ * response to a write is lost, the client tries to find out whether the write was
+ * applied. A write is never applied twice.
  *
  * @param <T> the type of the values
  */
@@ -99,7 +99,10 @@ public final class KvValues<T> {
 
 	private final boolean encrypted;
 
-	/** The prefix of keys that describe the values, and are deleted with them. */
+	/**
+	 * The prefix for companion keys. A companion key describes a value, and is deleted
+	 * together with that value.
+	 */
 	private final @Nullable String companions;
 
 	private KvValues(KvClient client, ByteString prefix, KvCodec<T> codec, boolean encrypted,
@@ -119,7 +122,7 @@ public final class KvValues<T> {
 	}
 
 	/**
-	 * The keys with a prefix, as values of one type. Sends no request.
+	 * Creates a typed view of the keys that have the given prefix. Sends no request.
 	 * @param <T> the type of the values
 	 * @param client the client
 	 * @param prefix the prefix, such as {@code orders/}; empty for all keys
@@ -131,17 +134,17 @@ public final class KvValues<T> {
 	}
 
 	/**
-	 * Returns a view of the same keys whose values are encrypted and authenticated with
-	 * the secret of the client. The keys are not encrypted. This method fails if the
-	 * client has no secret.
+	 * Returns a view of the same keys that encrypts and authenticates values with the
+	 * client's secret. The keys are not encrypted. This method fails if the client has no
+	 * secret.
 	 * <p>
 	 * The view only accepts a value that was written with that secret, and for the same
 	 * key. Reading, listing, comparing or updating any other value throws a
 	 * {@link KvDecodeException}, and watches skip such a value. The same calls fail if a
-	 * value has the unknown format of a later release.
+	 * later release has written the value in a format that this release does not know.
 	 * <p>
-	 * In a Spring Boot application, nothing is encrypted or decrypted before the
-	 * fingerprints in the store have confirmed the secret.
+	 * In a Spring Boot application, nothing is encrypted or decrypted until the secret
+	 * has been verified against the secret fingerprints that are kept in the store.
 	 * @return the view
 	 */
 	public KvValues<T> encrypted() {
@@ -149,7 +152,10 @@ public final class KvValues<T> {
 		return new KvValues<>(this.client, this.prefix, this.codec, true, this.companions);
 	}
 
-	/** A view whose {@link #delete} first deletes the same key below another prefix. */
+	/**
+	 * Returns a view whose {@link #delete} method first deletes the same key under
+	 * another prefix.
+	 */
 	private KvValues<T> alsoDeleting(String otherPrefix) {
 		return new KvValues<>(this.client, this.prefix, this.codec, this.encrypted, otherPrefix);
 	}
@@ -203,7 +209,7 @@ public final class KvValues<T> {
 	}
 
 	/**
-	 * Sets a value that does not expire, unless there is one.
+	 * Sets a value that does not expire, unless the key already has a value.
 	 * @param key the key
 	 * @param value the value
 	 * @return whether it was set
@@ -213,7 +219,7 @@ public final class KvValues<T> {
 	}
 
 	/**
-	 * Sets a value that expires, unless there is one.
+	 * Sets a value that expires, unless the key already has a value.
 	 * @param key the key
 	 * @param value the value
 	 * @param timeToLive above 0, up to 100 years
@@ -241,32 +247,35 @@ public final class KvValues<T> {
 	 * again with the newer value.
 	 * <p>
 	 * The value keeps the time at which it expires. If the result has the same bytes as
-	 * the stored value, nothing is written. Otherwise, each update is a revision of its
-	 * own.
+	 * the stored value, nothing is written. Otherwise, each update creates its own
+	 * revision.
 	 * <p>
-	 * To avoid conflicts, the updates of a key take turns, within a client and between
-	 * clients. If many update the same key, the function can receive the result of
-	 * another update whose write then fails. The result of the function is discarded in
-	 * that case. So the function should have no side effects. If it writes the same key
-	 * through this client, that call throws an {@link IllegalStateException}.
+	 * To avoid conflicts, updates to the same key take turns, both within a client and
+	 * between clients. If many callers update the same key, the function can receive a
+	 * value that another update has computed but not yet written. If that write fails,
+	 * the function's result is discarded. So the function should have no side effects. If
+	 * the function writes the same key through this client, that write throws an
+	 * {@link IllegalStateException}.
 	 * @param key the key
 	 * @param function receives the value, or {@code null} if there is none. It returns
 	 * the new value, or {@code null} to delete the key. If it throws an exception,
 	 * nothing is written
 	 * @return the new value, or {@code null} if there is none
 	 * @throws KvDecodeException if the value cannot be decoded
-	 * @throws KvConflictException after 30 seconds of conflicts. The wait for a turn is
-	 * not a part of that time, and lasts as long as the earlier updates make progress
+	 * @throws KvConflictException after 30 seconds of conflicts. Time spent waiting for
+	 * earlier updates does not count toward that limit. The call keeps waiting as long as
+	 * those updates make progress
 	 */
 	public @Nullable T update(String key, UnaryOperator<@Nullable T> function) {
 		return updateInOrder(key, null, function);
 	}
 
 	/**
-	 * Changes a value like {@link #update(String, UnaryOperator)}, and lets a new one
-	 * expire.
+	 * Changes a value like {@link #update(String, UnaryOperator)}, and sets a time to
+	 * live if the value is created.
 	 * @param key the key
-	 * @param timeToLive of a value that is created; above 0, up to 100 years
+	 * @param timeToLive the time to live of a newly created value; above 0, up to 100
+	 * years
 	 * @param function returns the new value
 	 * @return the new value, or {@code null} if there is none
 	 */
@@ -279,22 +288,23 @@ public final class KvValues<T> {
 	 * this method is much faster than {@link #update(String, UnaryOperator)}, because it
 	 * combines their updates. The value keeps the time at which it expires.
 	 * <p>
-	 * The updates that arrive during a write of the key are collected for the next write.
-	 * Their functions are called in the order of arrival, and each receives the result of
-	 * the previous one. Only the last result is written, so watches and the history do
-	 * not have the results in between. If a function throws an exception, only its own
-	 * update fails, and changes nothing.
+	 * Updates that arrive while the key is being written are collected for the next
+	 * write. Their functions are called in the order of arrival, and each receives the
+	 * result of the previous one. Only the last result is written, so watches and the
+	 * history do not contain the intermediate results. If a function throws an exception,
+	 * only its own update fails, and changes nothing.
 	 * <p>
-	 * The function runs on any thread, and must not block. It can receive a value that is
-	 * out of date. In that case, its result is discarded, and it is called again.
+	 * The function may run on any thread, and must not block. It can receive a stale
+	 * value. In that case, its result is discarded, and it is called again.
 	 * <p>
-	 * Cancelling the future withdraws the update if it has not been sent yet. A dependent
-	 * stage that blocks delays the results of the other updates in the same write.
+	 * Cancelling the future withdraws the update if it has not been sent yet. If a
+	 * dependent stage blocks, it delays the results of the other updates in the same
+	 * write.
 	 * @param key the key
 	 * @param function receives the value, or {@code null} if there is none. It returns
 	 * the new value, or {@code null} to delete the key
 	 * @return a future that completes with the result of the function when the write is
-	 * durable. It fails with the exception of the function, with a
+	 * durable. The future fails with any exception that the function throws, with a
 	 * {@link KvDecodeException} if the value cannot be decoded, or with a
 	 * {@link KvConflictException} after 30 seconds of conflicts
 	 */
@@ -303,10 +313,11 @@ public final class KvValues<T> {
 	}
 
 	/**
-	 * Changes a value like {@link #updateAsync(String, UnaryOperator)}, and lets a new
-	 * one expire.
+	 * Changes a value like {@link #updateAsync(String, UnaryOperator)}, and sets a time
+	 * to live if the value is created.
 	 * @param key the key
-	 * @param timeToLive of a value that is created; above 0, up to 100 years
+	 * @param timeToLive the time to live of a newly created value; above 0, up to 100
+	 * years
 	 * @param function returns the new value
 	 * @return the result of the function
 	 */
@@ -336,8 +347,8 @@ public final class KvValues<T> {
 	}
 
 	/**
-	 * Decides what an update writes: nothing if the stored entry has the same value. Only
-	 * a value that is created gets the time to live.
+	 * Determines the write for an update. Nothing is written if the stored entry already
+	 * has the same value. The time to live applies only to a newly created value.
 	 */
 	@SuppressWarnings("NullAway") // it ignores the nullness of type arguments
 	Change<@Nullable T> change(ByteString name, boolean exists, @Nullable KvEntry stored, @Nullable T after,
@@ -354,9 +365,10 @@ public final class KvValues<T> {
 	}
 
 	/**
-	 * Deletes a value, also one that cannot be decoded.
+	 * Deletes a value, even if it cannot be decoded.
 	 * @param key the key
-	 * @return whether there was one; of several callers, only one gets {@code true}
+	 * @return whether the value existed; if several callers delete it concurrently, only
+	 * one gets {@code true}
 	 */
 	public boolean delete(String key) {
 		this.updates.nestedWrites().checkWrite(name(key));
@@ -368,7 +380,7 @@ public final class KvValues<T> {
 
 	/**
 	 * Reads all values as of one revision. Further pages are read while the stream is
-	 * consumed, which fails if that revision is compacted first.
+	 * consumed. The stream fails if that revision is compacted before all pages are read.
 	 * @return the entries in the order of their keys; the stream needs no closing
 	 */
 	public Stream<KvTypedEntry<T>> list() {
@@ -376,9 +388,10 @@ public final class KvValues<T> {
 	}
 
 	/**
-	 * Reads one page. Each page has the current values, so a token never expires.
-	 * @param limit the maximum number of entries, above 0; a page also ends when it takes
-	 * a quarter of the maximum heap
+	 * Reads one page. Each page is read at the current revision, so a page token never
+	 * expires.
+	 * @param limit the maximum number of entries, above 0; a page also ends when its size
+	 * reaches a quarter of the maximum heap
 	 * @param token {@link KvPage#next()} of the previous page; {@code null} for the first
 	 * @return the page
 	 * @throws IllegalArgumentException if the limit or the token is invalid
@@ -416,11 +429,11 @@ public final class KvValues<T> {
 	}
 
 	/**
-	 * Delivers each change that is made after this method has returned. If changes are
-	 * compacted while the watch is disconnected, a warning is logged.
-	 * @param listener called for one change at a time, in their order, and may block. An
-	 * exception, such as that of {@link KvTypedEntry#value()}, is logged with key and
-	 * revision, and the watch continues
+	 * Delivers each change that is made after this method has returned. If the server
+	 * compacts changes while the watch is disconnected, the client logs a warning.
+	 * @param listener receives one change at a time, in order, and may block. If the
+	 * listener throws an exception, for example from {@link KvTypedEntry#value()}, the
+	 * exception is logged with the key and the revision, and the watch continues
 	 * @return the watch, which ends when it or the client is closed
 	 */
 	public KvWatch watch(Consumer<KvTypedEntry<T>> listener) {
@@ -451,7 +464,10 @@ public final class KvValues<T> {
 		}
 	}
 
-	/** Returns the whole key for a transaction of a client. */
+	/**
+	 * Returns the full key for use in a transaction, after checking that the transaction
+	 * belongs to the same client as this view.
+	 */
 	ByteString name(KvClient user, String key) {
 		if (!ClientInternals.of(user).equals(ClientInternals.of(this.client))) {
 			throw new IllegalArgumentException(this + " belongs to another client");
@@ -476,8 +492,8 @@ public final class KvValues<T> {
 	}
 
 	/**
-	 * Decrypts an entry. An unreadable value causes an exception, since callers would
-	 * overwrite it if it counted as absent.
+	 * Decrypts an entry. An unreadable value causes an exception. If the value were
+	 * treated as absent instead, callers would overwrite it.
 	 */
 	KvEntry decrypt(KvEntry stored) {
 		KvEntry entry = this.encrypted ? this.encryption.awaitGate().decrypt(stored) : stored;
@@ -492,16 +508,20 @@ public final class KvValues<T> {
 		return this.encrypted ? this.encryption.isCurrent(stored, encoded) : encoded.equals(stored.value());
 	}
 
-	/** Translates a condition on an encoded value into one on what the server has. */
+	/**
+	 * Translates a condition on an encoded value into a condition on the stored entry,
+	 * which may be encrypted.
+	 */
 	Compare toStoredCondition(Compare condition, @Nullable KvEntry stored) {
 		if (!this.encrypted) {
 			return condition;
 		}
 		KvEntry decrypted = (stored != null) ? decrypt(stored) : null;
-		// No key has a negative revision.
+		// This condition never holds, since no key has a negative revision.
 		Compare never = Requests.modifiedAt(condition.getKey(), -1);
 		if (decrypted == null && condition.getResult() == Compare.CompareResult.GREATER) {
-			// A value that is written between the read and the commit could be forged.
+			// The key was absent when it was read. A value written since then has not
+			// been authenticated and could be forged, so the condition must fail.
 			return never;
 		}
 		if (condition.getTarget() == Compare.CompareTarget.VALUE) {

@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records behind the results of typed values. They have the names of their
- * interfaces, which {@code toString()} prints.
+ * The records that implement the results of {@link KvValues}. Each is named after its
+ * interface, so that {@code toString()} prints the interface's name.
  */
 final class ValueRecords {
 

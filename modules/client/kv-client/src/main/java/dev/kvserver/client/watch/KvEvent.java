@@ -5,19 +5,19 @@ import dev.kvserver.client.data.KvEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of a key.
+ * A change to a key.
  */
 public interface KvEvent {
 
 	/** The type of the change. */
 	Type type();
 
-	/** The key after the change. */
+	/** The entry after the change. */
 	KvEntry entry();
 
 	/**
-	 * The key before the change; {@code null} if it did not exist, or if previous values
-	 * were not requested.
+	 * The entry before the change; {@code null} if the key did not exist, or if previous
+	 * values were not requested.
 	 */
 	@Nullable KvEntry previous();
 
@@ -26,7 +26,7 @@ public interface KvEvent {
 
 		/** The key was set. */
 		PUT,
-		/** The key was deleted, or its lease ended. */
+		/** The key was deleted, or its lease expired or was revoked. */
 		DELETE
 
 	}
@@ -65,8 +65,8 @@ public interface KvEvent {
 
 	/**
 	 * The revision of the change.
-	 * @return the revision; for a deletion that the watch has missed, a revision at which
-	 * the key did not exist
+	 * @return the revision. If the watch missed the actual deletion, this is a revision
+	 * at which the key did not exist
 	 */
 	default long revision() {
 		return entry().modRevision();
@@ -80,7 +80,7 @@ public interface KvEvent {
 		return type() == Type.DELETE;
 	}
 
-	/** Creates an event, for example for the test of a listener. */
+	/** Creates an event, for example to test a listener. */
 	static KvEvent of(Type type, KvEntry entry, @Nullable KvEntry previous) {
 		return new WatchRecords.KvEvent(type, entry, previous);
 	}

@@ -9,8 +9,10 @@ public interface KvWatch extends AutoCloseable {
 
 	/**
 	 * Completes when the server has created the watch. Every change after the returned
-	 * revision will be delivered. Fails if the watch fails or is closed before.
-	 * @return the revision after which changes are delivered; a new future for each call
+	 * revision will be delivered. Fails if the watch fails or is closed before it is
+	 * created.
+	 * @return the revision after which changes are delivered; each call returns a new
+	 * future
 	 */
 	CompletableFuture<Long> started();
 

@@ -57,7 +57,8 @@ public final class KvWatchRequest {
 	/**
 	 * Watches a range.
 	 * @param key the first key, not empty
-	 * @param rangeEnd the exclusive end; empty for one key, a zero byte for no end
+	 * @param rangeEnd the exclusive end; empty for a single key, or a zero byte for an
+	 * open-ended range
 	 * @return the request
 	 */
 	public static KvWatchRequest range(ByteString key, ByteString rangeEnd) {
@@ -67,12 +68,15 @@ public final class KvWatchRequest {
 				Set.of(KvEvent.Type.PUT, KvEvent.Type.DELETE));
 	}
 
-	/** The key, or the first one. */
+	/** The watched key, or the first key of the range. */
 	public ByteString key() {
 		return this.values.key();
 	}
 
-	/** The exclusive end by etcd's rules: empty for one key, a zero byte for no end. */
+	/**
+	 * The exclusive end of the range. As in etcd, it is empty for a single key, and a
+	 * zero byte for an open-ended range.
+	 */
 	public ByteString rangeEnd() {
 		return this.values.rangeEnd();
 	}
@@ -83,8 +87,8 @@ public final class KvWatchRequest {
 	}
 
 	/**
-	 * The watched keys before the start revision, {@code null} if the caller has not read
-	 * them.
+	 * The watched entries as they were just before the start revision; {@code null} if
+	 * the caller has not read them.
 	 */
 	public @Nullable List<KvEntry> knownValues() {
 		return this.values.knownValues();
@@ -116,16 +120,17 @@ public final class KvWatchRequest {
 	}
 
 	/**
-	 * Delivers the changes that were made after you have read the same keys.
+	 * Continues from an earlier read of the watched keys, and delivers the changes that
+	 * were made since that read.
 	 * <p>
 	 * The server may have compacted those changes, or may have lost its data since the
-	 * read. The listener is then told of a compaction. It receives a deletion for each
-	 * key that is gone, and a put for each existing key.
+	 * read. The listener is then notified of a compaction. It receives a deletion for
+	 * each key that is gone, and a put for each existing key.
 	 * <p>
 	 * Prefer this method to {@link #fromRevision} after a read. A watch that only knows
 	 * the revision misses changes if the server loses its data, and then reaches the same
 	 * revision again.
-	 * @param values all watched keys
+	 * @param values all entries that the read returned for the watched keys
 	 * @param revision the revision of the response, above 0
 	 * @return the changed request
 	 */
@@ -175,7 +180,7 @@ public final class KvWatchRequest {
 	}
 
 	/**
-	 * Excludes all events but those of some types.
+	 * Delivers only events of the given types.
 	 * @param types the types to deliver, at least one
 	 * @return the changed request
 	 */
@@ -207,7 +212,7 @@ public final class KvWatchRequest {
 		return this.values.toString().replaceFirst("Values", "KvWatchRequest");
 	}
 
-	/** The settings, by which instances are compared. */
+	/** The request's settings. Two requests are equal if their settings are equal. */
 	private record Values(ByteString key, ByteString rangeEnd, long startRevision, @Nullable List<KvEntry> knownValues,
 			boolean includesInitialValues, boolean includesPreviousValues, Set<KvEvent.Type> types) {
 	}

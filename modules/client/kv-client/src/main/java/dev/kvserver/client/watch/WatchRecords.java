@@ -4,8 +4,8 @@ import dev.kvserver.client.data.KvEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records behind the events of watches. They have the names of their interfaces,
- * which {@code toString()} prints.
+ * The records that implement watch events. Each is named after its interface, so that
+ * {@code toString()} prints the interface's name.
  */
 final class WatchRecords {
 

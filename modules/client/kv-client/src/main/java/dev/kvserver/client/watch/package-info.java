@@ -1,4 +1,4 @@
-/** Public: the requests, events and listeners of watches. */
+/** Public: watch requests, events and listeners. */
 @NullMarked
 package dev.kvserver.client.watch;
 

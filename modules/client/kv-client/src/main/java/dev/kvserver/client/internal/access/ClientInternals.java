@@ -6,7 +6,7 @@ import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.internal.parts.Accessor;
 import dev.kvserver.client.internal.parts.ClientParts;
 
-/** What the features and the other modules need of a client beyond its API. */
+/** Gives the features and the other modules access to a client's internals. */
 public final class ClientInternals {
 
 	private ClientInternals() {

@@ -1,4 +1,4 @@
-/** Internal: gives the features and the test fixtures what is not API. */
+/** Internal: gives the features and the test fixtures access to a client's internals. */
 @NullMarked
 package dev.kvserver.client.internal.access;
 

@@ -24,15 +24,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the keys of a feature within their limit.
  * <p>
- * A <em>round</em> measures them. If they are close to the limit, and the feature has an
- * {@link Evictor}, it also evicts one batch. A write is judged by the last measurement,
- * and usually costs no further request. It waits for the next round if it does not fit,
- * or if much was written since, so that a burst cannot outrun the eviction. It is refused
- * by a round that began after it, and has found no room and nothing to evict.
+ * A <em>round</em> measures the size of the keys. If they are close to the limit, and the
+ * feature has an {@link Evictor}, the round also evicts one batch. A write is checked
+ * against the last measurement, and usually costs no further request. It waits for the
+ * next round if it does not fit, or if much was written since that measurement, so that a
+ * burst cannot outrun the eviction. A write is rejected if a round that began after its
+ * arrival finds no room and nothing to evict.
  * <p>
- * No write waits beyond its deadline, not even for a round that is under way. The last
+ * No write waits beyond its deadline, not even for a round in progress. The last
  * measurement then decides: the write goes ahead if the rounds merely cannot keep up, and
- * is refused if an eviction is no remedy.
+ * is rejected if an eviction cannot make room for it.
  * <p>
  * Thread-safe; no method blocks.
  */
@@ -43,19 +44,25 @@ public final class Budget {
 	/** A batch is a small part of the limit, since all instances can evict at once. */
 	private static final int BATCHES_PER_LIMIT = 32;
 
-	/** Nothing is evicted for a write that takes a larger part of the limit. */
+	/** Nothing is evicted for a write that takes more than this fraction of the limit. */
 	private static final double MAX_WRITE_SHARE = 0.5;
 
 	/** A write gives up after this many rounds in a row that have evicted nothing. */
 	private static final int MAX_FRUITLESS_ROUNDS = 16;
 
-	/** What an instance may write without a measurement. Half of it starts one. */
+	/**
+	 * The fraction of the limit that an instance may write between two measurements.
+	 * Writing half of this amount starts a measurement.
+	 */
 	private static final double MAX_UNMEASURED = 1.0 / 16;
 
-	/** Assumed until the first measurement. No server has less. */
+	/** The store's assumed capacity until the first measurement. No server has less. */
 	private static final long INITIAL_CAPACITY_BYTES = 8 << 20;
 
-	/** Counting takes etcd long, so the pause grows with the time of a measurement. */
+	/**
+	 * Counting keys is slow in etcd, so the pause between rounds is this multiple of the
+	 * last round's duration.
+	 */
 	private static final int PAUSE_PER_MEASUREMENT = 20;
 
 	private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
@@ -92,7 +99,7 @@ public final class Budget {
 
 	private Writes ended = Writes.NONE;
 
-	/** Those that had ended when the last measurement began. */
+	/** The writes that had ended when the last measurement began. */
 	private Writes counted = Writes.NONE;
 
 	/** Tells the writes that wait for the next round whether it has evicted anything. */
@@ -103,7 +110,7 @@ public final class Budget {
 
 	private boolean running;
 
-	/** From then on, the last measurement is too old. */
+	/** The time at which the last measurement becomes stale. */
 	private long staleNanos;
 
 	private Runnable cancelTimer = () -> {
@@ -119,7 +126,10 @@ public final class Budget {
 		this.staleNanos = System.nanoTime();
 	}
 
-	/** Lets writes at the limit wait for an eviction. Without one, they are refused. */
+	/**
+	 * Sets the evictor, so that writes at the limit wait for an eviction. Without an
+	 * evictor, they are rejected.
+	 */
 	public void setEvictor(Evictor evictor) {
 		this.evictor = evictor;
 	}
@@ -152,17 +162,18 @@ public final class Budget {
 		return this.evictions.sum();
 	}
 
-	/** The number of writes that this instance has refused. */
+	/** The number of writes that this instance has rejected. */
 	public long refusalCount() {
 		return this.refusals.sum();
 	}
 
 	/**
-	 * Begins a round, unless the last one is recent. Further ones follow by themselves.
+	 * Begins a round, unless the last one is recent. Later rounds start automatically.
 	 */
 	public synchronized void refresh() {
 		boolean writesEnded = !this.ended.equals(this.counted);
-		// While all writes are under way, another measurement would show nothing new.
+		// While all writes are still in flight, another measurement would show nothing
+		// new.
 		boolean awaited = this.nextRound != null && (writesEnded || this.admitted.equals(this.ended));
 		if (awaited || System.nanoTime() - this.staleNanos >= 0
 				|| share(this.ended.minus(this.counted)) >= MAX_UNMEASURED / 2) {
@@ -179,8 +190,8 @@ public final class Budget {
 	}
 
 	/**
-	 * Runs a transaction that writes an entry, for the executor of writes. Fails with an
-	 * {@link OverBudgetException} if there is no room.
+	 * Runs a transaction that writes an entry. Called by the {@code WriteExecutor}. Fails
+	 * with an {@link OverBudgetException} if there is no room.
 	 */
 	public CompletableFuture<TxnResponse> write(WriteCost cost, long deadlineNanos,
 			Supplier<CompletableFuture<TxnResponse>> txn) {
@@ -214,7 +225,8 @@ public final class Budget {
 
 	/**
 	 * Returns whether a round has evicted anything in time. After a timeout, the write
-	 * continues on another thread than the JDK's only one for timeouts.
+	 * continues on another thread, so that it does not block the JDK's single timeout
+	 * thread.
 	 */
 	private static CompletableFuture<Boolean> waitFor(CompletableFuture<Boolean> round, long nanos) {
 		return round.copy()
@@ -223,7 +235,8 @@ public final class Budget {
 	}
 
 	/**
-	 * An eviction frees no history, so it is no remedy for a store that is nearly full.
+	 * Whether an eviction can make room for a write. An eviction frees no history, so it
+	 * does not help if the store is nearly full.
 	 */
 	private boolean evictsFor(WriteCost cost) {
 		return this.evictor != null && this.usage.nearlyFull(cost) == null
@@ -231,8 +244,8 @@ public final class Budget {
 	}
 
 	/**
-	 * The size of this write is not counted, or small writes could keep a large one
-	 * waiting.
+	 * Whether too much was admitted since the last measurement. The waiting write's own
+	 * size does not count, because small writes could otherwise starve a large one.
 	 */
 	private boolean isTooFarAhead() {
 		return share(this.admitted.minus(this.counted)) > MAX_UNMEASURED;
@@ -247,7 +260,8 @@ public final class Budget {
 	}
 
 	/**
-	 * Whether the last measurement has found room in the store, whatever the limit is.
+	 * Whether the last measurement found room in the store, regardless of the budget's
+	 * limit.
 	 */
 	public boolean hasRoom() {
 		refresh();
@@ -255,7 +269,7 @@ public final class Budget {
 	}
 
 	/**
-	 * Admits a small write that cannot wait, by the last measurement.
+	 * Admits a small write that cannot wait, based on the last measurement.
 	 * @throws OverBudgetException if there is no room
 	 */
 	public synchronized void admit(WriteCost cost) {
@@ -355,7 +369,10 @@ public final class Budget {
 			});
 	}
 
-	/** After a failure, writes go on by the last figures, and fail by themselves. */
+	/**
+	 * After a failed round, writes are checked against the previous measurement. If the
+	 * store is down, their own requests fail.
+	 */
 	private synchronized void endRound(Writes before, long beginNanos, @Nullable Long evicted,
 			@Nullable Throwable failure) {
 		if (failure != null) {
@@ -375,9 +392,10 @@ public final class Budget {
 	}
 
 	/**
-	 * The state of a budget, in bytes of the resource of which it uses the largest part.
+	 * The state of a budget, in bytes of the resource in which the feature is closest to
+	 * its limit.
 	 *
-	 * @param usedBytes what the keys of the feature take
+	 * @param usedBytes the space that the feature's keys use
 	 * @param limitBytes the size of the budget
 	 */
 	public record Figures(long usedBytes, long limitBytes) {
@@ -389,12 +407,15 @@ public final class Budget {
 	 * @param resource the resource in which the feature has reached its limit
 	 * @param limitBytes that limit
 	 * @param keys the number of all keys with the feature's prefix
-	 * @param urgent {@code false} if no write waits, and other data has only just lowered
-	 * the limit
+	 * @param urgent {@code false} if no write waits, and the shortage only exists because
+	 * other data has slightly lowered the limit
 	 */
 	public record Shortage(SpaceLimit resource, long limitBytes, long keys, boolean urgent) {
 
-		/** A batch ends with the entry by which it frees so much, or earlier. */
+		/**
+		 * The number of bytes to free. A batch ends at the latest with the entry that
+		 * reaches this amount.
+		 */
 		public long excessBytes() {
 			return Math.max(1, this.limitBytes / BATCHES_PER_LIMIT);
 		}

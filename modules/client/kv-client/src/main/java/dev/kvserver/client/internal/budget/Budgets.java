@@ -13,10 +13,10 @@ import dev.kvserver.proto.extensionpb.SpaceLimit;
 /** The budgets of a client, for its features, its meters and the console. Thread-safe. */
 public final class Budgets {
 
-	/** The part of the store that caches and rate limits each get by default. */
+	/** The fraction of the store that caches and rate limits each get by default. */
 	static final double FIXED_SHARE = 3.0 / 16;
 
-	/** Sessions fill the store up to this part. No limit is larger. */
+	/** Sessions may fill the store up to this fraction. No limit is larger. */
 	private static final double MAX_SHARE = 0.75;
 
 	private static final double MIN_SESSIONS_SHARE = 0.1;
@@ -52,7 +52,10 @@ public final class Budgets {
 		return Math.max(1, Math.min(most, this.limits.getOrDefault(kind, byDefault)));
 	}
 
-	/** Returns the only budget of a feature's keys with a prefix. Sends no request. */
+	/**
+	 * Returns the budget for a feature's keys with a prefix, and creates it on first use.
+	 * Sends no request.
+	 */
 	public synchronized Budget get(BudgetKind kind, String prefix) {
 		for (Budget known : this.budgets) {
 			if (known.kind() == kind && known.prefix().equals(prefix)) {
@@ -69,7 +72,7 @@ public final class Budgets {
 		return List.copyOf(this.budgets);
 	}
 
-	/** Passes each budget to a listener, also those that are created later. */
+	/** Passes each budget to a listener, including budgets that are created later. */
 	public synchronized void forEach(Consumer<Budget> listener) {
 		this.listeners.add(listener);
 		this.budgets.forEach(listener);

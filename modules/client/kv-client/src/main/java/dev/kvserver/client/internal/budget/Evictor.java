@@ -2,7 +2,7 @@ package dev.kvserver.client.internal.budget;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Deletes the entries of a feature that are worth least. */
+/** Deletes a feature's least valuable entries. */
 @FunctionalInterface
 public interface Evictor {
 

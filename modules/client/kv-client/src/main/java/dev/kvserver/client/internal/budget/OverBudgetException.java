@@ -14,7 +14,7 @@ public final class OverBudgetException extends KvException {
 		super(Status.Code.UNAVAILABLE, message, null);
 	}
 
-	/** Whether a write has failed, since its budget or the whole store has no room. */
+	/** Whether a write failed because its budget or the whole store has no room. */
 	public static boolean isOutOfSpace(Throwable failure) {
 		return Futures.unwrap(failure) instanceof OverBudgetException
 				|| Futures.failedWith(failure, EtcdError.NO_SPACE);

@@ -18,11 +18,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Measures the keys with a prefix, and the limits of the store. Our server reports both
- * with a count. etcd reports its size and its quota in its status, but tells the size of
- * a range only by sending all values. That size is therefore estimated from the count and
- * from what this instance has written. Once the limit is within reach, the values are
- * read from time to time, so that an error of the estimate evicts nothing. Thread-safe,
- * with one measurement at a time.
+ * in its response to a count request. etcd reports its size and its quota in its status,
+ * but the size of a range can only be found by reading all values. The range's size is
+ * therefore estimated from the count and from what this instance has written. Near the
+ * limit, the values are read from time to time, so that an inaccurate estimate causes no
+ * eviction. Thread-safe, with one measurement at a time.
  */
 final class SpaceGauge {
 
@@ -31,27 +31,33 @@ final class SpaceGauge {
 	/** etcd's default. Before 3.6, it does not report its quota. */
 	private static final long ASSUMED_QUOTA_BYTES = 2L << 30;
 
-	/** etcd holds its whole file against the quota, including pages that are free. */
+	/** etcd counts its whole file against the quota, including free pages. */
 	private static final double USABLE_QUOTA = 7.0 / 8;
 
 	/**
-	 * etcd cannot tell live data from history, so caches and rate limits are taken to use
-	 * their whole shares.
+	 * etcd cannot tell live data from history, so caches and rate limits are assumed to
+	 * use their whole shares.
 	 */
 	private static final double ASSUMED_OTHERS_SHARE = 2 * Budgets.FIXED_SHARE;
 
 	/** The metadata of a key in etcd's database. */
 	private static final int BYTES_PER_KEY = 64;
 
-	/** One large write must not be taken for all that the other instances have added. */
+	/**
+	 * Limits the extrapolation, so that one large write is not treated as typical of all
+	 * the keys that other instances have added.
+	 */
 	private static final int MAX_EXTRAPOLATION = 8;
 
-	/** The values are read again after the estimate has added this part of the limit. */
+	/**
+	 * The values are read again after the estimate has changed by this fraction of the
+	 * limit.
+	 */
 	private static final double MAX_UNREAD = 1.0 / 8;
 
 	/**
-	 * Near the limit, they are also read after a pause of this multiple of the last
-	 * read's duration.
+	 * Near the limit, the values are also read again after a pause, which is this
+	 * multiple of the last read's duration.
 	 */
 	private static final int PAUSE_PER_READ = 20;
 
@@ -63,12 +69,12 @@ final class SpaceGauge {
 
 	private final ToLongFunction<SpaceLimit> limit;
 
-	/** The last one that was received. */
+	/** The last status that was received. */
 	private volatile StatusResponse status = StatusResponse.getDefaultInstance();
 
 	/**
-	 * The keys of which {@link #estimatedBytes} is the size. Guarded by this, like the
-	 * rest.
+	 * The number of keys that {@link #estimatedBytes} covers. Guarded by this, like the
+	 * following fields.
 	 */
 	private long estimatedKeys = -1;
 
@@ -79,13 +85,16 @@ final class SpaceGauge {
 
 	private long addedBytes;
 
-	/** The size of the keys that were added last. */
+	/** The average size of the most recently added keys. */
 	private double recentKeyBytes;
 
 	/** What the estimate has added since the values were read. */
 	private double unreadBytes = Double.POSITIVE_INFINITY;
 
-	/** The number of keys at that read. Other instances may add all further ones. */
+	/**
+	 * The number of keys when the values were last read. It reveals growth even if only
+	 * other instances add keys.
+	 */
 	private long readKeys;
 
 	private long nextReadNanos = System.nanoTime();
@@ -96,7 +105,7 @@ final class SpaceGauge {
 		this.request = Requests.prefix(ByteString.copyFromUtf8(prefix)).setCountOnly(true).setReportSpace(true).build();
 	}
 
-	/** Returns the limit of an empty store of a size. */
+	/** Returns the limit of an empty store with the given capacity. */
 	static SpaceLimit.Builder quota(long bytes) {
 		return SpaceLimit.newBuilder()
 			.setResource(SpaceLimit.Resource.QUOTA)
@@ -127,9 +136,10 @@ final class SpaceGauge {
 	}
 
 	/**
-	 * Takes the new keys of other instances to be like those of this one, and the deleted
-	 * keys to have the average size. If the recent keys are larger, their size counts,
-	 * since a flood evicts its own keys first.
+	 * Estimates the size of the range. Assumes that other instances add keys of the same
+	 * size as this instance, and that deleted keys had the average size. If the recently
+	 * added keys are larger than the average, their size is used instead, since a flood
+	 * of writes evicts its own keys first.
 	 */
 	private synchronized long estimate(long keys) {
 		if (this.estimatedKeys < 0) {
@@ -207,7 +217,10 @@ final class SpaceGauge {
 		});
 	}
 
-	/** Other keys only count against a quota that is known, since it may be larger. */
+	/**
+	 * Other keys only count against the quota if the server reports it, since the real
+	 * quota may be larger than the assumed one.
+	 */
 	private static SpaceLimit limitOf(StatusResponse status, long estimatedBytes) {
 		long inUse = status.getDbSizeInUse();
 		long own = (inUse > 0) ? Math.min(estimatedBytes, inUse) : estimatedBytes;

@@ -13,7 +13,8 @@ import dev.kvserver.proto.extensionpb.SpaceLimit;
 
 /**
  * One measurement of a budget. The limit applies to the heap and to the quota of the
- * store. It does not follow the disk, or a growing log file would evict sessions.
+ * store. It does not depend on the disk, because a growing log file would otherwise cause
+ * sessions to be evicted.
  *
  * @param resources what limits the store, at least the heap or the quota
  * @param keys the number of the feature's keys
@@ -21,10 +22,16 @@ import dev.kvserver.proto.extensionpb.SpaceLimit;
  */
 record Usage(List<SpaceLimit> resources, long keys, ToLongFunction<SpaceLimit> limit) {
 
-	/** The rest of the limit takes the writes that arrive during an eviction. */
+	/**
+	 * Eviction starts at this fraction of the limit. The rest is headroom for the writes
+	 * that arrive during an eviction.
+	 */
 	static final double EVICTED_FROM = 0.9;
 
-	/** Even a write that replaces a value adds to the history. */
+	/**
+	 * Writes that do not enlarge the data are admitted until the store is this full. They
+	 * need a limit, too, since they add to the history.
+	 */
 	private static final double REWRITES_UP_TO = 0.95;
 
 	private Stream<SpaceLimit> divided() {
@@ -35,7 +42,7 @@ record Usage(List<SpaceLimit> resources, long keys, ToLongFunction<SpaceLimit> l
 		return this.limit.applyAsLong(resource);
 	}
 
-	/** Which part of the limit is used; above 1 if it is exceeded. */
+	/** The fraction of the limit that is used; above 1 if the limit is exceeded. */
 	double fill() {
 		return fill(tightest());
 	}
@@ -74,8 +81,8 @@ record Usage(List<SpaceLimit> resources, long keys, ToLongFunction<SpaceLimit> l
 	}
 
 	/**
-	 * Returns the resource whose rest is left to the application's own writes, or
-	 * {@code null}.
+	 * Returns a resource that is so full that its remaining space is reserved for the
+	 * application's own writes, or {@code null}.
 	 */
 	@Nullable SpaceLimit nearlyFull(WriteCost write) {
 		for (SpaceLimit resource : this.resources) {
@@ -94,7 +101,8 @@ record Usage(List<SpaceLimit> resources, long keys, ToLongFunction<SpaceLimit> l
 	}
 
 	/**
-	 * Whether nothing would be evicted if other data took an eighth of the store less.
+	 * Whether nothing would be evicted if other data were smaller by an eighth of the
+	 * store's capacity.
 	 */
 	boolean isDisplacedByOtherData(SpaceLimit resource) {
 		long lessBytes = Math.max(0, resource.getOtherBytes() - resource.getCapacityBytes() / 8);
@@ -107,7 +115,10 @@ record Usage(List<SpaceLimit> resources, long keys, ToLongFunction<SpaceLimit> l
 				* resource.getCapacityBytes();
 	}
 
-	/** Includes the history that counts against the resource. */
+	/**
+	 * Returns the space that other data uses, including the history that counts against
+	 * the resource.
+	 */
 	private static long outsideBytes(SpaceLimit resource) {
 		return Math.max(0, resource.getUsedBytes() - resource.getRangeBytes());
 	}

@@ -1,11 +1,11 @@
 package dev.kvserver.client.internal.budget;
 
 /**
- * What a write takes of a budget.
+ * The cost of a write to a budget.
  *
  * @param newKeys the number of keys that it creates
  * @param bytes the size of its keys and values
- * @param replacedBytes the size of those that it replaces
+ * @param replacedBytes the size of the keys and values that it replaces
  */
 public record WriteCost(long newKeys, long bytes, long replacedBytes) {
 

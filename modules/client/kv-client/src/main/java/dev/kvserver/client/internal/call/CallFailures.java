@@ -20,7 +20,7 @@ import dev.kvserver.api.internal.Futures;
 /** Converts gRPC's errors to those of the store, and decides whether to retry. */
 public final class CallFailures {
 
-	/** How often one call continues after a lost response. */
+	/** The maximum number of lost responses after which one call is retried. */
 	public static final int MAX_LOSSES = 5;
 
 	/** etcd's errors by message, except the deadline error, which may be local. */
@@ -55,7 +55,7 @@ public final class CallFailures {
 			case DEADLINE_EXCEEDED ->
 				new KvTimeoutException("No response in time: " + text, status.asRuntimeException());
 			case UNAVAILABLE -> new KvUnavailableException(text, status.asRuntimeException());
-			// gRPC's status for calls on a connection that was closed before it noticed.
+			// gRPC reports this status if the connection closed before gRPC noticed.
 			case UNKNOWN -> (status.getCause() instanceof ClosedChannelException)
 					? new KvUnavailableException(text, status.asRuntimeException()) : KvException.of(status);
 			default -> KvException.of(status);
@@ -63,8 +63,8 @@ public final class CallFailures {
 	}
 
 	/**
-	 * Converts the reason for which a server has canceled a watch. It contains the
-	 * error's text.
+	 * Converts the reason for which a server has canceled a watch. The reason contains
+	 * the error's text.
 	 */
 	public static RuntimeException ofCancelReason(String reason) {
 		for (EtcdError error : EtcdError.values()) {
@@ -91,8 +91,8 @@ public final class CallFailures {
 	}
 
 	/**
-	 * Whether a read may have failed for the size of its response. Servers, proxies and
-	 * transports have different texts for that.
+	 * Whether a read may have failed because its response was too large. Servers, proxies
+	 * and transports have different texts for that.
 	 */
 	public static boolean isTooLarge(RuntimeException failure) {
 		return (failure instanceof EtcdException etcd) ? etcd.error() == EtcdError.RESPONSE_TOO_LARGE
@@ -110,7 +110,9 @@ public final class CallFailures {
 		return isUnavailable(failure) || (failure instanceof EtcdException etcd && etcd.error() == EtcdError.NO_SPACE);
 	}
 
-	/** Whether the server has rejected the token, and not the user. */
+	/**
+	 * Whether the server has rejected the authentication token, as opposed to the user.
+	 */
 	public static boolean isTokenRejection(RuntimeException failure) {
 		return failure instanceof EtcdException etcd && TOKEN.contains(etcd.error());
 	}

@@ -6,18 +6,22 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much of the store a client has in memory at once. Others decide how large a range
- * or a revision is, and the heap belongs to the application.
+ * Limits how much of the store a client holds in memory at once. Other clients determine
+ * how large a range or a revision is, and the application needs the heap for itself.
  */
 public final class HeapLimit {
 
 	/**
-	 * The limit of one response, and of whatever a caller wants at once. An embedded
-	 * server can take half of the heap, and a copy that is read again exists twice.
+	 * The size limit for one response, and for any data that a caller needs at once. It
+	 * is a quarter of the heap, since an embedded server can take half of the heap, and a
+	 * local copy exists twice while it is reloaded.
 	 */
 	public static final long BYTES = Runtime.getRuntime().maxMemory() / 4;
 
-	/** The size from which a caller that accepts parts gets one. */
+	/**
+	 * The amount of buffered data at which a part is delivered to a caller that accepts
+	 * parts.
+	 */
 	public static final long PART_BYTES = Math.min(BYTES / 8, 16 << 20);
 
 	/** The size of the objects around a key and its value. */
@@ -38,12 +42,15 @@ public final class HeapLimit {
 		}
 	}
 
-	/** Something does not fit. Repeating the same request does not help. */
+	/** Thrown if data exceeds the limit. Retrying the same request does not help. */
 	public static final class Exceeded extends KvException {
 
 		private static final long serialVersionUID = 1L;
 
-		/** The subject begins a sentence, and the remedy is a command. */
+		/**
+		 * Creates the exception. The subject begins a sentence, and the remedy is a
+		 * sentence in the imperative.
+		 */
 		public Exceeded(String subject, String remedy) {
 			super(Status.Code.RESOURCE_EXHAUSTED, subject + " would take more than " + (BYTES >> 20)
 					+ " MB, a quarter of the maximum heap. " + remedy + ", or increase the heap (-Xmx)", null);

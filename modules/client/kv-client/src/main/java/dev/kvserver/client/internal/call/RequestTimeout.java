@@ -22,7 +22,7 @@ public final class RequestTimeout {
 	private final CompletableFuture<Boolean> start;
 
 	/**
-	 * Creates it for a store.
+	 * Creates the timeout for a store.
 	 * @param timeout the request timeout
 	 * @param bounded whether the store applies the timeout itself
 	 */
@@ -30,14 +30,19 @@ public final class RequestTimeout {
 		this(timeout, bounded, CompletableFuture.completedFuture(true));
 	}
 
-	/** Creates it for a store that sends no request before a start. */
+	/**
+	 * Creates the timeout for a store that holds requests back until {@code start}
+	 * completes.
+	 */
 	public RequestTimeout(Duration timeout, boolean bounded, CompletableFuture<Boolean> start) {
 		this.timeout = timeout;
 		this.bounded = bounded;
 		this.start = start;
 	}
 
-	/** No timeout begins before this is done. It never fails. */
+	/**
+	 * Returns the future that must complete before any timeout begins. It never fails.
+	 */
 	public CompletableFuture<Boolean> start() {
 		return this.start;
 	}
@@ -76,7 +81,10 @@ public final class RequestTimeout {
 		BlockingCall.orTimeout(future, TimeUnit.NANOSECONDS.convert(this.timeout));
 	}
 
-	/** Dependent stages must not block the JDK's only thread for timeouts. */
+	/**
+	 * Fails on another thread, since dependent stages must not block the JDK's single
+	 * timeout thread.
+	 */
 	private <T> CompletableFuture<T> expiredLater() {
 		return CompletableFuture.supplyAsync(() -> {
 			throw new KvTimeoutException("No response within " + this.timeout.toMillis() + " ms");

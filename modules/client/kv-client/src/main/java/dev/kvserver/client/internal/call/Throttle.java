@@ -14,7 +14,7 @@ public final class Throttle {
 
 	private final AtomicLong nextNanos = new AtomicLong(System.nanoTime());
 
-	/** Those that were allowed in the current interval. Guarded by this. */
+	/** The subjects that were allowed in the current interval. Guarded by this. */
 	private final Set<Object> subjects = new HashSet<>();
 
 	public Throttle(Duration interval) {
@@ -30,7 +30,7 @@ public final class Throttle {
 
 	/**
 	 * Returns whether the action is due for a subject, so that one subject does not hide
-	 * another. An interval has room for 16 of them.
+	 * another. At most 16 subjects are allowed per interval.
 	 */
 	public synchronized boolean tryAcquire(Object subject) {
 		if (tryAcquire()) {

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The outcome of work that has a span. A dependent stage cannot end the span, since the
- * stages of the application may run before it, and for a long time. So whoever completes
+ * application's stages may run first and take a long time. So the thread that completes
  * this future ends the span first. The stages then run in the context of the caller, so
  * that a chain of calls stays in one trace.
  */

@@ -29,10 +29,11 @@ import org.jspecify.annotations.Nullable;
  * wrapped key = GCM(HKDF(secret, header and name), data key, associated data: body)
  * </pre>
  *
- * Each AES key encrypts once. So the nonce is constant, and GCM's limit of 2^32 random
- * nonces for a key does not apply. Any of the secrets decrypts a value, so instances can
- * change their secrets one after the other. A wrapped key authenticates the body, or else
- * whoever learns a data key through one secret could forge values for the others.
+ * Each AES key is used for only one encryption. So the nonce is constant, and GCM's limit
+ * of 2^32 random nonces for a key does not apply. Any of the secrets decrypts a value, so
+ * instances can change their secrets one after the other. A wrapped key authenticates the
+ * body, because an attacker who learns a data key through one secret could otherwise
+ * forge values for the other secrets.
  * <p>
  * The header and the wrapped keys are the same at all format levels. So an authentic
  * value of an unknown level can be told from a forged one, which must not cause an error.
@@ -64,7 +65,10 @@ final class EnvelopeCipher {
 	/** The result of HKDF-Extract for each secret. */
 	private final List<byte[]> masterKeys;
 
-	/** Not per thread, since a virtual thread only serves one request. */
+	/**
+	 * A shared pool instead of a thread-local, since a virtual thread only serves one
+	 * request.
+	 */
 	private final Queue<Primitives> idle = new ConcurrentLinkedQueue<>();
 
 	EnvelopeCipher(List<String> secrets) {
@@ -73,7 +77,10 @@ final class EnvelopeCipher {
 			.toList();
 	}
 
-	/** The input is shorter than a header, so no wrapping key is derived from it. */
+	/**
+	 * Returns a fingerprint of each secret. The HMAC input is shorter than a header, so a
+	 * fingerprint never reveals a wrapping key.
+	 */
 	List<String> fingerprints() {
 		return this.masterKeys.stream()
 			.map((key) -> hmac(key).doFinal("fingerprint".getBytes(StandardCharsets.UTF_8)))
@@ -115,7 +122,10 @@ final class EnvelopeCipher {
 		}
 	}
 
-	/** Returns {@code null} unless one of the secrets has encrypted it for this name. */
+	/**
+	 * Returns the plaintext, or {@code null} unless the value was encrypted for this name
+	 * with one of the secrets.
+	 */
 	@Nullable ByteString decrypt(ByteString name, ByteString value) {
 		return decrypt(name, value.toByteArray(), this.masterKeys.size());
 	}
@@ -178,7 +188,10 @@ final class EnvelopeCipher {
 		}
 	}
 
-	/** They are only returned after a success, which leaves them in a defined state. */
+	/**
+	 * Takes primitives from the pool, or creates them. Callers only return them to the
+	 * pool after a success, which leaves them in a defined state.
+	 */
 	private Primitives borrow() throws GeneralSecurityException {
 		Primitives used = this.idle.poll();
 		return (used != null) ? used

@@ -6,9 +6,10 @@ import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 
 /**
- * Random bytes for keys, also on an event loop. The JDK's default generator on Linux and
- * macOS reads a device, under a lock of the whole JVM. Its DRBG (NIST SP 800-90A) only
- * does that for its seed. Any other default is kept, since somebody has chosen it.
+ * Generates random bytes for keys, and is safe to call on an event loop. The JDK's
+ * default generator on Linux and macOS reads from a device under a JVM-wide lock. This
+ * class uses the JDK's DRBG (NIST SP 800-90A) instead, which only reads the device for
+ * its seed. Any other default generator is kept, since somebody has chosen it.
  * Thread-safe; only the constructor may block.
  */
 final class RandomBytes {

@@ -9,12 +9,12 @@ import java.util.concurrent.CompletableFuture;
 public interface SecretGate {
 
 	/**
-	 * Returns the decision without blocking. It fails if the secrets are refused or the
+	 * Returns the decision without blocking. It fails if the secrets are rejected or the
 	 * client is closed, and has no timeout. Callers must not complete or cancel it.
 	 */
 	CompletableFuture<?> verdict();
 
-	/** Waits a few seconds for the decision, and only throws a refusal. */
+	/** Waits a few seconds for the decision. Only throws if the secrets are rejected. */
 	void prepare();
 
 	/** Returns the decision with the timeout of a request. Does not block. */

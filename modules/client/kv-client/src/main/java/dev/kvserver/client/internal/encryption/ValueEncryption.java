@@ -91,22 +91,30 @@ public final class ValueEncryption {
 		return cipher().fingerprints();
 	}
 
-	/** Returns the fingerprints that belong in the store, which leftovers do not. */
+	/**
+	 * Returns the fingerprints to record in the store: all except the {@link #setLeftover
+	 * leftovers}.
+	 */
 	public List<String> fingerprintsToRecord() {
 		return fingerprints().stream().filter(this.leftover.negate()).toList();
 	}
 
-	/** Sets which fingerprints are of previous secrets that nobody has configured. */
+	/**
+	 * Sets the test for leftovers: fingerprints of previous secrets that nobody has
+	 * configured.
+	 */
 	public void setLeftover(Predicate<String> leftover) {
 		this.leftover = leftover;
 	}
 
-	/** Sets what decides about the secrets. Without a gate, they can always be used. */
+	/** Sets the gate that checks the secrets. Without a gate, they can always be used. */
 	public void setGate(SecretGate gate) {
 		this.gate = gate;
 	}
 
-	/** Loads the secrets without a request, so that a missing one shows early. */
+	/**
+	 * Loads the secrets without a request, so that a missing secret is detected early.
+	 */
 	public void loadSecrets() {
 		cipher();
 	}
@@ -260,7 +268,7 @@ public final class ValueEncryption {
 		public void onEvents(List<KvEvent> events) {
 			SecretGate gate = this.encryption.gate;
 			if (gate != null) {
-				// A timeout would drop the events.
+				// Wait without a timeout, since a timeout would drop the events.
 				Futures.await(gate.verdict().copy());
 			}
 			List<KvEvent> authentic = new ArrayList<>();
@@ -278,7 +286,10 @@ public final class ValueEncryption {
 			}
 		}
 
-		/** An exception would also drop the other events of the batch. */
+		/**
+		 * Logs an unsupported format instead of throwing, since an exception would also
+		 * drop the other events of the batch.
+		 */
 		private @Nullable KvEntry decryptOrLog(@Nullable KvEntry entry) {
 			try {
 				return this.encryption.decrypt(entry);

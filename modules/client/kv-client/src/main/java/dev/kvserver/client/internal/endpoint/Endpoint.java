@@ -20,9 +20,9 @@ public record Endpoint(String host, int port, @Nullable Boolean secure) {
 	private static final int MAX_PORT = 65_535;
 
 	/**
-	 * An IPv6 address with an optional zone, or a name, and an optional port. A URI
-	 * refuses names that resolve, such as those of Docker Compose, which have
-	 * underscores.
+	 * An IPv6 address with an optional zone, or a name, and an optional port. {@code URI}
+	 * is not used, since it rejects some resolvable names, such as Docker Compose names
+	 * with underscores.
 	 */
 	private static final Pattern ADDRESS = Pattern
 		.compile("(?:\\[([\\p{XDigit}.]*:[\\p{XDigit}:.]+(?:%[\\w.]+)?)]|([\\w.-]+))(?::(\\d{1,5})?)?/?");

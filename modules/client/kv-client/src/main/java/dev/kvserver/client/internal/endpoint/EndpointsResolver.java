@@ -12,8 +12,8 @@ import io.grpc.Status;
 import io.grpc.StatusOr;
 
 /**
- * Resolves the hosts of a fixed list of endpoints, again when gRPC has lost a connection.
- * The certificate of a server must match the host of its endpoint.
+ * Resolves the hosts of a fixed list of endpoints, and resolves them again when gRPC has
+ * lost a connection. The certificate of a server must match the host of its endpoint.
  */
 final class EndpointsResolver extends HostsResolver<List<Endpoint>> {
 

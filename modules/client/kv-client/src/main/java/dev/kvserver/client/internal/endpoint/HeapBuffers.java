@@ -10,8 +10,8 @@ import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 /**
  * Keeps the messages of a gRPC channel on the heap. By default, gRPC keeps all messages
  * that are being sent or received in direct memory, which can be limited to a few
- * megabytes. With these settings, only one read and what the socket's queue accepts are
- * in direct memory.
+ * megabytes. With these settings, direct memory only holds one read buffer and the data
+ * in the socket's write queue.
  */
 public final class HeapBuffers {
 

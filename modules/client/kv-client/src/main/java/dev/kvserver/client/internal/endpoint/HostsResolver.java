@@ -15,7 +15,7 @@ import static java.util.Objects.requireNonNull;
  * Looks up hosts outside of gRPC's synchronization context, one lookup at a time, and
  * passes the result to the channel. Only {@link #find} is called outside of that context.
  *
- * @param <T> what names the hosts
+ * @param <T> the type that describes the hosts
  */
 public abstract class HostsResolver<T> extends NameResolver {
 
@@ -48,7 +48,9 @@ public abstract class HostsResolver<T> extends NameResolver {
 		this.stopped = true;
 	}
 
-	/** Looks up hosts. If other ones are being looked up, it does so afterwards. */
+	/**
+	 * Looks up hosts. If a lookup of other hosts is in progress, this lookup follows it.
+	 */
 	protected final void resolve(T next) {
 		this.hosts = next;
 		if (this.resolving || this.stopped) {

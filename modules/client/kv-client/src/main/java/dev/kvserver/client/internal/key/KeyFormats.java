@@ -6,9 +6,9 @@ import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 
 /**
- * The formats that clients store in keys. Each states the level that introduced it, not
- * the active one: etcd has no active level, and applications that share keys need not be
- * upgraded together for a change that does not concern them.
+ * The formats that clients store in keys. Each value states the format level that
+ * introduced its format, not the active level: etcd has no active level, and applications
+ * that share keys need not be upgraded together for a change that does not concern them.
  */
 public final class KeyFormats {
 
@@ -16,7 +16,7 @@ public final class KeyFormats {
 	}
 
 	/**
-	 * Refuses a format other than the one that the caller reads.
+	 * Rejects a format other than the one that the caller reads.
 	 * @param known the level of the caller's format
 	 * @param found the level that the key states
 	 * @param what the start of a sentence, such as "The session"

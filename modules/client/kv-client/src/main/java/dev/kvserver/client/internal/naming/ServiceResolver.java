@@ -24,8 +24,8 @@ import dev.kvserver.client.naming.KvServices;
 import dev.kvserver.client.watch.KvWatch;
 
 /**
- * Resolves the instances of a service for a channel, and again after each change.
- * Channels share the watch of {@link KvServices}, which remains while they are idle.
+ * Resolves the instances of a service for a channel, initially and after each change.
+ * Channels share the watch of {@link KvServices}, which stays open while they are idle.
  */
 final class ServiceResolver extends HostsResolver<List<KvServiceInstance>> {
 
@@ -56,7 +56,9 @@ final class ServiceResolver extends HostsResolver<List<KvServiceInstance>> {
 		return URLEncoder.encode(this.service, StandardCharsets.UTF_8);
 	}
 
-	/** Called at the start, when a connection was lost, or there are no addresses. */
+	/**
+	 * Called at startup, after a connection was lost, and when there are no addresses.
+	 */
 	@Override
 	public void refresh() {
 		if (this.watch == null || !this.watch.isRunning()) {
@@ -84,7 +86,7 @@ final class ServiceResolver extends HostsResolver<List<KvServiceInstance>> {
 			this.context.executeLater(() -> publish(unavailable("cannot be looked up", ex)));
 			return;
 		}
-		// Without a result, the calls of the channel would wait.
+		// Report a failed lookup, since the channel's calls would otherwise keep waiting.
 		Futures.onDone(this.services.instancesAsync(this.service), (found, failure) -> {
 			if (failure != null) {
 				this.context.execute(() -> fail(failure));
@@ -115,7 +117,7 @@ final class ServiceResolver extends HostsResolver<List<KvServiceInstance>> {
 				unknown.add(instance.host());
 			}
 			catch (IllegalArgumentException ex) {
-				// Any client can write an address, also one whose port is out of range.
+				// Any client can write an address, so its port may be out of range.
 				unknown.add(instance.address());
 			}
 		}

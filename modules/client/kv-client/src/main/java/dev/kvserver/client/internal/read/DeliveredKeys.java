@@ -20,18 +20,18 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 
 /**
  * The existing keys that a watch has delivered, or that were read before it, each with
- * the revision of its last change. Needs memory for the keys and about 80 bytes for each.
- * Not thread-safe.
+ * the revision of its last change. Needs memory for the keys themselves, plus about 80
+ * bytes per key. Not thread-safe.
  */
 final class DeliveredKeys {
 
-	/** What helps a watch that exceeds the {@link HeapLimit}. */
+	/** The advice for a watch that exceeds the {@link HeapLimit}. */
 	static final String REMEDY = "Watch fewer keys, or take them in parts with a listener that overrides "
 			+ "acceptsPartialRevisions()";
 
 	private final Map<ByteString, Change> revisions = new HashMap<>();
 
-	/** Whether the listener keeps the values, which then count for the limit. */
+	/** Whether the listener keeps the values, which then count toward the limit. */
 	private final boolean withValues;
 
 	private long bytes;
@@ -88,14 +88,15 @@ final class DeliveredKeys {
 		return KvEvent.of(KvEvent.Type.PUT, entry, null);
 	}
 
-	/** A key that was deleted, at the latest at a revision. */
+	/** Creates the event for a key that was deleted at or before a revision. */
 	static KvEvent deleted(ByteString key, long revision) {
 		return KvEvent.of(KvEvent.Type.DELETE, KvEntry.of(key, ByteString.EMPTY, 0, revision, 0, 0), null);
 	}
 
 	/**
 	 * Creates a request that detects a server with another history: at the last delivered
-	 * revision, it must have the same number of keys, and the one that was changed last.
+	 * revision, the server must have the same number of keys, and the same version of the
+	 * most recently changed key.
 	 * @param request the watched keys
 	 * @param revision the last delivered revision
 	 * @return the request and the expected response
@@ -128,7 +129,7 @@ final class DeliveredKeys {
 	 */
 	record Check(TxnRequest request, int keys, long newest) {
 
-		/** Whether a response is that of a server with the same history. */
+		/** Whether a response comes from a server with the same history. */
 		boolean matches(TxnResponse response) {
 			if (response.getResponses(0).getResponseRange().getCount() != this.keys) {
 				return false;

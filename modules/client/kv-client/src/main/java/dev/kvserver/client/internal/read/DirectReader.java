@@ -14,7 +14,7 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 
-/** Passes reads to the store, which repeats them by itself after a failover. */
+/** Passes reads to the store, which retries them itself after a failover. */
 public final class DirectReader implements StoreReader {
 
 	private final ClientStore store;

@@ -22,15 +22,15 @@ import dev.kvserver.proto.extensionpb.UnusedValues;
 
 /**
  * Brings the listener of a watch to the state of one revision, from which the watch then
- * continues. The events are one list, unless they are large and the listener accepts
- * parts.
+ * continues. The events are delivered as one list, unless they are large and the listener
+ * accepts parts.
  * <p>
  * A busy store may compact every second, so a long read that started again after each
- * compaction would never end. Instead, it continues behind its last key at a newer
- * revision. Another round then reads only the keys that have changed since the last one
- * began, until a round has a single revision. If more keys are known than the server has
- * counted, a round also reads the keys without values, to find the deleted ones. Used by
- * one thread at a time.
+ * compaction would never end. Instead, the read continues after its last key at a newer
+ * revision. Another round then reads only the keys that have changed since the previous
+ * round began. This repeats until a whole round is read at a single revision. If more
+ * keys are known than the server has counted, a round also reads the keys without values,
+ * to find the deleted ones. Used by one thread at a time.
  */
 final class InitialValues {
 
@@ -62,10 +62,12 @@ final class InitialValues {
 	/** The revision at which this round began, 0 before its first page. */
 	private long revision;
 
-	/** The same for the round before, 0 in the first one. */
+	/** The revision at which the previous round began, 0 in the first round. */
 	private long since;
 
-	/** Whether the listener got a part, which may have taken long. */
+	/**
+	 * Whether the listener has received a part, which it may have been slow to process.
+	 */
 	private boolean delayed;
 
 	InitialValues(StoreReader reader, KvWatchRequest request, UnusedValues unused, @Nullable DeliveredKeys delivered,
@@ -128,13 +130,14 @@ final class InitialValues {
 		return this.step == Step.DONE;
 	}
 
-	/** The revision whose state the listener has when this is done. */
+	/** The revision whose state the listener has once {@link #isDone()} is true. */
 	long revision() {
 		return this.revision;
 	}
 
 	private void put(KvEntry entry) {
-		// A round may have read a key after the revision at which it began.
+		// Skip versions that were delivered: the previous round may have read this key at
+		// a later revision than the one at which that round began.
 		if (this.since == 0 || this.delivered == null || !this.delivered.has(entry)) {
 			replace(entry.key(), DeliveredKeys.initial(entry));
 		}
@@ -214,8 +217,9 @@ final class InitialValues {
 		KEYS,
 
 		/**
-		 * One key, to see whether the revision has outlasted a slow listener. Otherwise,
-		 * the watch would be cancelled, and deliver all values again.
+		 * One key, to check that the revision was not compacted while a slow listener
+		 * ran. Without this check, the watch would be canceled after such a compaction,
+		 * and would deliver all values again.
 		 */
 		CHECK,
 

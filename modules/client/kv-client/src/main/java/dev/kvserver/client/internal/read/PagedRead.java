@@ -21,9 +21,10 @@ import dev.kvserver.proto.mvccpb.KeyValue;
  * Reads a range of any size as of one revision, in parts that consist of pages.
  * <p>
  * etcd's limit only counts keys, and each value can have megabytes. So the first page has
- * few keys, and each further one as many as should fill a megabyte. If the values turn
- * out to be much larger, the server or the transport refuses the response, and the page
- * is requested again with fewer keys. Not thread-safe: one part is read at a time.
+ * few keys, and each later page has as many keys as are expected to fill a megabyte. If
+ * the values turn out to be much larger, the server or the transport rejects the
+ * response, and the page is requested again with fewer keys. Not thread-safe: one part is
+ * read at a time.
  */
 public final class PagedRead {
 
@@ -53,7 +54,10 @@ public final class PagedRead {
 
 	private int pageKeys = PROBE_KEYS;
 
-	/** Falls when a page is refused, and rises slowly, since refusals are expensive. */
+	/**
+	 * Decreases when a page is rejected, and increases slowly, since rejections are
+	 * expensive.
+	 */
 	private int maxPageKeys = MAX_PAGE_KEYS;
 
 	/** Prepares the read of a request without a limit or an order. */
@@ -104,12 +108,15 @@ public final class PagedRead {
 		return this.revision;
 	}
 
-	/** The number of keys in the range at the first part, regardless of filters. */
+	/** The number of keys in the range when the first part was read, ignoring filters. */
 	long count() {
 		return this.count;
 	}
 
-	/** Lets the further parts have the revision that is current at the next one. */
+	/**
+	 * Unpins the revision. The remaining parts are read at the revision that is current
+	 * when the next part is requested.
+	 */
 	void leaveRevision() {
 		this.revision = 0;
 	}

@@ -40,7 +40,7 @@ import static java.util.Objects.requireNonNull;
  * A watch that reconnects. It knows the next revision to deliver and continues there when
  * its stream ends, so no event is lost or repeated. Everything except {@link #close()}
  * runs on a serial executor, as does the listener. While the listener is busy, a limited
- * number of responses wait here, and further ones on the server.
+ * number of responses are buffered here, and the rest wait on the server.
  */
 final class ResumingWatch implements KvWatch, Recoverable {
 
@@ -78,7 +78,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 	/** The next revision to deliver; 0 if it is not known yet. */
 	private long next;
 
-	/** What was delivered of revision {@link #next}; {@code null} for nothing. */
+	/** The part of revision {@link #next} that was delivered; {@code null} if none. */
 	private @Nullable Partial partial;
 
 	/**
@@ -104,7 +104,8 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		this.scheduler = scheduler;
 		this.backoff = scheduler.newBackoff();
 		this.serial = scheduler.listeners().sequentialAfter(this.requested);
-		// Does not keep the known values in memory.
+		// Copy the request without its known values, so that they can be garbage
+		// collected.
 		this.request = request.fromRevision(request.startRevision());
 		this.unused = unused;
 		this.listener = listener;
@@ -299,7 +300,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		}
 	}
 
-	/** The revision that a server with the same history has at least. */
+	/** The minimum revision of a server with the same history. */
 	private long lastSeen() {
 		return (this.partial != null) ? this.next : this.next - 1;
 	}
@@ -327,10 +328,10 @@ final class ResumingWatch implements KvWatch, Recoverable {
 
 	/**
 	 * A server that has lost its data may have reached the same revision again, so its
-	 * keys at that revision are compared with the delivered ones. Events wait meanwhile.
-	 * This is not done before the watch is opened, since gRPC can wait for another server
-	 * and open the watch there. If the server does not have the revision,
-	 * {@link #checkRevision} detects that.
+	 * keys at that revision are compared with the delivered ones. Events are held back
+	 * during the comparison. It only runs after the watch is opened, since gRPC can wait
+	 * for another server and open the watch there. If the server does not have the
+	 * revision, {@link #checkRevision} detects that.
 	 */
 	private void compare(DeliveredKeys.Check check) {
 		WatchStream checked = requireNonNull(this.stream);
@@ -400,8 +401,9 @@ final class ResumingWatch implements KvWatch, Recoverable {
 	}
 
 	/**
-	 * The last revision of a fragment may continue in the next one. It waits for its end,
-	 * unless it fills the fragment and the listener accepts a part of it.
+	 * Delivers the pending events. The last revision of a fragment may continue in the
+	 * next fragment. Its events are held back until the revision is complete, unless they
+	 * fill the whole fragment and the listener accepts partial revisions.
 	 */
 	private void deliverPending(WatchStream from, boolean fragment) {
 		List<KvEvent> pending = from.pending;
@@ -528,7 +530,10 @@ final class ResumingWatch implements KvWatch, Recoverable {
 
 		private long pendingBytes;
 
-		/** The number of events still to come that earlier streams have delivered. */
+		/**
+		 * The number of events that this stream will repeat, and that must be skipped
+		 * because earlier streams have delivered them.
+		 */
 		private int repeated = deliveredOfNext();
 
 		private volatile boolean paused;

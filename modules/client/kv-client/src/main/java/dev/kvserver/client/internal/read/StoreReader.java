@@ -17,10 +17,12 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
  */
 public interface StoreReader {
 
-	/** Reads a range in one request. {@link PagedRead} is for one of unknown size. */
+	/**
+	 * Reads a range in one request. Use {@link PagedRead} for a range of unknown size.
+	 */
 	CompletableFuture<RangeResponse> rangeAsync(RangeRequest request);
 
-	/** Like {@link #rangeAsync}, and blocks. */
+	/** Like {@link #rangeAsync}, but blocks. */
 	default RangeResponse range(RangeRequest request) {
 		return BlockingCall.run(() -> rangeAsync(request));
 	}
@@ -31,7 +33,7 @@ public interface StoreReader {
 	 */
 	CompletableFuture<TxnResponse> readAsync(TxnRequest request);
 
-	/** Like {@link #readAsync}, and blocks. */
+	/** Like {@link #readAsync}, but blocks. */
 	default TxnResponse read(TxnRequest request) {
 		return BlockingCall.run(() -> readAsync(request));
 	}
@@ -42,7 +44,10 @@ public interface StoreReader {
 	 */
 	KvStore.Watch stream(WatchCreateRequest request, KvStore.WatchListener listener);
 
-	/** Reads the status of an external server. That of an embedded one is empty. */
+	/**
+	 * Reads the status of an external server. For an embedded server, the status is
+	 * empty.
+	 */
 	CompletableFuture<StatusResponse> status();
 
 	/** Returns a reader whose requests start no traces. */

@@ -17,13 +17,14 @@ public interface StoreWatcher {
 	}
 
 	/**
-	 * The same for a listener that does not use some values, which may then be empty.
+	 * Opens a watch for a listener that does not use some values, which may then be
+	 * empty.
 	 */
 	KvWatch watch(KvWatchRequest request, UnusedValues unused, KvWatchListener listener);
 
 	/**
 	 * Watches a prefix with its initial values, for a listener that keeps them. The watch
-	 * fails when they exceed the limit of the heap.
+	 * fails when they exceed the {@code HeapLimit}.
 	 */
 	KvWatch copy(String prefix, KvWatchListener listener);
 

@@ -39,7 +39,7 @@ public final class ClientLifecycle {
 		return this.recoverables;
 	}
 
-	/** The features with ownerships, which add and remove themselves. */
+	/** The features that hold locks or leaderships. They add and remove themselves. */
 	public Set<Resettable> resettables() {
 		return this.resettables;
 	}
@@ -50,8 +50,8 @@ public final class ClientLifecycle {
 	}
 
 	/**
-	 * Refuses new work, and blocks until the close actions are done.
-	 * @return {@code false} if an earlier call has done that
+	 * Rejects new work, and blocks until the close actions are done.
+	 * @return {@code false} if the client was already stopped
 	 */
 	public boolean stop() {
 		if (!this.scheduler.markClosed()) {

@@ -9,7 +9,8 @@ import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.internal.call.RequestTimeout;
 
 /**
- * The time and the threads of a client, which end when it is closed. Thread-safe.
+ * The clock and the threads of a client. The threads end when the client is closed.
+ * Thread-safe.
  */
 public final class ClientScheduler {
 
@@ -53,7 +54,7 @@ public final class ClientScheduler {
 		return newBackoff(this.maxBackoff);
 	}
 
-	/** The same with another longest delay. */
+	/** Like {@link #newBackoff()}, with a different maximum delay. */
 	public Backoff newBackoff(Duration max) {
 		return new Backoff(this.initialBackoff, max, this.timer.nanoTime());
 	}
@@ -78,7 +79,10 @@ public final class ClientScheduler {
 		}
 	}
 
-	/** Returns whether the client was open. Requests that were held back are sent. */
+	/**
+	 * Marks the client as closed, and returns whether it was open. Requests that were
+	 * held back are sent.
+	 */
 	boolean markClosed() {
 		boolean open = !this.closed.getAndSet(true);
 		started().complete(true);

@@ -24,8 +24,8 @@ import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 
 /**
- * The store that a client hands out. It gives requests their namespace and their spans,
- * except for the streams of watches.
+ * The store that a client hands out. It adds the namespace to each request, and creates a
+ * span for each request except watch streams.
  */
 public final class ClientStore extends ForwardingKvStore {
 

@@ -41,7 +41,10 @@ public final class ClientTracing {
 		return new ClientTracing(this.tracer, false);
 	}
 
-	/** Gives the calls of a listener spans, unless this is for background work. */
+	/**
+	 * Wraps a listener so that each call gets a span, unless this tracing is for
+	 * background work.
+	 */
 	public KvWatchListener traced(KvWatchListener listener) {
 		return (this.tracer != null && this.startsTraces) ? new TracedListener(this.tracer, listener) : listener;
 	}

@@ -13,8 +13,8 @@ import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 
 /**
- * Holds requests back until a start, and then sends them in their order. Watches are not
- * delayed, since they reconnect anyway. Thread-safe.
+ * Holds requests back until the {@code start} future completes, and then sends them in
+ * their order. Watches are not delayed, since they reconnect anyway. Thread-safe.
  */
 public final class DelayedKvStore extends ForwardingKvStore {
 

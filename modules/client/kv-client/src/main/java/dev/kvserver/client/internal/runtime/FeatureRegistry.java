@@ -11,12 +11,15 @@ import java.util.function.Consumer;
 
 /**
  * Records where the users of a client keep caches and sessions, for the console. The
- * store does not show that: a local cache has no keys. Also reports when they first use a
- * feature that instances must share. Thread-safe.
+ * store does not show that: a local cache has no keys. Also reports when the application
+ * first uses a feature that instances must share. Thread-safe.
  */
 public final class FeatureRegistry {
 
-	/** Applications can make up prefixes and names without end. */
+	/**
+	 * Limits memory use, since an application can generate any number of prefixes and
+	 * names.
+	 */
 	private static final int MAX_PREFIXES = 20;
 
 	private static final int MAX_NAMES = 200;
@@ -42,7 +45,10 @@ public final class FeatureRegistry {
 		}
 	}
 
-	/** Calls a listener once, at once if a feature was used. It must not block. */
+	/**
+	 * Calls a listener once, on the first use of a feature, or immediately if a feature
+	 * was already used. The listener must not block.
+	 */
 	@SuppressWarnings("FutureReturnValueIgnored") // a listener must not fail the feature
 	public void onFirstUse(Consumer<String> listener) {
 		this.firstUse.thenAccept(listener);

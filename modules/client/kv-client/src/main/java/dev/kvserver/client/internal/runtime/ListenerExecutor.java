@@ -57,7 +57,8 @@ public final class ListenerExecutor implements Executor, AutoCloseable {
 
 	/**
 	 * Runs a task on the calling thread if the executor rejects it. That suits a caller
-	 * that waits for the task at a shutdown, when the executor may have ended for good.
+	 * that waits for the task at a shutdown, when the executor may already have
+	 * terminated.
 	 */
 	public void executeOrRun(Runnable task) {
 		try {
@@ -74,7 +75,8 @@ public final class ListenerExecutor implements Executor, AutoCloseable {
 	}
 
 	/**
-	 * Creates an executor like {@link #sequential()} that runs nothing before a start.
+	 * Creates an executor like {@link #sequential()} that runs nothing until
+	 * {@code start} completes.
 	 */
 	public Executor sequentialAfter(CompletableFuture<?> start) {
 		Executor serial = MoreExecutors

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 public interface Resettable {
 
 	/**
-	 * Cancels the requests that would otherwise get what their holders lose. Completes
-	 * when each request that is under way has its outcome.
+	 * Cancels the waiting requests, which would otherwise acquire the ownerships that the
+	 * current holders lose. Completes when every request in flight has its outcome.
 	 */
 	default CompletableFuture<?> cancelWaiters() {
 		return CompletableFuture.completedFuture(null);

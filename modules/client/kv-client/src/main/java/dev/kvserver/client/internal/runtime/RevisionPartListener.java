@@ -12,8 +12,9 @@ import dev.kvserver.client.watch.KvWatchListener;
 public interface RevisionPartListener extends KvWatchListener {
 
 	/**
-	 * Called instead of {@link #onEvents} with events of one revision that may have more.
-	 * These begin the next call of either method.
+	 * Called instead of {@link #onEvents} with events of a revision that may be
+	 * incomplete. Any remaining events of that revision come first in the next call of
+	 * either method.
 	 */
 	void onPart(List<KvEvent> events);
 

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.client.internal.call.KvTimer;
 
-/** The time of the system, and one thread, which is started when it is first needed. */
+/** A timer that uses the system clock and one thread, which is started on first use. */
 public final class SystemTimer implements KvTimer, AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(SystemTimer.class);

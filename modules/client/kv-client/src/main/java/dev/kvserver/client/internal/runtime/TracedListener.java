@@ -11,8 +11,9 @@ import dev.kvserver.client.watch.KvWatchListener;
 
 /**
  * Gives each call of a listener a span. Events do not carry the trace of their writer, so
- * the only caller is the one that has opened the watch. The spans belong to its trace as
- * long as it runs. A watch can outlive it by days, so later calls start new traces.
+ * the only caller is the one that has opened the watch. The spans belong to that caller's
+ * trace while the trace is running. A watch can outlive the trace by days, so later calls
+ * start new traces.
  */
 final class TracedListener implements KvWatchListener {
 

@@ -5,13 +5,13 @@ import java.util.concurrent.locks.Lock;
 
 import org.jspecify.annotations.Nullable;
 
-/** What the result of {@code KvLocks.lock} can do beyond its API. */
+/** The internal operations of a lock that {@code KvLocks.lock} returns. */
 public interface ExpiringLock extends Lock {
 
 	/**
-	 * Sets when the lock of the calling thread is lost if it is still held. This replaces
-	 * an earlier time. With a time, the lock outlasts its thread, and the thread can
-	 * acquire it anew afterwards.
+	 * Sets the time after which the calling thread loses the lock if it still holds it.
+	 * This replaces an earlier expiry time. A lock with an expiry time stays held if its
+	 * thread dies, and the thread can acquire the lock again after it has expired.
 	 * @param time the time from now, or {@code null} for never
 	 * @return {@code false} if the lock is already lost
 	 * @throws IllegalMonitorStateException if the thread does not hold the lock

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reports what the server has under a key that the client has written and relies on. A
- * lease that is renewed says nothing about its key: anybody can delete or overwrite that,
- * and the server can be restored from a snapshot.
+ * successful lease renewal does not prove that the key still exists: anybody can delete
+ * or overwrite the key, and the server can be restored from a snapshot.
  * <p>
  * The watch starts after a short delay, so a key that is only needed briefly, as for most
  * locks, costs no request. Thread-safe.
@@ -62,7 +62,7 @@ public final class OwnKeyWatch {
 		this.listener = listener;
 	}
 
-	/** Starts, unless it is closed. Called once, after the key was written. */
+	/** Starts the watch, unless it is closed. Called once, after the key was written. */
 	public void start() {
 		openIn(DELAY);
 	}
@@ -114,7 +114,10 @@ public final class OwnKeyWatch {
 
 	private final class Changes implements KvWatchListener {
 
-		/** There is no event for a key that is missing from the start. */
+		/**
+		 * Whether an event has arrived. There is no event for a key that does not exist
+		 * when the watch starts.
+		 */
 		private volatile boolean received;
 
 		@Override

@@ -91,7 +91,10 @@ public final class OwnedKey implements KvOwnership {
 		}
 	}
 
-	/** Deletes a key that has lost its lease, or it would block the lock forever. */
+	/**
+	 * Deletes a key that has lost its lease, since the key would otherwise block the lock
+	 * forever.
+	 */
 	private void deleteOverwritten(long createRevision) {
 		TxnRequest delete = Requests.txnIf(Requests.createdAt(this.key, createRevision), Requests.deleteOp(this.key));
 		Futures.onDone(this.writer.submit(Write.of(delete).idempotent()), (response, failure) -> {
@@ -217,8 +220,8 @@ public final class OwnedKey implements KvOwnership {
 	}
 
 	/**
-	 * Ends the ownership; returns whether it had not ended before. Its actions do not
-	 * change afterwards.
+	 * Ends the ownership, and returns whether it was still held. The list of actions does
+	 * not change afterwards.
 	 */
 	private synchronized boolean end(State end) {
 		boolean first = this.state == State.HELD;

@@ -46,7 +46,7 @@ public final class Session {
 		onLost.run();
 	}
 
-	/** Prevents that the lease is used for another ownership. */
+	/** Prevents the lease from being reused for another ownership. */
 	void retire() {
 		this.retired = true;
 	}
@@ -64,8 +64,8 @@ public final class Session {
 	}
 
 	/**
-	 * Revokes the lease, so that the server deletes its key, even if that is still being
-	 * created.
+	 * Revokes the lease, so that the server deletes its key, even if the key is still
+	 * being created.
 	 */
 	public void end() {
 		lease().close();

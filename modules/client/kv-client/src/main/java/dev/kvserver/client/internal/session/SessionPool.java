@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Provides a lease for each ownership. If a request has no response, it may have created
- * a key. Its lease is revoked then, which deletes the key; with a shared lease, such a
- * key would block the lock as long as the client runs. A lease that certainly has no key
- * is reused, but only for a while: if the server is restored from a snapshot, a key that
- * was deleted is there again, and blocks its lock as long as its lease is renewed.
+ * a key. In that case its lease is revoked, which deletes the key; with a shared lease,
+ * such a key would block the lock as long as the client runs. A lease that certainly has
+ * no key is reused, but only for a while: if the server is restored from a snapshot, a
+ * deleted key can reappear, and blocks its lock as long as its lease is renewed.
  */
 public final class SessionPool {
 
-	/** Of locks, leaderships and registrations. */
+	/** The default time to live of locks, leaderships and registrations. */
 	public static final Duration DEFAULT_TIME_TO_LIVE = Duration.ofSeconds(10);
 
 	/** How long a lease is reused, as a multiple of its time to live. */
@@ -46,7 +46,7 @@ public final class SessionPool {
 	private final Deque<Session> idle = new ArrayDeque<>();
 
 	/**
-	 * Creates it without a lease.
+	 * Creates an empty pool.
 	 * @param writer writes to the store
 	 * @param leases grants the leases
 	 * @param watcher opens the watches
@@ -66,7 +66,7 @@ public final class SessionPool {
 	}
 
 	/**
-	 * Returns a lease without a key. That fails if a new one is needed, and the client is
+	 * Returns a lease without a key. Fails if a new lease is needed and the client is
 	 * closed.
 	 */
 	public CompletableFuture<Session> take() {

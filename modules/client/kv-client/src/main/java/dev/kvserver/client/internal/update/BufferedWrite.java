@@ -21,7 +21,8 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
  * @param key the key
  * @param value the new value, {@code null} for a deletion
  * @param timeToLive the new time to live, {@code null} for none
- * @param keepsLease whether the key exists, and keeps its lease instead
+ * @param keepsLease whether the key exists and keeps its current lease instead of getting
+ * a new time to live
  */
 public record BufferedWrite(ByteString key, @Nullable ByteString value, @Nullable Duration timeToLive,
 		boolean keepsLease) {
@@ -59,7 +60,10 @@ public record BufferedWrite(ByteString key, @Nullable ByteString value, @Nullabl
 		return writes.stream().flatMap((write) -> Stream.ofNullable(write.timeToLive())).map(now::plus).toList();
 	}
 
-	/** Takes the next lease if this has a time to live. */
+	/**
+	 * Converts this write to an operation. Takes the next lease from the supplier if the
+	 * write has a time to live.
+	 */
 	public RequestOp toOp(LongSupplier leases) {
 		if (this.value == null) {
 			return Requests.deleteOp(this.key);

@@ -13,7 +13,7 @@ import dev.kvserver.client.internal.write.Expiry;
  * @param <R> the type of the result
  * @param kind the operation
  * @param value the new value; empty if there is none
- * @param timeToLive that of a put, {@code null} for none
+ * @param timeToLive the time to live of a put, {@code null} for none
  * @param result the result for the caller
  */
 public record Change<R extends @Nullable Object>(Kind kind, ByteString value, @Nullable Duration timeToLive, R result) {
@@ -29,7 +29,7 @@ public record Change<R extends @Nullable Object>(Kind kind, ByteString value, @N
 		return new Change<>(Kind.PUT, value, (timeToLive != null) ? Expiry.check(timeToLive) : null, result);
 	}
 
-	/** Sets the value. If there was one, the key keeps its lease. */
+	/** Sets the value. If the key already had a value, it keeps its lease. */
 	public static <R extends @Nullable Object> Change<R> replace(ByteString value, R result) {
 		return new Change<>(Kind.REPLACE, value, null, result);
 	}

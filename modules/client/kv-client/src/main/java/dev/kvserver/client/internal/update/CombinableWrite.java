@@ -12,9 +12,10 @@ import io.grpc.Context;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change that can share one transaction with those behind it in {@link KeyQueues}. So
- * batches grow with the load, and none waits to be filled. The transaction belongs to the
- * trace of the first change, and each change completes in its own.
+ * A change that can share one transaction with the changes that wait behind it in
+ * {@link KeyQueues}. Batches therefore grow with the load, and a batch never waits to be
+ * filled. The transaction belongs to the trace of the first change, and each change
+ * completes in its own trace.
  *
  * @param <R> the type of the result
  */
@@ -22,12 +23,12 @@ public abstract class CombinableWrite<R extends @Nullable Object> {
 
 	private final CompletableFuture<R> future = new CompletableFuture<>();
 
-	/** That of the caller, if any. */
+	/** The caller's trace, if any. */
 	private KvTracer.@Nullable Context trace;
 
 	/**
-	 * Applies this change, and those that it takes along. Must not block.
-	 * @return the first step. After the last one, each change has its outcome
+	 * Applies this change, and the waiting changes that it combines with. Must not block.
+	 * @return the first step. After the last step, each change has its outcome
 	 */
 	protected abstract Step write(KeyQueues.Turn turn);
 
@@ -56,7 +57,8 @@ public abstract class CombinableWrite<R extends @Nullable Object> {
 	}
 
 	/**
-	 * A response arrives in the trace of one change, which the others must not join.
+	 * Completes the changes outside of the current trace. The response arrives in the
+	 * trace of one change, which the other changes must not join.
 	 */
 	static void completeAll(List<CombinableWrite<?>> writes, @Nullable Throwable requestFailure,
 			ClientTracing tracing) {
@@ -64,7 +66,10 @@ public abstract class CombinableWrite<R extends @Nullable Object> {
 		untraced.execute(() -> writes.forEach((write) -> write.complete(requestFailure)));
 	}
 
-	/** Tells the caller its outcome, unless a request has failed. */
+	/**
+	 * Completes the caller's future with the request's failure, if any, and otherwise
+	 * with the outcome of this change.
+	 */
 	final void complete(@Nullable Throwable requestFailure) {
 		inTrace(() -> {
 			try {

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.client.data.KvConflictException;
 
 /**
- * Limits the time for which a write is repeated after conflicts. Its longest attempt does
- * not count, since that may have waited for an election, and says nothing about the other
- * writers. So a single conflict never ends a write. Not thread-safe.
+ * Limits the time for which a write is retried after conflicts. The longest attempt does
+ * not count, since it may have waited for a leader election, and so says nothing about
+ * contention. A single conflict therefore never fails a write. Not thread-safe.
  */
 public final class Conflicts {
 
@@ -35,13 +35,13 @@ public final class Conflicts {
 		this.attemptBeginNanos = clock.getAsLong();
 	}
 
-	/** Keeps a time in which no attempt could be made from counting. */
+	/** Excludes a period in which no attempt could be made from the counted time. */
 	void skip(long nanos) {
 		this.attemptBeginNanos += nanos;
 	}
 
 	/**
-	 * Ends an attempt that has lost, and begins the next one.
+	 * Ends an attempt that had a conflict, and begins the next one.
 	 * @return the failure of the write if its time is over, otherwise {@code null}
 	 */
 	public @Nullable KvConflictException add(ByteString key) {
@@ -57,12 +57,12 @@ public final class Conflicts {
 			.formatted(key.toStringUtf8(), this.count));
 	}
 
-	/** The number of attempts that have lost. */
+	/** The number of attempts that had a conflict. */
 	public int count() {
 		return this.count;
 	}
 
-	/** Like {@link #add}, and throws the failure. */
+	/** Like {@link #add}, but throws the failure. */
 	public void addOrThrow(ByteString key) {
 		KvConflictException tooMany = add(key);
 		if (tooMany != null) {

@@ -24,23 +24,27 @@ import dev.kvserver.client.internal.runtime.ClientTracing;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One queue for each key, in which the conditional writes of a client take turns. All but
- * one of them would otherwise lose each round, and a conflict costs as much as a write.
- * Only the comparison in each write makes it correct. Thread-safe.
+ * One queue for each key, in which the conditional writes of a client take turns. Without
+ * the queue, all but one of the concurrent writes would conflict in each round, and a
+ * conflict costs as much as a write. The queue is only an optimization: correctness comes
+ * from the comparison in each write. Thread-safe.
  * <p>
- * A limit on the whole wait would let a long queue break up, and all its writes would
- * then conflict with each other. So a write waits for as long as the queue moves.
- * Requests have timeouts, which leaves two ways in which it can stand still:
+ * With a limit on the total wait, the writes in a long queue would leave the queue and
+ * conflict with each other. So a write waits for as long as the queue moves. Requests
+ * have timeouts, so the queue can only stall in two ways:
  * <ul>
  * <li>A function of the application does not return, perhaps because it waits for a write
- * in the queue. The first in the queue then passes it.
+ * in the queue. The first waiting write then overtakes the stuck one.
  * <li>The store is unavailable. The queue then fails as a whole, since each of its writes
  * would add a timeout to the wait of all the others.
  * </ul>
  */
 public final class KeyQueues {
 
-	/** A single failure may only be a change of the leader. */
+	/**
+	 * The number of consecutive failures that fail a queue. A single failure may just be
+	 * a leader change.
+	 */
 	private static final int MAX_FAILURES = 2;
 
 	private static final int MAX_IDLE = 4_096;
@@ -55,7 +59,7 @@ public final class KeyQueues {
 
 	private final Map<ByteString, KeyQueue> active = new HashMap<>();
 
-	/** What is remembered of the keys that were written last. */
+	/** The remembered state of the most recently written keys. */
 	private final Map<ByteString, Memory> idle = new LinkedHashMap<>();
 
 	private final long patienceNanos;
@@ -73,8 +77,8 @@ public final class KeyQueues {
 	}
 
 	/**
-	 * Starts a write in its turn, which lasts until its future is done. Neither this
-	 * method nor the write may block.
+	 * Starts a write when its turn comes. The turn lasts until the write's future is
+	 * done. Neither this method nor the write may block.
 	 */
 	public <T extends @Nullable Object> CompletableFuture<T> submit(ByteString key,
 			Supplier<CompletableFuture<T>> write) {
@@ -83,7 +87,7 @@ public final class KeyQueues {
 		return turn.start(write).whenComplete((result, failure) -> turn.end(failure)).copy();
 	}
 
-	/** The same for a write that may share the turn of an earlier one. */
+	/** Like {@link #submit}, for a write that may share the turn of an earlier write. */
 	public <T extends @Nullable Object> CompletableFuture<T> combine(ByteString key, CombinableWrite<T> write) {
 		write.joinTrace(this.tracing);
 		Turn turn = join(key, this.patienceNanos, write);
@@ -97,7 +101,8 @@ public final class KeyQueues {
 
 	/** Waits for a turn, and runs a write on the calling thread. */
 	void run(ByteString key, long timeoutNanos, Consumer<Turn> write) {
-		// The holder might be waiting for the outer write of this thread.
+		// A nested write must not wait, since the turn's holder might be waiting for this
+		// thread's outer write.
 		Turn turn = IN_FUNCTION.get() ? joinOrPass(key) : join(key, Math.min(timeoutNanos, this.patienceNanos), null);
 		KvException failure = null;
 		try {
@@ -114,7 +119,8 @@ public final class KeyQueues {
 	}
 
 	/**
-	 * Calls a function of the application, whose own blocking writes wait in no queue.
+	 * Calls a function of the application. Blocking writes from within the function do
+	 * not wait in any queue.
 	 */
 	static <T> T callFunction(Supplier<T> function) {
 		boolean nested = IN_FUNCTION.get();
@@ -160,10 +166,16 @@ public final class KeyQueues {
 		}
 	}
 
-	/** What a turn leaves to the next one, such as the value that it has written. */
+	/**
+	 * The state that a turn passes to the next turn, such as the value that it has
+	 * written.
+	 */
 	public interface Memory {
 
-		/** Called under a lock when no write waits. The result is run outside of it. */
+		/**
+		 * Called under a lock when no write is waiting. The returned action runs outside
+		 * of the lock.
+		 */
 		default Runnable suspend() {
 			return () -> {
 			};
@@ -218,7 +230,9 @@ public final class KeyQueues {
 		}
 
 		/**
-		 * Returns {@code null} unless a write waits for a function of the application.
+		 * Returns how much longer the first waiting write waits before it overtakes the
+		 * holder, or {@code null} unless a write is waiting for a function of the
+		 * application.
 		 */
 		private @Nullable Long remainingPatienceNanos() {
 			Turn first = this.waiting.peek();
@@ -230,7 +244,8 @@ public final class KeyQueues {
 		}
 
 		/**
-		 * Schedules a check for the end of the patience, unless an earlier one is due.
+		 * Schedules a check for the time at which the holder may be overtaken, unless an
+		 * earlier check is already scheduled.
 		 */
 		void watchHolder() {
 			Long leftNanos = remainingPatienceNanos();
@@ -241,7 +256,10 @@ public final class KeyQueues {
 			}
 		}
 
-		/** A holder that is passed keeps its memory, and continues beside the queue. */
+		/**
+		 * Lets the first waiting write overtake a stuck holder. That holder keeps its
+		 * {@link Memory}, and continues outside of the queue.
+		 */
 		private void passStuckHolder() {
 			Turn next;
 			synchronized (KeyQueues.this.lock) {
@@ -271,14 +289,18 @@ public final class KeyQueues {
 		private final CompletableFuture<Boolean> begun;
 
 		/**
-		 * Its own write if that can be combined, and then those that it has taken along.
+		 * This turn's own write, if it is combinable, followed by the writes that were
+		 * combined with it.
 		 */
 		private final List<CombinableWrite<?>> served = new ArrayList<>(1);
 
-		/** From the beginning to the end of the turn, only its write uses this. */
+		/** While the turn lasts, only the turn's write uses this field. */
 		private @Nullable Memory memory;
 
-		/** Since when a function of the application runs; {@code null} if none does. */
+		/**
+		 * The time at which the running application function was called; {@code null} if
+		 * none is running.
+		 */
 		private @Nullable Long calledNanos;
 
 		private Turn(KeyQueue queue, boolean waits, long patienceNanos, @Nullable CombinableWrite<?> write) {
@@ -292,8 +314,8 @@ public final class KeyQueues {
 		}
 
 		/**
-		 * Returns what the last turn has left if it has a type, and otherwise replaces
-		 * it.
+		 * Returns the previous turn's memory if it has the given type. Otherwise,
+		 * replaces it with a new one from the factory.
 		 */
 		public <M extends Memory> M memory(Class<M> type, Supplier<M> factory) {
 			Memory left = this.memory;
@@ -309,8 +331,8 @@ public final class KeyQueues {
 		}
 
 		/**
-		 * Takes along the writes of a type that wait directly behind this one. They are
-		 * completed at the end of this turn.
+		 * Removes and returns the writes of the given type that wait directly behind this
+		 * turn. They are completed at the end of this turn.
 		 */
 		public <W> List<W> takeWaiting(Class<W> type) {
 			List<W> taken = new ArrayList<>();
@@ -336,7 +358,10 @@ public final class KeyQueues {
 			return !this.served.isEmpty() && type.isInstance(this.served.get(0));
 		}
 
-		/** Calls a function of the application. Only then can this turn be passed. */
+		/**
+		 * Calls a function of the application. This turn can only be overtaken during
+		 * such a call.
+		 */
 		<T> T call(Supplier<T> function) {
 			setCalled(System.nanoTime());
 			try {
@@ -355,7 +380,8 @@ public final class KeyQueues {
 		}
 
 		/**
-		 * The previous turn ends on the thread of another caller, with its trace and
+		 * Starts the write when the turn begins. After a wait, it switches threads, since
+		 * the previous turn ends on another caller's thread, with that caller's trace and
 		 * user.
 		 */
 		private <T extends @Nullable Object> CompletableFuture<T> start(Supplier<CompletableFuture<T>> write) {

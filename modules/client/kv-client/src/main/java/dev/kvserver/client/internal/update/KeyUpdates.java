@@ -18,13 +18,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Changes single keys atomically. A conflict costs as much as a write, so the updates of
  * a key wait for each other within a client, and each starts from the value that its
- * predecessor has written. Only the comparison in each write makes it correct. A write
- * whose response is lost is applied at most once. Thread-safe.
+ * predecessor has written. Correctness does not depend on this order, but on the
+ * comparison in each write. A write whose response is lost is applied at most once.
+ * Thread-safe.
  * <p>
  * A function gets the entry, or {@code null} if there is none or it has expired. It is
- * called again if that entry turns out to be old. After conflicts for the whole timeout,
- * the update fails with a {@code KvConflictException}. The wait for its turn does not
- * count.
+ * called again if that entry turns out to be stale. If conflicts continue for the whole
+ * timeout, the update fails with a {@code KvConflictException}. The wait for its turn
+ * does not count.
  */
 public final class KeyUpdates {
 

@@ -29,16 +29,18 @@ import org.jspecify.annotations.Nullable;
  * Compares and sets one key, and remembers its value for the next write. Not thread-safe:
  * one write follows the other.
  * <p>
- * At a contended key, the waiting updates are pipelined. Each hands the writer over when
- * its request is sent, and the next one compares the value that this would write. So it
- * is correct whether or not its predecessor succeeds. The last one keeps the writer until
- * its response, which stands for the whole pipeline.
+ * At a contended key, the waiting updates are pipelined. Each update hands the writer
+ * over as soon as its request is sent, and the next update compares the key with the
+ * value that this request would write. An update is therefore correct whether or not its
+ * predecessor succeeds. The last update keeps the writer until its response arrives, and
+ * that response counts for the whole pipeline.
  */
 final class KeyWriter implements KeyQueues.Memory {
 
 	/**
-	 * A restored store uses revisions again. So a value is only remembered without
-	 * waiting updates if it is small enough to be compared as well.
+	 * A restored store reuses revisions, so comparing the revision alone is not enough.
+	 * While no update is waiting, a value is therefore only remembered if it is small
+	 * enough to be compared as well.
 	 */
 	private static final int MAX_COMPARED_BYTES = 512;
 
@@ -48,7 +50,10 @@ final class KeyWriter implements KeyQueues.Memory {
 	/** The revision of a value whose write has no response yet. */
 	private static final long UNCONFIRMED = -1;
 
-	/** How many reads in a row must find no change before memory is trusted again. */
+	/**
+	 * How many reads in a row must find no change before the remembered value is trusted
+	 * again.
+	 */
 	private static final int MAX_DOUBTS = 8;
 
 	private final StoreReader reader;
@@ -61,7 +66,10 @@ final class KeyWriter implements KeyQueues.Memory {
 
 	private final Reservation reservation;
 
-	/** Has version 0 if the key did not exist; {@code null} if it must be read. */
+	/**
+	 * The remembered entry. It has version 0 if the key did not exist, and is
+	 * {@code null} if the key must be read.
+	 */
 	private @Nullable KvEntry known;
 
 	/** The revision of the store in the last response. */
@@ -76,10 +84,13 @@ final class KeyWriter implements KeyQueues.Memory {
 	 */
 	private int doubts;
 
-	/** The first write of the current pipeline, which only grows until its response. */
+	/**
+	 * The first write of the current pipeline. The pipeline only grows until this write's
+	 * response arrives.
+	 */
 	private @Nullable CompletableFuture<?> firstPipelined;
 
-	/** Whether the queue was empty since the last write. */
+	/** Whether the queue has been empty since the last write. */
 	private boolean paused;
 
 	KeyWriter(StoreReader reader, StoreWriter writer, ClientScheduler scheduler, ByteString key,
@@ -97,8 +108,8 @@ final class KeyWriter implements KeyQueues.Memory {
 	}
 
 	/**
-	 * Applies one update. Its steps block, so they stay in the context of the caller. At
-	 * the end, it has its outcome, unless it has lost in a pipeline.
+	 * Applies one update. Its steps block, so they stay in the context of the caller.
+	 * Afterwards, the update has its outcome, unless it was pipelined and had a conflict.
 	 */
 	Step writeAlone(Update<?> update, KeyQueues.Turn turn) {
 		if (this.paused) {
@@ -178,8 +189,8 @@ final class KeyWriter implements KeyQueues.Memory {
 
 		/**
 		 * Reads the key.
-		 * @param local whether an old value will do, for which the server asks no other
-		 * member
+		 * @param local whether a stale value is acceptable, so that the server need not
+		 * ask other members
 		 */
 		private Step read(boolean local, Function<KvEntry, Step> next) {
 			RangeRequest request = RangeRequest.newBuilder().setKey(this.key).setSerializable(local).build();
@@ -205,7 +216,8 @@ final class KeyWriter implements KeyQueues.Memory {
 			long begun = System.nanoTime();
 			BufferedWrite write = apply(stored);
 			if (write == null) {
-				// Without a comparison, only a read shows that the outcomes are right.
+				// Nothing is written, so no comparison runs. Only a linearizable read can
+				// confirm that the outcomes are based on the current value.
 				return this.current ? end(stored)
 						: read(false, (found) -> found.equals(stored) ? end(found) : attempt(found));
 			}
@@ -232,7 +244,10 @@ final class KeyWriter implements KeyQueues.Memory {
 					&& KeyWriter.this.reservation.allowsPipelining(this.batch.get(0).conflicts.count(), functionNanos);
 		}
 
-		/** Another thread has the writer when this returns. */
+		/**
+		 * Sends the write, and ends the turn before the response arrives. When this
+		 * method returns, another thread may own the writer.
+		 */
 		private Step pipeline(KvEntry stored, BufferedWrite write) {
 			TxnRequest request = request(stored, write, 0).toBuilder().clearFailure().build();
 			TxnResponse response = BlockingCall.run(() -> {
@@ -279,7 +294,10 @@ final class KeyWriter implements KeyQueues.Memory {
 					: CompletableFuture.completedFuture(KeyWriter.this.writer.execute(write));
 		}
 
-		/** Other instances may compute the same value. */
+		/**
+		 * Declares the write as not unique, since other instances may compute the same
+		 * value.
+		 */
 		private Write atMostOnce(Write.Transaction txn) {
 			return txn.atMostOnce(new WriteEvidence(KeyWriter.this.seenRevision, false));
 		}
@@ -317,7 +335,8 @@ final class KeyWriter implements KeyQueues.Memory {
 			}
 			if (!failed.isEmpty()) {
 				this.batch.removeAll(Set.copyOf(failed));
-				// Their dependent stages must not delay the next attempt.
+				// Complete them on another thread, so that their dependent stages do not
+				// delay the next attempt.
 				Step.EXECUTOR.execute(() -> failed.forEach((update) -> update.complete(null)));
 			}
 			return begin();

@@ -37,12 +37,15 @@ public final class NestedWrites {
 		}
 	}
 
-	/** Refuses to write a key that a running function has read. */
+	/** Rejects a write to a key that a running function has read. */
 	public void checkWrite(ByteString key) {
 		checkWrite(key, ByteString.EMPTY);
 	}
 
-	/** The same for a range, whose end is that of etcd's requests. */
+	/**
+	 * Like {@link #checkWrite(ByteString)}, for a range. The end has the same meaning as
+	 * {@code range_end} in etcd's requests.
+	 */
 	public void checkWrite(ByteString key, ByteString end) {
 		for (Scope scope = this.innermost.get(); scope != null; scope = scope.outer()) {
 			Range range = new Range(key, end);
@@ -57,7 +60,7 @@ public final class NestedWrites {
 		}
 	}
 
-	/** The same for the writes in all branches of a transaction. */
+	/** Checks the writes in all branches of a transaction. */
 	public void checkWrites(TxnRequest request) {
 		if (this.innermost.get() != null) {
 			request.getSuccessList().forEach(this::check);
@@ -78,8 +81,8 @@ public final class NestedWrites {
 	}
 
 	/**
-	 * Refuses to read a key that the innermost function has written since its first read.
-	 * A transaction would get the earlier value, which is a conflict, too.
+	 * Rejects a read of a key that the innermost function has written since its first
+	 * read. A transaction would get the earlier value, which is a conflict, too.
 	 */
 	public void checkRead(ByteString key) {
 		Scope scope = this.innermost.get();

@@ -15,17 +15,18 @@ import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.internal.write.Leases;
 
 /**
- * Lets instances take turns at a contended key. One that writes without a break always
- * knows the value, so a slower one would never win a comparison.
+ * Lets instances take turns at a contended key. An instance that writes continuously
+ * always knows the current value, so a slower instance would otherwise never win a
+ * comparison.
  * <p>
  * An instance that keeps losing reserves a turn of several writes. It grants a lease
- * whose id is a hash of the key, which only one can do at a time. Each writer looks for
- * that lease every few writes, and waits while it exists. One that has waited long
- * reserves the next turn with a second lease. Unlike keys, leases need no permission and
- * appear in no range or watch, but they have to be polled.
+ * whose id is a hash of the key, which only one instance can do at a time. Each writer
+ * looks for that lease every few writes, and waits while it exists. A writer that has
+ * waited for a long time reserves the next turn with a second lease. Unlike keys, leases
+ * need no permission and appear in no range or watch, but they have to be polled.
  * <p>
- * All this only serves fairness, so each wait is limited, and a failed request ends it.
- * Not thread-safe.
+ * Reservations only provide fairness, so each wait is limited, and a failed request ends
+ * the wait. Not thread-safe.
  */
 final class Reservation {
 
@@ -40,21 +41,32 @@ final class Reservation {
 
 	private static final int POLLS_BEFORE_RESERVING_NEXT = 6;
 
-	/** In a row. A turn costs several requests, so it is the last resort. */
+	/**
+	 * The number of consecutive conflicts before a turn is reserved. A turn costs several
+	 * requests, so it is the last resort.
+	 */
 	private static final int CONFLICTS_BEFORE_RESERVING = 4;
 
-	/** The leases are not renewed. */
+	/** The minimum time to live of the leases, which are never renewed. */
 	private static final long MIN_LEASE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
 	private static final long MAX_LEASE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-	/** By how much a lease can outlive its time, since a new leader starts it anew. */
+	/**
+	 * How long a lease can outlive its time to live, since a new leader restarts its
+	 * timer.
+	 */
 	private static final long FAILOVER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-	/** The first attempt of a turn loses to those who have not seen the lease yet. */
+	/**
+	 * A lease must last for several attempts, since the first attempt of a turn loses to
+	 * writers that have not seen the lease yet.
+	 */
 	private static final int ATTEMPTS_PER_LEASE = 3;
 
-	/** A function that takes so long has no time for many conflicts. */
+	/**
+	 * A function that takes this long can only be retried a few times before its timeout.
+	 */
 	private static final long SLOW_FUNCTION_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
 	/** A slow instance ends its turn with the first write after this time. */
@@ -68,7 +80,7 @@ final class Reservation {
 
 	private final Clock clock;
 
-	/** With the namespace. */
+	/** The key, including the namespace. */
 	private final ByteString key;
 
 	private final Marker turn = new Marker(0);
@@ -78,13 +90,13 @@ final class Reservation {
 	/** External servers may reorder concurrent requests, which defeats a pipeline. */
 	private final boolean external;
 
-	/** In a row. */
+	/** The number of consecutive conflicts. */
 	private int conflicts;
 
-	/** Since the last turn. */
+	/** The number of polls since the last turn. */
 	private int polls;
 
-	/** Until the end of the turn, or without one, until the next check. */
+	/** The writes left until the turn ends or, without a turn, until the next check. */
 	private int writesLeft = WRITES_BETWEEN_CHECKS;
 
 	private int contendedWritesLeft;
@@ -105,7 +117,7 @@ final class Reservation {
 	/**
 	 * Waits for a turn, if one is needed.
 	 * @param waitNanos limits the wait
-	 * @param attempt what follows; gets whether it had to wait
+	 * @param attempt the next step, which is told whether there was a wait
 	 * @return the first step
 	 */
 	Step beforeAttempt(long waitNanos, Function<Boolean, Step> attempt) {
@@ -123,8 +135,9 @@ final class Reservation {
 	}
 
 	/**
-	 * Whether an update may let the next one start before its own response. One that is
-	 * slow or has often lost must not, since it may need a turn for itself.
+	 * Whether an update may let the next update start before its own response arrives. An
+	 * update that is slow or has had many conflicts must not, since it may need to
+	 * reserve a turn.
 	 */
 	boolean allowsPipelining(int ownConflicts, long ownFunctionNanos) {
 		return !this.external && this.contendedWritesLeft > 0 && ownConflicts < 3 * CONFLICTS_BEFORE_RESERVING
@@ -149,12 +162,15 @@ final class Reservation {
 		}
 	}
 
-	/** Keeps the next attempt from reserving for earlier conflicts. */
+	/**
+	 * Resets the conflict count, so that earlier conflicts do not make the next attempt
+	 * reserve a turn.
+	 */
 	void forgetConflicts() {
 		this.conflicts = 0;
 	}
 
-	/** Gives up what is reserved. The result sends the requests. */
+	/** Releases the reserved turns. The returned action sends the requests. */
 	Runnable end() {
 		if (this.turn.held) {
 			// Another instance is likely to take the next turn.
@@ -208,7 +224,10 @@ final class Reservation {
 			});
 		}
 
-		/** In an outage, each further request for a lease would add its timeout. */
+		/**
+		 * Stops waiting after a failed request. In an outage, each further lease request
+		 * would add another timeout.
+		 */
 		private Step giveUp() {
 			forgetConflicts();
 			return this.attempt.get();
@@ -238,7 +257,7 @@ final class Reservation {
 
 	}
 
-	/** How a request has found a lease. */
+	/** The state in which a request found a lease. */
 	private enum State {
 
 		FREE, TAKEN, UNKNOWN
@@ -256,10 +275,15 @@ final class Reservation {
 
 		private long grantedNanos;
 
-		/** By the timer of the client, since leases follow the clock of a test. */
+		/**
+		 * Measured with the client's timer, since leases follow the test's clock in a
+		 * test.
+		 */
 		private long expiryNanos;
 
-		/** The granted time to live that was seen last, whoever holds the lease. */
+		/**
+		 * The most recently seen granted time to live, regardless of who holds the lease.
+		 */
 		private volatile long leaseNanos = MIN_LEASE_NANOS;
 
 		Marker(int number) {
@@ -310,8 +334,9 @@ final class Reservation {
 		}
 
 		/**
-		 * A lease that a failover leaves behind would delay all writers until it expires.
-		 * If this revokes that of another instance instead, only fairness suffers.
+		 * Revokes the lease, and retries after a failover, since a leftover lease would
+		 * delay all writers until it expires. If a retry revokes another instance's lease
+		 * instead, only fairness suffers.
 		 */
 		@SuppressWarnings("FutureReturnValueIgnored") // the lease also expires by itself
 		private void revoke(long lease) {

@@ -49,8 +49,9 @@ public final class UnconditionalWrites {
 	}
 
 	/**
-	 * If the key has the value at any time during the call, it does not matter who has
-	 * written it. The read tells where that time begins in the history.
+	 * Reads the current revision, at which a search of the history can stop. If the key
+	 * has the value at any time during the call, it does not matter who wrote it, so the
+	 * write counts as unique.
 	 */
 	private WriteEvidence evidenceOfPut(ByteString key) {
 		try {
@@ -74,7 +75,7 @@ public final class UnconditionalWrites {
 		}
 		KvEntry entry = KvEntry.of(found.getKvs(0));
 		boolean live = !Expiry.isExpired(this.scheduler.timer(), entry);
-		// If this does not hold, there was no value at some time during the call.
+		// If this comparison fails, the key had no value at some point during the call.
 		Compare same = live ? Requests.createdAt(key, entry.createRevision())
 				: Requests.modifiedAt(key, entry.modRevision());
 		WriteEvidence evidence = new WriteEvidence(found.getHeader().getRevision(), !live);

@@ -53,7 +53,7 @@ final class Update<R extends @Nullable Object> extends CombinableWrite<R> {
 		}
 	}
 
-	/** Counts a conflict, and returns whether the update has failed with it. */
+	/** Counts a conflict, and returns whether the update has now failed. */
 	boolean failsAfterConflict(ByteString key) {
 		KvConflictException tooMany = this.conflicts.add(key);
 		if (tooMany != null) {
@@ -62,7 +62,10 @@ final class Update<R extends @Nullable Object> extends CombinableWrite<R> {
 		return tooMany != null;
 	}
 
-	/** Counts a conflict, after which the update has no outcome unless it has failed. */
+	/**
+	 * Counts a conflict, and discards the outcome so that the update is retried, unless
+	 * it has now failed.
+	 */
 	void discardOutcome(ByteString key) {
 		if (!failsAfterConflict(key)) {
 			this.change = null;

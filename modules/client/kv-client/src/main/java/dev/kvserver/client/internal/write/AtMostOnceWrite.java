@@ -25,13 +25,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
  * A transaction that succeeds at most once, and whose caller learns the outcome even if
  * the response is lost. That takes two steps, in this order:
  * <ol>
- * <li><b>Fence off the first attempt</b>, which may still be on its way. Most
- * transactions compare the revision of a key that they write. Sending them again is
- * enough, since only one copy can succeed. But a key can be absent twice. So all others
- * also require that a key {@code fences/<id>} does not exist, which is only written
- * now.</li>
- * <li><b>Find out whether it has succeeded.</b> Our server has a receipt. Without one,
- * the {@link KeyHistory} may tell.</li>
+ * <li><b>Fence off the first attempt</b>, which may still be in flight. Most transactions
+ * compare the revision of a key that they write. Resending such a transaction is enough,
+ * since only one copy can succeed. Other conditions, such as the absence of a key, can
+ * become true again. So all other transactions also require that the key
+ * {@code fences/<id>} does not exist, and this step writes that key.</li>
+ * <li><b>Find out whether the first attempt has succeeded.</b> Our server keeps a receipt
+ * of the write. Without a receipt, the {@link KeyHistory} may tell.</li>
  * </ol>
  * If either is impossible, the call fails with an unknown outcome.
  */
@@ -69,7 +69,10 @@ final class AtMostOnceWrite {
 		this.fencesItself = fencesItself(request);
 	}
 
-	/** Whether a success makes a condition false, and no false one becomes true again. */
+	/**
+	 * Whether the transaction's success makes one of its conditions false, and none of
+	 * its conditions can become true again once it is false.
+	 */
 	private static boolean fencesItself(TxnRequest request) {
 		boolean fenced = false;
 		ByteString pinned = ByteString.EMPTY;
@@ -106,7 +109,11 @@ final class AtMostOnceWrite {
 		return sendWithId(Fences.guard(this.request, this.id)).exceptionallyCompose(this::sendWithoutRefusedFence);
 	}
 
-	/** A user who may not read the fences can still write, but less is known then. */
+	/**
+	 * Resends the write without its fence if the server rejected the fence comparison. A
+	 * user who may not read the fences can still write, but the outcome of a lost
+	 * response then remains unknown more often.
+	 */
 	private CompletableFuture<TxnResponse> sendWithoutRefusedFence(Throwable failure) {
 		return this.fences.isGuardRefused(this.id, failure).thenCompose((refused) -> {
 			this.comparesFence = !refused;
@@ -132,7 +139,9 @@ final class AtMostOnceWrite {
 		return this.attempts.repeat(() -> sendWithId(this.request));
 	}
 
-	/** A copy that has failed may have lost to the first attempt. */
+	/**
+	 * If the copy's comparison failed, the cause may be that the first attempt succeeded.
+	 */
 	private CompletableFuture<TxnResponse> outcomeOfBoth(TxnResponse copy, RuntimeException loss) {
 		return copy.getSucceeded() ? completedFuture(copy) : findSuccess(loss).thenApply((first) -> first.orElse(copy));
 	}
@@ -146,13 +155,17 @@ final class AtMostOnceWrite {
 		return findSuccess(loss).thenApply((success) -> Optional.of(success.orElseThrow(() -> loss)));
 	}
 
-	/** After a change of the leader, the first response may only have been late. */
+	/**
+	 * Returns the first attempt's response if it has succeeded after all, and otherwise
+	 * throws. After a leader change, that response may just have been late.
+	 */
 	private static TxnResponse requireLateSuccess(CompletableFuture<TxnResponse> first, RuntimeException loss,
 			Throwable recoveryFailure) {
 		if (first.isDone() && !first.isCompletedExceptionally() && first.join().getSucceeded()) {
 			return first.join();
 		}
-		// The refusal of a later request says nothing about the first one.
+		// The rejection of a later request says nothing about the outcome of the first
+		// one.
 		throw (Futures.unwrap(recoveryFailure) instanceof KvOutageException away)
 				? new KvOutageException(String.valueOf(away.getMessage()), true) : loss;
 	}
@@ -182,7 +195,11 @@ final class AtMostOnceWrite {
 			.thenApply((revision) -> successAt(revision, loss));
 	}
 
-	/** Asks the history, unless the receipts reach back to the first attempt. */
+	/**
+	 * Returns the write's revision from the receipt. Searches the history instead if
+	 * there is no receipt and the server's receipts do not reach back to the first
+	 * attempt.
+	 */
 	private CompletableFuture<Long> revisionOf(RequestOp write, RangeResponse answer) {
 		Receipt receipt = answer.getReceipt();
 		return (receipt.getRevision() > 0 || receipt.getCoveredNanos() > System.nanoTime() - this.sentNanos)

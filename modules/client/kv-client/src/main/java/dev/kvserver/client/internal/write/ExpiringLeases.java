@@ -27,11 +27,15 @@ final class ExpiringLeases {
 
 	private static final int MAX_DEADLINES = 4_096;
 
-	/** Each watcher of the keys gets the events of a lease at once. */
+	/**
+	 * Limits the size of a lease's values, since a watcher receives all deletions of an
+	 * expired lease at once.
+	 */
 	private static final long MAX_BYTES = 4 << 20;
 
 	/**
-	 * If this many ids of a deadline were taken, a later one is tried, in growing steps.
+	 * After this many ids for one deadline turn out to be taken, a later deadline is
+	 * tried, in growing steps.
 	 */
 	private static final int GRANTS_PER_DEADLINE = 10;
 
@@ -48,7 +52,7 @@ final class ExpiringLeases {
 	}
 
 	/**
-	 * Takes a place on a lease for each deadline of a write, and does not block.
+	 * Reserves room on a lease for each deadline of a write. Does not block.
 	 * @param bytes the size of the values, 0 if only the number of keys counts
 	 */
 	Taken take(List<Instant> deadlines, long bytes) {
@@ -111,7 +115,7 @@ final class ExpiringLeases {
 
 		private final CompletableFuture<Long> id = new CompletableFuture<>();
 
-		/** Guarded by the owner, like the bytes. */
+		/** Guarded by the enclosing {@code ExpiringLeases}, like {@link #bytes}. */
 		private int keys = 1;
 
 		private long bytes;
@@ -150,7 +154,7 @@ final class ExpiringLeases {
 
 		/**
 		 * Sends the write with the ids of the leases. If somebody has revoked one of
-		 * them, the server refuses the whole write, and it is sent again with new leases.
+		 * them, the server rejects the whole write, and it is sent again with new leases.
 		 */
 		<R> CompletableFuture<R> use(Function<List<Long>, CompletableFuture<R>> send) {
 			if (this.leases.isEmpty()) {

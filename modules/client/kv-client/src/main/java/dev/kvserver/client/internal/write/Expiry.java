@@ -17,7 +17,8 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 
 /**
  * The rules for keys that expire. The id of their lease contains the deadline, so a
- * client treats them as absent from then on, although the server may still have them.
+ * client treats them as absent after the deadline, although the server may still have
+ * them.
  */
 public final class Expiry {
 
@@ -29,14 +30,14 @@ public final class Expiry {
 	private Expiry() {
 	}
 
-	/** Returns a time to live, unless it is out of range. */
+	/** Returns the given time to live, or throws if it is out of range. */
 	public static Duration check(Duration timeToLive) {
 		Checks.require(timeToLive.compareTo(Duration.ZERO) > 0 && timeToLive.compareTo(MAX_TIME_TO_LIVE) <= 0,
 				"timeToLive", timeToLive, "above 0, up to 100 years");
 		return timeToLive;
 	}
 
-	/** Returns the deadline of the lease for a key that should end at a time. */
+	/** Returns the lease deadline for a key that should expire at the given time. */
 	public static Instant roundUp(Instant end) {
 		return end.plusNanos(999_999_999).truncatedTo(ChronoUnit.SECONDS);
 	}

@@ -22,17 +22,18 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 
 /**
- * Lets the calls of a client outlast the loss of the server that had them.
+ * Lets a client's calls survive the loss of the server that was handling them.
  * <p>
- * The stores themselves wait for a connection and for a leader, and repeat reads. What is
- * left is a write that was sent, and whose response is lost. A few quick attempts are
- * enough for that, so a store that is known to be away still fails a call at once.
+ * The stores themselves wait for a connection and for a leader, and retry reads. This
+ * class handles the remaining case: a write that was sent, but whose response is lost. A
+ * few quick retries are enough for that, so a call still fails at once if the store is
+ * known to be unavailable.
  * <p>
- * An etcd does not report such a loss. It drops what it has passed to a dead leader, and
- * lets the client wait for longer than its timeout. So while the response of an external
- * server is late, the client asks for the term. If that has risen, the response counts as
- * lost. A fixed time instead would multiply the writes to a store that is merely
- * overloaded. Thread-safe.
+ * etcd does not report such a loss. It drops the requests that it has forwarded to a dead
+ * leader, and lets the client wait beyond the client's timeout. So while the response of
+ * an external server is late, the client polls the Raft term. If the term has increased,
+ * the response counts as lost. Retrying after a fixed time would instead multiply the
+ * writes to a store that is merely overloaded. Thread-safe.
  */
 final class Failovers {
 
@@ -42,7 +43,10 @@ final class Failovers {
 
 	private static final long TERM_POLL_MILLIS = 300;
 
-	/** An earlier timeout means that the server refused without awaiting a leader. */
+	/**
+	 * A timeout that arrives sooner than this means that the server rejected the request
+	 * without waiting for a leader.
+	 */
 	private static final long MIN_SERVER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 	private final RequestTimeout timeouts;
@@ -55,7 +59,7 @@ final class Failovers {
 	private volatile CompletableFuture<?> poll = CompletableFuture.completedFuture(true);
 
 	/**
-	 * Creates it for a client.
+	 * Creates the failover handling for a client.
 	 * @param timeouts limits all attempts of a call together
 	 * @param external the store, if it is on external servers
 	 */
@@ -70,8 +74,8 @@ final class Failovers {
 	}
 
 	/**
-	 * Returns the response, or a {@link CallFailures#isConnectionLost loss} if the leader
-	 * changes before it.
+	 * Returns the response, or fails with a {@link CallFailures#isConnectionLost lost
+	 * connection} if the leader changes before the response arrives.
 	 */
 	<T> CompletableFuture<T> untilFailover(CompletableFuture<T> response) {
 		KvStore store = this.external;
@@ -99,13 +103,16 @@ final class Failovers {
 			.completeOnTimeout(true, TERM_POLL_MILLIS, TimeUnit.MILLISECONDS);
 		Futures.onDone(late, (isLate, never) -> {
 			if (!outcome.isDone()) {
-				// Interceptors must not run on the JDK's only thread for timeouts.
+				// Interceptors must not run on the JDK's single timeout thread.
 				DaemonThreads.ASYNC.execute(() -> poll(store, outcome, sentTerm));
 			}
 		});
 	}
 
-	/** An empty transaction needs no permission. Calls share one that is under way. */
+	/**
+	 * Polls the term with an empty transaction, which needs no permission. Calls share a
+	 * poll that is already in flight.
+	 */
 	private void poll(KvStore store, CompletableFuture<?> outcome, long sentTerm) {
 		CompletableFuture<?> polled = this.poll;
 		if (polled.isDone()) {
@@ -139,7 +146,8 @@ final class Failovers {
 		/** Sends a request until it has a response. It must be safe to apply it twice. */
 		<T> CompletableFuture<T> repeat(Supplier<CompletableFuture<T>> request) {
 			return send(request.get(), (loss) -> repeat(request).exceptionally((failure) -> {
-				// The refusal of a later request says nothing about the first one.
+				// The rejection of a later request says nothing about the outcome of the
+				// first one.
 				RuntimeException cause = Futures.unwrap(failure);
 				throw (cause instanceof KvOutageException)
 						? new KvOutageException(String.valueOf(cause.getMessage()), true) : cause;
@@ -147,8 +155,8 @@ final class Failovers {
 		}
 
 		/**
-		 * Returns a response. If it is lost and there is time left, the outcome is that
-		 * of the function, which gets the failure.
+		 * Returns the response. If the response is lost and there is time left, calls
+		 * {@code afterLoss} with the failure, and returns its result instead.
 		 */
 		<T> CompletableFuture<T> send(CompletableFuture<T> response,
 				Function<RuntimeException, CompletableFuture<T>> afterLoss) {

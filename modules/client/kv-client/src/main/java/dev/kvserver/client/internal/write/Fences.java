@@ -18,7 +18,7 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 
 /**
  * The keys {@code fences/<id>}. A write that requires the absence of its fence can be
- * stopped while it is on its way. Thread-safe.
+ * stopped while it is in flight. Thread-safe.
  */
 final class Fences {
 
@@ -49,7 +49,10 @@ final class Fences {
 		return request.toBuilder().addCompare(Requests.createdAt(key(id), 0)).build();
 	}
 
-	/** Whether a guarded transaction may only have failed because of its guard. */
+	/**
+	 * Whether a guarded transaction may have failed solely because of its fence
+	 * comparison.
+	 */
 	CompletableFuture<Boolean> isGuardRefused(long id, Throwable failure) {
 		if (!isPermissionDenied(failure)) {
 			return CompletableFuture.completedFuture(Futures.failedWith(failure, EtcdError.TOO_MANY_OPS));

@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A lease that is renewed three times within its time to live. It counts as lost when
- * nine tenths of this time have passed since the last successful renewal was
- * <em>sent</em>. The server counts from its arrival, so listeners have at least the last
- * tenth to stop the work that the lease protects.
+ * nine tenths of the time to live have passed since the last successful renewal was
+ * <em>sent</em>. The server counts from the renewal's arrival, so listeners have at least
+ * the last tenth to stop the work that the lease protects.
  */
 public final class KeepAliveLease implements KvLease {
 
@@ -120,8 +120,8 @@ public final class KeepAliveLease implements KvLease {
 	}
 
 	/**
-	 * Revokes the lease. Completes when the server has responded, even if it is called
-	 * again.
+	 * Revokes the lease. The result completes when the server has responded, even on a
+	 * repeated call.
 	 */
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	public CompletableFuture<?> release() {

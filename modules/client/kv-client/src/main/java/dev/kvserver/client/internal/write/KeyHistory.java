@@ -19,8 +19,8 @@ import dev.kvserver.proto.mvccpb.KeyValue;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 /**
- * Searches the versions of a key for a write, from the newest to the oldest. That is for
- * servers without a receipt of it, such as an etcd.
+ * Searches the versions of a key for a write, from the newest to the oldest. Used if the
+ * server has no receipt for the write, as with etcd.
  */
 final class KeyHistory {
 
@@ -51,8 +51,8 @@ final class KeyHistory {
 	}
 
 	/**
-	 * Returns the revision of the write, 0 if it was not applied up to the given one, or
-	 * {@link #UNKNOWN}. Fails if the history was compacted.
+	 * Returns the revision of the write, 0 if it was not applied up to revision
+	 * {@code newest}, or {@link #UNKNOWN}. Fails if the history was compacted.
 	 */
 	CompletableFuture<Long> search(long newest) {
 		boolean wentBack = newest < this.evidence.since() && !this.evidence.equals(WriteEvidence.PRESENT);
@@ -87,7 +87,7 @@ final class KeyHistory {
 		});
 	}
 
-	/** A put may change nothing but the lease. */
+	/** Compares both the value and the lease, since a put may change only the lease. */
 	private static boolean isResultOf(PutRequest put, KeyValue version) {
 		return (put.getIgnoreValue() || version.getValue().equals(put.getValue()))
 				&& (put.getIgnoreLease() || version.getLease() == put.getLease());
@@ -123,7 +123,10 @@ final class KeyHistory {
 		return RangeRequest.newBuilder().setKey(keyOf(this.write)).setRevision(revision);
 	}
 
-	/** Continues on another thread, since a store can respond at once, and very often. */
+	/**
+	 * Continues on another thread, since a store can respond synchronously, and a long
+	 * search would then overflow the stack.
+	 */
 	private CompletableFuture<TxnResponse> send(TxnRequest reads) {
 		if (this.attempts.isOver()) {
 			throw new KvTimeoutException("The history of the key was not read in time");

@@ -19,7 +19,8 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
 
 /**
- * Gets leases through the executor, and ends those that it renews with the client.
+ * Grants leases through the {@link WriteExecutor}. The leases that it keeps alive are
+ * revoked when the client is closed.
  */
 public final class LeaseKeeper implements Leases {
 

@@ -11,40 +11,44 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
 
 /**
- * Grants and revokes the leases that a feature owns. Keys that merely expire get theirs
- * from {@link Write#expiring}. Thread-safe; no method blocks.
+ * Grants and revokes the leases that a feature owns. Keys that merely expire get their
+ * leases from {@link Write#expiring}. Thread-safe; no method blocks.
  */
 public interface Leases {
 
 	/**
 	 * Grants a lease, and renews it until it or the client is closed.
-	 * @param listener learns of its loss
+	 * @param listener notified if the lease is lost
 	 * @throws IllegalStateException if the client is closed
 	 */
 	CompletableFuture<KvLease> keepAlive(Duration timeToLive, Consumer<KvLease> listener);
 
 	/**
-	 * The same for the lease of a lock, which a full store grants from its reserve.
+	 * Like {@link #keepAlive}, for the lease of a lock. A full store grants this lease
+	 * from its reserve.
 	 */
 	CompletableFuture<KeepAliveLease> keepAliveForLock(Duration timeToLive, Consumer<KvLease> listener);
 
-	/** Grants the lease of a lock that is not renewed, and returns its id. */
+	/** Grants a lease for a lock without renewing it, and returns its id. */
 	CompletableFuture<Long> grantForLock(Duration timeToLive);
 
 	/**
 	 * Grants the lease with an id for which instances compete, or fails with
-	 * {@code LEASE_EXISTS}. If the response is lost, it fails, and the lease is revoked,
-	 * whoever has it.
+	 * {@code LEASE_EXISTS}. If the response is lost, the call fails, and the lease is
+	 * revoked regardless of who holds it.
 	 */
 	CompletableFuture<LeaseGrantResponse> claim(long id, Duration timeToLive);
 
 	/** Looks up a lease, whose granted time to live is 0 if it does not exist. */
 	CompletableFuture<LeaseTimeToLiveResponse> timeToLive(long id);
 
-	/** Ends a lease with its keys, if it exists. */
+	/** Revokes a lease, if it exists, which deletes its keys. */
 	CompletableFuture<?> revoke(long id);
 
-	/** Renews certain leases that are kept alive now, which detects their loss. */
+	/**
+	 * Immediately renews the kept-alive leases whose ids match, which detects whether
+	 * they are lost.
+	 */
 	List<CompletableFuture<?>> renew(LongPredicate ids);
 
 	/** Returns a view whose requests start no traces. */

@@ -21,7 +21,7 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 
 /**
- * Sends single requests with the request timeout, and repeats none. Thread-safe.
+ * Sends single requests with the request timeout, and never retries. Thread-safe.
  */
 final class Sender {
 
@@ -43,7 +43,8 @@ final class Sender {
 	}
 
 	/**
-	 * Sends a put or a deletion as a call of its own, and responds like a transaction.
+	 * Sends a put or a deletion without a transaction, and converts its response to a
+	 * transaction response.
 	 */
 	CompletableFuture<TxnResponse> operation(RequestOp operation) {
 		if (operation.hasRequestPut()) {

@@ -59,8 +59,8 @@ public final class Write {
 
 	/**
 	 * Begins a write of keys that expire.
-	 * @param deadline their end, which is rounded up to a whole second
-	 * @param request gets the id of a lease with that end. It must not block, and is
+	 * @param deadline when the keys expire, which is rounded up to a whole second
+	 * @param request gets the id of a lease with that deadline. It must not block, and is
 	 * called again if somebody has revoked the lease
 	 */
 	public static Transaction expiring(Instant deadline, LongFunction<TxnRequest> request) {
@@ -68,7 +68,8 @@ public final class Write {
 	}
 
 	/**
-	 * The same for any number of deadlines, whose leases are supplied in their order.
+	 * Like {@link #expiring(Instant, LongFunction)}, for any number of deadlines. The
+	 * leases are supplied in the order of the deadlines.
 	 */
 	public static Transaction expiring(List<Instant> deadlines, Function<LongSupplier, TxnRequest> request) {
 		return new Transaction(List.copyOf(deadlines), request);
@@ -83,14 +84,18 @@ public final class Write {
 	}
 
 	/**
-	 * The same for a request that has begun earlier, and may have waited already.
-	 * @param deadlineNanos what {@link Budget#newDeadline()} returned at its beginning
+	 * Like {@link #within(Budget, WriteCost)}, for a request that began earlier and may
+	 * already have waited.
+	 * @param deadlineNanos what {@link Budget#newDeadline()} returned when the request
+	 * began
 	 */
 	public Write within(Budget budget, WriteCost cost, long deadlineNanos) {
 		return new Write(this.transaction, this.delivery, this.evidence, budget, cost, deadlineNanos, this.usesReserve);
 	}
 
-	/** Returns a write of a lock, which a full store admits to its reserve. */
+	/**
+	 * Returns a write for a lock, which may use the store's reserve if the store is full.
+	 */
 	public Write usingReserve() {
 		return new Write(this.transaction, this.delivery, this.evidence, this.budget, this.cost,
 				this.budgetDeadlineNanos, true);
@@ -129,7 +134,8 @@ public final class Write {
 	}
 
 	/**
-	 * What follows a lost response. The methods of {@link Transaction} explain each.
+	 * How a lost response is handled. The methods of {@link Transaction} explain each
+	 * option.
 	 */
 	enum Delivery {
 
@@ -137,7 +143,10 @@ public final class Write {
 
 	}
 
-	/** What is written. It becomes a write by saying how often it may be applied. */
+	/**
+	 * The content of a write. Each method creates a {@link Write} with a different
+	 * delivery guarantee.
+	 */
 	public static final class Transaction {
 
 		private final List<Instant> deadlines;
@@ -150,34 +159,37 @@ public final class Write {
 		}
 
 		/**
-		 * It is safe to apply this twice, also after the call has returned. So it is sent
-		 * again if its response is lost.
+		 * Declares that the transaction can safely be applied twice, even after the call
+		 * has returned. It is resent if its response is lost.
 		 */
 		public Write idempotent() {
 			return toWrite(Delivery.IDEMPOTENT, WriteEvidence.NONE);
 		}
 
 		/**
-		 * This must succeed at most once. If its response is lost, the writer finds out
-		 * the outcome, and a success then comes without the responses of its operations.
-		 * The operations for a failed comparison must be idempotent.
+		 * Declares that the transaction must succeed at most once. If its response is
+		 * lost, the writer finds out the outcome, and a success then comes without the
+		 * responses of its operations. The operations for a failed comparison must be
+		 * idempotent.
 		 */
 		public Write atMostOnce(WriteEvidence evidence) {
 			return toWrite(Delivery.AT_MOST_ONCE, evidence);
 		}
 
 		/**
-		 * This only changes a key on a lease of its own, as that of a lock. It is sent
-		 * once, and fails as soon as its response counts as lost. The caller then revokes
-		 * the lease, which makes the outcome irrelevant.
+		 * Declares that the transaction only changes a key that has its own lease, such
+		 * as a lock's key. The transaction is sent once, and fails as soon as its
+		 * response counts as lost. The caller then revokes the lease, which makes the
+		 * outcome irrelevant.
 		 */
 		public Write revocable() {
 			return toWrite(Delivery.REVOCABLE, WriteEvidence.NONE);
 		}
 
 		/**
-		 * This cannot be {@link #atMostOnce}, since it does not meet those conditions. It
-		 * is sent once, and a lost response leaves its outcome unknown.
+		 * Declares that the transaction does not meet the requirements of
+		 * {@link #atMostOnce}. It is sent once, and a lost response leaves its outcome
+		 * unknown.
 		 */
 		public Write unrecoverable() {
 			return toWrite(Delivery.UNRECOVERABLE, WriteEvidence.NONE);

@@ -1,8 +1,8 @@
 package dev.kvserver.client.internal.write;
 
 /**
- * What the history of a key can tell about a write whose response is lost. The key is
- * that of its first put, or else of its first deletion.
+ * What the history of a key can tell about a write whose response is lost. The history
+ * used is for the key of the write's first put or, if it has no put, its first deletion.
  *
  * @param since a revision that the store had before the write was sent; 0 if none is
  * known
@@ -15,8 +15,8 @@ public record WriteEvidence(long since, boolean unique) {
 	public static final WriteEvidence NONE = new WriteEvidence(0, false);
 
 	/**
-	 * For a unique write of which only the present state of the key matters, such as one
-	 * of a key that nobody else knows yet.
+	 * For a unique write where only the key's current state matters, such as a write to a
+	 * key that nobody else knows yet.
 	 */
 	public static final WriteEvidence PRESENT = new WriteEvidence(Long.MAX_VALUE, true);
 

@@ -55,7 +55,8 @@ public final class WriteExecutor implements StoreWriter {
 	@Override
 	public TxnResponse execute(Write write) {
 		ExpiringLeases.Taken leases = leasesOf(write);
-		// The caller then sends the first attempt, with its trace and its gRPC context.
+		// Wait for the leases here, so that the calling thread sends the first attempt,
+		// with its trace and its gRPC context.
 		Futures.await(leases.granted());
 		return BlockingCall.run(() -> admit(write, () -> send(write, leases)));
 	}
@@ -95,8 +96,9 @@ public final class WriteExecutor implements StoreWriter {
 	}
 
 	/**
-	 * A single put or deletion needs no transaction around it. That would lower the
-	 * largest possible value, and a full etcd before 3.6 can refuse any transaction.
+	 * Sends a single put or deletion without a transaction around it. A transaction would
+	 * reduce the maximum value size, and a full etcd before 3.6 can reject any
+	 * transaction.
 	 */
 	private CompletableFuture<TxnResponse> sendOnce(TxnRequest request) {
 		if (request.getCompareCount() == 0 && request.getSuccessCount() == 1 && request.getFailureCount() == 0
@@ -110,7 +112,8 @@ public final class WriteExecutor implements StoreWriter {
 	}
 
 	/**
-	 * A grant is repeated, since a lease whose response is lost has no keys, and expires.
+	 * Grants a lease. Retrying is safe: if a response is lost, the extra lease has no
+	 * keys, and expires.
 	 */
 	CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request, boolean usesReserve) {
 		CompletableFuture<LeaseGrantResponse> response = repeat(() -> this.sender.grant(request));
@@ -133,7 +136,10 @@ public final class WriteExecutor implements StoreWriter {
 		return this.failovers.begin().repeat(request);
 	}
 
-	/** etcd has no reserve, and refuses the second request as well. */
+	/**
+	 * Retries a request with the store's reserve if the store is full. etcd has no
+	 * reserve, and rejects the second request as well.
+	 */
 	private static <T> CompletableFuture<T> ifFull(CompletableFuture<T> response,
 			Supplier<CompletableFuture<T>> fromReserve) {
 		return Futures.recover(response, EtcdError.NO_SPACE, fromReserve);
