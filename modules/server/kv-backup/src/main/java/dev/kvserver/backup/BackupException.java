@@ -49,8 +49,8 @@ public final class BackupException extends RuntimeException {
 		DAMAGED,
 
 		/**
-		 * The request or the configuration cannot work, such as with wrong credentials,
-		 * or a backup needs another release.
+		 * The request or the configuration is invalid, for example because the
+		 * credentials are wrong, or a backup requires another release.
 		 */
 		INVALID
 

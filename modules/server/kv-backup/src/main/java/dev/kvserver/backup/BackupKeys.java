@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that encrypt backups. The first one encrypts new objects, and all of them
- * decrypt. The entry {@code none} stands for objects that are not encrypted: without it,
- * those are refused, since anyone who can write to the location could have made them.
- * Immutable; compares by value.
+ * decrypt. The entry {@code none} stands for objects that are not encrypted: without this
+ * entry, unencrypted objects are rejected, since anyone who can write to the location
+ * could have created them. Immutable; compares by value.
  */
 public final class BackupKeys {
 
@@ -26,8 +26,8 @@ public final class BackupKeys {
 	private static final int KEY_BYTES = 32;
 
 	/**
-	 * The ids, by which objects name their keys: the first 12 hexadecimal digits of the
-	 * SHA-256 of a key, or {@code none}.
+	 * The ids by which objects refer to their keys: the first 12 hexadecimal digits of
+	 * the SHA-256 of a key, or {@code none}.
 	 */
 	private final List<String> ids;
 

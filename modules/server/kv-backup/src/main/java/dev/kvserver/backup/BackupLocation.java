@@ -5,7 +5,7 @@ import java.util.ServiceLoader;
 import dev.kvserver.backup.internal.DirectoryLocation;
 
 /**
- * Where backups are. Implementations are immutable and compare by value.
+ * The place where backups are stored. Implementations are immutable and compare by value.
  * {@code toString()} returns the location for messages, without secrets.
  */
 public interface BackupLocation {
@@ -39,11 +39,13 @@ public interface BackupLocation {
 	 */
 	BackupStore open();
 
-	/** A further kind of location, which is found by {@link ServiceLoader}. */
+	/**
+	 * Provides an additional kind of location. Discovered through {@link ServiceLoader}.
+	 */
 	interface Provider {
 
 		/**
-		 * Returns the beginning of such locations.
+		 * Returns the scheme of the locations that this provider handles.
 		 * @return the text before the colon
 		 */
 		String scheme();

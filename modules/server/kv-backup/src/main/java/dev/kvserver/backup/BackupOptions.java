@@ -27,14 +27,14 @@ public final class BackupOptions extends KvOptions<BackupOptions.Builder> implem
 		return new Builder(location);
 	}
 
-	/** Where the backups are. */
+	/** Where the backups are stored. */
 	public BackupLocation location() {
 		return this.values.location;
 	}
 
 	/**
-	 * The longest time that a change waits to be archived, while the location works.
-	 * Default 10 seconds.
+	 * The longest time that a change waits to be archived, as long as the location is
+	 * available. Default 10 seconds.
 	 */
 	public Duration interval() {
 		return this.values.interval;
@@ -50,7 +50,7 @@ public final class BackupOptions extends KvOptions<BackupOptions.Builder> implem
 		return this.values.verifyInterval;
 	}
 
-	/** How far back any moment can be restored. Default 7 days. */
+	/** How far back a point-in-time restore can reach. Default 7 days. */
 	public Duration retention() {
 		return this.values.retention;
 	}
@@ -92,7 +92,10 @@ public final class BackupOptions extends KvOptions<BackupOptions.Builder> implem
 		/** Backups are only restored by hand. */
 		NEVER,
 
-		/** If it has no data, or no member of its cluster has any. */
+		/**
+		 * The newest backup is restored if the server has no data or, in a cluster, if no
+		 * member has data.
+		 */
 		IF_EMPTY,
 
 		/** Like {@link #IF_EMPTY}, but never writes to the location. */

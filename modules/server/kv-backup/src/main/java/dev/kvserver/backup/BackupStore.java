@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Named objects at a location, such as a directory or a prefix in a bucket. Names are
  * relative to the location, and consist of ASCII letters, digits and {@code -_./}. An
- * object that was written is listed and read at once.
+ * object can be listed and read as soon as it has been written.
  * <p>
  * Thread-safe. All methods block, within a time limit if they use the network, and fail
  * with a {@link BackupException}.
@@ -36,13 +36,13 @@ public interface BackupStore extends AutoCloseable {
 	/**
 	 * Lists the objects in a folder and below it. Fails if the location does not exist.
 	 * @param folder empty for all objects, or a name that ends with a slash
-	 * @return the sizes in bytes by the whole names
+	 * @return the object sizes in bytes, keyed by full name
 	 */
 	Map<String, Long> list(String folder);
 
 	/**
-	 * Lists the folders at the top, without visiting all of their objects.
-	 * @return their names, without a slash. Some may be empty
+	 * Lists the top-level folders, without visiting all of their objects.
+	 * @return their names, without a slash. Some folders may be empty
 	 */
 	List<String> folders();
 
@@ -53,7 +53,7 @@ public interface BackupStore extends AutoCloseable {
 	void delete(String name);
 
 	/**
-	 * Deletes what interrupted uploads have left.
+	 * Deletes the leftovers of interrupted uploads.
 	 * @param before only uploads that began before this time
 	 */
 	void deleteUnfinished(Instant before);

@@ -59,8 +59,8 @@ public final class JdbcDatabase extends KvOptions<JdbcDatabase.Builder> implemen
 	/**
 	 * The source of the connections, which must lead to the primary, also after a
 	 * failover. The caller closes it after the server. A server borrows up to two
-	 * connections at a time, each for a statement or a few, and returns them with the
-	 * settings that they had. It aborts one on which a statement has failed.
+	 * connections at a time, each for a statement or a few, and returns them with their
+	 * original settings. It aborts a connection on which a statement has failed.
 	 * <p>
 	 * This should be a pool for the server alone, with a timeout for logins. In a shared
 	 * pool, threads that wait for the store could hold all connections.
@@ -96,14 +96,14 @@ public final class JdbcDatabase extends KvOptions<JdbcDatabase.Builder> implemen
 			return Objects.requireNonNullElse(metaData.getURL(), metaData.getDatabaseProductName());
 		}
 		catch (SQLException ex) {
-			// The first statement of the server reports the cause.
+			// Ignored here, since the server's first statement reports the cause.
 			return null;
 		}
 	}
 
 	/**
-	 * The beginning of the names of the tables, possibly with a schema, which can be in
-	 * the quotes of the database. Default {@value #TABLE_PREFIX_DEFAULT}.
+	 * The prefix of the table names. It can include a schema, which can be quoted in the
+	 * database's syntax. Default {@value #TABLE_PREFIX_DEFAULT}.
 	 */
 	public String tablePrefix() {
 		return this.values.tablePrefix;
@@ -119,10 +119,11 @@ public final class JdbcDatabase extends KvOptions<JdbcDatabase.Builder> implemen
 	}
 
 	/**
-	 * The revision to which a start raises a lower one, which compacts all history; 0,
-	 * the default, for none. After the database was restored while no server ran, this
-	 * keeps revisions and fencing tokens from being given out twice. It has no effect on
-	 * a store that has reached it, so it can stay set.
+	 * The minimum revision of the store; 0, the default, for none. If the store's
+	 * revision is lower at startup, the server raises it to this value, which compacts
+	 * all history. If the database was restored while no server was running, this keeps
+	 * revisions and fencing tokens from being issued twice. It has no effect on a store
+	 * that has reached this revision, so it can stay set.
 	 */
 	public long minRevision() {
 		return this.values.minRevision;

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * Starts and closes a {@link KvTestServer} in JUnit 5.8 or later, including JUnit 6. With
  * {@code @ExtendWith}, or with {@code @RegisterExtension} on a static field, the tests of
  * a class share one server and its data, as they would share a container. With an
- * instance field, each instance of the class has its own server, and thus by default each
- * test. Parameters of the type {@link KvTestServer} are injected. Thread-safe.
+ * instance field, each test instance has its own server, which by default means one
+ * server per test. Parameters of the type {@link KvTestServer} are injected. Thread-safe.
  */
 public final class KvServerExtension
 		implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
@@ -36,8 +36,8 @@ public final class KvServerExtension
 	}
 
 	/**
-	 * Lets each test begin with a {@linkplain KvTestServer#reset() reset}. Tests that
-	 * share the server must then not run in parallel.
+	 * {@linkplain KvTestServer#reset() Resets} the server before each test. With this
+	 * option, tests that share the server must not run in parallel.
 	 * @return this
 	 */
 	public KvServerExtension resetBeforeEach() {

@@ -8,7 +8,7 @@ import org.junit.runners.model.Statement;
  * Starts and closes a {@link KvTestServer} in JUnit 4. With {@code @ClassRule}, the tests
  * of a class share one server and its data. With {@code @Rule}, each test has its own
  * server. For {@link #resetBeforeEach()}, put both annotations on the static field, since
- * JUnit does not tell a class rule of single tests. Thread-safe.
+ * JUnit does not notify a class rule about individual tests. Thread-safe.
  */
 public final class KvServerRule implements TestRule {
 
@@ -30,8 +30,8 @@ public final class KvServerRule implements TestRule {
 	}
 
 	/**
-	 * Lets each test begin with a {@linkplain KvTestServer#reset() reset}. Tests that
-	 * share the server must then not run in parallel.
+	 * {@linkplain KvTestServer#reset() Resets} the server before each test. With this
+	 * option, tests that share the server must not run in parallel.
 	 * @return this
 	 */
 	public KvServerRule resetBeforeEach() {

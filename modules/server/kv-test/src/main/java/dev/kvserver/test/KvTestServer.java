@@ -24,7 +24,7 @@ import dev.kvserver.test.internal.TestServerSettings;
  * {@link KvServerRule} let JUnit start and close one.
  * <p>
  * Thread-safe. The methods need no login, and are not affected by injected failures. They
- * may block. After {@link #close()}, those that use the server throw an
+ * may block. After {@link #close()}, methods that use the server throw an
  * {@link IllegalStateException}.
  */
 public final class KvTestServer implements AutoCloseable {
@@ -117,7 +117,8 @@ public final class KvTestServer implements AutoCloseable {
 
 	/**
 	 * Moves the server's clock ahead, and waits until the leases and tokens that were due
-	 * have expired. The clocks of clients do not move, so they renew nothing meanwhile.
+	 * have expired. The clients' clocks do not move, so clients do not renew their leases
+	 * during the skipped time.
 	 * @param time how far to move the clock, 0 or more
 	 * @throws IllegalArgumentException if the time is negative
 	 */
@@ -127,14 +128,14 @@ public final class KvTestServer implements AutoCloseable {
 
 	/**
 	 * Makes the next call of a method fail without being executed. Can be called several
-	 * times for several calls. A stream fails when it is opened. Clients may repeat a
-	 * call after some errors, such as {@code UNAVAILABLE}.
+	 * times for several calls. A stream fails when it is opened. Clients may retry a call
+	 * after some errors, such as {@code UNAVAILABLE}.
 	 * @param method a method of etcd's API, such as {@code Put} or {@code LeaseGrant};
 	 * case and underscores do not matter
 	 * @param error a status code of gRPC, such as {@code UNAVAILABLE}, or one of etcd's
 	 * errors, such as {@code NO_LEADER} or {@code NO_SPACE}
-	 * @throws IllegalArgumentException if one of them is unknown; the message lists all
-	 * names
+	 * @throws IllegalArgumentException if the method or the error is unknown; the message
+	 * lists the valid names
 	 */
 	public void failNext(String method, String error) {
 		this.controls.failNext(method, error);
@@ -174,7 +175,7 @@ public final class KvTestServer implements AutoCloseable {
 	}
 
 	/**
-	 * Closes the port, ends the threads and discards the data. Closing again has no
+	 * Closes the port, stops the threads and discards the data. Closing again has no
 	 * effect.
 	 */
 	@Override
@@ -182,7 +183,7 @@ public final class KvTestServer implements AutoCloseable {
 		this.controls.close();
 	}
 
-	/** The settings of a server. It can start several servers. Not thread-safe. */
+	/** Builder for a server. One builder can start several servers. Not thread-safe. */
 	public static final class Builder {
 
 		private static final int MAX_PORT = 65_535;
@@ -204,7 +205,7 @@ public final class KvTestServer implements AutoCloseable {
 		 * Sets the port on the loopback interface.
 		 * @param value from 1 to 65,535, or 0 for a free one, which is the default
 		 * @return this
-		 * @throws IllegalArgumentException if it is no port
+		 * @throws IllegalArgumentException if the value is out of range
 		 */
 		public Builder port(int value) {
 			if (value < 0 || value > MAX_PORT) {
@@ -228,7 +229,7 @@ public final class KvTestServer implements AutoCloseable {
 		/**
 		 * Enables TLS with your certificate (etcd: {@code --cert-file},
 		 * {@code --key-file}).
-		 * @param certificate a PEM file with the certificate and those of its issuers
+		 * @param certificate a PEM file with the certificate chain
 		 * @param key a PEM file with its private key
 		 * @return this
 		 */
@@ -238,8 +239,8 @@ public final class KvTestServer implements AutoCloseable {
 		}
 
 		/**
-		 * Requires a certificate of each client (etcd: {@code --trusted-ca-file}). Needs
-		 * TLS.
+		 * Requires each client to present a certificate (etcd: {@code
+		 * --trusted-ca-file}). Needs TLS.
 		 * @param authorities a PEM file with the certificates of the trusted issuers
 		 * @return this
 		 */
@@ -262,8 +263,8 @@ public final class KvTestServer implements AutoCloseable {
 		}
 
 		/**
-		 * Lets the server's time stand still, except for {@link KvTestServer#advance}. By
-		 * default, it also passes by itself.
+		 * Stops the server's clock, so that only {@link KvTestServer#advance} moves it.
+		 * By default, the clock also follows real time.
 		 * @return this
 		 */
 		public Builder virtualClock() {
@@ -272,8 +273,8 @@ public final class KvTestServer implements AutoCloseable {
 		}
 
 		/**
-		 * Adds flags of etcd 3.7. Those for directories and clusters fail the start.
-		 * Those for the log apply to all servers of the JVM.
+		 * Adds etcd 3.7 flags. Directory and cluster flags cause startup to fail. Logging
+		 * flags apply to all servers in the JVM.
 		 * @param arguments as on a command line, such as {@code --max-txn-ops=500}
 		 * @return this
 		 */

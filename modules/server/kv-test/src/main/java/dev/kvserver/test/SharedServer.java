@@ -9,7 +9,7 @@ import dev.kvserver.test.internal.TestServerSettings;
 
 /**
  * The server of a JUnit extension or rule. It is closed when the last test or class that
- * uses it has ended, however these are nested or run in parallel. Thread-safe.
+ * uses it has ended, even if tests are nested or run in parallel. Thread-safe.
  */
 final class SharedServer {
 
@@ -23,7 +23,10 @@ final class SharedServer {
 		this.settings = settings;
 	}
 
-	/** Starts the server if needed, since initializers run before JUnit's callbacks. */
+	/**
+	 * Starts the server if needed, since a test's field initializers run before JUnit's
+	 * callbacks.
+	 */
 	synchronized KvTestServer get() {
 		if (this.server == null) {
 			this.server = new KvTestServer(this.settings);

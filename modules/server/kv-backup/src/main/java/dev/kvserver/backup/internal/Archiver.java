@@ -31,13 +31,14 @@ import org.slf4j.LoggerFactory;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Keeps the timeline of a member current. All members run the same rounds: they read the
- * manifest, and let the member forget what it covers. The leader then uploads the rest.
- * So a new leader needs no hand-over.
+ * Keeps a member's timeline up to date. All members run the same rounds: they read the
+ * manifest, and release the changes that it covers. The leader then uploads the remaining
+ * changes. A new leader therefore needs no handover.
  * <p>
  * A member only continues a timeline whose end is a part of its own history. It begins a
- * new one after a recovery, when it lacks the next changes, and when a copy of its data
- * writes there, too. It never writes to a location that another history owned before.
+ * new timeline after a recovery, when it lacks the next changes, and when a server with a
+ * copy of its data writes to the same timeline. It never writes to a location that
+ * another history owned before.
  * <p>
  * Thread-safe. Methods other than accessors block.
  */
@@ -59,7 +60,7 @@ final class Archiver {
 	/** The manifests that could be read, by name. */
 	private final NavigableMap<String, Manifest> known = new TreeMap<>();
 
-	/** The timelines whose format was reported. */
+	/** The timelines whose unsupported format has already been logged. */
 	private final Set<String> unsupported = new HashSet<>();
 
 	private int rounds;
@@ -92,7 +93,7 @@ final class Archiver {
 	}
 
 	/**
-	 * Runs a round. If it uploads, all earlier changes are archived afterwards.
+	 * Runs a round. After an uploading round, all earlier changes are archived.
 	 * @param uploading whether this member leads
 	 */
 	synchronized void run(boolean uploading) throws IOException {
@@ -140,7 +141,10 @@ final class Archiver {
 			.orElse(0);
 	}
 
-	/** Returns where the backups have ended at the last {@link #poll()}, or 0. */
+	/**
+	 * Returns the highest archived revision that was found by the last {@link #poll()},
+	 * or 0.
+	 */
 	long foundRevision() {
 		return this.foundRevision;
 	}
@@ -158,8 +162,8 @@ final class Archiver {
 	}
 
 	/**
-	 * Archives the changes of a member that stops, even if it does not lead: it cannot
-	 * know whether the leader will outlive it.
+	 * Archives a member's changes at shutdown, even if it is not the leader: the member
+	 * cannot know whether the leader will outlive it.
 	 * @return a manifest that covers all its changes, {@code null} if there is none
 	 */
 	synchronized @Nullable Manifest finish() throws IOException {
@@ -199,7 +203,8 @@ final class Archiver {
 		this.known.keySet().retainAll(names);
 		for (String name : names) {
 			Manifest cached = this.known.get(name);
-			// The first write of a client makes an unused timeline a competitor.
+			// Reread an unused timeline, since the first client write makes it a
+			// competitor.
 			if (again || cached == null || cached.history().isUnused()) {
 				read(name);
 			}
@@ -214,7 +219,8 @@ final class Archiver {
 		catch (UnsupportedFormatException ex) {
 			this.known.remove(name);
 			if ((this.current != null || !this.known.isEmpty()) && this.known.higherKey(name) == null) {
-				// A later release has taken over. Each round reads this again, and ends.
+				// A later release has taken over. Each round reads this manifest again,
+				// and fails here.
 				throw ex;
 			}
 			if (this.unsupported.add(name)) {
@@ -232,7 +238,7 @@ final class Archiver {
 
 	/**
 	 * Whether this server may start a timeline. If the location was unreachable at
-	 * startup, it may belong to another cluster.
+	 * startup, the location may belong to another cluster.
 	 */
 	private boolean mayBegin() {
 		if (this.current != null) {
@@ -266,8 +272,9 @@ final class Archiver {
 	}
 
 	/**
-	 * Whether this member's history continues a timeline. It does not if it continues a
-	 * competing timeline that the manifest lists, even if no write is missing.
+	 * Whether this member's history continues a timeline. Returns {@code false} if the
+	 * history continues a competing timeline that the manifest lists, even if no write is
+	 * missing.
 	 */
 	private boolean isInHistory(Manifest manifest) {
 		return manifest.head().position().index() <= this.source.position().index()
@@ -323,8 +330,8 @@ final class Archiver {
 		String parent = (restored != null) ? restored : continued.or(() -> newest(history::contains)).orElse("");
 		StorePosition position = this.source.position();
 		TimedPosition now = BackupObject.inMillis(new TimedPosition(position, this.source.owner().clock().now()));
-		// The timeline comes after all others, even if the clocks of their writers were
-		// ahead, or their manifests are lost.
+		// The new timeline must sort after all others, even if the clocks of their
+		// writers were ahead, or their manifests are lost.
 		Stream<Instant> begun = Stream
 			.concat(this.repository.timelines().stream(), this.repository.store().folders().stream())
 			.filter((name) -> name.matches(Manifest.NAME))
@@ -407,7 +414,7 @@ final class Archiver {
 	}
 
 	/**
-	 * Changes the manifest, after a round.
+	 * Runs a round, and then updates the manifest.
 	 * @throws CancellationException if this member no longer writes that timeline
 	 */
 	synchronized Manifest update(String timeline, UnaryOperator<Manifest> change) throws IOException {
@@ -434,7 +441,8 @@ final class Archiver {
 		Manifest.Head head = manifest.head();
 		boolean complete = this.source.leadingTerm() != 0 && this.source.backlog(head.position()) == null;
 		Manifest.Writer writer = writer(historyFor(manifest), manifest.writer().sequence() + 1, time);
-		// A release that drops the earlier level can only restore from a later snapshot.
+		// Make a snapshot due if the level was raised: a release that drops the earlier
+		// level can only restore from a later snapshot.
 		boolean raised = writer.format().level() > manifest.writer().format().level();
 		Manifest next = manifest.with(writer)
 			.with(new Manifest.Head(head.end(), complete ? now : head.complete(),
@@ -446,7 +454,7 @@ final class Archiver {
 		adopt(next);
 	}
 
-	/** Cancels the round if a recovery has replaced the member's history meanwhile. */
+	/** Cancels the round if a recovery has since replaced the member's history. */
 	private EpochHistory historyFor(Manifest manifest) {
 		EpochHistory history = history();
 		if (history.id() != manifest.history().id()) {

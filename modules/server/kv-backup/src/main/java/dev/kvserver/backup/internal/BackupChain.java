@@ -31,14 +31,14 @@ import org.slf4j.LoggerFactory;
 import static java.util.Objects.requireNonNull;
 
 /**
- * A snapshot and the segments after it, in local files: all that the restore of one state
- * needs. Used by one thread; all methods block.
+ * A snapshot and the segments after it, in local files: everything needed to restore one
+ * state. Used by one thread; all methods block.
  */
 final class BackupChain {
 
 	private static final Logger logger = LoggerFactory.getLogger(BackupChain.class);
 
-	/** By how much the times of two members may differ. */
+	/** The tolerated clock skew between two members. */
 	private static final Duration MAX_CLOCK_DIFFERENCE = Duration.ofSeconds(1);
 
 	private final Repository repository;
@@ -58,7 +58,10 @@ final class BackupChain {
 	/** The newest state that was downloaded and is not after the target. */
 	private TimedPosition reached;
 
-	/** The state after that, which shows that nothing before the target is missing. */
+	/**
+	 * The first state after {@link #reached}, which shows that nothing before the target
+	 * is missing.
+	 */
 	private @Nullable TimedPosition next;
 
 	/** The states of the downloaded segments. */
@@ -66,7 +69,7 @@ final class BackupChain {
 
 	private long contentBytes;
 
-	/** The highest level of the manifest and the segments. */
+	/** The highest format level in the manifest and the segments. */
 	private int formatLevel;
 
 	private BackupChain(Repository repository, Timeline timeline, BackupObject snapshot, Workspace workspace,
@@ -83,8 +86,8 @@ final class BackupChain {
 	}
 
 	/**
-	 * Downloads a state. If its newest snapshot is damaged, an older one and more
-	 * segments give the same state.
+	 * Downloads a state. If the newest snapshot for that state is damaged, falls back to
+	 * an older snapshot and more segments, which yield the same state.
 	 */
 	static BackupChain download(Repository repository, Timeline timeline, RestorePoint point, Workspace workspace,
 			BackupProgress progress) throws IOException {
@@ -94,7 +97,8 @@ final class BackupChain {
 		BackupException damage = null;
 		List<BackupObject> snapshots = new ArrayList<>(timeline.snapshots());
 		if (point.time() != null) {
-			// One that was taken while the clock was behind comes before all times.
+			// Sort by time, since a snapshot that was taken while the clock was behind
+			// precedes every target time.
 			snapshots.sort(Comparator.comparing((each) -> each.end().time()));
 		}
 		for (BackupObject snapshot : Lists.reverse(snapshots)) {
@@ -120,7 +124,7 @@ final class BackupChain {
 						point, ranges.isEmpty() ? "no snapshot" : Joiner.on("; ").join(ranges)));
 	}
 
-	/** Downloads one certain snapshot and all segments after it. */
+	/** Downloads a specific snapshot and all segments after it. */
 	static BackupChain download(Repository repository, Timeline timeline, BackupObject snapshot, Workspace workspace)
 			throws IOException {
 		BackupChain chain = new BackupChain(repository, timeline, snapshot, workspace, BackupProgress.NONE);
@@ -219,8 +223,9 @@ final class BackupChain {
 	}
 
 	/**
-	 * Refuses a time unless the states on both sides of it have times that are in order
-	 * with all others. A time in the future is wrong for sure, and discredits no other.
+	 * Rejects a target time unless the timestamps of the states just before and after it
+	 * are in order with all other timestamps. A timestamp in the future is certainly
+	 * wrong, so it casts no doubt on the others.
 	 */
 	private void requireKnownTimes(RestorePoint point) {
 		TimedPosition after = this.next;
@@ -318,7 +323,7 @@ final class BackupChain {
 
 	/**
 	 * Writes a state as a snapshot file.
-	 * @param position the state, from that of the snapshot up to {@link #reached()}
+	 * @param position the state, between the snapshot's position and {@link #reached()}
 	 * @param newRevision the revision of the file
 	 */
 	void write(StorePosition position, long newRevision, @Nullable EpochHistory history, Path target)

@@ -5,7 +5,7 @@ import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.internal.shared.backup.BackupSource;
 
 /**
- * What a manifest and a segment begin with.
+ * The format header at the beginning of each manifest and segment.
  *
  * @param level the active format level of the writer
  * @param version its version of KV Server
@@ -16,7 +16,7 @@ record BackupFormat(int level, String version) {
 		return new BackupFormat(source.formatLevel(), Build.CURRENT.version());
 	}
 
-	/** Fails unless this build reads the level. */
+	/** Throws an exception unless this build supports the format level. */
 	BackupFormat requireSupport(String object) {
 		Build.CURRENT.requireSupport("The backup " + object, this.level, this.version);
 		return this;

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A thread that repeats a task. A failure is logged and reported as a problem, and the
- * task is tried again after a pause that doubles. Nothing reaches the server.
+ * task is retried with exponential backoff. Failures never propagate to the server.
  */
 final class BackupLoop {
 
@@ -107,7 +107,8 @@ final class BackupLoop {
 		Request next = (asked != null) ? asked : new Request(this.task, new CompletableFuture<>());
 		try {
 			next.work().run(last, !this.problem.isEmpty());
-			// The last attempt can skip the work that has failed.
+			// The final attempt at shutdown can skip the work that failed, so it does not
+			// clear the problem.
 			if (!last && !this.problem.isEmpty()) {
 				logger.info("This problem has ended: {}", this.problem);
 				this.problem = "";
@@ -148,7 +149,8 @@ final class BackupLoop {
 	}
 
 	/**
-	 * Lets the task run once more, and interrupts it if that takes longer than the grace.
+	 * Lets the task run once more, and interrupts it if that takes longer than the grace
+	 * period.
 	 */
 	void close(Duration grace) {
 		this.closed = true;
@@ -157,7 +159,8 @@ final class BackupLoop {
 			Uninterruptibles.joinUninterruptibly(this.thread, grace);
 		}
 		this.thread.interrupt();
-		// A thread that hangs at the location holds nothing that the server needs.
+		// Wait only briefly: a thread that is stuck on the location holds nothing that
+		// the server needs.
 		Uninterruptibles.joinUninterruptibly(this.thread, Duration.ofSeconds(1));
 	}
 
@@ -175,7 +178,7 @@ final class BackupLoop {
 		/**
 		 * Does what is due.
 		 * @param last whether the member is being closed
-		 * @param retry whether the last attempt has failed
+		 * @param retry whether the previous attempt failed
 		 */
 		void run(boolean last, boolean retry) throws IOException;
 

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 import static java.util.Objects.requireNonNull;
 
 /**
- * The long tasks of the leader: snapshots, verifications and the retention. They have a
- * thread of their own, so that changes are archived meanwhile. Methods block.
+ * The leader's long-running tasks: snapshots, verification and retention. They run on a
+ * separate thread, so that they do not delay the archiving of changes. Methods block.
  */
 final class BackupMaintenance {
 
@@ -34,7 +34,7 @@ final class BackupMaintenance {
 	 */
 	private static final long MIN_SEGMENT_BYTES = 512 << 20;
 
-	/** How often a verification without any change is written to the manifest. */
+	/** How often a verification is recorded in the manifest while the store is idle. */
 	private static final Duration IDLE_NOTE = Duration.ofDays(1);
 
 	private static final Duration MAX_CLOCK_DIFFERENCE = Duration.ofMinutes(1);
@@ -47,7 +47,7 @@ final class BackupMaintenance {
 
 	private final Archiver archiver;
 
-	/** The last verification by this member, which the manifest can lack. */
+	/** The time of this member's last verification, which the manifest may not record. */
 	private volatile Instant verified = Instant.MIN;
 
 	private @Nullable StorePosition verifiedHead;
@@ -81,7 +81,8 @@ final class BackupMaintenance {
 	}
 
 	/**
-	 * Runs the tasks that are due. The retention comes last, since it may be forbidden.
+	 * Runs the tasks that are due. Retention comes last, since the location may forbid
+	 * deletions.
 	 */
 	void run() throws IOException {
 		Manifest manifest = this.archiver.current();
@@ -113,14 +114,17 @@ final class BackupMaintenance {
 	}
 
 	/**
-	 * Returns why the last verification has failed, or nothing. Any thread; does not
+	 * Returns why the last verification failed, or an empty string. Any thread; does not
 	 * block.
 	 */
 	String damage() {
 		return this.damage;
 	}
 
-	/** Describes a stored time in the future, or nothing. Any thread; does not block. */
+	/**
+	 * Describes a stored time in the future; empty if there is none. Any thread; does not
+	 * block.
+	 */
 	String clockProblem() {
 		return this.clockProblem;
 	}
@@ -140,7 +144,10 @@ final class BackupMaintenance {
 		this.clockProblem = found;
 	}
 
-	/** An idle store needs snapshots, too: the retention measures time by them. */
+	/**
+	 * An idle store needs snapshots, too: the retention uses their timestamps to measure
+	 * time.
+	 */
 	private boolean isSnapshotDue(Manifest manifest) {
 		BackupObject newest = requireNonNull(manifest.newestSnapshot());
 		boolean due = hasPassed(newest.end().time(), this.options.snapshotInterval());
@@ -167,7 +174,10 @@ final class BackupMaintenance {
 		return next;
 	}
 
-	/** A restore finds the snapshot even if no manifest names it. Any thread. */
+	/**
+	 * Uploads a snapshot without updating the manifest. A restore finds the snapshot even
+	 * if no manifest lists it. Can be called from any thread.
+	 */
 	Repository.Packed uploadSnapshot(String timeline) throws IOException {
 		try (Workspace workspace = Workspace.of(this.source.owner())) {
 			Repository.Packed snapshot;
@@ -239,7 +249,10 @@ final class BackupMaintenance {
 		}
 	}
 
-	/** A time in the future counts, too, or a wrong clock would stop the tasks. */
+	/**
+	 * Also counts the distance to a time in the future. Otherwise, a wrong clock would
+	 * stop the tasks.
+	 */
 	private boolean hasPassed(Instant since, Duration duration) {
 		return Duration.between(since, now()).abs().compareTo(duration) >= 0;
 	}

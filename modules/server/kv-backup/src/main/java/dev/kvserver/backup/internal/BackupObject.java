@@ -15,7 +15,8 @@ import dev.kvserver.server.internal.shared.backup.TimedPosition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot or a segment of changes. Its name says all that is needed to plan a restore:
+ * A snapshot or a segment of changes. Its name contains everything needed to plan a
+ * restore:
  *
  * <pre>
  *   TIMELINE/snapshots/TIME_rREVISION_INDEX-INDEX_KEY_CHECKSUM.db.zst
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param timeline the name of its timeline
  * @param snapshot whether it is a snapshot
- * @param afterIndex the index after which a segment begins; that of a snapshot
+ * @param afterIndex the index after which a segment begins; for a snapshot, the
+ * snapshot's index
  * @param end the position and time of a snapshot, or of the end of a segment
  * @param keyId the id of its key
  * @param checksum the hash of its {@link #label()} and its stored bytes
@@ -43,7 +45,7 @@ record BackupObject(String timeline, boolean snapshot, long afterIndex, TimedPos
 	private static final Pattern NAME = Pattern.compile("(" + Manifest.NAME + ")/(snapshots|changes)/([0-9T.]+Z)"
 			+ "_r(\\d{1,18})_(\\d{1,18})-(\\d{1,18})_(\\w+)_([0-9a-f]+)\\.[a-z.]+");
 
-	/** Returns {@code null} for the name of anything else. */
+	/** Returns {@code null} if the name does not denote a snapshot or a segment. */
 	static @Nullable BackupObject parse(String name) {
 		Matcher parts = NAME.matcher(name);
 		try {

@@ -1,6 +1,9 @@
 package dev.kvserver.backup.internal;
 
-/** Follows a restore or a verification. Called on the thread that runs it. */
+/**
+ * Receives the progress of a restore or a verification. Called on the thread that runs
+ * the operation.
+ */
 @FunctionalInterface
 public interface BackupProgress {
 

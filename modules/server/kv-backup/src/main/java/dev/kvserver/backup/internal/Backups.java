@@ -41,7 +41,7 @@ public final class Backups implements AutoCloseable {
 	 * Opens a location. Does not block.
 	 * @param location where the backups are
 	 * @param keys the keys of the objects that are read
-	 * @param progress follows each verification and restore
+	 * @param progress receives the progress of each verification and restore
 	 */
 	public Backups(BackupLocation location, BackupKeys keys, BackupProgress progress) {
 		this.repository = new Repository(location, keys);
@@ -133,15 +133,15 @@ public final class Backups implements AutoCloseable {
 	}
 
 	/**
-	 * Writes a state as a snapshot file in etcd's format, without its history. A server
-	 * starts with it by {@code restore-from}, and an etcd by
-	 * {@code etcdutl snapshot restore}.
+	 * Writes a state as a snapshot file in etcd's format, without its history. Use
+	 * {@code restore-from} to start a server from the file, or
+	 * {@code etcdutl snapshot restore} for etcd.
 	 * @param point the state
 	 * @param target the file, which must not exist. It only appears when it is complete,
-	 * and only its owner can read it. The temporary files are beside it
+	 * and only its owner can read it. Temporary files are created in the same directory
 	 * @param keepRevision {@code false} to continue above every revision that a client
-	 * can have seen, which makes all watchers read again; {@code true} for the revision
-	 * of the state, which is only safe if no client knows the store
+	 * can have seen, which makes all watchers read again; {@code true} to keep the
+	 * state's revision, which is only safe if no client has used the store
 	 * @return the state
 	 */
 	public RestoredState restore(RestorePoint point, Path target, boolean keepRevision) {
@@ -164,16 +164,16 @@ public final class Backups implements AutoCloseable {
 	}
 
 	/**
-	 * Gives the keys with a prefix in a running store the values that they had in a
-	 * state, and deletes those that did not exist, except for the keys that
-	 * {@link dev.kvserver.server.internal.shared.backup.RestoreRule} leaves alone. These
-	 * are ordinary writes, one for each key that differs, so watchers receive them. They
-	 * begin when the whole state was read and checked. If they fail half-way, the call
-	 * can be repeated.
+	 * Rolls back the keys with a prefix in a running store to an earlier state, and
+	 * deletes the keys that did not exist in that state. Skips the keys that
+	 * {@link dev.kvserver.server.internal.shared.backup.RestoreRule} leaves alone. Each
+	 * key that differs is changed with an ordinary write, so watchers receive the
+	 * changes. Writing only begins after the whole state has been read and checked. If it
+	 * fails halfway, the call can be repeated.
 	 * @param point the state
 	 * @param prefix the prefix, not empty
 	 * @param store the store
-	 * @param options the choices, empty for none
+	 * @param options the options, empty for none
 	 * @return what was done
 	 * @throws dev.kvserver.api.KvException if the store fails a call
 	 */
@@ -208,8 +208,8 @@ public final class Backups implements AutoCloseable {
 	}
 
 	/**
-	 * Restores a state into a file. If it replaces the timelines of a catalog, its
-	 * revision is bumped above theirs.
+	 * Restores a state into a file. If the state replaces a catalog's timelines, its
+	 * revision is bumped above their revisions.
 	 */
 	private RestoredState restore(Timeline timeline, RestorePoint point, @Nullable Catalog replaced, Path file,
 			Workspace workspace) throws IOException {

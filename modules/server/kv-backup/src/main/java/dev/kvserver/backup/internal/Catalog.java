@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 import static java.util.Objects.requireNonNull;
 
 /**
- * All timelines at a location, and the choice among them. Immutable.
+ * All timelines at a location, and the rules for choosing the timeline to restore.
+ * Immutable.
  *
  * @param location the location
  * @param timelines the timelines, oldest first
@@ -54,7 +55,8 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 	}
 
 	/**
-	 * Returns a revision above all that a client can have seen. It grows with the time.
+	 * Returns a revision that is higher than any revision a client can have seen. The
+	 * result increases over time.
 	 */
 	long safeRevision(Instant now) {
 		long highest = 0;
@@ -68,7 +70,7 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 		return Math.max(highest + EpochHistory.REVISION_MARGIN, EpochHistory.safeRevision(0, now));
 	}
 
-	/** Returns the timeline that a user means. */
+	/** Returns the timeline that a restore point refers to. */
 	Timeline find(RestorePoint point) {
 		if (point.timeline() != null) {
 			return Optional.ofNullable(named(point.timeline()))
@@ -78,7 +80,8 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 		if (newest == null) {
 			throw refusal("There is no backup at " + this.location);
 		}
-		// Other timelines can be those of a rival that ran at the same time.
+		// Search only the ancestors, since other timelines may belong to a competing
+		// cluster that ran at the same time.
 		for (Timeline each = newest; each != null; each = parent(each)) {
 			if (covers(each, point) && (each.name().equals(newest.name()) || !isBlank(each))) {
 				return each;
@@ -107,7 +110,8 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 	}
 
 	/**
-	 * Returns the history of restored data, which takes the place of all that is here.
+	 * Returns the history of restored data, which replaces all timelines at this
+	 * location.
 	 */
 	EpochHistory successor() {
 		List<EpochHistory> owners = owners().stream().map(TimelineHead::history).toList();
@@ -116,7 +120,8 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 	}
 
 	/**
-	 * See {@link BackupDriver#heads()}. Only lists all objects if a manifest may be lost.
+	 * See {@link BackupDriver#heads()}. Lists all objects only if a manifest may have
+	 * been lost.
 	 */
 	static List<TimelineHead> readHeads(Repository repository) {
 		NavigableSet<String> names = repository.timelines();
@@ -130,7 +135,7 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 				: new Catalog(repository.location(), Timeline.readAll(repository)).owners();
 	}
 
-	/** Returns the heads. Of a timeline without a manifest, only the end is known. */
+	/** Returns the heads. For a timeline without a manifest, only the end is known. */
 	private List<TimelineHead> owners() {
 		Timeline last = Iterables.getLast(this.timelines, null);
 		if (last == null || last.manifest() != null || last.snapshots().isEmpty()) {
@@ -141,7 +146,7 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 		EpochHistory history = heads().stream().map(Manifest::history).reduce(unknown, EpochHistory::replacing);
 		List<TimelineHead> earlier = last.segments().isEmpty()
 				? new Catalog(this.location, this.timelines.subList(0, this.timelines.size() - 1)).owners() : List.of();
-		// A raised revision without later changes only shows a restore.
+		// A bumped revision without later changes indicates a restore, not client writes.
 		boolean unused = earlier.size() == 1
 				&& unknown.revision() - earlier.get(0).history().revision() >= EpochHistory.REVISION_MARGIN;
 		if (unused && earlier.get(0).damaged()) {
@@ -181,7 +186,10 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 		return found;
 	}
 
-	/** Skips a timeline without a snapshot, unless older backups are unrelated. */
+	/**
+	 * Skips a timeline without a snapshot, and returns its parent. Fails if the older
+	 * backups are unrelated to that timeline.
+	 */
 	private @Nullable Timeline skip(@Nullable Manifest lost) {
 		if (lost == null || lost.isBlank()) {
 			return null;
@@ -213,7 +221,7 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 		return Iterables.getLast(heads, null);
 	}
 
-	/** Prefers the owner's timeline, or one beyond it whose manifest is missing. */
+	/** Prefers the owner's timeline, or a later timeline whose manifest is missing. */
 	private @Nullable Timeline newest() {
 		Manifest head = head();
 		return this.timelines.stream()
@@ -230,7 +238,7 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 		return requireNonNull(timeline.end()).position().revision() <= 1;
 	}
 
-	/** Adds what can be restored to a reason. */
+	/** Creates an exception with the reason and the ranges that can be restored. */
 	BackupException refusal(String reason) {
 		List<String> lines = new ArrayList<>();
 		for (Timeline timeline : Lists.reverse(this.timelines)) {

@@ -12,7 +12,9 @@ import dev.kvserver.server.internal.shared.backup.BackupSource;
 import dev.kvserver.server.internal.shared.backup.TimelineHead;
 import org.jspecify.annotations.Nullable;
 
-/** Works at the location of {@link BackupOptions} for a server. */
+/**
+ * The {@link BackupDriver} for the location that {@link BackupOptions} configures.
+ */
 public final class DefaultBackupDriver implements BackupDriver {
 
 	private final BackupOptions options;
@@ -61,7 +63,7 @@ public final class DefaultBackupDriver implements BackupDriver {
 		}
 	}
 
-	/** Is listed in {@code META-INF/services}. */
+	/** The provider that is registered in {@code META-INF/services}. */
 	public static final class Factory implements Provider {
 
 		@Override

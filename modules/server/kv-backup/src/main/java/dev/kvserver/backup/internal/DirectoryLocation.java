@@ -9,7 +9,7 @@ import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.BackupStore;
 
 /**
- * Backups in a directory. In a cluster, it has to be the same one for all members.
+ * Backups in a directory. In a cluster, all members must share the same directory.
  *
  * @param directory the directory
  */
@@ -24,7 +24,10 @@ public record DirectoryLocation(Path directory) implements BackupLocation {
 				new File(decode(path.replaceFirst("^///", "/"))).toPath().toAbsolutePath().normalize());
 	}
 
-	/** Decodes the path of a URL. As in Spring, one with invalid escapes is unchanged. */
+	/**
+	 * Decodes the path of a URL. As in Spring, a path with invalid escapes is left
+	 * unchanged.
+	 */
 	private static String decode(String path) {
 		try {
 			return URLDecoder.decode(path.replace("+", "%2B"), StandardCharsets.UTF_8);

@@ -30,11 +30,12 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Objects as files. An upload is written beside its place, and then renamed.
+ * Stores objects as files. An upload is written to a temporary file next to its target,
+ * and then renamed.
  * <p>
- * A directory is a backup location only if it has the folder of the manifests. The
- * operator creates that folder, and this class never creates or deletes it. Otherwise,
- * the mount point of a missing volume would look like a location without backups.
+ * A directory is a backup location only if it has the manifest folder. The operator
+ * creates that folder, and this class never creates or deletes it. Otherwise, the mount
+ * point of a missing volume would look like a location without backups.
  */
 final class DirectoryStore implements BackupStore {
 
@@ -82,7 +83,10 @@ final class DirectoryStore implements BackupStore {
 		}
 	}
 
-	/** Creates no parents, since the volume can disappear at any moment. */
+	/**
+	 * Never creates the root or its parents, since the volume can disappear at any
+	 * moment.
+	 */
 	private void createFolder(Path folder) throws IOException {
 		if (isManaged(folder) && !Files.isDirectory(folder)) {
 			createFolder(requireNonNull(folder.getParent()));
@@ -161,7 +165,7 @@ final class DirectoryStore implements BackupStore {
 						}
 
 					});
-			// The listing is incomplete if the volume has disappeared meanwhile.
+			// The listing is incomplete if the volume disappeared during the walk.
 			requireLocation();
 			return files;
 		}

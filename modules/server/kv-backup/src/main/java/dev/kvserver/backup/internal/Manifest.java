@@ -30,13 +30,14 @@ import dev.kvserver.server.options.ClusterOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a timeline should contain. A timeline is a history without gaps. Its manifest is
- * the object {@code timelines/NAME}, the only one that is replaced. It is written after
- * the objects that it names, so a missing one is noticed, also the last.
+ * Describes what a timeline should contain. A timeline is a history without gaps. Its
+ * manifest is stored as {@code timelines/NAME}, and is the timeline's only object that is
+ * ever overwritten. The manifest is written after the objects that it refers to, so a
+ * missing object is detected even if it is the last one.
  *
- * @param name the time at which the timeline has begun, and a random number
+ * @param name the time at which the timeline began, and a random number
  * @param origin where it comes from
- * @param writer who has last written it
+ * @param writer the server that last wrote the manifest
  * @param head where its segments end
  * @param snapshots its snapshots, oldest first
  * @param verified its last verification, {@code null} for none
@@ -61,7 +62,7 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 		snapshots = List.copyOf(snapshots);
 	}
 
-	/** Returns a new name. Names are in the order of their times. */
+	/** Returns a new name. Names sort by their start times. */
 	static String newName(Instant start) {
 		return BackupObject.TIME.format(start) + "-" + HexFormat.of().toHexDigits(new SecureRandom().nextInt());
 	}
@@ -99,12 +100,13 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 	}
 
 	/**
-	 * Whether this timeline has taken over from another one: it has its writes or has
-	 * accepted their loss, and the other owner has not shown that it still runs.
+	 * Whether this timeline has taken over from another one: it contains the other
+	 * timeline's writes or has accepted their loss, and the other timeline's owner has
+	 * shown no sign of still running.
 	 */
 	boolean succeeds(Manifest other) {
 		boolean later = this.name.compareTo(other.name) > 0;
-		// A history forgets its oldest epochs.
+		// Also use the parent link, since a history drops its oldest epochs.
 		boolean child = this.origin.parent.equals(other.name) && other.lastUse().isBefore(start());
 		if (other.writer.rivals.contains(this.name)) {
 			return false;
@@ -239,7 +241,7 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 	 * Where a timeline comes from.
 	 *
 	 * @param parent the timeline whose data this one continues; empty for none
-	 * @param restored whether the server has restored the parent by itself
+	 * @param restored whether the server has restored the parent automatically
 	 */
 	record Origin(String parent, boolean restored) {
 
@@ -249,13 +251,14 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 	 * The server that has written a manifest.
 	 *
 	 * @param clusterId see {@link BackupOwner#clusterId()}
-	 * @param tokenHash stands for the token of the cluster
-	 * @param nameHash stands for the name of a single server; empty for a cluster
-	 * @param history its writes at that time, of which the last may not be archived yet
-	 * @param rivals the timelines with other writes that it has seen while it ran
+	 * @param tokenHash the hash of the cluster token
+	 * @param nameHash the hash of a single server's name; empty for a cluster
+	 * @param history the server's writes at that time; the latest writes may not be
+	 * archived yet
+	 * @param rivals the competing timelines that the server saw while it was running
 	 * @param responseTime see {@link TimelineHead#responseTime()}
-	 * @param sequence the number of writes, by which a late one of a former leader is
-	 * known
+	 * @param sequence the number of manifest writes, used to detect a delayed write from
+	 * a former leader
 	 * @param time the time of the write, but after the start of all timelines that the
 	 * writer has seen
 	 * @param format its format level and version
@@ -285,9 +288,9 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 	 * The end of the segments.
 	 *
 	 * @param end its position and time
-	 * @param complete the time up to which there is known to be no later change
-	 * @param bytesUntilSnapshot how many more bytes of segments make a snapshot due,
-	 * which limits the time of a restore
+	 * @param complete the time up to which the segments are known to contain all changes
+	 * @param bytesUntilSnapshot the number of segment bytes remaining until a snapshot is
+	 * due, which limits how long a restore takes
 	 */
 	record Head(TimedPosition end, Instant complete, long bytesUntilSnapshot) {
 

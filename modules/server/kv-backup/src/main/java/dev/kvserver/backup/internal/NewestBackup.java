@@ -22,13 +22,16 @@ import dev.kvserver.server.internal.shared.failure.BackupRestoreException;
 import static java.util.Objects.requireNonNull;
 
 /**
- * The newest backup of a server without data, as a snapshot file.
+ * The newest backup as a snapshot file, fetched for a server that has no data.
  */
 final class NewestBackup implements BackupDriver.Fetched {
 
 	private static final Logger logger = LoggerFactory.getLogger(NewestBackup.class);
 
-	/** How long the start of a single server waits. A cluster tries again by itself. */
+	/**
+	 * How long a single server waits for the location at startup. A cluster retries by
+	 * itself.
+	 */
 	private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
 	private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -38,7 +41,7 @@ final class NewestBackup implements BackupDriver.Fetched {
 	/** The name of the timeline. */
 	private final String name;
 
-	/** Its revision and time. */
+	/** The revision and time of the restored state. */
 	private final String state;
 
 	/** Contains the file. */
@@ -110,7 +113,7 @@ final class NewestBackup implements BackupDriver.Fetched {
 			return null;
 		}
 		logger.warn("There is no data. Restoring the timeline {} from {}", timeline.name(), repository.location());
-		// No server uses the disk yet.
+		// Reserve no space, since no server uses the disk yet.
 		Workspace workspace = new Workspace(owner.workDirectory(), 0);
 		NewestBackup result = null;
 		try {

@@ -1,15 +1,17 @@
 package dev.kvserver.backup.internal;
 
-/** A choice for the restore of a prefix. */
+/**
+ * An option for restoring a prefix.
+ */
 public enum PrefixOption {
 
 	/** Changes nothing, and reports what a restore would do now. */
 	DRY_RUN,
 
-	/** Only creates keys that do not exist. Changes and deletes none. */
+	/** Only creates keys that do not exist. Never changes or deletes a key. */
 	ONLY_MISSING,
 
-	/** Also restores counters, which can give out ids again. */
+	/** Also restores counters, which may then issue the same ids again. */
 	COUNTERS
 
 }

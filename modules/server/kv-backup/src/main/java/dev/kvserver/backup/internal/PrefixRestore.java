@@ -35,9 +35,9 @@ import dev.kvserver.server.internal.shared.backup.RestoreRule;
 import dev.kvserver.server.internal.shared.backup.SkipReason;
 
 /**
- * Returns the keys with a prefix in a running store to those in a file, as far as
- * {@link RestoreRule} allows. A dry run takes the same steps, except for sending the
- * writes. Blocks; one instance for each restore.
+ * Rolls back the keys with a prefix in a running store to their state in a snapshot file,
+ * as far as {@link RestoreRule} allows. A dry run takes the same steps, except for
+ * sending the writes. Blocks; one instance for each restore.
  */
 final class PrefixRestore {
 
@@ -119,7 +119,7 @@ final class PrefixRestore {
 			for (KeyValue key : page.getKvsList()) {
 				KeyValue found = shrink(key);
 				KeyValue wanted = this.earlier.getOrDefault(key.getKey(), found);
-				// Most keys are equal, and need their memory only once.
+				// Most keys are unchanged, so share their instances to save memory.
 				this.current.put(wanted.getKey(), wanted.equals(found) ? wanted : found);
 				from = Keys.after(key.getKey());
 			}
@@ -127,7 +127,10 @@ final class PrefixRestore {
 		while (page.getMore());
 	}
 
-	/** The restored prefix can be a part of a counter, without its marker. */
+	/**
+	 * Also reads markers outside the prefix, since the prefix can cover part of a counter
+	 * without covering its marker.
+	 */
 	private @Nullable KeyValue findCurrent(ByteString key) {
 		if (key.startsWith(this.prefix) || !Marker.isPossibleAt(key)) {
 			return this.current.get(key);
@@ -161,9 +164,10 @@ final class PrefixRestore {
 	}
 
 	/**
-	 * A {@link KvStore} can only ask for a lease by renewing it, which would add time. So
-	 * this sends a transaction that is always refused as a whole: for its lease if that
-	 * is gone, and otherwise for reading a revision that does not exist.
+	 * Checks whether a key's lease exists. A {@link KvStore} can only query a lease by
+	 * renewing it, which would extend its life. This method therefore sends a transaction
+	 * that is always rejected as a whole: because of the lease if that no longer exists,
+	 * and otherwise because it reads a future revision.
 	 */
 	private boolean probeLease(KeyValue key) {
 		TxnRequest probe = TxnRequest.newBuilder()
@@ -224,7 +228,8 @@ final class PrefixRestore {
 				|| !txn.getSuccess(0).hasRequestPut()) {
 			return succeeded;
 		}
-		// The largest values leave no room for the comparison.
+		// Fall back to a plain put, since the largest values leave no room for the
+		// comparison.
 		return Futures.recover(succeeded, EtcdError.REQUEST_TOO_LARGE,
 				() -> this.store.put(txn.getSuccess(0).getRequestPut()).thenApply((response) -> true));
 	}

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The objects and manifests at a location. An object is compressed with Zstandard, then
- * encrypted, and its name has the checksum of the result. Thread-safe; all methods block.
+ * encrypted, and its name contains the checksum of the result. Thread-safe; all methods
+ * block.
  */
 final class Repository implements AutoCloseable {
 
@@ -191,7 +192,10 @@ final class Repository implements AutoCloseable {
 		}
 	}
 
-	/** Like {@link #read}, but throws an {@link UnsupportedFormatException}. */
+	/**
+	 * Like {@link #read}, but throws an {@link UnsupportedFormatException} for a manifest
+	 * in another format.
+	 */
 	@Nullable Manifest readSupported(String timeline) {
 		String text = readText(Manifest.FOLDER + timeline, MAX_MANIFEST_BYTES);
 		return (text != null) ? Manifest.parse(timeline, text) : null;

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param timeline the name of the timeline; {@code null} for the newest one that has the
  * state
- * @param revision the revision, with the leases and users that the store had just before
- * the next one; 0 for none
- * @param time the time by the clock of the leader; {@code null} for none. The state has
- * no later change, and can lack those of the last 100 milliseconds
+ * @param revision the revision, or 0 for none. The state has the leases and users that
+ * the store had just before the next revision
+ * @param time the time on the leader's clock; {@code null} for none. The state has no
+ * later change, and can lack the changes of the preceding 100 milliseconds
  */
 public record RestorePoint(@Nullable String timeline, long revision, @Nullable Instant time) {
 

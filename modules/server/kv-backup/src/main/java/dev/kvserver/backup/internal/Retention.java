@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes what a {@link RetentionPlan} gives up. Of other timelines, it only considers
- * those whose data this server's timeline continues.
+ * Deletes the backups that a {@link RetentionPlan} selects. Considers only this server's
+ * timeline and the timelines whose data it continues.
  */
 final class Retention {
 
@@ -42,7 +42,7 @@ final class Retention {
 		this.options = options;
 	}
 
-	/** Blocks. A location that forbids deletion only gets a warning. */
+	/** Blocks. Only logs a warning if the location forbids deletion. */
 	void apply(Manifest own) throws IOException {
 		List<Manifest> ancestors = new ArrayList<>();
 		for (Manifest parent = parent(own); parent != null; parent = parent(parent)) {
@@ -51,7 +51,7 @@ final class Retention {
 		Duration window = this.options.retention();
 		RetentionPlan plan = RetentionPlan.of(ancestors, own, this.now, window,
 				Comparators.max(window, this.options.snapshotInterval()).multipliedBy(2));
-		// The manifest comes first, so that it never names a deleted object.
+		// Update the manifest first, so that it never lists a deleted object.
 		Manifest manifest = this.archiver.update(own.name(), (each) -> each
 			.with(each.snapshots().stream().filter((snapshot) -> !plan.snapshots().contains(snapshot)).toList()));
 		BackupObject first = manifest.snapshots().get(0);
@@ -73,7 +73,7 @@ final class Retention {
 		}
 	}
 
-	/** Segments are of no use without a snapshot, so they go last. */
+	/** Segments are of no use without a snapshot, so they are deleted last. */
 	private int delete(Manifest manifest, Predicate<BackupObject> filter) {
 		List<BackupObject> objects = Timeline.read(this.repository, manifest)
 			.objects()
@@ -85,7 +85,10 @@ final class Retention {
 		return objects.size();
 	}
 
-	/** Returns {@code null} also for a parent that another cluster may still use. */
+	/**
+	 * Returns {@code null} if there is no parent, or if another cluster may still use the
+	 * parent.
+	 */
 	private @Nullable Manifest parent(Manifest child) {
 		String name = child.origin().parent();
 		Manifest parent = (!name.isEmpty() && name.compareTo(child.name()) < 0) ? this.repository.read(name) : null;

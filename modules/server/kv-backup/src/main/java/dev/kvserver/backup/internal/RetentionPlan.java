@@ -8,23 +8,25 @@ import java.util.List;
 import com.google.common.collect.Comparators;
 
 /**
- * What one pass of the retention deletes. A restore within the retention needs nothing
- * before the last snapshot that is older than that. After a day, one snapshot a day is
- * enough, since the segments lead to every moment between them. The verified snapshot and
- * the segments after it always stay.
+ * The backups that one retention pass deletes. A restore within the retention period
+ * needs nothing before the last snapshot that is older than this period. For snapshots
+ * older than a day, one per day is enough, since the segments can restore any point in
+ * time between them. The verified snapshot and the segments after it are always kept.
  * <p>
- * A clock that is set ahead would make everything old at once. So the times of the
- * snapshots and the present count as a series of readings, and the age of a snapshot
- * leaves out the longest step after it. A jump then adds nothing, however long the clock
- * stays wrong, and whichever process or member reads it:
+ * A clock that jumps forward would make all backups look old at once. The snapshot times
+ * and the current time are therefore treated as a series of clock readings, and a
+ * snapshot's age excludes the longest step between the readings that follow it. A single
+ * jump thus adds nothing to the age, however long the clock stays wrong, and whichever
+ * process or member reads the clock:
  *
  * <pre>
  *   day of the reading   1   2   3   33   34 (now)
  *   age in days          3   2   1    0
  * </pre>
  *
- * Further steps do not count either if they are too long for a server that runs. Against
- * many small jumps, a pass only deletes twice as much as is added between two passes.
+ * Other steps are also excluded if they are too long to occur on a running server. To
+ * guard against many small jumps, a pass deletes at most twice as much as is added
+ * between two passes.
  *
  * @param timelines the ancestors to delete, oldest first, so that an interruption leaves
  * no orphan
@@ -34,13 +36,14 @@ record RetentionPlan(List<Manifest> timelines, List<BackupObject> snapshots) {
 
 	static final Duration DAY = Duration.ofDays(1);
 
-	/** The limit for the timelines and snapshots of a pass together. */
+	/** The maximum total number of timelines and snapshots that one pass deletes. */
 	private static final int MAX_DELETED = 2;
 
 	/**
-	 * Decides about a timeline and its ancestors, which are given oldest first.
+	 * Creates the plan for a timeline and its ancestors, which are given oldest first.
 	 * @param window how far back a restore must be possible
-	 * @param maxStep more than the time between two snapshots of a server that runs
+	 * @param maxStep an upper bound for the time between two snapshots of a running
+	 * server
 	 */
 	static RetentionPlan of(List<Manifest> ancestors, Manifest own, Instant now, Duration window, Duration maxStep) {
 		Manifest.Verified verified = own.verified();
@@ -85,7 +88,8 @@ record RetentionPlan(List<Manifest> timelines, List<BackupObject> snapshots) {
 	}
 
 	/**
-	 * Returns the snapshots up to the last one of that age, which is never the newest.
+	 * Returns the snapshots up to the last one that has reached the given age. The result
+	 * never includes the newest snapshot.
 	 */
 	private static List<BackupObject> olderThan(Duration age, List<BackupObject> snapshots, Instant now,
 			Duration maxStep) {
@@ -105,7 +109,9 @@ record RetentionPlan(List<Manifest> timelines, List<BackupObject> snapshots) {
 		return List.of();
 	}
 
-	/** Whether an object is of no use beside the snapshots that a manifest names. */
+	/**
+	 * Whether an object is no longer needed, given the snapshots that a manifest lists.
+	 */
 	static boolean isObsolete(BackupObject object, List<BackupObject> kept) {
 		return object.snapshot() ? object.index() <= kept.get(kept.size() - 1).index() && !kept.contains(object)
 				: object.index() <= kept.get(0).index();

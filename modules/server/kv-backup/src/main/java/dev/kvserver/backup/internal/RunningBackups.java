@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The backups of a member: their two threads, when these work, and their status. */
+/**
+ * Runs a member's backups: owns their two threads, schedules their work, and reports
+ * their status.
+ */
 final class RunningBackups implements BackupDriver.Running {
 
 	private static final Logger logger = LoggerFactory.getLogger(RunningBackups.class);
@@ -49,10 +52,12 @@ final class RunningBackups implements BackupDriver.Running {
 
 	private final BackupLoop maintenanceLoop;
 
-	/** None until the thread has opened the location, which can take a while. */
+	/**
+	 * Not set until the archiving thread has opened the location, which can take a while.
+	 */
 	private volatile @Nullable Parts parts;
 
-	/** The term in which this member has led at its last round, 0 for none. */
+	/** The term in which this member was the leader during its last round, or 0. */
 	private volatile long roundTerm = -1;
 
 	private long roundNanos = System.nanoTime();
@@ -247,7 +252,8 @@ final class RunningBackups implements BackupDriver.Running {
 			String problem = ("Changes have not been archived for %d seconds. %s is slow, or the leader does not "
 					+ "write there")
 				.formatted(unarchived.toSeconds(), this.options.location());
-			// Both threads can hang at the location, so whoever sees the delay logs it.
+			// Both threads can hang at the location, so the caller that notices the delay
+			// logs it.
 			if (!this.delayLogged.getAndSet(true)) {
 				logger.error(problem);
 			}

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * A timeline as it was found at the location. Immutable.
  * <p>
  * Members can upload overlapping segments, and the manifest that arrives last need not be
- * the one that reaches furthest. So the segments of a restore are found backwards from
- * the last one. Here, 10-14 of a former leader is not used:
+ * the one that reaches furthest. The segments for a restore are therefore selected
+ * backward, starting with the last segment. In this example, a former leader's segment
+ * 10-14 is not used:
  *
  * <pre>
  *   0-10, 10-14, 10-17, 17-20   gives   0-10, 10-17, 17-20
@@ -42,8 +43,8 @@ record Timeline(String name, @Nullable Manifest manifest, Map<BackupObject, Long
 
 	/** Reads all timelines, oldest first. Blocks. */
 	static List<Timeline> readAll(Repository repository) {
-		// A manifest must not be newer than the list, or its last objects seem to be
-		// missing.
+		// Read the manifests first. If a manifest were newer than the listing, its last
+		// objects would appear to be missing.
 		Map<String, Optional<Manifest>> manifests = new TreeMap<>();
 		repository.timelines().forEach((name) -> manifests.put(name, Optional.ofNullable(repository.read(name))));
 		Map<String, Map<BackupObject, Long>> objects = parse(repository.store().list(""));
@@ -96,7 +97,7 @@ record Timeline(String name, @Nullable Manifest manifest, Map<BackupObject, Long
 		return List.copyOf(line);
 	}
 
-	/** Returns the objects that exist, in the order of their ends. */
+	/** Returns the objects that exist, sorted by end index. */
 	List<BackupObject> objects() {
 		return this.sizes.keySet().stream().sorted(BackupObject.BY_INDEX).toList();
 	}
@@ -132,7 +133,7 @@ record Timeline(String name, @Nullable Manifest manifest, Map<BackupObject, Long
 			.orElse(null);
 	}
 
-	/** Describes the timeline by the names of its objects. */
+	/** Summarizes the timeline based on the names of its objects. */
 	TimelineSummary summary() {
 		List<TimelineSummary.Range> ranges = new ArrayList<>();
 		long reached = -1;

@@ -7,12 +7,13 @@ import dev.kvserver.backup.BackupKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a timeline: a history of one server or cluster. Another one begins after a
- * restore, after a loss of data, and when changes could not be archived. The description
- * follows from the names of the objects, so it does not show whether one is damaged.
+ * Describes a timeline: a history of one server or cluster. A new timeline begins after a
+ * restore, after a loss of data, and when changes could not be archived. The summary is
+ * derived from the object names, so it does not show whether an object is damaged.
  *
  * @param name its name, which begins with the time of its start
- * @param clusterId the id that the configuration of its cluster gives; 0 if unknown
+ * @param clusterId the cluster id, as derived from the cluster's configuration; 0 if
+ * unknown
  * @param parent the timeline whose place it has taken; empty for none
  * @param ranges what can be restored, oldest first: one range unless objects are missing,
  * and none before the first snapshot
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param segments the number of objects with changes
  * @param sizeBytes the size of all objects
  * @param keyIds the ids of the {@linkplain BackupKeys keys} of the objects
- * @param verified when a server has last verified it; {@code null} for never
+ * @param verified when a server last verified the timeline; {@code null} for never
  */
 public record TimelineSummary(String name, long clusterId, String parent, List<Range> ranges, int snapshots,
 		int segments, long sizeBytes, List<String> keyIds, @Nullable Instant verified) {

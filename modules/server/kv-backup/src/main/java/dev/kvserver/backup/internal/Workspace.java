@@ -18,15 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A temporary directory for one task. Objects pass through files, so that a slow location
- * holds nothing of the server. Beside the data of a server, a task fails before it fills
- * the disk. Used by one thread.
+ * A temporary directory for one task. Objects are staged in files, so that a slow
+ * location does not tie up the server's resources. If the workspace is next to a server's
+ * data, a task fails before it fills the disk. Used by one thread.
  */
 final class Workspace implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(Workspace.class);
 
-	/** Well above the space at which a server refuses writes. */
+	/** Well above the free disk space at which a server starts to reject writes. */
 	static final long SERVER_RESERVE_BYTES = 512 << 20;
 
 	private static final long CHECK_BYTES = 16 << 20;
@@ -40,7 +40,8 @@ final class Workspace implements AutoCloseable {
 	private int files;
 
 	/**
-	 * Creates it in a directory, or among the temporary files if that is {@code null}.
+	 * Creates a workspace in the given directory, or in the system's temporary directory
+	 * if {@code parent} is {@code null}.
 	 */
 	Workspace(@Nullable Path parent, long reserveBytes) throws IOException {
 		this.directory = (parent != null) ? Files.createTempDirectory(Files.createDirectories(parent), "kv-backup")
@@ -90,7 +91,7 @@ final class Workspace implements AutoCloseable {
 		delete(this.directory);
 	}
 
-	/** Deletes what an earlier process has left. */
+	/** Deletes the leftovers of an earlier process. */
 	static void clean(BackupOwner owner) {
 		if (owner.workDirectory() != null && Files.exists(owner.workDirectory())) {
 			delete(owner.workDirectory());

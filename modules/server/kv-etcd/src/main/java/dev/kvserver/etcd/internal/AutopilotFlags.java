@@ -16,8 +16,9 @@ import dev.kvserver.server.options.RestoreOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The flags of a cluster with autopilot. Unlike in etcd, {@code --initial-cluster} counts
- * at every start: its first {@code --cluster-size} replicas should vote.
+ * The flags of a cluster with autopilot. Unlike in etcd, {@code --initial-cluster}
+ * applies at every startup: its first {@code --cluster-size} instances are meant to be
+ * the voting members.
  */
 final class AutopilotFlags {
 
@@ -25,8 +26,8 @@ final class AutopilotFlags {
 	}
 
 	/**
-	 * Checks the flags. Without an autopilot, {@code --force-new-cluster} is a boolean
-	 * afterwards.
+	 * Checks the flags. Without autopilot, also converts {@code --force-new-cluster} to a
+	 * boolean.
 	 * @throws FlagException if they contradict each other
 	 */
 	static void check(FlagValues values) throws FlagException {
@@ -94,11 +95,11 @@ final class AutopilotFlags {
 	}
 
 	/**
-	 * Checks that the data suits the flags, and sets the peer URLs of this replica to
-	 * those that the others know.
+	 * Checks that the data matches the flags, and sets this instance's peer URLs to the
+	 * URLs by which the other instances know it.
 	 * @param values the flags, checked
 	 * @param directories the location of the data
-	 * @throws FlagException if the replica cannot start
+	 * @throws FlagException if the instance cannot start
 	 */
 	static void prepare(FlagValues values, EtcdDirectories directories) throws FlagException {
 		if (directories.needsImport()) {
@@ -121,8 +122,8 @@ final class AutopilotFlags {
 	}
 
 	/**
-	 * The options for the other replicas. A new cluster needs all of its members, since a
-	 * missing one may have data.
+	 * Returns the peer options. A new cluster needs all of its members, since a missing
+	 * member may have data.
 	 * @param values the flags, checked
 	 */
 	static PeerOptions peers(FlagValues values) throws FlagException {

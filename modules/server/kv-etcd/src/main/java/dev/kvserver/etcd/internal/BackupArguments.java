@@ -11,8 +11,8 @@ import dev.kvserver.backup.internal.RestorePoint;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arguments after {@code etcd backup}. A flag that would have no effect is refused,
- * and so is an empty value: a restore must not do anything unintended.
+ * The arguments after {@code etcd backup}. A flag that would have no effect is rejected,
+ * as is an empty value: a restore must not do anything unintended.
  */
 final class BackupArguments extends SubcommandArguments {
 

@@ -21,8 +21,8 @@ import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.server.internal.shared.flags.FlagException;
 
 /**
- * A call of {@code etcd backup}. The result goes to the standard output, the progress and
- * errors to the standard error.
+ * An invocation of {@code etcd backup}. The result goes to the standard output, the
+ * progress and errors to the standard error.
  */
 final class BackupCommand {
 
@@ -84,7 +84,10 @@ final class BackupCommand {
 		}
 	}
 
-	/** After a timeout, gRPC's message has the stack trace of the failed connection. */
+	/**
+	 * Shortens gRPC's message, which after a timeout contains the stack trace of the
+	 * failed connection.
+	 */
 	static String reason(String message) {
 		return message.replaceFirst("(?s).*?cause=[\\w.$]+: ([^\\n]*).*",
 				"no connection ($1). Check --endpoints and the flags for TLS");

@@ -82,7 +82,7 @@ final class BackupFlags {
 		}
 	}
 
-	/** Reads the keys in a file, whose name is empty for no encryption. */
+	/** Reads the keys from a file. An empty file name means no encryption. */
 	static BackupKeys keys(String file) throws FlagException {
 		if (file.isEmpty()) {
 			return BackupKeys.NONE;

@@ -17,7 +17,10 @@ import dev.kvserver.backup.internal.TimelineSummary;
 import dev.kvserver.server.internal.shared.backup.SkipReason;
 import dev.kvserver.server.internal.shared.flags.GoText;
 
-/** The results of {@code etcd backup} as text. Times are valid for {@code --time}. */
+/**
+ * Formats the results of {@code etcd backup}. The printed times can be passed to
+ * {@code --time}.
+ */
 final class BackupOutput {
 
 	private static final List<String> UNITS = List.of("kB", "MB", "GB", "TB");

@@ -31,8 +31,8 @@ import dev.kvserver.server.internal.shared.flags.FlagException;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a single server and a cluster, sends some requests, changes the leader and ends,
- * so that the JVM can create an archive of the classes that this needs.
+ * Starts a single server and a cluster, sends some requests, changes the leader and
+ * exits, so that the JVM can create a CDS archive of the classes that were loaded.
  * {@code etcd prepare} runs it.
  */
 public final class CdsTrainingRun {

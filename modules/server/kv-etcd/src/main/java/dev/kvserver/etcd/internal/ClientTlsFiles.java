@@ -12,10 +12,10 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 /**
  * The files with which the command connects to another cluster by TLS.
  *
- * @param authorities the CAs of the servers, empty for those of the JDK
+ * @param authorities the CAs of the servers, empty for the JDK's default CAs
  * @param certificate the certificate of the client, empty for none
  * @param key its private key
- * @param anyServer whether the servers are not verified
+ * @param anyServer whether to skip the verification of server certificates
  */
 record ClientTlsFiles(String authorities, String certificate, String key, boolean anyServer) {
 

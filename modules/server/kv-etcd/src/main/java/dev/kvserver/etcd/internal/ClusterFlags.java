@@ -31,8 +31,8 @@ final class ClusterFlags {
 	}
 
 	/**
-	 * Checks the flags for a start without data, and sets this member's peer URLs to
-	 * those that the others know.
+	 * Checks the flags for a startup without data, and sets this member's peer URLs to
+	 * the URLs by which the other members know it.
 	 * @param values the flags
 	 * @throws FlagException if they are not supported, or contradict each other
 	 */
@@ -75,7 +75,7 @@ final class ClusterFlags {
 	 * Finds the members by DNS or in a discovery service, if the flags require it, and
 	 * sets the flags for the initial cluster.
 	 * @param values the flags for a start without data, checked
-	 * @throws FlagException if this member cannot be one of them
+	 * @throws FlagException if this server cannot be one of the members
 	 */
 	static void discover(FlagValues values) throws FlagException {
 		if (values.isSet(EtcdFlag.DISCOVERY_ENDPOINTS)) {
@@ -122,8 +122,8 @@ final class ClusterFlags {
 	}
 
 	/**
-	 * The options of the cluster of which a standalone server becomes the first member
-	 * when another one joins.
+	 * The options that a standalone server uses once another member joins, which makes
+	 * the server the first member of a cluster.
 	 * @param values the flags, checked
 	 * @return the options
 	 */
@@ -144,7 +144,7 @@ final class ClusterFlags {
 			.corruptCheckInterval(values.duration(EtcdFlag.CORRUPT_CHECK_TIME))
 			.initialCorruptCheck(values.gates().enabled(FeatureGates.INITIAL_CORRUPT_CHECK))
 			.snapshotEntries(ServerOptions.snapshotCount(values));
-		// As in etcd, 0 is the default.
+		// As in etcd, 0 selects the default.
 		long catchUp = values.isSet(EtcdFlag.SNAPSHOT_CATCHUP_ENTRIES)
 				? values.number(EtcdFlag.SNAPSHOT_CATCHUP_ENTRIES) : 0;
 		if (catchUp > 0) {
@@ -154,8 +154,8 @@ final class ClusterFlags {
 	}
 
 	/**
-	 * Checks the flags for a start with the data of an etcd. It must not have belonged to
-	 * a cluster, since the other members would continue without this one.
+	 * Checks the flags for a startup with etcd's data. That etcd must not have belonged
+	 * to a cluster, since the other members would continue without this one.
 	 * @param values the flags
 	 * @throws FlagException if they contain other members
 	 */

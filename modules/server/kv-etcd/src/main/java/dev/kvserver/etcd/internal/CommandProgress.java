@@ -10,15 +10,15 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import dev.kvserver.backup.internal.BackupProgress;
 
 /**
- * Prints the progress of a command as lines, which also suit the log of a job. After a
- * signal, it cancels the command, and keeps the JVM running until that has deleted its
- * temporary files. Used by the thread of the command.
+ * Prints a command's progress line by line, which also works well in a job's log. On a
+ * signal, it cancels the command, and keeps the JVM running until the command has deleted
+ * its temporary files. Used by the thread of the command.
  */
 final class CommandProgress implements BackupProgress {
 
 	private static final long LINE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-	/** A read from the network only notices an interrupt when it ends. */
+	/** Allows for a network read, which only notices an interrupt when it returns. */
 	private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
 
 	private final PrintStream err;
@@ -72,7 +72,9 @@ final class CommandProgress implements BackupProgress {
 		this.printedNanos = System.nanoTime();
 	}
 
-	/** Also notices a signal whose interrupt a library has cleared. */
+	/**
+	 * Throws if the command was canceled, even if a library cleared the interrupt flag.
+	 */
 	void requireRunning() {
 		if (this.cancelled) {
 			throw new CancellationException();
@@ -87,7 +89,7 @@ final class CommandProgress implements BackupProgress {
 		return this.step.equals(WRITING_KEYS);
 	}
 
-	/** Lets the JVM end. */
+	/** Lets the JVM exit. */
 	void end() {
 		this.ended.countDown();
 	}

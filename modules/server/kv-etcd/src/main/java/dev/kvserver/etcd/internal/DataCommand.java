@@ -20,7 +20,9 @@ import dev.kvserver.server.internal.shared.flags.GoText;
 
 import static dev.kvserver.etcd.internal.BackupOutput.row;
 
-/** A call of {@code etcd data}. */
+/**
+ * An invocation of {@code etcd data}.
+ */
 final class DataCommand {
 
 	private static final String HELP = """
@@ -77,7 +79,7 @@ final class DataCommand {
 		if (!Files.isDirectory(Path.of(data))) {
 			throw new FlagException("--data-dir: " + data + " is not a directory");
 		}
-		// The log of the configured server does not belong to another data directory.
+		// With an explicit --data-dir, ignore the configured server's log directory.
 		String log = this.arguments.has("data-dir") ? this.arguments.text("wal-dir")
 				: this.arguments.ofServer(EtcdFlag.WAL_DIR);
 		EtcdDirectories named = new EtcdDirectories(Path.of(data).toAbsolutePath(),

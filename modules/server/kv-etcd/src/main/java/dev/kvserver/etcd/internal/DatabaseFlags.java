@@ -28,7 +28,7 @@ final class DatabaseFlags {
 	}
 
 	/**
-	 * Checks the flags. With a database, there are no peer URLs to listen on afterwards.
+	 * Checks the flags. With a database, also clears the peer URLs to listen on.
 	 * @throws FlagException if they contradict each other
 	 */
 	static void check(FlagValues values) throws FlagException {
@@ -66,7 +66,7 @@ final class DatabaseFlags {
 				? "instances only connect to the database, and form no cluster" : null;
 	}
 
-	/** Returns the place of the data, without connecting. */
+	/** Returns the store options for the database, without connecting. */
 	static StoreOptions.Builder store(FlagValues values) throws FlagException {
 		String copy = values.text(EtcdFlag.DATABASE_COPY_DIR);
 		return StoreOptions.builder()

@@ -24,15 +24,16 @@ import dev.kvserver.server.options.StoreOptions;
 
 /**
  * Restores a backup as the data of a single server. A server without ports imports it
- * into a temporary directory, which becomes {@code member} when it is complete. That is
- * inside the data directory, since this can be the root of a volume.
+ * into a temporary directory, which becomes {@code member} when it is complete. The
+ * temporary directory is inside the data directory, since the data directory can be the
+ * root of a volume.
  */
 final class DirectoryRestore {
 
 	/** The data directory. */
 	private final EtcdDirectories target;
 
-	/** Follows the restore. */
+	/** Reports the progress of the restore. */
 	private final CommandProgress progress;
 
 	DirectoryRestore(EtcdDirectories target, CommandProgress progress) {
@@ -96,11 +97,12 @@ final class DirectoryRestore {
 	}
 
 	/**
-	 * Keeps the format level of the snapshot, since the later server can have a limit or
-	 * an older release, and a rise cannot be undone.
+	 * Keeps the snapshot's format level. The server that later uses the data may have a
+	 * level limit or run an older release, and a raised level cannot be lowered.
 	 */
 	static KvServerOptions importOptions(Path snapshot, Path data) {
-		// The quota of the later server is not known, and an alarm would stay.
+		// Disable the quota: the eventual server's quota is unknown, and an alarm would
+		// persist.
 		StoreOptions store = StoreOptions.builder()
 			.dataDirectory(data)
 			.restore(RestoreOptions.of(snapshot))

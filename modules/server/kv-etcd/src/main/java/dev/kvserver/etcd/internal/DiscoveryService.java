@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the other members of a new cluster in the store of an existing one, with the keys
- * that etcd uses. Each member registers there, and waits for the others.
+ * Finds the other members of a new cluster through the store of an existing cluster,
+ * using the same keys as etcd. Each member registers there, and waits for the others.
  */
 final class DiscoveryService {
 
@@ -43,7 +43,7 @@ final class DiscoveryService {
 	}
 
 	/**
-	 * Registers this member, and waits until the cluster is complete. Repeats requests
+	 * Registers this member, and waits until the cluster is complete. Retries requests
 	 * that fail because the service is not available.
 	 * @param values the flags of the member, with a token and endpoints
 	 * @return all members as in {@code --initial-cluster}
@@ -134,7 +134,7 @@ final class DiscoveryService {
 		return builder.build();
 	}
 
-	/** As in etcd, files enable TLS without the flag for it. */
+	/** As in etcd, certificate files enable TLS even if the transport flag does not. */
 	private static @Nullable ClientTlsFiles tls(FlagValues values) {
 		String certificate = values.text(EtcdFlag.DISCOVERY_CERT);
 		String authorities = values.text(EtcdFlag.DISCOVERY_CACERT);

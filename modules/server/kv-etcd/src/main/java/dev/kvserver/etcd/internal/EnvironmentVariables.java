@@ -29,7 +29,7 @@ final class EnvironmentVariables {
 	/**
 	 * Sets the flags that have a variable. Empty and unknown variables are logged.
 	 * @param environment all variables of the process
-	 * @param values the flags, which already contain those of the command line
+	 * @param values the flags, which already include the command line's flags
 	 * @throws FlagException if a value is invalid
 	 * @throws FatalException if a flag is also on the command line
 	 */
@@ -62,7 +62,7 @@ final class EnvironmentVariables {
 
 	/**
 	 * Warns about the variables with which Bitnami's image enables authentication, since
-	 * whoever sets one expects a protected server.
+	 * a user who sets them expects a protected server.
 	 */
 	static void warnAboutRootPassword(Map<String, String> environment) {
 		for (String variable : List.of("ETCD_ROOT_PASSWORD", "ETCD_ROOT_PASSWORD_FILE")) {

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A call of the command, which results in a running server or an exit code.
+ * An invocation of the command, which results in a running server or an exit code.
  */
 final class EtcdCommand {
 

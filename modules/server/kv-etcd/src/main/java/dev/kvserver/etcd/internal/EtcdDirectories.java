@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * below the data directory, which scripts use to detect an existing member.
  *
  * @param directory the data directory
- * @param log the directory of the log, {@code null} for below {@code member}
+ * @param log the directory of the log, {@code null} to keep the log below {@code member}
  */
 record EtcdDirectories(Path directory, @Nullable Path log) {
 
@@ -37,7 +37,7 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 
 	private static final String LOG = "wal";
 
-	/** A file that only complete data of this server has. */
+	/** A file that only exists once this server's data is complete. */
 	private static final String COMPLETE = "meta";
 
 	/** Shows that the data of an etcd was imported, and is not needed any more. */
@@ -62,7 +62,7 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 
 	/**
 	 * Looks for the data of a member, and logs the result.
-	 * @return whether there is one
+	 * @return whether the directory has a member's data
 	 * @throws FatalException if the directory cannot be read
 	 */
 	boolean isInitialized() throws FatalException {
@@ -86,7 +86,7 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 	}
 
 	/**
-	 * If the directory has the data of an etcd, or a restored snapshot of
+	 * If the directory has etcd's data, or a snapshot that was restored with
 	 * {@code etcdutl snapshot restore}, moves those files to another directory, where
 	 * they are kept.
 	 * @return the database to import, {@code null} if there is data of this server or no
@@ -130,13 +130,16 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 		}
 	}
 
-	/** Makes room for the files of an etcd: those of an earlier import get a number. */
+	/**
+	 * Makes room for etcd's files by adding a number to the name of the directory from an
+	 * earlier import.
+	 */
 	private void keepEarlierFiles() throws IOException, FatalException {
 		if (!Files.exists(replaced())) {
 			return;
 		}
 		if (!isImported()) {
-			// The newer files may be those of an etcd that has started without data.
+			// The newer files may come from an etcd that started without data.
 			throw new FatalException("the directory has the data of two etcds", "error",
 					"the import of " + replaced() + " was not completed. Move either it or " + member()
 							+ " to another directory; the other one is then imported");
@@ -149,8 +152,8 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 	}
 
 	/**
-	 * Called when the data of an etcd was imported. Otherwise, it would be imported again
-	 * after an operator has deleted the directory of the member.
+	 * Records that etcd's data was imported. Without this marker, the data would be
+	 * imported again after an operator deletes the member directory.
 	 */
 	void noteImport() throws IOException {
 		if (!isImported()) {
@@ -159,9 +162,10 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 	}
 
 	/**
-	 * Called when the directory has a member. Creates etcd's directory of the log, which
-	 * stays empty: k3s, RKE2 and scripts take it as the sign of a member. There is no
-	 * substitute for etcd's database, so that a script that copies it as a backup fails.
+	 * Called when the directory has a member. Creates etcd's log directory, which stays
+	 * empty, because k3s, RKE2 and scripts use it to detect a member. No placeholder is
+	 * created for etcd's database, so a script that copies the database as a backup
+	 * fails.
 	 */
 	void noteMember() {
 		try {
@@ -214,8 +218,8 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 	}
 
 	/**
-	 * Whether {@code etcdutl snapshot restore} has prepared it for one of several
-	 * members.
+	 * Whether {@code etcdutl snapshot restore} has prepared the directory for one of
+	 * several members.
 	 */
 	boolean belongsToRestoredCluster() {
 		return KvDataDirectory.belongsToRestoredCluster(member().resolve(DATABASE))
@@ -228,7 +232,8 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 	}
 
 	/**
-	 * A running etcd has locked its log, and would continue to write to the moved files.
+	 * Checks that etcd is stopped. A running etcd holds a lock on its log, and would
+	 * continue to write to the moved files.
 	 */
 	private void requireStopped() throws IOException, FatalException {
 		for (Path file : logOfEtcd((this.log != null) ? this.log : member().resolve(LOG))) {

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The import of an etcd's data, until this server has started with it. A lock prevents
- * other processes from doing the same.
+ * An import of etcd's data, which lasts until this server has started with the data. A
+ * lock prevents other processes from importing it at the same time.
  */
 final class EtcdImport {
 
@@ -78,8 +78,8 @@ final class EtcdImport {
 
 	/**
 	 * Called if this server cannot start and has not served any client. Deletes the copy
-	 * and moves the files back, so that an etcd can be started with them. It would start
-	 * without data otherwise.
+	 * and moves the files back, so that an etcd can be started with them. Otherwise, etcd
+	 * would start without data.
 	 */
 	void giveBack() {
 		Path member = this.directories.member();

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rejects invalid combinations of flags, in the order and with the messages of etcd. The
- * log must be configured before.
+ * Rejects invalid combinations of flags, in the order and with the messages of etcd.
+ * Logging must be configured first.
  */
 final class FlagChecks {
 

@@ -15,10 +15,12 @@ import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.options.KvServerOptions;
 
-/** Reads the flags of the command for the single server in memory of {@code kv-test}. */
+/**
+ * Parses the command's flags for the single in-memory server of {@code kv-test}.
+ */
 public final class InMemoryFlags {
 
-	/** Flags of the refused groups that also concern such a server. */
+	/** Flags that apply to an in-memory server, although their group is rejected. */
 	private static final Set<EtcdFlag> ACCEPTED = EnumSet.of(EtcdFlag.ADVERTISE_CLIENT_URLS,
 			EtcdFlag.INITIAL_CLUSTER_TOKEN, EtcdFlag.AUTO_COMPACTION_MODE, EtcdFlag.AUTO_COMPACTION_RETENTION,
 			EtcdFlag.MEMORY_BYTES);
@@ -44,8 +46,7 @@ public final class InMemoryFlags {
 	}
 
 	/**
-	 * Creates the options. Flags for the log change that of all servers of this class
-	 * loader.
+	 * Creates the options. Logging flags affect all servers in this class loader.
 	 * @param arguments the flags, as on a command line
 	 * @param port the port on the loopback interface, 0 for a free one or for
 	 * {@code --listen-client-urls}
@@ -69,7 +70,7 @@ public final class InMemoryFlags {
 			return ServerOptions.of(values, null, null);
 		}
 		catch (UsageException | FlagException ex) {
-			// Not each of etcd's messages names its flag.
+			// List the flags, since some of etcd's messages do not name the flag.
 			throw new IllegalArgumentException(
 					ex.getMessage() + " (flags: " + String.join(" ", LoggedSettings.hide(arguments)) + ")", ex);
 		}

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Hides passwords in the arguments and variables that are logged. It goes by their text,
- * so it also covers those that are misspelled or misplaced. The URL of a database is
- * hidden as a whole, since it can contain a password in many forms.
+ * Hides passwords in the arguments and variables that are logged. It matches on their
+ * text, so it also covers settings that are misspelled or misplaced. The URL of a
+ * database is hidden as a whole, since it can contain a password in many forms.
  */
 final class LoggedSettings {
 

@@ -57,16 +57,17 @@ public final class Main {
 	}
 
 	/**
-	 * The JDK refuses the handshake of a client that asks for a host with an underscore.
-	 * The server has one certificate per port, so it does not need the name.
+	 * Disables SNI, since the JDK rejects the handshake of a client that asks for a host
+	 * name with an underscore. The server has one certificate per port, so it does not
+	 * need the name.
 	 */
 	private static void ignoreServerNames() {
 		System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
 	}
 
 	/**
-	 * As in Go, hosts are looked up for each connection. The JVM would use the old
-	 * address of a member for 30 seconds.
+	 * As in Go, hosts are looked up for each connection. By default, the JVM would cache
+	 * a member's old address for 30 seconds.
 	 */
 	static void disableAddressCache() {
 		Security.setProperty("networkaddress.cache.ttl", "0");

@@ -6,12 +6,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the process by a signal, as etcd does. The JVM exits with code 143 after SIGTERM,
- * which systemd considers a failure.
+ * Terminates the process with a signal, as etcd does. Otherwise, the JVM would exit with
+ * code 143 after SIGTERM, which systemd considers a failure.
  */
 final class ProcessExit {
 
-	/** The end of the name of the JDK's thread that handles a signal. */
+	/** The suffix in the name of the JDK's signal handler thread. */
 	private static final String HANDLER = " handler";
 
 	private static final int MAX_SECONDS = 5;
@@ -35,8 +35,8 @@ final class ProcessExit {
 	}
 
 	/**
-	 * Ends the process by a signal. If that fails, this method returns, and the JVM ends
-	 * with its exit code. Must be called by the last shutdown hook.
+	 * Terminates the process with a signal. If that fails, this method returns, and the
+	 * JVM exits with its usual exit code. Must be called by the last shutdown hook.
 	 * @param signal the signal's name without {@code SIG}
 	 */
 	static void endBy(String signal) {
@@ -59,7 +59,7 @@ final class ProcessExit {
 	}
 
 	/**
-	 * Restores the default action of a signal. By reflection, since the compiler warns
+	 * Restores the default action of a signal. Uses reflection, since the compiler warns
 	 * about these classes of the JDK.
 	 */
 	private static void restore(String signal) throws ReflectiveOperationException {

@@ -40,7 +40,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Converts etcd's flags to the options of the server, and lists those that set none. */
+/**
+ * Converts etcd's flags to server options, and identifies the flags that have no effect.
+ */
 final class ServerOptions {
 
 	/**
@@ -55,7 +57,7 @@ final class ServerOptions {
 
 	private static final Duration MIN_PROGRESS = Duration.ofMillis(100);
 
-	/** The pause of etcd if the flag is 0, which is its default. */
+	/** The pause that etcd uses if the flag has its default value of 0. */
 	private static final Duration COMPACTION_PAUSE_DEFAULT = Duration.ofMillis(10);
 
 	private final FlagValues values;
@@ -74,7 +76,7 @@ final class ServerOptions {
 	 * memory
 	 * @param database the database of etcd to import, {@code null} for none
 	 * @return the options
-	 * @throws FlagException if a value is invalid that etcd only rejects at its start
+	 * @throws FlagException for an invalid value that etcd only rejects at startup
 	 */
 	static KvServerOptions of(FlagValues values, @Nullable EtcdDirectories directories, @Nullable Path database)
 			throws FlagException {
@@ -82,7 +84,10 @@ final class ServerOptions {
 			.options((database != null) ? RestoreOptions.of(database) : AutopilotFlags.restore(values));
 	}
 
-	/** Returns the sentence for the help if a flag has no effect here, else nothing. */
+	/**
+	 * Returns the help text's note for a flag that has no effect in this server, or an
+	 * empty string for other flags.
+	 */
 	static String effect(EtcdFlag flag) {
 		return switch (flag) {
 			case INITIAL_ELECTION_TICK_ADVANCE, RAFT_READ_TIMEOUT, RAFT_WRITE_TIMEOUT, DISCOVERY_KEEPALIVE_TIME,
@@ -224,13 +229,13 @@ final class ServerOptions {
 		return (int) Math.min(Integer.MAX_VALUE, this.values.number(flag));
 	}
 
-	/** Zero is the default. */
+	/** Zero selects the default. */
 	private int batchLimit() {
 		int limit = number(EtcdFlag.COMPACTION_BATCH_LIMIT);
 		return (limit > 0) ? limit : KvServerOptions.builder().build().compactionBatchLimit();
 	}
 
-	/** Zero is the default. */
+	/** Zero selects the default. */
 	private Duration notZero(EtcdFlag flag) {
 		Duration duration = this.values.duration(flag);
 		return duration.isZero() ? new FlagValues().duration(flag) : duration;
@@ -245,7 +250,7 @@ final class ServerOptions {
 		return Comparators.max(notZero(EtcdFlag.WATCH_PROGRESS_NOTIFY_INTERVAL), MIN_PROGRESS);
 	}
 
-	/** Zero is the default. */
+	/** Zero selects the default. */
 	static int snapshotCount(FlagValues values) {
 		long count = values.number(EtcdFlag.SNAPSHOT_COUNT);
 		return (int) Math.min(Integer.MAX_VALUE,

@@ -114,7 +114,8 @@ final class ServerProcess {
 
 	/**
 	 * Waits until a member has joined its cluster, for which it needs a majority. Then
-	 * logs the messages that scripts and tests of etcd wait for, and notifies systemd.
+	 * logs the messages that scripts and tests written for etcd wait for, and notifies
+	 * systemd.
 	 * @param server the running server
 	 * @throws FatalException if the cluster needs another release
 	 */
@@ -131,7 +132,7 @@ final class ServerProcess {
 		notifySystemd();
 	}
 
-	/** A replica without data only learns the format level when there is a leader. */
+	/** An instance without data only learns the format level when there is a leader. */
 	private static void requireSupport(KvServer server) throws FatalException {
 		try {
 			ServerInternals.of(server).requireMember();
@@ -140,7 +141,8 @@ final class ServerProcess {
 			throw failure(ex, FAILED, FAILED);
 		}
 		catch (MembershipException ex) {
-			// The server ends the process, with an exit code that depends on the reason.
+			// The server terminates the process, with an exit code that depends on the
+			// reason.
 		}
 	}
 
@@ -206,8 +208,8 @@ final class ServerProcess {
 	}
 
 	/**
-	 * Creates an exception with the message that etcd logs for all reasons. A restore has
-	 * its own, since etcd makes none at its start.
+	 * Creates an exception with the message that etcd logs for all reasons. A failed
+	 * restore gets a separate message, since etcd never restores at startup.
 	 */
 	private static FatalException failure(Exception reason, String withoutFile, String otherwise) {
 		for (Throwable cause : Throwables.getCausalChain(reason)) {
@@ -273,9 +275,10 @@ final class ServerProcess {
 	}
 
 	/**
-	 * Whether the other members know the name of this one, and it has the data that they
-	 * had before this call. With an autopilot, it must also vote, so that a rolling
-	 * update can go on. A replica that should not vote only needs a leader.
+	 * Whether the other members know this member's name, and this member has the data
+	 * that they had before this call. With autopilot, it must also be a voting member, so
+	 * that a rolling update can proceed. An instance that is not meant to vote only needs
+	 * to know a leader.
 	 */
 	private static boolean hasJoined(KvServer server) {
 		KvClusterStatus cluster = server.cluster();

@@ -12,8 +12,8 @@ import dev.kvserver.etcd.internal.log.LogOutputs;
 import dev.kvserver.server.internal.shared.flags.FlagException;
 
 /**
- * A call that starts no server. The result goes to the standard output, the progress and
- * errors to the standard error.
+ * A subcommand, which does not start a server. The result goes to the standard output,
+ * the progress and errors to the standard error.
  */
 final class Subcommand {
 

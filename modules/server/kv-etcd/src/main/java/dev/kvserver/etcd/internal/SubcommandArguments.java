@@ -77,12 +77,15 @@ class SubcommandArguments {
 		return this.flags.getOrDefault(name, "");
 	}
 
-	/** Returns the value of a flag of etcdctl or else of its variable, empty for none. */
+	/**
+	 * Returns the value of an etcdctl flag, falling back to its environment variable.
+	 * Returns an empty string if neither is set.
+	 */
 	String ofClient(String name) {
 		return orVariable(name, "ETCDCTL_" + name.toUpperCase(Locale.ROOT));
 	}
 
-	/** Returns the value of a flag, or else the one that a server would use. */
+	/** Returns the value of a flag, falling back to the value that a server would use. */
 	String ofServer(EtcdFlag flag) throws FlagException {
 		String file = orVariable("config-file", EtcdFlag.CONFIG_FILE.variable());
 		return (file.isEmpty() || has(flag.flagName())) ? orVariable(flag.flagName(), flag.variable())

@@ -182,7 +182,10 @@ final class TlsFlags {
 		return options(source, isGiven() && !authorities.isEmpty());
 	}
 
-	/** Adds the certificate for connections to other members, if it is another one. */
+	/**
+	 * Adds the certificate for connections to other members, if a separate one is
+	 * configured.
+	 */
 	private TlsSource files(PemFiles server) throws FlagException {
 		String certificate = this.values.text(this.side.clientCertificate);
 		String key = this.values.text(this.side.clientKey);
@@ -208,7 +211,7 @@ final class TlsFlags {
 
 	/**
 	 * As in etcd, client certificates are also required if only the authorities are set,
-	 * but then they do not name a user.
+	 * but in that case their common names are not used as user names.
 	 */
 	private TlsOptions options(TlsSource source, boolean authorities) throws FlagException {
 		boolean demanded = this.values.bool(this.side.clientAuth);

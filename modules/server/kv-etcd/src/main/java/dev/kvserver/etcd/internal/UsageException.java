@@ -1,7 +1,8 @@
 package dev.kvserver.etcd.internal;
 
 /**
- * A command line that cannot be parsed. The message is that of Go's package flag.
+ * A command line that cannot be parsed. The message is the same as in Go's {@code flag}
+ * package.
  */
 final class UsageException extends Exception {
 

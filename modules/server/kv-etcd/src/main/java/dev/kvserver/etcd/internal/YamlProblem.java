@@ -34,7 +34,10 @@ final class YamlProblem {
 		return line(failure) + problem;
 	}
 
-	/** Go's YAML library omits the first line, and only its scanner counts from 1. */
+	/**
+	 * Go's YAML library omits the line number for the first line, and only its scanner
+	 * counts lines from 1.
+	 */
 	private static String line(MarkedYAMLException failure) {
 		int line = (failure.getProblemMark() != null) ? failure.getProblemMark().getLine() : 0;
 		if (failure instanceof ComposerException || (failure instanceof ScannerException && line == 0)) {

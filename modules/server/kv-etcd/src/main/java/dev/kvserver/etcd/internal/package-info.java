@@ -1,5 +1,5 @@
 /**
- * The command {@code etcd}: flags, start and end.
+ * The {@code etcd} command: flags, startup and shutdown.
  * <p>
  * Internal: may change in every release.
  */

@@ -95,7 +95,7 @@ final class DatabaseLogProvider implements LogProvider {
 		}
 	}
 
-	/** Returns what creates empty storages, of which one may be open at a time. */
+	/** Returns a factory for empty storages. Only one of them may be open at a time. */
 	private static Supplier<Storage> storages(LogContext context) {
 		StoreOptions store = context.options().store();
 		Path path = store.copyDirectory();
@@ -110,7 +110,7 @@ final class DatabaseLogProvider implements LogProvider {
 			SnapshotTable.Snapshot snapshot) throws SQLException {
 		Build build = context.disk().build();
 		OpenedData data = OpenedData.disposable(storage, new MemberIdentity(clusterId, this.memberId), build);
-		// The log lists the instances, so the store has none.
+		// The instances are listed in the log, so the storage has no members.
 		Membership members = Membership.load(storage, this.memberId, List.of(), context.options().version());
 		ConsensusParts parts = context.load(data, members);
 		DatabaseConsensus consensus = new DatabaseConsensus(parts, log, snapshot);
@@ -120,7 +120,8 @@ final class DatabaseLogProvider implements LogProvider {
 		long revision = parts.state().store().view().revision();
 		consensus.join(Math.max(this.database.minRevision(), this.losses.afterReplay(history(parts))));
 		logMinRevision(revision, this.database.minRevision());
-		// The engine closes the consensus first, so this sees the last row.
+		// The engine closes the consensus first, so this action sees the last applied
+		// row.
 		context.closer().add(() -> this.losses.remember(consensus.position(), history(parts)));
 		return new OpenedLog(parts, consensus, new InstanceTasks(consensus), SpaceAuthority.SERVER);
 	}

@@ -38,7 +38,10 @@ public final class DatabaseServerProvider implements ServerProvider {
 		return context.local();
 	}
 
-	/** Another instance can replace the snapshot while this one loads it. */
+	/**
+	 * Opens the engine, and retries if another instance replaces the snapshot while this
+	 * instance is loading it.
+	 */
 	private static void open(CurrentEngine engine, LogProvider log) {
 		for (int attempt = 1; engine.get() == null; attempt++) {
 			try {
@@ -52,7 +55,10 @@ public final class DatabaseServerProvider implements ServerProvider {
 		}
 	}
 
-	/** So the server is healthy when it is open, unless the database has just failed. */
+	/**
+	 * Waits for one read, so that the server is healthy as soon as it is open, unless the
+	 * database has just failed.
+	 */
 	private static void awaitFirstRead(Consensus consensus) {
 		CompletableFuture<Boolean> read = new CompletableFuture<>();
 		consensus.readIndex(ReadBarrier.Reader.of(() -> read.complete(true), (failure) -> read.complete(false)));

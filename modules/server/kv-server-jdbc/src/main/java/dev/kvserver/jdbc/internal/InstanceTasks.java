@@ -5,7 +5,10 @@ import java.util.List;
 import dev.kvserver.jdbc.internal.log.DatabaseConsensus;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;
 
-/** The work of an instance that shares a database, beyond that of a single server. */
+/**
+ * The tasks that an instance with a shared database has in addition to the tasks of a
+ * single server.
+ */
 final class InstanceTasks implements MemberTasks {
 
 	private final DatabaseConsensus consensus;
@@ -24,7 +27,7 @@ final class InstanceTasks implements MemberTasks {
 		return this.consensus.outage();
 	}
 
-	/** An instance that works only lacks a leader while the database is away. */
+	/** A working instance only lacks a leader while the database is unavailable. */
 	@Override
 	public String outage() {
 		return this.consensus.outage();

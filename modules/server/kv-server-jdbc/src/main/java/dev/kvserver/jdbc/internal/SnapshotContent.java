@@ -52,7 +52,8 @@ final class SnapshotContent {
 						indexBytes += keyHashes.contains(hash) ? KeyCost.OLDER_CHANGE_BYTES
 								: KeyCost.unleasedIndexBytes(key.size());
 						heapBytes += keyHashes.contains(hash) ? 0 : KeyCost.deletionBytes(key.size());
-						// Content that will be refused must not fill the heap first.
+						// Stop collecting hashes once the content is too large, so that
+						// it does not fill the heap before it is rejected.
 						if (check.canLoad(indexBytes)) {
 							keyHashes.add(hash);
 						}

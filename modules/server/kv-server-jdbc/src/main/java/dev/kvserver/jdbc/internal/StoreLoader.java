@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Loads the newest snapshot of a database into a storage. In empty tables, it first
- * creates the store: a snapshot without data or with that of a file, and the first row of
- * the log. All methods block.
+ * creates the store: a snapshot, which is either empty or has the data of a restored
+ * file, and the first row of the log. All methods block.
  */
 final class StoreLoader {
 
@@ -53,7 +53,8 @@ final class StoreLoader {
 	/**
 	 * Returns the id of the store, which is created if the tables are empty.
 	 * @param restore the file for a new store, {@code null} for none
-	 * @param storages creates an empty storage, through which that file passes
+	 * @param storages creates an empty temporary storage, into which that file is
+	 * restored
 	 */
 	long open(@Nullable RestoreOptions restore, Supplier<Storage> storages) throws SQLException {
 		StoreTable store = new StoreTable(this.connection);
@@ -67,7 +68,7 @@ final class StoreLoader {
 			}
 			return found;
 		}
-		// The log and its owner are only ever written together.
+		// The first log row and the row in kv_store are always written together.
 		if (new LogTable(this.connection).last() == null) {
 			byte[] first = Batch.newBuilder().setNonce(new SecureRandom().nextLong()).build().toByteArray();
 			try (Storage storage = storages.get()) {

@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the entries that SOFAJRaft keeps until they are both stored and applied.
  * <p>
- * Its own limit can stop a cluster for ever. Entries of an earlier term are only
+ * SOFAJRaft's own limit can stall a cluster forever. Entries of an earlier term are only
  * committed together with the first entry of the new leader, and a follower whose memory
- * they fill would refuse that entry. So a follower only refuses entries here if it can
- * release others without them. The leader limits those that are not committed.
- * Thread-safe.
+ * is full of the earlier entries would reject that entry. With this class, a follower
+ * rejects new entries only if it can free memory without receiving them. The leader
+ * limits the uncommitted entries. Thread-safe.
  */
 final class EntryMemory {
 
-	/** The memory of an entry besides its data. */
+	/** The memory overhead of an entry, in addition to its data. */
 	private static final int ENTRY_BYTES = 150;
 
 	private final long maxBytes;
@@ -37,15 +37,15 @@ final class EntryMemory {
 	private final Batches received = new Batches();
 
 	/**
-	 * Creates the limit, which the last entry or message can exceed.
-	 * @param storedIndex returns the index up to which nothing waits for the disk
+	 * Creates the limit. The last accepted entry or message can exceed it.
+	 * @param storedIndex returns the index up to which the log is stored on disk
 	 */
 	EntryMemory(long maxBytes, LongSupplier storedIndex) {
 		this.maxBytes = maxBytes;
 		this.storedIndex = storedIndex;
 	}
 
-	/** Whether the leader must not append further entries of clients now. */
+	/** Whether the leader must stop appending client entries for now. */
 	boolean isFull() {
 		if (this.proposedBytes.get() + this.applied.bytes <= this.maxBytes) {
 			return false;
@@ -64,7 +64,7 @@ final class EntryMemory {
 		return entry;
 	}
 
-	/** Returns what was counted for the entry with this closure. */
+	/** Returns the bytes that were counted for the entry with this closure. */
 	static long bytesOf(@Nullable Closure done) {
 		return (done instanceof Proposed entry) ? entry.bytes() : 0;
 	}
@@ -78,7 +78,10 @@ final class EntryMemory {
 		}
 	}
 
-	/** Counts the entries of a request to a follower, unless it has to refuse them. */
+	/**
+	 * Counts the entries that a follower receives. Returns {@code false} if the follower
+	 * must reject them.
+	 */
 	boolean tryReceive(AppendEntriesRequest request, long appliedIndex) {
 		long before = request.getPrevLogIndex();
 		long oldest = this.received.release(Math.min(appliedIndex, this.storedIndex.getAsLong()));

@@ -26,7 +26,7 @@ import dev.kvserver.server.options.PeerOptions;
 /**
  * Decides when an initial member without a log may start its Raft node. It may have lost
  * its log, and would then vote without knowing which entries it has acknowledged. So it
- * waits for one of these:
+ * waits for one of these conditions:
  *
  * <ul>
  * <li>No other initial member has a log either, so the cluster is new. All of them have
@@ -36,9 +36,9 @@ import dev.kvserver.server.options.PeerOptions;
  * <li>The leader confirms that this member has never run.
  * </ul>
  *
- * A single other member cannot confirm that: this one may have formed a majority with a
- * third one while that member was away. Restored data does not count as a log, except for
- * a member without it.
+ * A single follower cannot give that confirmation: this member may have formed a majority
+ * with a third member while the follower was down. Restored data counts as a log only if
+ * the requesting member was not restored itself.
  */
 final class FirstStart implements Agent {
 
@@ -106,7 +106,8 @@ final class FirstStart implements Agent {
 
 	/**
 	 * Wraps the response to a request that a member with a log passes on to the leader.
-	 * If the leader is unreachable, the caller must not conclude that this member is.
+	 * If the leader is unreachable, the caller must not conclude that the forwarding
+	 * member is unreachable, too.
 	 */
 	static Completion forwarded(Completion response) {
 		return Completion.of(response::done, (failure) -> response

@@ -31,18 +31,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the requests of Raft against what this member has promised. Raft relies on disks
- * that never forget. If they do, it silently overwrites committed entries. So this
- * member:
+ * Checks Raft requests against the state that this member has acknowledged. Raft assumes
+ * that disks never lose data. If a disk does, Raft silently overwrites committed entries.
+ * So this member:
  * <ul>
- * <li>rejects the requests of another {@link LogIdentity}, which they contain in place of
- * SOFAJRaft's group. If they come from a leader, it stops;
- * <li>does the same if the {@link EpochHistory} of a candidate or of a leader has parted
- * from its own. After a rollback of volumes, other entries can have the same indexes and
- * terms, so Raft would mix the two logs;
+ * <li>rejects requests with another {@link LogIdentity}, which is sent in place of
+ * SOFAJRaft's group ID. If the sender is a leader, this member stops;
+ * <li>does the same if the {@link EpochHistory} of a candidate or of a leader has
+ * diverged from the local history. After a volume rollback, different entries can have
+ * the same indexes and terms, so Raft would mix the two logs;
  * <li>stops if a leader would replace an entry that is known to be committed;
- * <li>votes for no member whose log lacks an entry that this one has acknowledged,
- * including itself.
+ * <li>never votes for a candidate, not even for itself, whose log lacks an entry that
+ * this member has acknowledged.
  * </ul>
  */
 final class HistoryGuard implements RaftServerService {
@@ -72,11 +72,11 @@ final class HistoryGuard implements RaftServerService {
 
 	private volatile Named own;
 
-	/** The term of the leader whose history was taken; guarded by this. */
+	/** The term of the leader whose history was adopted; guarded by this. */
 	private long adoptedTerm;
 
 	/**
-	 * Creates it.
+	 * Creates the guard.
 	 * @param node receives the requests that pass
 	 * @param files the files of this member
 	 * @param history the writes that this member has applied
@@ -127,7 +127,7 @@ final class HistoryGuard implements RaftServerService {
 		return ownName() + " " + this.history.get().encode();
 	}
 
-	/** Whether the histories have diverged. A member that only lags has not. */
+	/** Whether the histories have diverged. Lagging behind is not a divergence. */
 	private boolean hasForked(String group) {
 		return this.history.get().hasForkedFrom(Named.parseHistory(group));
 	}
@@ -167,8 +167,8 @@ final class HistoryGuard implements RaftServerService {
 
 	@Override
 	public @Nullable Message handleAppendEntriesRequest(AppendEntriesRequest request, RpcRequestClosure done) {
-		// Notices of the committed index have no history. They only follow acknowledged
-		// entries.
+		// Commit index notices carry no history. They are only sent after this member has
+		// acknowledged the entries.
 		boolean notice = request.getEntriesCount() == 0 && !request.getGroupId().startsWith(PREFIX);
 		Message refusal = notice ? null : refusal(request.getGroupId(), request.getServerId(), request.getTerm());
 		if (refusal != null) {
@@ -220,7 +220,10 @@ final class HistoryGuard implements RaftServerService {
 		return this.node.handleInstallSnapshot(request, done);
 	}
 
-	/** Returns the response to a leader that this member must not follow. */
+	/**
+	 * Returns the rejection for a leader that this member must not follow, or {@code
+	 * null} to accept the request.
+	 */
 	private @Nullable Message refusal(String group, String leader, long term) {
 		if (group.equals(ownName())) {
 			return null;
@@ -238,7 +241,8 @@ final class HistoryGuard implements RaftServerService {
 		if (isSame(other) || adopt(other, term)) {
 			return null;
 		}
-		// Stay if the sender may be stale: it has committed nothing, or another leads.
+		// Keep running if the sender may be stale, which is the case if it has committed
+		// nothing or another member leads.
 		if (other.confirmed() && !this.leadership.hasLeader()) {
 			this.leave.accept(MembershipException
 				.ofOtherHistory("the data of the leader %s has diverged from that of this member: %s"

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks that this member still belongs to the cluster. It connects to all members, which
- * reject it if it was removed while it was down, and to its own address, where another
- * process can have a copy of its data.
+ * reject the connection if this member was removed while it was down. It also connects to
+ * its own address, to detect another process that runs with a copy of its data.
  */
 final class IdentityCheck implements Agent {
 
@@ -49,7 +49,7 @@ final class IdentityCheck implements Agent {
 	 * @param process the number of this process
 	 * @param state knows the members
 	 * @param leadership the leadership
-	 * @param peers the connections to them
+	 * @param peers the connections to the members
 	 * @param intervalNanos the time between two checks
 	 * @param leave called if this member must stop; must not block
 	 */
@@ -66,12 +66,13 @@ final class IdentityCheck implements Agent {
 	}
 
 	/**
-	 * Called when another member has rejected a connection. Any thread. If the other one
-	 * belongs to another cluster, its options can be wrong, so this one continues.
+	 * Called when another member has rejected a connection. Any thread. A cluster ID
+	 * mismatch does not stop this member, since the other member may be the misconfigured
+	 * one.
 	 */
 	void refused(long id, PeerRefusal refusal) {
 		String reason = refusal.reason();
-		// Start scripts look for etcd's field.
+		// Startup scripts look for the "error" field that etcd logs.
 		logger.atWarn()
 			.addKeyValue("error", refusal.kind().isClusterMismatch() ? PeerService.OTHER_CLUSTER : reason)
 			.log("Member {} rejects this one: {}", Long.toHexString(id), reason);
@@ -92,7 +93,8 @@ final class IdentityCheck implements Agent {
 		}
 		this.checkedNanos = now;
 		this.state.members().forEach((member) -> this.peers.link(member.getID()).isReachable());
-		// Stay while there is a leader, which needs this vote to commit the removal.
+		// Keep running while there is a leader, which needs this member's vote to commit
+		// the removal.
 		if (this.removed && !this.leadership.hasLeader()) {
 			leave(MembershipException.ofRemoved());
 		}

@@ -9,9 +9,9 @@ import com.alipay.sofa.jraft.util.RepeatedTimer;
 import static java.util.Objects.requireNonNull;
 
 /**
- * The private fields of a Raft node that the workarounds for faults of SOFAJRaft need,
- * see docs/contribute/sofajraft.md. No other class uses reflection. All fields are
- * resolved before the node starts, and can be used when it has started.
+ * Accesses the Raft node's private fields to work around SOFAJRaft bugs, see
+ * docs/contribute/sofajraft.md. No other class uses reflection. All fields are resolved
+ * before the node starts, and can be used when it has started.
  */
 final class JRaftFields {
 

@@ -35,8 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts and stops the Raft node of SOFAJRaft, and appends entries to its log. Has the
- * workarounds that need private fields or error texts, see docs/contribute/sofajraft.md.
+ * Starts and stops the Raft node of SOFAJRaft, and appends entries to its log. Contains
+ * the workarounds that depend on SOFAJRaft's private fields or error messages, see
+ * docs/contribute/sofajraft.md.
  */
 final class JRaftNode {
 
@@ -45,7 +46,7 @@ final class JRaftNode {
 	/** SOFAJRaft's message for an entry that it has certainly not appended. */
 	private static final String NOT_LEADER = "Is not leader.";
 
-	/** The start of its message if this member leads in another term. */
+	/** The prefix of SOFAJRaft's message if this member leads in another term. */
 	private static final String OTHER_TERM = "expected_term=";
 
 	/** No member has this id. */
@@ -99,7 +100,7 @@ final class JRaftNode {
 	}
 
 	/**
-	 * What receives the requests of other members; {@code null} if the node is not
+	 * Returns the handler for other members' requests; {@code null} if the node is not
 	 * running.
 	 */
 	@Nullable RaftServerService running() {
@@ -128,12 +129,13 @@ final class JRaftNode {
 	}
 
 	/**
-	 * If there is only one voting member, SOFAJRaft starts with its whole log marked as
-	 * committed, but does not apply it before a later entry is committed. The voting
-	 * member appends such an entry when it becomes the leader. Any other member would
-	 * ignore the committed index of the leader until the next write, so it starts with
-	 * the index of its snapshot, as in larger clusters. Nothing else changes the index
-	 * meanwhile, since such a member cannot lead.
+	 * Works around a stale commit index on a non-voting member. If there is only one
+	 * voting member, SOFAJRaft starts with its whole log marked as committed, but does
+	 * not apply the log until a later entry is committed. The voting member appends that
+	 * entry when it becomes the leader. A non-voting member would ignore the leader's
+	 * commit index until the next write, so its commit index is reset to the index of its
+	 * snapshot, as in larger clusters. Nothing changes the index concurrently, since a
+	 * non-voting member cannot lead.
 	 */
 	private void resetCommittedIndex() {
 		if (!votes()) {
@@ -142,10 +144,10 @@ final class JRaftNode {
 	}
 
 	/**
-	 * SOFAJRaft does not start the timer for learners, which may be promoted later and
-	 * then have to elect a leader, too. It would also only check once per election
-	 * timeout whether there was a heartbeat within the last one, and thus need up to
-	 * three of them to detect the loss of the leader.
+	 * Starts the election timer at the heartbeat interval. SOFAJRaft does not start the
+	 * timer for learners, although a promoted learner has to take part in elections. By
+	 * default, SOFAJRaft also checks for missing heartbeats only once per election
+	 * timeout, and so needs up to three timeouts to detect the loss of the leader.
 	 */
 	private void startElectionTimer() {
 		RepeatedTimer timer = this.fields.electionTimer();
@@ -154,9 +156,10 @@ final class JRaftNode {
 	}
 
 	/**
-	 * A single member that loses the second one while that is joining sets the time at
-	 * which it has last seen a leader to the maximum, and would never start an election.
-	 * This resets the time. Must be called repeatedly.
+	 * Resets the time at which the node last saw a leader. If a single-member cluster
+	 * loses a second member while that member is joining, SOFAJRaft sets this time to
+	 * {@code Long.MAX_VALUE} and would never start an election. Must be called
+	 * repeatedly.
 	 */
 	void resetLastLeaderTime() {
 		if (this.fields.lastLeaderMillis() == Long.MAX_VALUE && !this.node.isLeader(false)) {
@@ -206,9 +209,10 @@ final class JRaftNode {
 	}
 
 	/**
-	 * Whether a candidate may lead that SOFAJRaft does not know. This member may have
-	 * missed that it was added, and its vote may be necessary.
-	 * @param candidate the request of the candidate, which SOFAJRaft has refused
+	 * Whether a candidate that SOFAJRaft does not know may become the leader. This member
+	 * may have missed the entry that added the candidate, and the candidate may need this
+	 * member's vote.
+	 * @param candidate the request of the candidate, which SOFAJRaft has rejected
 	 */
 	boolean mayLead(RequestVoteRequest candidate) {
 		LogEntry last = this.log.getEntry(this.log.getLastLogIndex());
@@ -237,7 +241,7 @@ final class JRaftNode {
 		log(new Task(entry, this.memory.proposed(entry.remaining(), done), term));
 	}
 
-	/** Whether the entries that are not applied yet have used up their memory. */
+	/** Whether the unapplied entries have reached their memory limit. */
 	boolean isFull() {
 		return this.memory.isFull();
 	}
@@ -253,8 +257,9 @@ final class JRaftNode {
 	}
 
 	/**
-	 * A leader that steps down reports the same error for entries that it has appended,
-	 * with another text. The next leader may commit those.
+	 * Whether the entry was certainly not appended. The message has to be checked, since
+	 * a leader that steps down reports the same error code for entries that it has
+	 * appended. The next leader may still commit those entries.
 	 */
 	static boolean wasNotAppended(Status status) {
 		RaftError error = status.getRaftError();
@@ -293,7 +298,7 @@ final class JRaftNode {
 		return (last != null) ? last.getId().getTerm() : 0;
 	}
 
-	/** Stops the node and waits for its end. */
+	/** Stops the node and waits for it to terminate. */
 	synchronized void close() {
 		this.closed = true;
 		if (this.running) {
@@ -326,7 +331,7 @@ final class JRaftNode {
 		}
 	}
 
-	/** A node that refuses entries while it has no memory for them. */
+	/** A node that rejects entries while it has no memory for them. */
 	private static final class LimitedNode extends NodeImpl {
 
 		private static final ErrorResponse BUSY = PeerRequests

@@ -29,14 +29,14 @@ final class JRaftOptions {
 	private static final int MESSAGE_ENTRIES = 4_096;
 
 	/**
-	 * The number of messages with entries that may wait for a response in a fast network.
-	 * Further entries form larger batches.
+	 * The maximum number of in-flight messages with entries on a fast network. Further
+	 * entries wait, and are sent in larger batches.
 	 */
 	private static final int MESSAGES_IN_FLIGHT = 16;
 
 	/**
-	 * A member that is further behind does not confirm the leader for reads, and does not
-	 * serve reads.
+	 * The maximum lag in entries. A member that is further behind neither confirms the
+	 * leader for reads nor serves reads.
 	 */
 	private static final int READ_LAG = 10_000;
 
@@ -44,8 +44,8 @@ final class JRaftOptions {
 	}
 
 	/**
-	 * A request that is too large for a message between members would stop the
-	 * replication for ever.
+	 * Checks that the largest request fits into a message between members. A larger
+	 * request would block replication forever.
 	 */
 	static void requireRequestsFit(int maxRequestBytes) {
 		Checks.require(maxRequestBytes <= MAX_REQUEST_BYTES, "maxRequestBytes", maxRequestBytes,
@@ -80,7 +80,7 @@ final class JRaftOptions {
 		raft.setReadOnlyOptions(ReadOnlyOption.ReadOnlySafe);
 		raft.setMaxReadIndexLag(READ_LAG);
 		raft.setElectionHeartbeatFactor(Math.max(1, electionMillis / (int) options.heartbeatInterval().toMillis()));
-		// Members wait for different times, so that they do not vote at the same time.
+		// Randomize the delay, so that members do not start elections at the same time.
 		raft.setMaxElectionDelayMs(Math.max(1, electionMillis / 2));
 		raft.setApplyBatch(BATCH_ENTRIES);
 		raft.setMaxAppendBufferSize(BATCH_BYTES);

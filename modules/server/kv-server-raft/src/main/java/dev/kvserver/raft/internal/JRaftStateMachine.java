@@ -43,7 +43,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 
 	private final PendingProposals proposals;
 
-	/** The number with which the entries of this member start. */
+	/** The number that prefixes the entries proposed by this member. */
 	private final long incarnation;
 
 	private final Leadership leadership;
@@ -65,10 +65,10 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 	private volatile boolean failed;
 
 	/**
-	 * Creates it.
+	 * Creates the adapter.
 	 * @param state the state machine
 	 * @param proposals the pending proposals of this member
-	 * @param incarnation the number with which the entries of this member start
+	 * @param incarnation the number that prefixes the entries proposed by this member
 	 * @param leadership notified of changes of the leader
 	 * @param peers the connections to other members
 	 * @param progress records what is committed
@@ -118,7 +118,10 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 		this.memory.applied(this.state.appliedIndex(), proposedBytes);
 	}
 
-	/** All members derive the same random id for the epoch that begins here. */
+	/**
+	 * Adds the ID of the epoch that begins with this entry. The ID is random, but all
+	 * members derive the same value.
+	 */
 	private static LogEntry firstOfTerm(LogEntry entry, ByteBuffer data) {
 		long id = LoggedRequest.epochId(data);
 		return new LogEntry(entry.index(), entry.term(), entry.request().toBuilder().setEpochId(id).build(),
@@ -128,7 +131,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 	private void commit(List<LogEntry> batch) {
 		LogEntry last = batch.get(batch.size() - 1);
 		if (last.term() == this.leadership.leadingTerm()) {
-			// Other members can apply the entries at the same time as this one.
+			// Notify the followers first, so that they apply the entries in parallel.
 			this.peers.committed(batch);
 		}
 		this.applying.begin();
@@ -154,13 +157,16 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 	}
 
 	/**
-	 * Whether the state machine has failed to apply entries of SOFAJRaft.
+	 * Whether the state machine has failed to apply committed entries.
 	 */
 	boolean isBroken() {
 		return this.broken;
 	}
 
-	/** Whether entries may count as applied that the state machine has not received. */
+	/**
+	 * Whether a failure was reported. SOFAJRaft may then count entries as applied that
+	 * the state machine has never received.
+	 */
 	boolean hasFailed() {
 		return this.failed;
 	}
@@ -172,10 +178,10 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 	}
 
 	/**
-	 * Makes the store durable. Then SOFAJRaft removes the entries from the log that the
-	 * store contains. If the last entry has voting members, which the store does not
-	 * receive, there is no snapshot before the next entry: another member would expect a
-	 * store that reaches further than the one it gets.
+	 * Flushes the store, so that SOFAJRaft can remove the applied entries from the log.
+	 * If the last entry is a configuration entry, which the store never receives, the
+	 * snapshot is postponed until the next entry. Otherwise, a member that downloads the
+	 * snapshot would expect a higher applied index than the store has.
 	 */
 	@Override
 	public void onSnapshotSave(SnapshotWriter writer, Closure done) {
@@ -197,7 +203,8 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 	}
 
 	/**
-	 * The state is never replaced while it is in use. Instead, the server opens it again.
+	 * Fails the engine if the snapshot is newer than the state. The state is never
+	 * replaced while it is in use, so the server has to reopen it.
 	 */
 	@Override
 	public boolean onSnapshotLoad(SnapshotReader reader) {

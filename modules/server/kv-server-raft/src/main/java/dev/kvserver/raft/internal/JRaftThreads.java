@@ -17,8 +17,8 @@ import dev.kvserver.api.internal.DaemonThreads;
 
 /**
  * The pools and timers of SOFAJRaft, which finds this class with
- * {@link java.util.ServiceLoader}. Each of its shared timers would have a thread per
- * core, and each of its other timers would wake up a thousand times per second.
+ * {@link java.util.ServiceLoader}. By default, each shared timer would have a thread per
+ * core, and each other timer would wake up a thousand times per second.
  */
 @SPI(name = "kvserver", priority = 100)
 public final class JRaftThreads extends DefaultRaftTimerFactory {
@@ -26,8 +26,8 @@ public final class JRaftThreads extends DefaultRaftTimerFactory {
 	private static final int THREADS = 8;
 
 	/**
-	 * A heartbeat waits while entries for its member are read from the disk. This leaves
-	 * a thread for the majority if three of seven members are behind.
+	 * A heartbeat blocks its thread while entries for the same member are read from disk.
+	 * Four threads leave one for the majority even if three of seven members lag.
 	 */
 	private static final int HEARTBEAT_THREADS = 4;
 

@@ -15,25 +15,30 @@ import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.support.proto.NestingLimit;
 
 /**
- * The format of an entry: a random number that the proposing member has chosen at its
- * start, the id of the proposal, both in eight bytes, and the request. With the first
- * two, the member finds its own proposal and need not parse the request. The ids alone
- * are not unique, since each member has its own.
+ * The format of a log entry: the proposing member's incarnation (a random number chosen
+ * at startup, eight bytes), the proposal ID (eight bytes), and the request. The two
+ * numbers let a member recognize its own proposal without parsing the request. The
+ * proposal ID alone is not unique, since each member generates its own IDs.
  */
 final class LoggedRequest {
 
 	private static final int HEAD_BYTES = 2 * Long.BYTES;
 
-	/** The largest request, with room for the head and the header of the request. */
+	/**
+	 * The maximum size of an entry: the largest request, plus room for the two leading
+	 * numbers and the request header.
+	 */
 	private static final int MAX_BYTES = JRaftOptions.MAX_REQUEST_BYTES + 1_024;
 
-	/** The size that an entry has at most if it raises the format level. */
+	/** The maximum size of an entry that raises the format level. */
 	private static final int MAX_RISE_BYTES = 40;
 
 	private LoggedRequest() {
 	}
 
-	/** Returns a random number for the entries of a member, until it is opened again. */
+	/**
+	 * Returns a random number that identifies a member's entries until it is reopened.
+	 */
 	static long newIncarnation() {
 		return new SecureRandom().nextLong();
 	}
@@ -77,8 +82,8 @@ final class LoggedRequest {
 	}
 
 	/**
-	 * Rejects entries that cannot be parsed, or not be sent to other members, since all
-	 * members must be able to apply the log.
+	 * Rejects entries that cannot be parsed, or are too large to be sent to other
+	 * members, since all members must be able to apply the log.
 	 */
 	static InternalRaftRequest requireReadable(ByteBuffer entry) {
 		if (entry.remaining() > MAX_BYTES) {

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * @param snapshots the marks of snapshots
  * @param upload sends the store to other members
  * @param votes the term and the vote
- * @param progress what this member has promised to the others
+ * @param progress records the state that this member has acknowledged
  */
 record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, VoteFile votes,
 		ProgressRecorder progress) {
@@ -70,8 +70,8 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 		boolean fresh = !Files.exists(vote(directory));
 		long memberId = member.identity().memberId();
 		if (progress != null) {
-			// Rewrite the progress: a received store lacks its copy, which is only
-			// tolerated until the snapshot is discarded below.
+			// Recreate the progress file that a received store lacks. The missing file is
+			// only tolerated until the snapshot is discarded below.
 			member.progress().create(progress);
 		}
 		else if (fresh && state.appliedIndex() > 0 && others(state, memberId).stream().anyMatch(MemberLists::hasRun)) {
@@ -114,8 +114,8 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 	}
 
 	/**
-	 * Opens the files of a member. After a failure, it closes them and the connections,
-	 * since the server tries again.
+	 * Opens the files of a member. On failure, closes the files and the peer connections,
+	 * since the server will retry.
 	 */
 	static MemberFiles open(ClusterMember member, StateMachine state, Peers peers, Executor blocking) {
 		RaftLog log = null;
@@ -152,7 +152,10 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 		}
 	}
 
-	/** Checks the log and the vote against the progress, and connects them with it. */
+	/**
+	 * Checks the log and the vote against the recorded progress, and registers a recorder
+	 * that tracks their changes.
+	 */
 	private static ProgressRecorder progressRecorder(ClusterMember member, RaftLog log, VoteFile votes,
 			SnapshotStore snapshots) {
 		LogId last = new LogId(log.getLastLogIndex(), log.termOf(log.getLastLogIndex()));

@@ -9,7 +9,7 @@ import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.options.PeerOptions;
 
-/** Questions about a list of members. */
+/** Utility methods for member lists. */
 public final class MemberLists {
 
 	private MemberLists() {
@@ -27,7 +27,7 @@ public final class MemberLists {
 		return voters(members).stream().map(Member::getID).toList();
 	}
 
-	/** A member adds its name when it runs for the first time. */
+	/** Whether a member has ever run. A member adds its name on its first startup. */
 	public static boolean hasRun(Member member) {
 		return !member.getName().isEmpty();
 	}

@@ -25,7 +25,7 @@ final class OfflineLog implements AutoCloseable {
 		this.log = RaftLog.open(new FileDisk(), directory, 0, Runnable::run);
 	}
 
-	/** Passes on the requests that follow the last entry of the store. */
+	/** Passes the requests after the store's last applied entry to the sink. */
 	void replay(@Nullable MemberProgress progress, long appliedIndex, long appliedTerm, CommitSink sink) {
 		long last = this.log.getLastLogIndex();
 		if (progress != null && !this.log.claim(progress.owner())) {

@@ -16,7 +16,7 @@ import static java.util.Objects.requireNonNull;
  * Keeps the {@link MemberProgress} of a running member up to date with its log and its
  * vote.
  * <p>
- * The log can be behind the progress if its end was lost, or if it was replaced by an
+ * The log can be behind the progress if its tail was lost, or if it was replaced by an
  * older copy. The progress then keeps the last entry that was acknowledged, until the
  * leader has sent it again. {@link HistoryGuard} lets the member vote as if it still had
  * that entry.
@@ -36,10 +36,10 @@ final class ProgressRecorder implements LogListener, AutoCloseable {
 	/** Changed under the lock of this object, which is held while the disk is written. */
 	private volatile MemberProgress progress;
 
-	/** The history can change without that lock. It is stored before the next entry. */
+	/** Can change without holding the lock. Stored before the next entry is written. */
 	private final AtomicReference<LogIdentity> history;
 
-	/** The last entry of the log, or of the store if that is further; guarded by this. */
+	/** The last entry of the log or of the store, whichever is later; guarded by this. */
 	private LogId last;
 
 	/** The last entry that was applied; guarded by this. */
@@ -51,7 +51,8 @@ final class ProgressRecorder implements LogListener, AutoCloseable {
 		this.log = log;
 		this.last = last;
 		this.history = new AtomicReference<>(progress.history());
-		// An older log can have entries that were later replaced by committed ones.
+		// Reset the commit index if the log is an older copy, which can contain entries
+		// that were later replaced by committed ones.
 		this.progress = progress.isAfter(last.getIndex(), last.getTerm()) ? progress.withCommitted(0)
 				: progress.withLast(last.getIndex(), last.getTerm());
 		files.begin(this.progress);
@@ -73,9 +74,8 @@ final class ProgressRecorder implements LogListener, AutoCloseable {
 	}
 
 	/**
-	 * Takes the history of a leader, unless this member has confirmed its own. Does not
-	 * block.
-	 * @return whether it was taken
+	 * Adopts a leader's history, unless the local history is confirmed. Does not block.
+	 * @return whether it was adopted
 	 */
 	boolean adopt(LogIdentity leaderLog) {
 		LogIdentity next = new LogIdentity(leaderLog.origin(), leaderLog.id(), false);
@@ -134,8 +134,8 @@ final class ProgressRecorder implements LogListener, AutoCloseable {
 	/**
 	 * Called when a vote is durable, before it counts.
 	 * @throws dev.kvserver.server.failure.StorageException if this member would elect
-	 * itself with an incomplete log, which only the single voting member of a cluster
-	 * tries
+	 * itself with an incomplete log, which can only happen if it is the cluster's only
+	 * voter
 	 */
 	synchronized void voted(long term, long member) {
 		write(this.progress.withVote(term, member));

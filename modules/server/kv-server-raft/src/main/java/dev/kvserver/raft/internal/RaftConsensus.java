@@ -7,7 +7,7 @@ import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.shared.backup.EpochHistory;
 
-/** What a {@link Consensus} with Raft offers beyond other replicated logs. */
+/** The Raft-specific extensions of {@link Consensus}. */
 public interface RaftConsensus extends Consensus {
 
 	/** Returns {@link StateMachine#history()}. */
@@ -28,15 +28,15 @@ public interface RaftConsensus extends Consensus {
 	String failure(long memberId);
 
 	/**
-	 * Notifies the consensus that {@link StateMachine#members()} has changed. Each
-	 * majority of its voting members can elect a leader at any time.
+	 * Notifies the consensus that {@link StateMachine#members()} has changed. Any
+	 * majority of the listed voting members can elect a leader at any time.
 	 */
 	void membersChanged();
 
 	/**
-	 * Waits until the votes that count are those of {@link StateMachine#members()},
-	 * except for members that would make the majority larger and do not have the log yet.
-	 * Only called while this member is the leader.
+	 * Waits until Raft's voters match the voting members in
+	 * {@link StateMachine#members()}. Does not wait for members that would enlarge the
+	 * majority and do not have the log yet. Only called while this member is the leader.
 	 * @param response completed with {@code Empty}, or with {@code LEADER_CHANGED}
 	 */
 	void awaitVoters(Completion response);

@@ -60,7 +60,7 @@ final class RaftMember implements RaftConsensus {
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(RaftMember.class));
 
 	/**
-	 * As in etcd, the timeout is five seconds for the disk and the network, and two
+	 * As in etcd, the timeout is five seconds for the disk and the network, plus two
 	 * election timeouts.
 	 */
 	private static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -81,7 +81,7 @@ final class RaftMember implements RaftConsensus {
 
 	private final Peers peers;
 
-	/** The number with which the entries start, until this member is opened again. */
+	/** The number that prefixes this member's entries until it is reopened. */
 	private final long incarnation = LoggedRequest.newIncarnation();
 
 	private final PendingProposals proposals;
@@ -199,7 +199,10 @@ final class RaftMember implements RaftConsensus {
 				(id) -> this.peers.link(id).refusal(), (mayStart) -> this.blocking.execute(() -> firstStart(mayStart)));
 	}
 
-	/** Combines agents for one thread, which only an {@link Error} ends. */
+	/**
+	 * Combines agents for one thread. Exceptions are logged and the work is retried, so
+	 * only an {@link Error} terminates the thread.
+	 */
 	static Agent retrying(Agent... agents) {
 		Consumer<Throwable> log = (failure) -> FAILURES.report("Work for the cluster has failed and is retried",
 				failure);
@@ -222,9 +225,10 @@ final class RaftMember implements RaftConsensus {
 	}
 
 	/**
-	 * Members reject connections to another id, so any address can be tried. The
-	 * configured one finds a member that has moved. A member that joins only knows the
-	 * ids of the first members, and finds any other one by trying all addresses.
+	 * Returns the URLs at which to look for a member. Trying a wrong address is safe,
+	 * since a member rejects connections meant for another ID. The configured URLs find a
+	 * member that has moved. A joining member knows only the IDs of the initial members,
+	 * so it tries all configured URLs for any other ID.
 	 */
 	private List<String> urls(long id) {
 		Member member = MemberLists.find(this.state.members(), id);
@@ -259,7 +263,10 @@ final class RaftMember implements RaftConsensus {
 		this.stalls.start();
 	}
 
-	/** Entries of a new level can be logged long before its rise is applied here. */
+	/**
+	 * Prepares a new format level when the entry that raises it is logged. Entries in the
+	 * new format can be logged long before this member applies that entry.
+	 */
 	private void prepareLevel(int level) {
 		try {
 			if (level != 0) {
@@ -276,7 +283,7 @@ final class RaftMember implements RaftConsensus {
 		return this.log.getLastLogIndex() > firstIndex() || this.state.appliedIndex() > firstIndex();
 	}
 
-	/** The index, and the term, with which a member starts. */
+	/** The initial index of a member, which is also its initial term. */
 	private long firstIndex() {
 		return isRestored() ? MemberProgress.RESTORED : 0;
 	}
@@ -353,7 +360,10 @@ final class RaftMember implements RaftConsensus {
 		}
 	}
 
-	/** The first entry of a term has the voters, so the state machine does not see it. */
+	/**
+	 * Reports the applied term to the pending proposals. The state machine cannot do
+	 * that, since it never sees a term's first entry, which is a configuration entry.
+	 */
 	private int reportAppliedTerm(JRaftStateMachine machine) {
 		if (!this.proposals.hasApplied(this.leadership.term())) {
 			long term = this.log.termOf(this.node.appliedIndex());
@@ -468,14 +478,21 @@ final class RaftMember implements RaftConsensus {
 		return Math.max(committedForApplying(), this.peers.announcedIndex());
 	}
 
-	/** SOFAJRaft only reports the index that its apply thread has taken up. */
+	/**
+	 * Returns the commit index as far as it is known locally. SOFAJRaft only reports the
+	 * index that its apply thread has started to process.
+	 */
 	private long committedForApplying() {
-		// Until there is a leader, only the progress has the index from before a restart.
+		// Until there is a leader, only the progress files know the commit index from
+		// before a restart.
 		long known = Math.max(this.state.appliedIndex(), this.progress.progress().committedIndex());
 		return Math.max(isLocked() ? this.committedIndex : this.node.committedIndex(), known);
 	}
 
-	/** Whether a call of the node would wait for the disk. */
+	/**
+	 * Whether a call to the node would block, since the node holds its lock while it
+	 * writes the vote.
+	 */
 	private boolean isLocked() {
 		return this.voting.busyNanos() > 0;
 	}
@@ -518,7 +535,7 @@ final class RaftMember implements RaftConsensus {
 		this.peers.close();
 	}
 
-	/** The requests of other members to this one as the leader. */
+	/** Handles the requests that other members send to the leader. */
 	private final class RequestsToLeader implements PeerRequests.Leading {
 
 		@Override

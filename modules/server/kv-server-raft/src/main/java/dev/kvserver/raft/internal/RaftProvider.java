@@ -26,14 +26,14 @@ import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides consensus with Raft. It creates one member after the other for the same
- * server.
+ * Provides consensus with Raft. A server keeps one provider, which creates a new member
+ * each time the engine is reopened.
  */
 public final class RaftProvider implements MemberLogReader {
 
 	static {
-		// Each thread would keep buffers of up to 4 MB. The names are relocated,
-		// so they only affect the copy of SOFAJRaft in this module.
+		// By default, each thread would keep buffers of up to 4 MB. The property names
+		// are relocated, so they only affect this module's copy of SOFAJRaft.
 		System.setProperty("jraft.max_collector_size_per_thread", "0");
 		// These pools grow on demand, but would keep an idle thread for each core.
 		System.setProperty("jraft.rpc.closure.threadpool.size.min", "0");
@@ -46,15 +46,21 @@ public final class RaftProvider implements MemberLogReader {
 
 	private volatile @Nullable PeerReceiver current;
 
-	/** The same for all members, so that a received snapshot is counted. */
+	/**
+	 * Outlives each opened member, so that the count of a received snapshot survives the
+	 * reopening.
+	 */
 	private volatile @Nullable ClusterMetrics metrics;
 
-	/** The member of these metrics, which changes when it is replaced. */
+	/**
+	 * The member that the metrics belong to. The ID changes when the member is replaced.
+	 */
 	private volatile long memberId;
 
 	/**
 	 * Returns the gRPC services for other members. The peer port is open before the first
-	 * {@link #open} and while a failed engine is replaced; calls fail meanwhile.
+	 * {@link #open} and while a failed engine is replaced; calls fail during those
+	 * periods.
 	 */
 	public List<ServerServiceDefinition> services() {
 		return List.of(new PeerService(() -> this.current, this.blocking).definition());
@@ -80,7 +86,8 @@ public final class RaftProvider implements MemberLogReader {
 
 	private static boolean neverVoted(Path directory) {
 		Path vote = MemberFiles.vote(directory);
-		// Only the first start creates the directory before the log.
+		// The log directory is only missing during the first startup. Once it exists, a
+		// missing vote file may have been lost.
 		return Files.exists(vote) ? VoteFile.open(vote).getTerm() == 0 : !Files.exists(MemberFiles.log(directory));
 	}
 

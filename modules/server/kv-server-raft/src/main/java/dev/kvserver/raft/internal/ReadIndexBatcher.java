@@ -50,7 +50,7 @@ final class ReadIndexBatcher implements Agent {
 
 	private final ClusterMetrics metrics;
 
-	/** Repetitions of a failed round are not counted. */
+	/** Whether the last round failed. Retries are not counted as further failures. */
 	private volatile boolean failing;
 
 	/** The reads of the next round; guarded by this. */
@@ -63,13 +63,13 @@ final class ReadIndexBatcher implements Agent {
 	private boolean stopped;
 
 	/**
-	 * Creates it.
+	 * Creates the batcher.
 	 * @param node the Raft node, which must be running before the first read
 	 * @param available whether SOFAJRaft can respond now
 	 * @param complete whether the state machine has applied all entries of SOFAJRaft
 	 * @param clock the clock
 	 * @param timeoutNanos the timeout of a read
-	 * @param roundNanos the timeout of a round, which is then repeated
+	 * @param roundNanos the timeout of a round, after which it is retried
 	 * @param metrics counts slow and failed rounds
 	 */
 	ReadIndexBatcher(Node node, BooleanSupplier available, BooleanSupplier complete, Clock clock, long timeoutNanos,
@@ -113,13 +113,13 @@ final class ReadIndexBatcher implements Agent {
 			this.node.readIndex(ReadOnlyOption.ReadOnlySafe, NOTHING, round);
 		}
 		catch (IllegalStateException ex) {
-			// The Raft node is stopping, and also calls the round.
+			// The Raft node is stopping. It still invokes the round's callback.
 		}
 	}
 
 	/**
-	 * Only the first call for a round counts. Reads without a response are repeated by
-	 * {@link #doWork}.
+	 * Completes a round. Only the first call for a round has an effect. If the round has
+	 * failed, {@link #doWork} retries its reads.
 	 */
 	private void end(Round round, boolean successful) {
 		boolean failed;
@@ -136,8 +136,8 @@ final class ReadIndexBatcher implements Agent {
 		}
 		if (successful) {
 			begin();
-			// A read can refer to its response, whose memory is only counted until it was
-			// sent. So the round must not keep the reads that it has started.
+			// Remove each read from the round as it starts. A read can reference its
+			// response, whose memory is only accounted for until it has been sent.
 			for (Waiting read = round.readers.poll(); read != null; read = round.readers.poll()) {
 				read.ready();
 			}
@@ -236,7 +236,7 @@ final class ReadIndexBatcher implements Agent {
 		private final long startNanos;
 
 		Round(Queue<Waiting> readers, long startNanos) {
-			// Without SOFAJRaft's timeout, which would keep a thread busy.
+			// Disable SOFAJRaft's timeout, which would keep a thread busy.
 			super(-1);
 			this.readers = readers;
 			this.startNanos = startNanos;

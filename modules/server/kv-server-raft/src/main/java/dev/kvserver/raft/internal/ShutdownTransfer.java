@@ -10,8 +10,8 @@ import dev.kvserver.raft.internal.peer.Peers;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 
 /**
- * Transfers the leadership of a member that stops to the one with most of the log, so
- * that the others need not wait for an election.
+ * Transfers leadership on shutdown to the member with the most complete log, so that the
+ * other members need not wait for an election.
  */
 final class ShutdownTransfer {
 
@@ -37,8 +37,8 @@ final class ShutdownTransfer {
 	}
 
 	/**
-	 * Waits until the new leader has committed an entry, which is faster while this
-	 * member confirms entries, too.
+	 * Starts the transfer, and waits until the new leader has committed an entry. That
+	 * commit is faster while this member still acknowledges entries.
 	 * @param term the term in which this member leads
 	 */
 	void run(long term) {

@@ -13,23 +13,23 @@ import dev.kvserver.server.options.PeerOptions;
 
 /**
  * Limits the length of the log. After a number of entries, it makes SOFAJRaft take a
- * snapshot, which removes the entries before the previous snapshot from the log. So one
- * to two times this number of entries remain.
+ * snapshot, which removes the entries before the previous snapshot from the log. The log
+ * therefore keeps between one and two times that number of entries.
  * <p>
- * The leader keeps more of them for a member that is behind, up to a limit, since sending
+ * The leader keeps more entries for a member that is behind, up to a limit, since sending
  * the whole state takes longer. No snapshot is taken while a member receives the whole
- * state and the entries that were written meanwhile, or while the last entry only has
- * voting members, see {@link JRaftStateMachine#onSnapshotSave}.
+ * state and the entries written during the transfer, or while the last entry is a
+ * configuration entry, see {@link JRaftStateMachine#onSnapshotSave}.
  */
 final class SnapshotTrigger implements Agent {
 
 	/**
-	 * Making the store durable must not take more than one part in this number of the
-	 * time.
+	 * The pause after a snapshot, as a multiple of the snapshot's duration. Limits the
+	 * share of time spent flushing the store.
 	 */
 	private static final int PART_OF_TIME = 20;
 
-	/** The number of files of the log up to which it is kept for other members. */
+	/** The maximum number of log files that are kept for lagging members. */
 	private static final int MAX_FILES = 8;
 
 	private final Node node;
@@ -53,7 +53,7 @@ final class SnapshotTrigger implements Agent {
 	private volatile long nextNanos = System.nanoTime();
 
 	/**
-	 * Creates it.
+	 * Creates the trigger.
 	 * @param node the Raft node
 	 * @param memberId the id of this member
 	 * @param state the state
@@ -94,7 +94,10 @@ final class SnapshotTrigger implements Agent {
 		return 0;
 	}
 
-	/** Returns the match index of a member if this one leads, else the maximum. */
+	/**
+	 * Returns a member's match index, or {@code Long.MAX_VALUE} if this member does not
+	 * lead or the receiver is no longer a member.
+	 */
 	private long neededAfter(long receiver) {
 		boolean sending = this.node.isLeader()
 				&& this.state.members().stream().anyMatch((member) -> member.getID() == receiver);

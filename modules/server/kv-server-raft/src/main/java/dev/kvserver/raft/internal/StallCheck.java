@@ -25,14 +25,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes a stalled member step down. SOFAJRaft sends heartbeats on threads of their own,
- * so a leader would remain one although its disk or its apply thread hangs.
+ * so a leader would stay the leader even if its disk or its apply thread hangs.
  * <p>
  * A member is stalled if one write to the disk, or one batch of entries, takes an
- * election timeout, or if its engine has failed. That alone is no reason for an election:
- * the others may be as slow, for example with the same large request. So it asks them,
- * and only steps down while the healthy members are a majority. A leader then hands over.
- * That needs the lock of the node, so half an election timeout later the member also
- * stops sending heartbeats and asking for votes.
+ * election timeout, or if its engine has failed. A stall alone does not justify an
+ * election: the other members may be just as slow, for example because of the same large
+ * request. So the member asks them, and steps down only while the healthy members form a
+ * majority. A stalled leader transfers its leadership. The transfer needs the node's lock
+ * and can therefore hang, so half an election timeout later the member also stops sending
+ * heartbeats and asking for votes.
  * <p>
  * Has a thread of its own, which uses neither the disk nor the lock of the node.
  */
@@ -40,7 +41,7 @@ final class StallCheck implements Agent, AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(StallCheck.class);
 
-	/** The checks in one election timeout. */
+	/** The number of checks per election timeout. */
 	private static final int CHECKS = 4;
 
 	/** For how many election timeouts a member counts as unhealthy after a stall. */
@@ -79,7 +80,7 @@ final class StallCheck implements Agent, AutoCloseable {
 	private long steppingDownNanos;
 
 	/**
-	 * Creates it without starting its thread.
+	 * Creates the check without starting its thread.
 	 * @param work the work that can hang
 	 * @param blocking runs blocking work
 	 */
@@ -147,7 +148,8 @@ final class StallCheck implements Agent, AutoCloseable {
 			this.blocking.execute(() -> handOver(successors));
 		}
 		this.node.requests().mute(this.steppingDown && now - this.steppingDownNanos >= this.electionNanos / 2);
-		// The apply thread would report this, but it can be the one that hangs.
+		// The apply thread normally reports the loss of leadership, but it may be the
+		// thread that hangs.
 		long term = this.leadership.leadingTerm();
 		if (stalled && term != 0 && this.node.jraft().getNodeState() == State.STATE_FOLLOWER) {
 			this.leadership.resign(term);

@@ -8,8 +8,8 @@ import dev.kvserver.raft.internal.peer.Peers;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 
 /**
- * Chooses the error for a proposal that has timed out. As in etcd, it contains a possible
- * reason.
+ * Chooses the error for a proposal that has timed out. As in etcd, the error names a
+ * possible cause.
  */
 final class TimeoutErrors implements LongFunction<EtcdError> {
 

@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the term and the vote in it, without which a member could vote twice. The file
- * contains the term, the id of the member or 0, and a checksum. It is overwritten, since
- * replacing it would take several syncs of the disk, for which an election waits. Disks
- * write a sector completely or not at all.
+ * Stores the current term and the vote cast in it, so that a member cannot vote twice.
+ * The file contains the term, the ID of the member voted for (or 0), and a checksum. The
+ * file is overwritten in place, since replacing it would take several disk syncs and
+ * delay elections. That is safe because disks write a sector completely or not at all.
  */
 final class VoteFile implements RaftMetaStorage {
 
@@ -72,8 +72,8 @@ final class VoteFile implements RaftMetaStorage {
 	}
 
 	/**
-	 * Checks that this is not an older vote or that of another member.
-	 * @param progress what this member has promised
+	 * Checks that the file is not outdated and does not belong to another member.
+	 * @param progress the state that this member has acknowledged
 	 * @param lastTerm the term of the last entry of its log
 	 * @return the progress with this vote, which may be later
 	 */
@@ -85,7 +85,7 @@ final class VoteFile implements RaftMetaStorage {
 		return progress.withVote(this.term, this.votedFor);
 	}
 
-	/** Reports all later votes. Called before the node starts. */
+	/** Sets the recorder for all later votes. Called before the node starts. */
 	void reportTo(ProgressRecorder value) {
 		this.progressRecorder = value;
 	}
@@ -95,7 +95,7 @@ final class VoteFile implements RaftMetaStorage {
 		return content.putInt(Checksums.crc32c(content, 2 * Long.BYTES)).flip();
 	}
 
-	/** SOFAJRaft holds the lock of its node while the file is written. */
+	/** Tracks writes to the file, during which SOFAJRaft holds the node's lock. */
 	StallDetector progress() {
 		return this.writing;
 	}

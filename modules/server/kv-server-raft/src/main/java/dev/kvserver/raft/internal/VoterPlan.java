@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * The list of members is part of the state, and SOFAJRaft has its configuration in other
  * entries, so the two cannot change at once. The leader can die in between. Even then,
  * each majority of the listed voters must be a majority in Raft, so that it can elect a
- * leader. This holds if the list is the one with the even number of voters: 3 of 4
- * contain 2 of any 3, and 2 of 2 are 2 of 3. That determines the order:
+ * leader. This holds if, between the two steps, the list has the even number of voters
+ * and Raft has the odd number. For example, 3 of 4 listed voters include 2 of Raft's 3,
+ * and 2 of 2 listed voters are 2 of Raft's 3. That determines the order:
  *
  * <pre>
  *   voters               first      then
@@ -26,19 +27,19 @@ import org.jspecify.annotations.Nullable;
  *   2 to 1, 4 to 3       Raft       the list
  * </pre>
  *
- * So Raft never needs a member that the list has lost, and a member that has not started
- * never makes the majority larger. If a leader dies before it has changed the list, the
- * next one changes Raft back.
+ * So Raft never needs a member that was removed from the list, and a member that has not
+ * started never makes the majority larger. If a leader dies before it has changed the
+ * list, the next leader reverts the Raft configuration.
  *
  * @param leader the id of the leader
  * @param voters the ids of the voting members in Raft
  * @param learners the ids of the learners in Raft
- * @param ready the ids of the members that respond and have the log, with the leader
+ * @param ready the ids of the members that respond and have the log, including the leader
  */
 record VoterPlan(long leader, Set<Long> voters, Set<Long> learners, Set<Long> ready) {
 
 	/**
-	 * Whether the list may change without a step in Raft before.
+	 * Whether the member list may change without changing the Raft configuration first.
 	 * @param listed the voters of the list
 	 * @param changed its voters after the change
 	 */

@@ -33,12 +33,13 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.support.loop.Agent;
 
 /**
- * Keeps the configuration of Raft and the members of the state together, in the order of
- * {@link VoterPlan}. On the leader, proposals that add, promote or remove a member wait
- * here, and are appended one at a time when Raft is ready for them. If this member stops
- * leading before, they are returned, and sent to the next leader.
+ * Keeps the Raft configuration in sync with the state's member list, in the order that
+ * {@link VoterPlan} defines. On the leader, proposals that add, promote or remove a
+ * member wait here, and are appended one at a time when Raft is ready for them. If this
+ * member loses its leadership first, the proposals are returned to their senders, which
+ * send them to the next leader.
  * <p>
- * The methods of the agent run on one thread, the others on any.
+ * The methods of the agent run on one thread, and the other methods on any thread.
  */
 final class Voters implements Agent {
 
@@ -47,7 +48,7 @@ final class Voters implements Agent {
 	/** A member has caught up when it is this close to the commit index. */
 	private static final int MAX_LAG = 1_000;
 
-	/** The time for which a proposal waits before it is returned. */
+	/** How long a proposal waits before it is returned to its sender. */
 	private static final long WAITING_NANOS = TimeUnit.SECONDS.toNanos(5);
 
 	private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -89,7 +90,7 @@ final class Voters implements Agent {
 	private long removedNanos;
 
 	/**
-	 * Creates it.
+	 * Creates the agent.
 	 * @param node the Raft node
 	 * @param memberId the id of this member
 	 * @param state the state machine, which has the members
@@ -167,7 +168,10 @@ final class Voters implements Agent {
 		}
 	}
 
-	/** Aligns the Raft configuration with the member list, then the next proposal. */
+	/**
+	 * Aligns the Raft configuration with the member list, and then processes the next
+	 * proposal.
+	 */
 	private void lead(long term) {
 		// Count the callers first, so that the member list includes their changes.
 		int settled = this.waiting.size();
@@ -195,7 +199,10 @@ final class Voters implements Agent {
 		}
 	}
 
-	/** A removed member gets the log for an election timeout, to learn of its removal. */
+	/**
+	 * Returns the members that receive the log. A removed member keeps receiving it for
+	 * one election timeout, so that it learns of its removal.
+	 */
 	private Set<Long> receivers(Collection<Member> members) {
 		Set<Long> receivers = members.stream().map(Member::getID).collect(Collectors.toCollection(HashSet::new));
 		long electionNanos = TimeUnit.MILLISECONDS.toNanos(this.jraft.getOptions().getElectionTimeoutMs());
@@ -226,7 +233,7 @@ final class Voters implements Agent {
 		return names.stream().map(MemberNames::id).collect(Collectors.toSet());
 	}
 
-	/** Returns whether there is a step. */
+	/** Starts the step, if there is one, and returns whether there was. */
 	private boolean take(@Nullable Step step) {
 		if (step == null) {
 			return false;
@@ -260,7 +267,7 @@ final class Voters implements Agent {
 		}
 	}
 
-	/** SOFAJRaft does not accept an empty list. */
+	/** Replaces the learners. SOFAJRaft's {@code resetLearners} rejects an empty list. */
 	private void replaceLearners(List<PeerId> learners) {
 		if (learners.isEmpty()) {
 			this.jraft.removeLearners(this.jraft.getCurrentConf().listLearners(), this::stepped);

@@ -9,31 +9,29 @@
  * that proposed it. It is only sent again if it is certain that the leader did not log
  * it. The leader sends the commit index to the others at once if one of their clients may
  * be waiting for it, and otherwise after a few milliseconds without further entries.
- * SOFAJRaft only does so with the next entries or heartbeat.
+ * SOFAJRaft alone would only send it with the next entries or heartbeat.
  * <p>
  * A linearizable read requests the commit index from the leader. One request serves all
  * reads that have arrived before it was sent ({@code ReadIndexBatcher}).
  * <p>
- * Raft relies on disks that never forget. {@code FirstStart} keeps a member that may have
- * lost its log from voting, and {@code MemberFiles} compares all parts of the directory
- * with the {@code ProgressFiles} at the start. A member stops if it was removed, or if
- * another process has its identity ({@code IdentityCheck}).
+ * Raft assumes that disks never lose data. {@code FirstStart} keeps a member that may
+ * have lost its log from voting, and {@code MemberFiles} compares all parts of the
+ * directory with the {@code ProgressFiles} at startup. A member stops if it was removed,
+ * or if another process has its identity ({@code IdentityCheck}).
  * <p>
  * Two clusters that were formed with the same options have the same ids, indexes and
- * terms. Each request of Raft therefore names its history: the hash of the restored data,
- * if any, and a random number of the first leader. A member takes the history of each
- * leader until an entry is committed, and rejects all others afterwards
- * ({@code HistoryGuard}). Restored data counts as entry 1 of the log
- * ({@code RestoredMembers}).
+ * terms. Each Raft request therefore names its history: the hash of the restored data, if
+ * any, and a random number chosen by the first leader. A member adopts the history of
+ * each leader until an entry is committed, and rejects all others afterwards ({@code
+ * HistoryGuard}). Restored data counts as entry 1 of the log ({@code RestoredMembers}).
  * <p>
- * {@code VoterPlan} orders the changes of members, and {@code Voters} holds a proposal
- * about a member back until Raft is ready for it. A listed member that does not vote is a
- * learner in Raft. A leader that is to be removed first hands over.
+ * {@code VoterPlan} orders the changes of members, and {@code Voters} holds back a
+ * membership proposal until Raft is ready for it. A listed member that does not vote is a
+ * learner in Raft. A leader that is to be removed first transfers its leadership.
  * <p>
- * The threads that write the log and the vote and that apply entries show how long their
- * current work takes ({@code StallDetector}). The health checks read that. A stalled
- * member asks the others, and gives way if a majority of them works well
- * ({@code StallCheck}).
+ * The threads that write the log and the vote and that apply entries report to the health
+ * checks how long their current work has taken ({@code StallDetector}). A stalled member
+ * asks the other members, and steps down if a majority is healthy ({@code StallCheck}).
  * <p>
  * Internal: may change in every release.
  */

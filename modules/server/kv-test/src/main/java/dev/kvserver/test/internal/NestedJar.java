@@ -21,12 +21,12 @@ import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A jar inside that of {@code kv-test}. Thread-safe.
+ * A jar that is nested in the {@code kv-test} jar. Thread-safe.
  * <p>
  * It is read from a temporary copy, which stays open as long as the JVM runs. Windows
- * cannot delete such a file in a shutdown hook. So the copy is opened in a mode in which
- * the operating system deletes it, even if the JVM is killed. It then cannot be opened by
- * its name, which is why its entries have URLs of their own.
+ * cannot delete an open file in a shutdown hook. So the copy is opened in a mode in which
+ * the operating system deletes it, even if the JVM is killed. In that mode, the copy
+ * cannot be opened again by name, so its entries need a custom URL handler.
  */
 final class NestedJar extends URLStreamHandler {
 

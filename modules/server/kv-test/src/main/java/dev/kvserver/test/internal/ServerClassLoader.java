@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the server from the jars that are nested in this one. It sees the JDK and this
- * package, and nothing else of the test's class path. All servers share one instance.
+ * Loads the server from the jars that are nested in the {@code kv-test} jar. This class
+ * loader sees the JDK and this package, and nothing else of the test's class path. All
+ * servers share one instance.
  * <p>
  * It never becomes the context class loader of a thread. The server does not need that,
  * and shared threads of the JDK would inherit it if the server happened to start them.

@@ -5,7 +5,9 @@ import java.time.Duration;
 
 import org.jspecify.annotations.Nullable;
 
-/** A running server, as {@code KvTestServer} describes it. */
+/**
+ * Controls a running server. See {@code KvTestServer} for the contract of each method.
+ */
 public interface ServerControls {
 
 	String endpoint();

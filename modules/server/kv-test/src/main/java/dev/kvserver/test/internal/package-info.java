@@ -1,6 +1,6 @@
 /**
- * Internal: the class loader of the server, and the types that both of its sides share.
- * They may only use the JDK.
+ * Internal: the server's class loader, and the types that the test and the isolated
+ * server share. These types may only depend on the JDK.
  */
 @NullMarked
 package dev.kvserver.test.internal;

@@ -39,7 +39,7 @@ public final class ConfigFile {
 	private static final Pattern IN_SECTIONS = Pattern.compile(
 			"(peer|client|socket|raft)-.*|discovery-(?!srv).*" + "|(cert|key|trusted-ca|config)-file|auto-tls|version");
 
-	/** Keys that etcd reads into another structure, which its errors name. */
+	/** Keys that etcd reads into a separate struct, whose name appears in its errors. */
 	private static final Set<String> SEPARATE = Set.of("listen-peer-urls", "listen-client-urls",
 			"listen-client-http-urls", "initial-advertise-peer-urls", "advertise-client-urls", "cors", "host-whitelist",
 			"feature-gates", CLIENT, PEER);

@@ -39,9 +39,9 @@ import static dev.kvserver.etcd.internal.flags.FlagKind.URLS;
 
 /**
  * The flags of etcd 3.7 (etcd-contract section 6), in the order of its help, and
- * {@linkplain FlagGroup#OWN a few more}. The name of a constant is that of the
- * environment variable without {@code ETCD_}. This table only describes the flags; the
- * command decides which option a flag sets.
+ * {@linkplain FlagGroup#OWN a few more}. Each constant is named after its environment
+ * variable, without {@code ETCD_}. This table only describes the flags; the command
+ * decides which option a flag sets.
  */
 public enum EtcdFlag {
 

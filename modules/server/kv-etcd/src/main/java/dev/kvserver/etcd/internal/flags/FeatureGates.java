@@ -22,7 +22,7 @@ public final class FeatureGates {
 	/** Whether the times of {@link #LEASE_CHECKPOINT} are also stored in the database. */
 	public static final String LEASE_CHECKPOINT_PERSIST = "LeaseCheckpointPersist";
 
-	/** Whether members compare their data with that of the leader when they start. */
+	/** Whether members compare their data with the leader's data when they start. */
 	public static final String INITIAL_CORRUPT_CHECK = "InitialCorruptCheck";
 
 	private static final String ALL_ALPHA = "AllAlpha";

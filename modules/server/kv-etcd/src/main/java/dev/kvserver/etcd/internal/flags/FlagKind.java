@@ -10,7 +10,8 @@ import dev.kvserver.server.internal.shared.flags.GoDuration;
 import dev.kvserver.server.internal.shared.flags.GoText;
 
 /**
- * The types of flags: the syntax of the value, which is that of Go, and the Java type.
+ * The flag types. Each type defines the value's syntax, which follows Go, and its Java
+ * type.
  */
 public enum FlagKind {
 

@@ -19,7 +19,8 @@ public final class FlagValues {
 
 	/**
 	 * Parses and sets the value of a flag, and replaces the previous one. If
-	 * {@code --autopilot} is set, that of {@code --force-new-cluster} remains a text.
+	 * {@code --autopilot} is set, the value of {@code --force-new-cluster} remains a
+	 * string.
 	 * @param flag the flag
 	 * @param text the value on the command line or in the environment variable
 	 * @throws FlagException if etcd rejects the value

@@ -6,7 +6,9 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.Locale;
 
-/** Converts errors of files to the messages of Go. */
+/**
+ * Converts file errors to Go's messages.
+ */
 public final class GoFiles {
 
 	private GoFiles() {
@@ -16,7 +18,7 @@ public final class GoFiles {
 	 * The message for a file that cannot be opened.
 	 * @param file the file, as the user has written it
 	 * @param failure the exception
-	 * @return the message, which is that of Go for the most frequent reasons
+	 * @return the message, which matches Go's for the most common causes
 	 */
 	public static String cannotOpen(String file, IOException failure) {
 		return "open " + file + ": " + reason(failure);

@@ -11,7 +11,7 @@ import com.google.common.base.Strings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The formats of the log, which are those of etcd's logger zap: <pre>
+ * The formats of the log, which match etcd's logger, zap: <pre>
  *   {"level":"info","ts":"2026-12-18T18:08:27.837290Z","caller":"etcd/Main","msg":"...","name":"m1"}
  *   2026-12-18T18:08:27.837290Z	info	etcd/Main	...	{"name": "m1"}
  * </pre>
@@ -119,8 +119,8 @@ public enum LogFormat {
 	}
 
 	/**
-	 * As {@code 2006-01-02T15:04:05.000000Z0700} in Go. A DateTimeFormatter would delay
-	 * the start.
+	 * Formats a time like Go's layout {@code 2006-01-02T15:04:05.000000Z0700}. A
+	 * DateTimeFormatter would slow down startup.
 	 */
 	private static void time(Instant time, StringBuilder line) {
 		ZoneOffset offset = ZoneId.systemDefault().getRules().getOffset(time);

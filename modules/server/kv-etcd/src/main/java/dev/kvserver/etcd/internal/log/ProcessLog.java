@@ -15,7 +15,7 @@ import org.slf4j.helpers.BasicMarkerFactory;
  */
 public final class ProcessLog {
 
-	/** Marks the event of the level error with the reason why the process ends. */
+	/** Marks the error event that explains why the process exits. */
 	public static final Marker FATAL = new BasicMarkerFactory().getMarker("fatal");
 
 	/** The system property with the provider of SLF4J. */
@@ -57,7 +57,7 @@ public final class ProcessLog {
 				replaced.close();
 			}
 			catch (IOException ex) {
-				// It has no buffer, so no line is lost.
+				// The output has no buffer, so no line is lost.
 			}
 		}
 		outputs = List.copyOf(nextOutputs);

@@ -88,7 +88,8 @@ final class RotatingFile implements LogOutput {
 		Files.move(this.file, old);
 		OutputStream next = open();
 		if (this.rotation.compress()) {
-			// Takes seconds, in which other threads write to the log.
+			// Compress in the background, since it takes seconds and other threads must
+			// be able to log.
 			DaemonThreads.create("kv-log-compression", () -> compressAndDeleteOld(old)).start();
 		}
 		else {
@@ -97,10 +98,13 @@ final class RotatingFile implements LogOutput {
 		return next;
 	}
 
-	/** One file at a time. If the process ends meanwhile, the file stays uncompressed. */
+	/**
+	 * Compresses one file at a time. If the process exits during the compression, the
+	 * file stays uncompressed.
+	 */
 	private synchronized void compressAndDeleteOld(Path old) {
 		try {
-			// The thread of a newer file can come first, and delete this one.
+			// The thread for a newer file may have run first, and deleted this file.
 			if (Files.exists(old)) {
 				compress(old);
 			}

@@ -14,7 +14,7 @@ import org.yaml.snakeyaml.error.YAMLException;
  * The rotation of the log file: {@code --log-rotation-config-json}.
  *
  * @param maxBytes the maximum size of a file
- * @param maxAgeDays the number of days to keep old files, 0 for ever
+ * @param maxAgeDays the number of days to keep old files, 0 for no limit
  * @param maxBackups the number of old files to keep, 0 for all
  * @param localTime whether their names have the local time instead of UTC
  * @param compress whether they are compressed
@@ -34,7 +34,7 @@ record Rotation(long maxBytes, int maxAgeDays, int maxBackups, boolean localTime
 	static Rotation parse(String json) throws FlagException {
 		Object content;
 		try {
-			// JSON is also YAML, for which there is a parser.
+			// JSON is valid YAML, so the YAML parser can read it.
 			content = new Yaml(new SafeConstructor(new LoaderOptions())).load(json);
 		}
 		catch (YAMLException ex) {

@@ -28,8 +28,8 @@ final class ZapLogger extends LegacyAbstractLogger implements LoggingEventAware 
 	}
 
 	/**
-	 * Returns the last package and the class, like the last directory and the file in the
-	 * log of zap.
+	 * Returns the last package and the class, like the last directory and the file in
+	 * zap's output.
 	 */
 	private static String caller(String name) {
 		int last = name.lastIndexOf('.');

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The consensus of instances that share a database: the order of the rows in its log. No
  * write needs the leader, or any other instance. This class connects the parts, and fails
- * the calls that time out while the thread of the log waits for the database.
+ * the calls that time out while the log thread waits for the database.
  */
 public final class DatabaseConsensus implements Consensus {
 
@@ -49,7 +49,7 @@ public final class DatabaseConsensus implements Consensus {
 	/** As in etcd with its default election timeout. */
 	private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(7);
 
-	/** A database that does not answer must not delay the end of the server. */
+	/** Delays the abort at shutdown, so a hanging database costs only one second. */
 	private static final Executor AFTER_GRACE = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
 
 	private final ConsensusParts parts;
@@ -120,7 +120,8 @@ public final class DatabaseConsensus implements Consensus {
 
 	/**
 	 * Adds this instance to the others, before {@link #start()}. Blocks.
-	 * @param minRevision the revision to which a lower one is raised, 0 for none
+	 * @param minRevision the revision to which the store is raised if it is below it, 0
+	 * for none
 	 */
 	public void join(long minRevision) throws SQLException {
 		this.loop.join(minRevision);
@@ -139,7 +140,10 @@ public final class DatabaseConsensus implements Consensus {
 		return this.loop;
 	}
 
-	/** Returns the work that goes on meanwhile, on another thread. */
+	/**
+	 * Returns the work that enforces timeouts. It runs on another thread, so it continues
+	 * while the loop waits for the database.
+	 */
 	Agent timeouts() {
 		return new CompositeAgent(new Timeouts(), this.outbox.pending());
 	}
@@ -157,7 +161,10 @@ public final class DatabaseConsensus implements Consensus {
 		return this.follower.position();
 	}
 
-	/** Returns why the log is not followed, while there is no leader. Any thread. */
+	/**
+	 * Explains why this instance cannot follow the log. Only meaningful while there is no
+	 * leader. Any thread.
+	 */
 	public String outage() {
 		String failure = this.loop.failure();
 		return "The database " + this.log.location()
@@ -257,7 +264,10 @@ public final class DatabaseConsensus implements Consensus {
 		return this.parts.appliedIndex();
 	}
 
-	/** A database that hangs is an outage, which a restart of the server does not end. */
+	/**
+	 * Never reports a stall: a hanging database is an outage, and restarting the server
+	 * would not fix it.
+	 */
 	@Override
 	public String stallReason() {
 		return "";

@@ -7,16 +7,19 @@ import java.util.concurrent.TimeUnit;
  * slow itself or the database was, so it assumes that the renewals of all instances were
  * held up.
  * <ul>
- * <li>A <b>stall</b> only takes half a second from each lease. So a renewal that waits
- * still arrives in time, and leases also end if each round stalls.
- * <li>In an <b>outage</b>, calls have failed, and holders may not try again soon. So the
- * time of all leases starts again.
+ * <li>Only half a second of a <b>stall</b> counts against each lease. So a delayed
+ * renewal still arrives in time, and leases still expire even if every round stalls.
+ * <li>In an <b>outage</b>, calls have failed, and holders may not retry soon. So all
+ * leases restart with their full time.
  * </ul>
- * Used by the thread of the log, unless a method says otherwise.
+ * Used by the log thread, unless a method says otherwise.
  */
 final class DatabaseContact {
 
-	/** A longer gap is a stall. The shortest lease has more left when it is renewed. */
+	/**
+	 * A longer gap is a stall. Even the shortest lease has more time than this left when
+	 * it is renewed.
+	 */
 	static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 	/** A longer gap is an outage. */
@@ -48,7 +51,7 @@ final class DatabaseContact {
 
 	/**
 	 * Notes that a round has succeeded, and that its rows were applied.
-	 * @return the time that does not count for leases, 0 without a stall. A stall is
+	 * @return the time that does not count against leases, 0 without a stall. A stall is
 	 * assumed to begin with the last append, since reads can work while writes wait
 	 */
 	long succeeded(long nowNanos, boolean appended) {

@@ -22,7 +22,7 @@ import dev.kvserver.proto.databasepb.Batch;
 public record DatabaseLog(long memberId, DatabaseConnection connection, SharedLog table, Clock clock,
 		DatabaseMetrics metrics, Runnable reload) {
 
-	/** The time after which a silent connection is given up. */
+	/** The time after which an unresponsive connection is abandoned. */
 	public static final int TIMEOUT_SECONDS = 5;
 
 	String location() {

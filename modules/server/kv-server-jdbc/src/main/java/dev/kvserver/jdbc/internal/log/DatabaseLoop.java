@@ -13,18 +13,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The thread of the log. Each round is one round trip to the database, which appends all
- * that waits as one row, and returns the new rows of all instances. The thread applies
- * them, and then runs the reads that waited before the round. What arrives meanwhile
- * forms the next round, so rows grow with the load.
+ * The log thread. Each round is one round trip to the database, which appends all pending
+ * proposals as one row, and returns the new rows of all instances. The thread applies
+ * them, and then runs the reads that waited before the round. Requests that arrive during
+ * a round form the next round, so rows grow with the load.
  * <p>
  * Without calls, the thread polls at the times of its {@link PollSchedule}.
  * <p>
  * A row can be visible without being durable: PostgreSQL keeps a commit whose wait for
- * the standby was cancelled. So after a failure, and on another database server, nothing
- * is applied until a heartbeat has been committed cleanly. A row that this instance has
- * given up either precedes that heartbeat and is durable with it, or follows it and does
- * not count.
+ * the standby was cancelled. So after a failure, and after a switch to another database
+ * server, nothing is applied until a heartbeat has been committed cleanly. A row that
+ * this instance has abandoned either precedes that heartbeat and is durable with it, or
+ * follows it and does not count.
  */
 final class DatabaseLoop implements Agent {
 
@@ -85,7 +85,7 @@ final class DatabaseLoop implements Agent {
 		this.questions = questions;
 		this.reads = reads;
 		this.polls = polls;
-		// Renewals have waited too, so the time of all leases has to start again.
+		// Renewals were held back too, so all leases have to restart when the wait ends.
 		this.failover = new FailoverWait(follower.log(), () -> follower.restartLeases(0));
 	}
 
@@ -97,7 +97,9 @@ final class DatabaseLoop implements Agent {
 		return this.failure;
 	}
 
-	/** Ends the rounds, so that another instance leads. Any thread. */
+	/**
+	 * Stops the rounds, so that another instance takes over as the leader. Any thread.
+	 */
 	void stop() {
 		this.stopped = true;
 	}
@@ -118,7 +120,10 @@ final class DatabaseLoop implements Agent {
 		this.presence.endTerm();
 	}
 
-	/** Adds this instance to the list, with a revision of at least the given one. */
+	/**
+	 * Adds this instance to the list of instances, and raises the store's revision to at
+	 * least {@code minRevision}.
+	 */
 	void join(long minRevision) throws SQLException {
 		long before = this.follower.position().seq();
 		while (!this.presence.hasWrittenAfter(before)) {
@@ -135,7 +140,10 @@ final class DatabaseLoop implements Agent {
 		}
 	}
 
-	/** Lets the others go on at once. The thread must have ended. */
+	/**
+	 * Removes this instance from the list, so that the other instances need not wait to
+	 * detect its absence. The log thread must have ended.
+	 */
 	void leave() throws SQLException {
 		if (!this.inDoubt) {
 			this.table.append(row().addLeave(this.log.memberId()).build(), this.follower.position());

@@ -5,12 +5,12 @@ import java.util.concurrent.TimeUnit;
 /**
  * Holds back the writes of this instance after a failover of the database, until all
  * listed instances have reached the new server. One of them may have acknowledged rows
- * that are lost. Only that one can know it, and it then raises the revision before it
- * writes anything else. Used by the thread of the log.
+ * that are lost. Only that instance can detect the loss, and it then raises the revision
+ * before it writes anything else. Used by the log thread.
  */
 final class FailoverWait {
 
-	/** Longer than another instance takes to give up a connection that hangs. */
+	/** Longer than another instance takes to abandon a connection that hangs. */
 	private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(DatabaseLog.TIMEOUT_SECONDS + 1L);
 
 	private final LogState log;
@@ -29,7 +29,10 @@ final class FailoverWait {
 		this.onEnd = onEnd;
 	}
 
-	/** Takes the database server that has just answered, after its rows were applied. */
+	/**
+	 * Records which database server has just responded. Called after its rows were
+	 * applied.
+	 */
 	void update(long answering, long nowNanos) {
 		if (answering != this.server) {
 			this.server = answering;

@@ -9,8 +9,8 @@ import dev.kvserver.proto.etcdserverpb.LeaseExpireRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
 
 /**
- * The entries about the time of leases. A renewal is an entry too, so that it needs no
- * leader. It makes no revision.
+ * The log entries that affect when leases expire. A renewal is an entry too, so that it
+ * needs no leader. It creates no revision.
  */
 final class LeaseEntries {
 
@@ -22,8 +22,8 @@ final class LeaseEntries {
 	}
 
 	/**
-	 * Returns a leader's decision without the leases that have more time left than it
-	 * assumes.
+	 * Returns a leader's decision without the leases that have more time left than the
+	 * decision assumes.
 	 */
 	static InternalRaftRequest retain(InternalRaftRequest decision, RemainingTime check) {
 		if (decision.hasLeaseExpire()) {
@@ -48,7 +48,7 @@ final class LeaseEntries {
 	/** What is known of the time that leases have left. */
 	interface RemainingTime {
 
-		/** Whether a lease is certain to end within the given number of seconds. */
+		/** Whether a lease is certain to expire within the given number of seconds. */
 		boolean expiresWithin(long lease, long seconds);
 
 	}

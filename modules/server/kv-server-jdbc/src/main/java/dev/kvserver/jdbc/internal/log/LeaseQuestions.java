@@ -16,9 +16,9 @@ import dev.kvserver.server.internal.store.lease.Lessor;
 
 /**
  * Asks the leader for the time to live of leases, and answers as the leader. Only the
- * leader's time counts, and an instance that has started later does not know it.
- * Questions and answers travel in the rows of the log. Any thread can ask; the other
- * methods are for the thread of the log, unless they say otherwise.
+ * leader's lease timers are authoritative, and an instance that started later cannot know
+ * the remaining time. Questions and answers travel in the rows of the log. Any thread can
+ * ask; the other methods are for the log thread, unless they say otherwise.
  */
 final class LeaseQuestions {
 
@@ -31,7 +31,7 @@ final class LeaseQuestions {
 	/** The questions of this instance, by their random ids. */
 	private final Map<Long, OpenQuestion> open = new ConcurrentHashMap<>();
 
-	/** The leases that instances have asked this one for, by the ids of the questions. */
+	/** The leases that other instances have asked this instance about, by question id. */
 	private final Map<Long, Long> asked = new HashMap<>();
 
 	private volatile boolean unsent;
@@ -42,7 +42,10 @@ final class LeaseQuestions {
 		this.leadership = leadership;
 	}
 
-	/** Answers or asks. This instance must have followed the log since the call began. */
+	/**
+	 * Answers locally if possible, and otherwise asks the leader. This instance must have
+	 * caught up with the log since the call began.
+	 */
 	void ask(long lease, Completion completion, long nowNanos) {
 		if (this.leadership.isLeading() || this.lessor.find(lease) == null) {
 			completion.done(answer(lease));
@@ -53,8 +56,8 @@ final class LeaseQuestions {
 	}
 
 	/**
-	 * After an outage, the time of a lease only starts once its holder can have returned.
-	 * Until then, the lease reports its granted time.
+	 * After an outage, a lease's timer only restarts once its holder has had time to
+	 * reconnect. Until then, the lease reports its granted time to live.
 	 */
 	private LeaseTimeToLiveResponse answer(long id) {
 		LeaseTimeToLiveResponse.Builder answer = LeaseTimes.timeToLive(id, this.lessor.find(id), this.clock.nanoTime());
@@ -74,7 +77,9 @@ final class LeaseQuestions {
 		this.asked.clear();
 	}
 
-	/** Takes the fields of a row that count. */
+	/**
+	 * Processes the questions and answers of a row that {@link LogState} has accepted.
+	 */
 	void take(Batch row) {
 		if (this.leadership.isLeading()) {
 			this.asked.putAll(row.getQuestionsMap());

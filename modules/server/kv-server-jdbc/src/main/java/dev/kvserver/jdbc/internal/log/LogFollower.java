@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies rows of the log to the state of this instance, and completes this instance's
- * proposals among them. Used by the thread of the log; the lock lets another one take a
+ * proposals among them. Used by the log thread; the lock lets another thread take a
  * snapshot between two pages.
  */
 final class LogFollower {
@@ -48,13 +48,13 @@ final class LogFollower {
 
 	private volatile LogPosition position;
 
-	/** The instances that the members and the quota were last set for. */
+	/** The list of instances at the last update of the members and the quota. */
 	private @Nullable Map<Long, Instance> listed;
 
 	/** Whether other instances have written since the last row of this one. */
 	private boolean unconfirmed;
 
-	/** Not set after a failure within a page. */
+	/** False if applying a page has failed partway. */
 	private boolean consistent = true;
 
 	LogFollower(ConsensusParts parts, LogState log, SnapshotTable.Snapshot loaded, PendingProposals pending,
@@ -80,12 +80,15 @@ final class LogFollower {
 		return this.position;
 	}
 
-	/** Whether the state has writes that no commit of this instance has followed yet. */
+	/** Whether writes were applied after this instance's last committed row. */
 	boolean hasUnconfirmedWrites() {
 		return this.unconfirmed;
 	}
 
-	/** Returns whether the rows had more than heartbeats and renewals. */
+	/**
+	 * Applies the rows, and returns whether they contained more than heartbeats and
+	 * renewals.
+	 */
 	synchronized boolean apply(List<SharedLog.Row> rows) {
 		boolean changed = false;
 		this.consistent = false;
@@ -102,7 +105,8 @@ final class LogFollower {
 			this.unconfirmed |= written;
 			this.position = row.position();
 			if (counting.getWriter() == this.parts.data().memberId()) {
-				// The answers must not show later rows, which may not be durable.
+				// Apply now, since the responses must not reflect later rows, which may
+				// not be durable.
 				flush();
 				this.unconfirmed = false;
 			}
@@ -152,7 +156,10 @@ final class LogFollower {
 		}
 	}
 
-	/** Short leases get their full time, and the others that of their last checkpoint. */
+	/**
+	 * Restarts all leases, since their renewals may be lost. Short leases get their full
+	 * time to live, and the others get the remaining time of their last checkpoint.
+	 */
 	private void replaceLostRenewals() {
 		this.parts.state()
 			.lessor()
@@ -167,7 +174,8 @@ final class LogFollower {
 	}
 
 	/**
-	 * Starts the time of all leases again, once their holders have had time to return.
+	 * Restarts the timers of all leases, after a delay in which their holders can
+	 * reconnect.
 	 */
 	void restartLeases(long delayNanos) {
 		this.parts.state()
@@ -212,7 +220,10 @@ final class LogFollower {
 		return true;
 	}
 
-	/** Returns a row of this instance, or fails if it must not join with it. */
+	/**
+	 * Returns the given row of this instance. Throws if the row is a request to join, and
+	 * the quota check fails.
+	 */
 	synchronized Batch admit(Batch row) {
 		return this.quota.admit(row);
 	}
@@ -227,7 +238,10 @@ final class LogFollower {
 		return this.parts.apply().idleNanos();
 	}
 
-	/** Pins the state after the last applied row. Any thread; waits for the page. */
+	/**
+	 * Pins the state after the last applied row. Any thread; waits until the current page
+	 * is applied.
+	 */
 	synchronized PinnedLog pin() {
 		if (!this.consistent) {
 			throw new StorageException("This instance has failed to apply the log", null);

@@ -18,18 +18,18 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Decides what a row of the log means. Any instance can append anything at any time, also
- * one that was paused, or a statement that it has given up. So the order of the rows
- * decides, by rules that give the same result on every instance:
+ * Decides what a row of the log means. Any row can arrive at any time, even from an
+ * instance that was paused, or from a statement that an instance has abandoned. So the
+ * order of the rows decides, by rules that give the same result on every instance:
  * <ul>
  * <li>A row only counts if its writer is listed, and had seen its own previous row. Of
  * two rows that were sent from the same state, at most one counts. So a request can be
- * sent again after a lost answer, once the log has been searched for it, and is applied
+ * sent again after a lost response, once the log has been searched for it, and is applied
  * once.
  * <li>The first claim of a term makes its writer the leader. Decisions only count in the
  * term in which they were made.
- * <li>A decision about a lease does not count if the lease was renewed since the previous
- * row of the leader, which may not have known of that.
+ * <li>A decision about a lease does not count if the lease was renewed since the leader's
+ * previous row, because the leader may not have seen the renewal.
  * <li>The format level only rises if every listed instance wants that.
  * <li>An instance only joins if it can hold the quota, which follows {@link Quotas}.
  * </ul>
@@ -42,12 +42,12 @@ final class LogState {
 	private long leader;
 
 	/**
-	 * Only a hint for claims, which each row of the leader repeats, so no snapshot has
-	 * it.
+	 * Whether the leader offers to step down. This is only a hint for claims, and each of
+	 * the leader's rows repeats it, so snapshots do not store it.
 	 */
 	private boolean leaderGivingWay;
 
-	/** By their member ids. Immutable, and replaced by each change. */
+	/** The listed instances, by member id. Immutable, and replaced by each change. */
 	private volatile Map<Long, Instance> instances;
 
 	private final Map<Long, Long> lastRows;
@@ -105,12 +105,15 @@ final class LogState {
 		return this.instances;
 	}
 
-	/** Returns the last row that has counted of each instance, by its member id. */
+	/** Returns the number of each instance's last accepted row, by member id. */
 	Map<Long, Long> lastRows() {
 		return this.lastRows;
 	}
 
-	/** Whether every listed instance has written its last row to a database server. */
+	/**
+	 * Whether every listed instance has written its last row to the given database
+	 * server.
+	 */
 	boolean allHaveReached(long databaseServer) {
 		return this.server == databaseServer
 				&& this.lastRows.values().stream().allMatch((row) -> row >= this.serverSince);

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds out whether the database has lost what an earlier engine of this server had
  * applied, as after a restore or the promotion of a standby that lagged. The revision
- * then has to rise above all that were given out. Used by one thread at a time.
+ * then has to rise above all revisions that were issued. Used by one thread at a time.
  */
 public final class LossCheck {
 
@@ -21,7 +21,7 @@ public final class LossCheck {
 
 	private final Counter losses;
 
-	/** The last row of the previous engine; none if there is nothing to check. */
+	/** The last row of the previous engine; {@code null} if there is nothing to check. */
 	private @Nullable LogPosition position;
 
 	private EpochHistory history = EpochHistory.BLANK;
@@ -63,8 +63,9 @@ public final class LossCheck {
 	}
 
 	/**
-	 * Compares the histories, in case a snapshot has replaced the rows to compare. That
-	 * misses a loss if as many writes have followed it within the same term.
+	 * Compares the histories, in case a snapshot has replaced the rows to compare. This
+	 * check misses a loss if, within the same term, at least as many new writes have
+	 * followed as were lost.
 	 * @return the revision that the store must have at least, 0 for any
 	 */
 	public long afterReplay(EpochHistory loaded) {

@@ -10,11 +10,11 @@ import com.google.common.primitives.Longs;
  * <p>
  * A lock is unused from its release until the next waiter's instance polls. While there
  * are waiters, the interval is therefore at most a small share of the time that the
- * newest one has waited. A short wait ends within about a millisecond of the release. A
- * long wait, such as that of a candidate in an election, only causes more polls during
+ * newest waiter has waited. A short wait ends within about a millisecond of the release.
+ * A long wait, such as that of a candidate in an election, only causes more polls during
  * its first seconds.
  * <p>
- * Used by the thread of the log, except for {@link #setLockWaiters}.
+ * Used by the log thread, except for {@link #setLockWaiters}.
  */
 final class PollSchedule {
 
@@ -48,7 +48,7 @@ final class PollSchedule {
 		}
 	}
 
-	/** Called by the thread of the watchers. */
+	/** Called by the watcher thread. */
 	void setLockWaiters(int count, long nowNanos) {
 		if (count > this.lockWaiters) {
 			this.waitBeganNanos = nowNanos;

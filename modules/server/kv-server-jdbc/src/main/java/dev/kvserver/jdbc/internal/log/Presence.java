@@ -12,15 +12,15 @@ import dev.kvserver.server.internal.replication.consensus.Leadership;
 
 /**
  * Keeps this instance listed, and replaces a leader that has become silent. Silence is
- * measured by the local clock, and only while the database answers. A wrong guess does no
- * harm: the leader only decides about leases, and an instance that was removed joins
+ * measured by the local clock, and only while the database responds. A wrong guess does
+ * no harm: the leader only decides about leases, and an instance that was removed joins
  * again.
  * <p>
- * A leader whose stalls have prolonged the leases by three seconds offers to give way.
- * Only an instance that has had no stall for as long takes over, so the leader stays
- * while the database is slow for all.
+ * A leader whose stalls have prolonged the leases by three seconds offers to step down.
+ * Only an instance that has had no stall for three seconds takes over, so the leader
+ * stays if the database is slow for all instances.
  * <p>
- * Used by the thread of the log, unless a method says otherwise.
+ * Used by the log thread, unless a method says otherwise.
  */
 final class Presence {
 
@@ -98,7 +98,10 @@ final class Presence {
 		return this.log.leader() == this.self && this.log.term() > this.endedTerm;
 	}
 
-	/** Tells the engine who leads. If nobody does, this instance is about to. */
+	/**
+	 * Tells the engine who the leader is. If there is none, reports this instance, which
+	 * is about to claim the next term.
+	 */
 	synchronized void publish() {
 		if (isLeading()) {
 			this.leadership.lead(this.log.term());
@@ -108,7 +111,10 @@ final class Presence {
 		}
 	}
 
-	/** Tells the engine that nobody leads while the database is away. Any thread. */
+	/**
+	 * Tells the engine that there is no leader while the database is unavailable. Any
+	 * thread.
+	 */
 	synchronized void checkOutage(long nowNanos) {
 		if (this.contact.gapNanos(nowNanos) > LEADER_SILENCE_NANOS) {
 			this.leadership.follow(this.leadership.term(), Leadership.NO_LEADER);
@@ -116,8 +122,9 @@ final class Presence {
 	}
 
 	/**
-	 * Adds the term in which this instance may decide, and returns whether it has added
-	 * more.
+	 * Adds this instance's status to a row, including the term in which it may make
+	 * decisions. Returns whether the row now has a join, a claim or a removal, and so
+	 * must be sent.
 	 */
 	boolean addTo(Batch.Builder row, long nowNanos) {
 		Instance own = this.description;
@@ -144,7 +151,7 @@ final class Presence {
 		return id != this.self && last != null && this.contact.observedNanos() - last.nanos() > limitNanos;
 	}
 
-	/** Whether a row of this instance has counted after a given one. */
+	/** Whether the log has accepted a row of this instance after the given row. */
 	boolean hasWrittenAfter(long seq) {
 		return this.log.lastRows().getOrDefault(this.self, 0L) > seq;
 	}

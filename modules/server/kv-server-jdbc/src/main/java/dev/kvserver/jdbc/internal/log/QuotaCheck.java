@@ -14,7 +14,7 @@ import dev.kvserver.server.internal.support.memory.HeapQuota.Source;
 import dev.kvserver.server.options.KvServerOptions;
 
 /**
- * Fails the start of an instance whose heap or quota is too small, with a
+ * Fails the startup of an instance whose heap or quota is too small, with a
  * {@link DatabaseStoreException} that names the remedies. Immutable.
  */
 public final class QuotaCheck {
@@ -41,7 +41,10 @@ public final class QuotaCheck {
 		return MemoryPlan.of(options).bytes(MemoryShare.DATA);
 	}
 
-	/** Returns the quota of a store that this instance creates, if it can hold that. */
+	/**
+	 * Returns the quota for a store that this instance creates. Throws if the heap is too
+	 * small for that quota.
+	 */
 	public Quota requireFirstQuota() {
 		requireQuota(Quotas.DEFAULT);
 		return Quotas.with(Quotas.DEFAULT, this.self.getSetting());
@@ -66,7 +69,7 @@ public final class QuotaCheck {
 	}
 
 	/**
-	 * Refuses a start that would take space that the data needs.
+	 * Fails the startup if this instance would lower the quota below what the data needs.
 	 * @param next the quota after this instance has joined
 	 * @param needed the smallest quota that does no harm
 	 * @param live the size of the live data
@@ -109,21 +112,21 @@ public final class QuotaCheck {
 		return (bytes + (1 << 20) - 1) >> 20 << 20;
 	}
 
-	/** Whether this instance can load data that takes so much of its heap. */
+	/** Whether this instance can load data that takes the given amount of heap. */
 	public boolean canLoad(long usedBytes) {
 		return !Quotas.isFarAbove(usedBytes, this.self.getCapacityBytes());
 	}
 
 	/**
-	 * Refuses a snapshot before it fills the heap. The quota in the snapshot is not
-	 * checked, since a later row may have lowered it.
+	 * Rejects a snapshot that is too large, before it fills the heap. The quota in the
+	 * snapshot is not checked, since a later row may have lowered it.
 	 */
 	public void requireSnapshot(SnapshotHeader header) {
 		requireData(this.self.getHasCopy() ? header.getIndexBytes() : header.getHeapBytes(),
 				header.getCheckpoint().getQuota());
 	}
 
-	/** Refuses data that was written under a larger quota than this instance holds. */
+	/** Rejects data that was written under a larger quota than this instance can hold. */
 	void requireData(long usedBytes, Quota stored) {
 		if (canLoad(usedBytes)) {
 			return;
@@ -137,7 +140,7 @@ public final class QuotaCheck {
 				adviseHeap(Math.max(usedBytes, Quotas.heapBytes(stored, this.self.getHasCopy())))), null);
 	}
 
-	/** Refuses the content of a file that is too large for the quota of a new store. */
+	/** Rejects the content of a file that is too large for the quota of a new store. */
 	public static void requireRestored(SnapshotHeader header) {
 		Quota quota = header.getCheckpoint().getQuota();
 		if (header.getHeapBytes() > quota.getBytes() || header.getIndexBytes() > quota.getKeyBytes()) {

@@ -8,14 +8,16 @@ import dev.kvserver.proto.databasepb.Quota;
 
 /**
  * The rule for the quota of a store: the lowest setting of the listed instances applies,
- * but the quota only rises if all of them can hold it. Without a setting, it stays.
+ * but the quota only rises if all of them can hold it. If no instance has a setting, the
+ * quota does not change.
  * <p>
- * If the last start decided, an old instance that restarts late in a rollout would undo
- * the change. And if a refused rise failed the start, a dead instance would block it
- * while no leader runs to remove it. So settings are part of the list of instances, and
- * the rule is applied at each row of an instance whose setting differs from the quota. A
- * dead one therefore raises nothing. The data plays no part in it: an instance checks for
- * itself, before it joins, that the data fits the quota that would follow.
+ * If the most recently started instance decided, an old instance that restarts late in a
+ * rollout would undo the change. And if a rejected increase failed the startup, a dead
+ * instance would block that startup as long as no leader is running to remove the dead
+ * instance. So settings are part of the list of instances, and the rule is applied at
+ * each row of an instance whose setting differs from the quota. A dead instance writes no
+ * rows, so it never raises the quota. The rule ignores the size of the data: an instance
+ * checks for itself, before it joins, that the data fits the quota that would follow.
  */
 final class Quotas {
 
@@ -34,7 +36,7 @@ final class Quotas {
 		return quota.toBuilder().mergeFrom(setting).build();
 	}
 
-	/** Returns the quota that follows the current one, with these instances. */
+	/** Returns the quota that results from the current quota and the given instances. */
 	static Quota next(Quota current, Collection<Instance> listed) {
 		Quota wanted = with(current, of(lowest(listed, Quota::getBytes), lowest(listed, Quota::getKeyBytes)));
 		return listed.stream().allMatch((instance) -> holds(instance, wanted)) ? wanted : lower(current, wanted);
@@ -44,17 +46,20 @@ final class Quotas {
 		return listed.stream().map(Instance::getSetting).mapToLong(number).filter((set) -> set != 0).min().orElse(0);
 	}
 
-	/** Returns the lower one of each of the two numbers. */
+	/** Returns a quota with the minimum of each of the two limits. */
 	static Quota lower(Quota one, Quota other) {
 		return of(Math.min(one.getBytes(), other.getBytes()), Math.min(one.getKeyBytes(), other.getKeyBytes()));
 	}
 
-	/** Returns the quota without a limit for the keys, unless an instance needs it. */
+	/**
+	 * Returns the effective quota. The key quota only applies if a listed instance keeps
+	 * its copy in a directory.
+	 */
 	static Quota inForce(Quota stored, Collection<Instance> listed) {
 		return listed.stream().anyMatch(Instance::getHasCopy) ? stored : of(stored.getBytes(), Long.MAX_VALUE);
 	}
 
-	/** Whether an instance may join. It then also holds the {@link #next} quota. */
+	/** Whether an instance may join. If so, it can also hold the {@link #next} quota. */
 	static boolean admits(Quota current, Instance joining) {
 		return holds(joining, with(current, joining.getSetting()));
 	}
@@ -69,8 +74,9 @@ final class Quotas {
 	}
 
 	/**
-	 * Whether data is larger than it can have become under a limit. A full store still
-	 * takes locks, deletions, and the writes that were under way.
+	 * Whether the data is larger than it could have grown under the given limit. There is
+	 * a margin, since a full store still accepts locks, deletions, and the writes that
+	 * were in flight.
 	 */
 	static boolean isFarAbove(long usedBytes, long limitBytes) {
 		return usedBytes - limitBytes > limitBytes / 3 + (8 << 20);

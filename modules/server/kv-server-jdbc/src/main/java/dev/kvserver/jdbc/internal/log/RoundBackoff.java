@@ -6,7 +6,7 @@ import com.google.common.primitives.Longs;
 
 /**
  * The pauses between failed rounds, which grow with the time since the first of them.
- * Used by the thread of the log.
+ * Used by the log thread.
  */
 final class RoundBackoff {
 
@@ -27,13 +27,13 @@ final class RoundBackoff {
 
 	private long longestRoundNanos;
 
-	/** Returns the pause after a failed round with the given beginning. */
+	/** Returns the pause after a failed round that began at {@code beginNanos}. */
 	long pauseNanos(long beginNanos, long nowNanos) {
 		boolean first = !this.failing;
 		this.failing = true;
 		this.sinceNanos = first ? nowNanos : this.sinceNanos;
 		long failingNanos = nowNanos - this.sinceNanos;
-		// Often only the connection is broken.
+		// The first retry is immediate, since often only the connection is broken.
 		long pause = first ? 0 : Longs.constrainToRange(failingNanos / 4, MIN_PAUSE_NANOS, MAX_PAUSE_NANOS);
 		this.longestPauseNanos = Math.max(this.longestPauseNanos, pause);
 		this.longestRoundNanos = Math.max(this.longestRoundNanos, nowNanos - beginNanos);

@@ -17,8 +17,8 @@ import dev.kvserver.server.failure.StorageException;
 /**
  * Keeps the leader from deleting a snapshot and the rows after it while this instance
  * loads them. A thread renews a row in the database, so the hold of an instance that dies
- * ends by itself. A quick start writes nothing, since the leader waits a while anyway. A
- * hold that fails only means that the start may have to begin again.
+ * expires by itself. A quick startup writes no hold, since the leader waits a while
+ * before it deletes anything. If the hold fails, the load may just have to be repeated.
  */
 public final class SnapshotHold implements AutoCloseable {
 

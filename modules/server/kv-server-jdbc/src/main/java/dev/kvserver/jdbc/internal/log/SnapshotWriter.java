@@ -18,11 +18,12 @@ import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.metrics.Counter;
 
 /**
- * Keeps the tables bounded. The leader writes a snapshot when the log since the last one
- * is as large as that, so snapshots take a constant share of what is written. It deletes
- * what a snapshot replaces a little later, which leaves time to instances that are behind
- * or are just starting, and not while one has a {@link SnapshotHold} on it. It has its
- * own thread and connection, so writes go on meanwhile.
+ * Keeps the tables bounded. The leader writes a snapshot when the log since the last
+ * snapshot has grown as large as that snapshot, so snapshots are a constant share of all
+ * data written. The replaced rows and snapshots are deleted a little later, which gives
+ * lagging or starting instances time to read them. They are not deleted while an instance
+ * has a {@link SnapshotHold} on them. This class has its own thread and connection, so it
+ * does not block writes.
  */
 final class SnapshotWriter implements Agent {
 
@@ -40,7 +41,10 @@ final class SnapshotWriter implements Agent {
 
 	private static final long MIN_LOG_BYTES = 8 << 20;
 
-	/** What a row counts as besides its payload, so that heartbeats are deleted too. */
+	/**
+	 * The overhead that is counted for each row in addition to its payload, so that a log
+	 * of only heartbeats is also trimmed.
+	 */
 	private static final long ROW_BYTES = 512;
 
 	private final long memberId;

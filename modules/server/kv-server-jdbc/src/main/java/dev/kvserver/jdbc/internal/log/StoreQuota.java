@@ -20,16 +20,16 @@ import dev.kvserver.server.internal.support.memory.HeapQuota;
 /**
  * Keeps the engine within the quota that the log has determined by the rule in
  * {@link Quotas}. The quota counts the heap that the data takes with the values in
- * memory, also on an instance that has them in a directory. The quota for the keys only
+ * memory, even on an instance that keeps the values in a directory. The key quota only
  * applies while there is such an instance.
  * <p>
- * Used by the thread of the log, or under the lock of the {@link LogFollower}.
+ * Used by the log thread, or under the lock of the {@link LogFollower}.
  */
 final class StoreQuota {
 
 	private static final Logger logger = LoggerFactory.getLogger(StoreQuota.class);
 
-	/** What a lease takes in a storage in memory. */
+	/** The heap that a lease takes in an in-memory storage. */
 	private static final long STORED_LEASE_BYTES = MemoryStorage.heapBytesOf(24);
 
 	private final ConsensusParts parts;
@@ -45,7 +45,7 @@ final class StoreQuota {
 	/** The quota in the log. */
 	private Quota stored;
 
-	/** The part of it that is in force. */
+	/** The part of the stored quota that is in force. */
 	private volatile Quota quota;
 
 	/** The limits of the heap, which follow a lowered quota as the history shrinks. */
@@ -80,7 +80,7 @@ final class StoreQuota {
 		return this.stored.equals(this.log.quota());
 	}
 
-	/** Takes over the quota after a row has changed it, or the list of instances. */
+	/** Adopts the quota after a row has changed the quota or the list of instances. */
 	void update(long row) {
 		this.stored = this.log.quota();
 		Quota next = Quotas.inForce(this.stored, instancesWithSelf());
@@ -143,14 +143,16 @@ final class StoreQuota {
 	}
 
 	/**
-	 * Logs a setting that all instances can hold, if they could hold twice the default.
+	 * Logs a suggested quota that all instances can hold, if none is set and they could
+	 * hold twice the default.
 	 */
 	private void suggestQuota() {
 		Collection<Instance> listed = this.log.instances().values();
 		long capacity = listed.stream().mapToLong(Instance::getCapacityBytes).min().orElse(0);
 		if (this.quota.getBytes() == Quotas.DEFAULT.getBytes() && capacity >= 2 * this.quota.getBytes()
 				&& listed.stream().allMatch((instance) -> instance.getSetting().getBytes() == 0)) {
-			// The rest allows for another garbage collector, and for watchers.
+			// Leave a fifth as headroom for a different garbage collector, and for
+			// watchers.
 			long megabytes = (capacity - capacity / 5) >> 20;
 			logger.warn("No quota is set, so the store is limited to {} MB, although the heap holds more. Sessions can "
 					+ "be evicted above two thirds of that. Add this line to the configuration of all instances: "
@@ -167,7 +169,8 @@ final class StoreQuota {
 		if (!this.enforced.equals(this.quota)) {
 			limitHeap();
 		}
-		// Only a listed instance keeps the quota from rising above its heap.
+		// Until this instance is listed, the quota can rise above its heap, so check the
+		// size of the data.
 		if (!isListed() && !this.check.canLoad(usedBytes())) {
 			this.parts.apply().removeCompacted();
 			this.check.requireData(usedBytes(), this.quota);
@@ -182,13 +185,17 @@ final class StoreQuota {
 		return this.parts.state().store().footprint().heapBytes(withValues) + leasesAndUsersBytes();
 	}
 
-	/** Returns the part of the heap that no compaction frees, alike on all instances. */
+	/**
+	 * Returns the heap usage that no compaction frees. It is the same on all instances.
+	 */
 	private long liveBytes(boolean withValues) {
 		return this.parts.state().store().footprint().liveHeapBytes(withValues) + leasesAndUsersBytes()
 				+ (withValues ? STORED_LEASE_BYTES * this.parts.state().lessor().count() : 0);
 	}
 
-	/** Returns the smallest limit at which no session is evicted and no write refused. */
+	/**
+	 * Returns the smallest limit at which no session is evicted and no write rejected.
+	 */
 	private long neededBytes(boolean withValues) {
 		return Math.max((long) (liveBytes(withValues) / BudgetBounds.EVICTION_FREE_SHARE),
 				neededWithHistoryBytes(withValues));
@@ -213,8 +220,8 @@ final class StoreQuota {
 	}
 
 	/**
-	 * Returns a row of this instance. Fails if the log would not let it join, or if that
-	 * would take space that the data needs.
+	 * Returns the given row of this instance. Throws if the log would not let the
+	 * instance join, or if joining would lower the quota below what the data needs.
 	 */
 	Batch admit(Batch row) {
 		if (row.hasJoin() && !isListed()) {
@@ -224,7 +231,10 @@ final class StoreQuota {
 		return row;
 	}
 
-	/** The present quota is always enough, so that a full store can be started again. */
+	/**
+	 * Checks that a lowered quota leaves room for the data. The current quota always
+	 * passes, so that a full store can be restarted.
+	 */
 	private void requireRoom() {
 		Quota next = Quotas.inForce(Quotas.next(this.stored, instancesWithSelf()), List.of(this.self));
 		Quota present = isKeyQuotaIgnored() ? Quotas.inForce(this.stored, List.of()) : this.stored;
@@ -241,8 +251,9 @@ final class StoreQuota {
 	}
 
 	/**
-	 * Whether the other instances ignore the stored quota for the keys. If none is
-	 * listed, only keys far beyond that quota show that the last one did.
+	 * Whether the other instances ignore the stored key quota. If no instance is listed,
+	 * the only evidence that the last instance ignored it is that the keys far exceed
+	 * that quota.
 	 */
 	private boolean isKeyQuotaIgnored() {
 		Collection<Instance> listed = this.log.instances().values();
@@ -251,14 +262,17 @@ final class StoreQuota {
 	}
 
 	/**
-	 * Whether the data fits the quota now, while a start from the snapshot at a row may
-	 * need more heap than that. Any thread.
+	 * Whether the data fits the quota now, although loading the snapshot at the given row
+	 * may need more heap than the quota. Any thread.
 	 */
 	boolean hasShrunkSince(long row) {
 		return this.oversizedRow >= row && !isOversized();
 	}
 
-	/** Estimates the size of a snapshot, alike on all instances. Any thread. */
+	/**
+	 * Estimates the size of a snapshot, with the same result on all instances. Any
+	 * thread.
+	 */
 	long snapshotBytes() {
 		return this.parts.state().store().footprint().sizeBytes() + leasesAndUsersBytes();
 	}

@@ -17,7 +17,7 @@ import dev.kvserver.server.internal.support.metrics.FailureLog;
 
 /**
  * The linearizable reads that wait for the log. One query serves all reads that were
- * added before it was sent. Their number is limited by that of the open calls.
+ * added before it was sent. Their number is limited by the number of open calls.
  * Thread-safe.
  */
 final class WaitingReads {

@@ -7,12 +7,15 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server can do beyond JDBC with a pool that nobody else uses. This type can be
- * loaded without HikariCP. Thread-safe.
+ * Operations beyond JDBC that a server can use on a pool that nobody else uses. This type
+ * can be loaded without HikariCP. Thread-safe.
  */
 public interface DedicatedPool {
 
-	/** Such a pooler is silent while the application holds all of its connections. */
+	/**
+	 * The advice after a timeout. A pooler does not respond while the application holds
+	 * all of the pooler's connections.
+	 */
 	String TIMEOUT_ADVICE = "If it is behind a pooler such as PgBouncer, give the store a pool of its own there";
 
 	/** Returns the URL, with its secrets; {@code null} if only a connection can tell. */
@@ -24,7 +27,9 @@ public interface DedicatedPool {
 	/** Takes a borrowed connection out of the pool, and closes it. */
 	void evictConnection(Connection connection);
 
-	/** Replaces all connections, the borrowed ones when they are returned. */
+	/**
+	 * Replaces all connections. Borrowed connections are replaced when they are returned.
+	 */
 	void renew();
 
 }

@@ -16,9 +16,10 @@ public final class JdbcUrls {
 	}
 
 	/**
-	 * Checks a URL before a driver sees it, since drivers log one that they cannot read.
-	 * @throws IllegalArgumentException if it is of another database, or has a login
-	 * outside of its parameters
+	 * Checks a URL before a driver sees it, since drivers log a URL that they cannot
+	 * parse.
+	 * @throws IllegalArgumentException if it is for an unsupported database, or has
+	 * credentials outside of its parameters
 	 */
 	public static void check(String url) {
 		Checks.require(SUPPORTED.matcher(url).matches(), "url", scheme(url),
@@ -27,7 +28,10 @@ public final class JdbcUrls {
 				"a user and a password only as parameters after ? or &; or set them separately");
 	}
 
-	/** Returns a URL without its parameters; only the scheme if the rest has a login. */
+	/**
+	 * Returns a URL without its parameters, or only its scheme if it has credentials
+	 * outside of the parameters.
+	 */
 	public static String address(String url) {
 		return USER_INFO.matcher(url).find() ? scheme(url) : url.replaceFirst("(?s)[?;].*", "");
 	}

@@ -15,18 +15,21 @@ import com.google.common.primitives.Longs;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs in for a pool, and tries until that succeeds. HikariCP opens all connections on
- * one thread, which a login that hangs would block for ever. JDBC's timeout for logins is
- * no remedy, since it is one for the whole JVM, and drivers can ignore it.
+ * Opens connections for a pool, and retries until a login succeeds. HikariCP opens all
+ * connections on one thread, which a hanging login would block forever. JDBC's login
+ * timeout does not help, since it applies to the whole JVM, and drivers can ignore it.
  * <p>
- * So each attempt has its own thread. One that takes long goes on beside the next, and
- * the first connection wins. One thread at a time may ask for a connection.
+ * So each attempt has its own thread. A slow attempt continues in parallel with the next
+ * one, and the first connection wins. One thread at a time may ask for a connection.
  */
 final class PacedLogins implements DataSource {
 
 	private static final long MIN_PAUSE_MILLIS = 100;
 
-	/** Leases wait for the slowest instance, and HikariCP would pause five seconds. */
+	/**
+	 * The pause is short, since after an outage leases are extended until the slowest
+	 * instance can have reconnected. HikariCP would pause for five seconds.
+	 */
 	private static final long MAX_PAUSE_MILLIS = 1_000;
 
 	private static final long MIN_PATIENCE_MILLIS = 5_000;
@@ -117,7 +120,7 @@ final class PacedLogins implements DataSource {
 
 	@Override
 	public void setLoginTimeout(int seconds) {
-		// Passing it on would change the timeout of the application's logins.
+		// Ignored, since passing it on would change the application's login timeout.
 	}
 
 	@Override

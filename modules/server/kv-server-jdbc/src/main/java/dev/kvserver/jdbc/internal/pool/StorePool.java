@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.internal.Checks;
 
 /**
- * The pool of one server. It has two connections, so the log goes on while one of them is
- * renewed or writes a snapshot. It starts with its first use. Thread-safe.
+ * The pool of one server. It has two connections, so the log keeps working while one of
+ * them is being replaced or writes a snapshot. It starts with its first use. Thread-safe.
  */
 public final class StorePool extends HikariDataSource implements DedicatedPool {
 
@@ -38,13 +38,17 @@ public final class StorePool extends HikariDataSource implements DedicatedPool {
 
 	private static final long VALIDATION_MILLIS = 3_000;
 
-	/** A statement whose request to cancel hangs does not return before that ends. */
+	/**
+	 * The cancel timeout is short, since a statement does not return while the request to
+	 * cancel it hangs.
+	 */
 	private static final Map<String, String> POSTGRESQL = Map.of("ApplicationName", NAME, "targetServerType", "primary",
 			"hostRecheckSeconds", "0", "cancelSignalTimeout", "1", "tcpKeepAlive", "true");
 
 	/**
-	 * The failover of AWS's wrapper logs in during a statement, where neither its timeout
-	 * nor an abort reaches the new socket. The wrapper takes milliseconds.
+	 * On a failover, the AWS wrapper logs in during a statement, and neither the
+	 * statement's timeout nor an abort reaches the new socket. The wrapper expects these
+	 * timeouts in milliseconds.
 	 */
 	private static final Map<String, String> AWS_WRAPPER = Map.of("connectTimeout", "10000", "socketTimeout", "10000");
 
@@ -95,7 +99,7 @@ public final class StorePool extends HikariDataSource implements DedicatedPool {
 			return new DriverDataSource(url, driver, properties, null, null);
 		}
 		catch (SQLException | RuntimeException ex) {
-			// The message of the cause has the parameters of the URL.
+			// The cause is omitted, since its message contains the URL's parameters.
 			throw new IllegalArgumentException("url: " + address
 					+ " (expected: one that a driver on the class path accepts; correct it, or add the driver)");
 		}
@@ -111,7 +115,10 @@ public final class StorePool extends HikariDataSource implements DedicatedPool {
 		return source;
 	}
 
-	/** The messages of drivers can contain the URL, and with it a password. */
+	/**
+	 * Logs in, and removes the URL's parameters from error messages, since they can
+	 * contain a password.
+	 */
 	private Connection logIn(DataSource source, HikariConfig template) throws SQLException {
 		HikariCredentialsProvider provider = template.getCredentialsProvider();
 		Credentials login = (provider != null) ? provider.getCredentials() : template.getCredentials();
@@ -139,7 +146,10 @@ public final class StorePool extends HikariDataSource implements DedicatedPool {
 		return getConnection(() -> false);
 	}
 
-	/** Waits for a login that is slow, but not for the one after a failure. */
+	/**
+	 * Waits for a slow login, but fails without waiting for a retry if the last login has
+	 * failed and the pool is empty.
+	 */
 	@Override
 	public Connection getConnection(BooleanSupplier abandoned) throws SQLException {
 		long beginNanos = System.nanoTime();

@@ -28,7 +28,7 @@ import static java.util.Objects.requireNonNull;
 /**
  * Runs statements, each on a connection that it borrows from the data source. Nothing
  * stays in the session of that connection. A statement that takes too long is cancelled a
- * second before its connection is given up, since a database that waits for a lock or a
+ * second before its connection is abandoned, since a database that waits for a lock or a
  * standby does not notice a closed socket. Used by one thread at a time; all methods
  * block, except for {@link #abort()}.
  */
@@ -88,7 +88,10 @@ public final class DatabaseConnection {
 		return queryAfter("", sql, reader, parameters);
 	}
 
-	/** Sends a statement that ends with a semicolon in one round trip with a query. */
+	/**
+	 * Sends the statement {@code first}, which ends with a semicolon, and a query in one
+	 * round trip.
+	 */
 	<T> List<T> queryAfter(String first, String sql, RowReader<T> reader, Object... parameters) throws SQLException {
 		String before = first + dialect().settings();
 		return borrow(true, () -> run(before, sql, parameters, (statement) -> {
@@ -161,7 +164,10 @@ public final class DatabaseConnection {
 		dialect().requireConfirmed(statement);
 	}
 
-	/** The timeout of MariaDB's driver does not end the wait for a replica. */
+	/**
+	 * Cancels the statement unless it completes in time, since the MariaDB driver's own
+	 * timeout does not end the wait for a replica.
+	 */
 	private void cancelUnless(CompletableFuture<Boolean> done, Statement statement) {
 		Futures.onDone(done.copy().orTimeout(1_000L * this.timeoutSeconds - 750, TimeUnit.MILLISECONDS),
 				(completed, timeout) -> {
@@ -171,7 +177,10 @@ public final class DatabaseConnection {
 				});
 	}
 
-	/** The timeouts of JDBC only cover reads, but sending can block as well. */
+	/**
+	 * Aborts the connection unless the statement completes in time. JDBC's timeouts only
+	 * cover reads, but sending can block as well.
+	 */
 	private void abortUnless(CompletableFuture<Boolean> done, Connection connection) {
 		Futures.onDone(done.orTimeout(this.timeoutSeconds, TimeUnit.SECONDS), (completed, timeout) -> {
 			if (timeout != null) {
@@ -189,7 +198,7 @@ public final class DatabaseConnection {
 		return number("SELECT CASE WHEN " + condition + " THEN 1 ELSE 0 END") == 1;
 	}
 
-	/** Fails if the connection leads to a standby, which answers from the past. */
+	/** Fails if the connection leads to a standby, which returns stale data. */
 	void requirePrimary() throws SQLException {
 		together(() -> {
 			if (!holds(dialect().primary())) {
@@ -295,7 +304,8 @@ public final class DatabaseConnection {
 	private void giveBack(Connection connection, @Nullable Settings original) {
 		try {
 			if (original == null && this.pool != null) {
-				// The other connection has probably met the same fate, and may hang.
+				// If this connection is closed, the pool's other connection is probably
+				// broken too, and may hang.
 				if (connection.isClosed()) {
 					this.pool.renew();
 				}
@@ -310,7 +320,7 @@ public final class DatabaseConnection {
 				}
 				else {
 					connection.abort(Runnable::run);
-					// A pool only learns of that from a call that fails.
+					// A pool only notices the abort when a call on the connection fails.
 					connection.createStatement().close();
 				}
 			}
@@ -330,14 +340,17 @@ public final class DatabaseConnection {
 		connection.setNetworkTimeout(Runnable::run, original.networkTimeoutMillis());
 	}
 
-	/** Keeps later statements from going back to a server that the database has left. */
+	/**
+	 * Replaces the pooled connections, so that later statements do not reach the former
+	 * primary.
+	 */
 	void serverChanged() {
 		if (this.pool != null) {
 			this.pool.renew();
 		}
 	}
 
-	/** Returns the failure of a start whose statement has failed. */
+	/** Returns the exception for a statement that has failed during startup. */
 	public StorageException unusable(SQLException cause) {
 		return new DatabaseAccessException(
 				"The database %s cannot be used: %s".formatted(this.database.location(), cause.getMessage()), cause);
@@ -366,7 +379,7 @@ public final class DatabaseConnection {
 			}
 		}
 		catch (SQLException | RuntimeException ex) {
-			// It has ended meanwhile, or the database cannot be reached.
+			// The statement has already ended, or the database cannot be reached.
 		}
 	}
 
@@ -381,7 +394,7 @@ public final class DatabaseConnection {
 		}
 	}
 
-	/** What a connection had when it was borrowed. */
+	/** The settings that a connection had when it was borrowed. */
 	private record Settings(boolean autoCommit, int networkTimeoutMillis) {
 	}
 

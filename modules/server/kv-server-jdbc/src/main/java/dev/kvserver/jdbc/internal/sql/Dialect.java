@@ -22,8 +22,9 @@ enum Dialect {
 		}
 
 		/**
-		 * A plan from when the log was short must still use the index when it is long. A
-		 * role can hide the warning that {@link #requireConfirmed} needs.
+		 * A cached plan that was made when the log was short must still use the index
+		 * when the log is long. The message level is set because a role's settings can
+		 * hide the warning that {@link #requireConfirmed} needs.
 		 */
 		@Override
 		String settings() {
@@ -58,7 +59,10 @@ enum Dialect {
 			return "NOT EXISTS (SELECT FROM pg_index WHERE indrelid = 'kv_store'::REGCLASS)";
 		}
 
-		/** A dump of only the tables lacks the procedure. */
+		/**
+		 * Also checks that the procedure exists, since a dump of only the tables lacks
+		 * it.
+		 */
 		@Override
 		String selectStore() {
 			return "SELECT cluster_id, token, 'kv_append'::REGPROC FROM kv_store";
@@ -81,7 +85,8 @@ enum Dialect {
 		}
 
 		/**
-		 * Only MariaDB runs the comment. By default, MySQL hides a commit while it waits.
+		 * Only MariaDB executes the SQL comment. MySQL needs no check, since by default
+		 * it hides a commit while it waits for a replica.
 		 */
 		@Override
 		String waitsForStandby() {
@@ -100,8 +105,8 @@ enum Dialect {
 		}
 
 		/**
-		 * A read that locks sees the newest row at each level of isolation. Without the
-		 * derived table, an insert would first copy the whole log.
+		 * A locking read sees the newest row at every isolation level. Without the
+		 * derived table, the insert would first copy the whole log.
 		 */
 		@Override
 		String append() {
@@ -148,7 +153,10 @@ enum Dialect {
 		return Set.of("42703", "42S22").contains(String.valueOf(failure.getSQLState()));
 	}
 
-	/** Returns the condition for durable commits that a session cannot set. */
+	/**
+	 * Returns the SQL condition that checks the durability settings that a session cannot
+	 * change.
+	 */
 	abstract String durability();
 
 	/** Returns the SQL that precedes a statement, with settings for its transaction. */
@@ -178,8 +186,8 @@ enum Dialect {
 	abstract String append();
 
 	/**
-	 * Returns an expression for the payload of the row {@code l} of the log, which costs
-	 * nothing unless it is evaluated.
+	 * Returns an expression for the payload of the log row {@code l}. The expression
+	 * costs nothing unless it is evaluated.
 	 */
 	String lazyPayload() {
 		return "payload";
@@ -190,7 +198,9 @@ enum Dialect {
 		return "FALSE";
 	}
 
-	/** Returns the query for the id and the token, which needs the whole schema. */
+	/**
+	 * Returns the query for the id and the token. It fails if the schema is incomplete.
+	 */
 	String selectStore() {
 		return "SELECT cluster_id, token FROM kv_store";
 	}

@@ -6,8 +6,8 @@ import com.google.common.hash.Hashing;
  * A row of the log, without its payload.
  *
  * @param seq its number, from 1 and without gaps
- * @param id the checksum of its payload. It also tells the row from one that has got the
- * same number after the database went back
+ * @param id the checksum of its payload. It also distinguishes the row from another row
+ * that got the same number after the database lost rows
  * @param totalBytes the size of all payloads up to this one, including deleted ones
  */
 public record LogPosition(long seq, long id, long totalBytes) {

@@ -62,7 +62,10 @@ public final class LogTable implements SharedLog {
 		});
 	}
 
-	/** Reads from the known row on, after a statement with the given values. */
+	/**
+	 * Reads the known row and the rows after it. The statement {@code first} runs before
+	 * the query, with the given values.
+	 */
 	private List<StoredRow> select(String first, List<Object> values, long ownId, LogPosition known)
 			throws SQLException {
 		Dialect dialect = this.connection.dialect();
@@ -120,7 +123,10 @@ public final class LogTable implements SharedLog {
 		return new Page((stored.size() < PAGE_ROWS) ? Outcome.COMPLETE : Outcome.PARTIAL, rows);
 	}
 
-	/** Takes 0 for a result without rows, which does not tell its server. */
+	/**
+	 * Records which server has responded. The value is 0 for an empty result, which does
+	 * not identify its server.
+	 */
 	private void answeredBy(long answering) {
 		if (this.server != 0 && this.server != answering) {
 			this.connection.serverChanged();
@@ -128,7 +134,10 @@ public final class LogTable implements SharedLog {
 		this.server = answering;
 	}
 
-	/** The absence of the known row means nothing on a standby, or during a restore. */
+	/**
+	 * Returns an empty page for a log that lacks the known row. Fails on a standby or
+	 * during a restore, where a missing row proves nothing.
+	 */
 	private Page without(Outcome outcome) throws SQLException {
 		this.connection.requirePrimary();
 		if (this.connection.number("SELECT COUNT(*) FROM kv_store") == 0) {
@@ -150,8 +159,8 @@ public final class LogTable implements SharedLog {
 		}
 		try {
 			CodedInputStream input = CodedInputStream.newInstance(payload);
-			// Requests were checked when they were admitted, and are one level deeper
-			// here.
+			// Lift the recursion limit: requests were checked when they were admitted,
+			// and are nested one level deeper here.
 			input.setRecursionLimit(Integer.MAX_VALUE);
 			return Batch.parseFrom(input);
 		}

@@ -14,7 +14,7 @@ import org.postgresql.PGStatement;
 import org.postgresql.util.PSQLWarning;
 import org.postgresql.util.ServerErrorMessage;
 
-/** What needs the classes of PostgreSQL's driver, which is optional. Thread-safe. */
+/** The code that depends on PostgreSQL's driver, which is optional. Thread-safe. */
 final class PostgresDriver {
 
 	/** Whether each open connection has a session of the database to itself. */
@@ -36,7 +36,10 @@ final class PostgresDriver {
 		return statement;
 	}
 
-	/** A pool makes up the process id that it tells the driver. */
+	/**
+	 * Whether the connection bypasses any pooler. A pooler gives the driver a fake
+	 * process id, which differs from the real backend's id.
+	 */
 	private static boolean isDirect(Connection connection) throws SQLException {
 		PGConnection driver = connection.unwrap(PGConnection.class);
 		Boolean direct = DIRECT.get(driver);
@@ -51,8 +54,9 @@ final class PostgresDriver {
 	}
 
 	/**
-	 * A commit whose wait for the standby is cancelled succeeds with a warning. That has
-	 * no state of its own, and its text is translated, but it names its routine.
+	 * A commit whose wait for the standby is cancelled succeeds with a warning. That
+	 * warning has no SQL state of its own, and its text is localized, so it is recognized
+	 * by the name of the routine that raised it.
 	 */
 	static void requireConfirmed(Statement statement) throws SQLException {
 		for (SQLWarning warning = statement.getWarnings(); warning != null; warning = warning.getNextWarning()) {

@@ -23,8 +23,9 @@ public interface SharedLog {
 	/**
 	 * Appends a row, and then reads like {@link #read}. If this returns and
 	 * {@link #server()} is the same as before, the row and all rows before it are as
-	 * durable as the database promises. Another server appends nothing. After an
-	 * exception, the row may be missing, on its way, or visible without being durable.
+	 * durable as the database promises. If a different server receives the statement,
+	 * nothing is appended. After an exception, the row may be missing, still in flight,
+	 * or visible without being durable.
 	 */
 	Page append(Batch batch, LogPosition known) throws SQLException;
 
@@ -35,8 +36,8 @@ public interface SharedLog {
 	long server();
 
 	/**
-	 * Whether commits wait for a standby there, so that a visible row may lack the
-	 * promised durability. Does not block.
+	 * Whether commits on that database server wait for a standby, so that a visible row
+	 * may not be durable yet. Does not block.
 	 */
 	boolean waitsForStandby();
 

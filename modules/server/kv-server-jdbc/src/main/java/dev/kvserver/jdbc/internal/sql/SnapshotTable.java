@@ -22,11 +22,11 @@ import dev.kvserver.server.internal.store.storage.Storage;
 /**
  * Copies of the store, each as of one row of the log. A snapshot is written in parts,
  * each in a transaction of its own. It counts once its header exists, and as long as its
- * row is in the log, which rules out one of a history that the database has lost.
+ * row is in the log, which rules out snapshots from a history that the database has lost.
  * <p>
  * No statement reads or changes more than a few megabytes. InnoDB fetches each column
  * that a query names before it filters, so a payload is only selected by its primary key.
- * MySQL writes deleted rows to its binary log, and Group Replication refuses a large
+ * MySQL writes deleted rows to its binary log, and Group Replication rejects a large
  * transaction, so rows are deleted in steps. All methods block.
  */
 public final class SnapshotTable {
@@ -35,16 +35,23 @@ public final class SnapshotTable {
 
 	private static final int MAX_DELETED_ROWS = 1_000;
 
-	/** What one statement deletes from the log, besides its first row. */
+	/**
+	 * The maximum size that one statement deletes from the log, not counting the first
+	 * row.
+	 */
 	private static final long MAX_DELETED_BYTES = 4 << 20;
 
 	private static final String DELETE_PART = "DELETE FROM kv_snapshot WHERE id = ? AND part = ?";
 
-	/** The database can go back between any two statements, and lose a snapshot. */
+	/**
+	 * The condition that the kept snapshot still exists. The database can lose recent
+	 * commits, and with them a snapshot, between any two statements.
+	 */
 	private static final String IF_KEPT = " AND " + exists("kv_snapshot WHERE id = ? AND part = 0");
 
 	/**
-	 * The number of a part without content, whose writer loads the snapshot of its row.
+	 * The part number of a hold: an empty part, which shows that an instance is loading
+	 * the snapshot at that log row.
 	 */
 	private static final int HOLD = -1;
 
@@ -114,12 +121,18 @@ public final class SnapshotTable {
 				id, part, position.seq(), position.id(), checksum(payload, position, part), payload);
 	}
 
-	/** Also detects a payload in the place of another one. */
+	/**
+	 * Includes the position and the part number, so that a misplaced payload is detected
+	 * too.
+	 */
 	private static long checksum(byte[] payload, LogPosition position, int part) {
 		return LogPosition.idOf(payload) + position.id() + part;
 	}
 
-	/** A pool between the instance and the database can hide that it has gone back. */
+	/**
+	 * Checks that all parts exist, since a pooler between the instance and the database
+	 * can hide that the database has lost commits.
+	 */
 	private void requireParts(long id, int parts) throws SQLException {
 		if (this.connection.number("SELECT COUNT(*) FROM kv_snapshot WHERE id = ? AND part > 0", id) != parts) {
 			throw new SQLException("Parts of a snapshot are missing");
@@ -148,13 +161,19 @@ public final class SnapshotTable {
 		return new Snapshot(row.getLong(1), position, header, age(row, 7));
 	}
 
-	/** Returns the time between a column and the next one, which has the present time. */
+	/**
+	 * Returns the time between the timestamp in a column and the current time in the next
+	 * column.
+	 */
 	private static Duration age(ResultSet row, int column) throws SQLException {
 		// The age is negative if the clock of the database was set back.
 		return Duration.between(row.getTimestamp(column).toInstant(), row.getTimestamp(column + 1).toInstant()).abs();
 	}
 
-	/** Creates or renews the hold with an id on a snapshot and the rows after it. */
+	/**
+	 * Creates or renews the hold with the given id, which protects a snapshot and the
+	 * rows after it.
+	 */
 	public void hold(long id, Snapshot held) throws SQLException {
 		if (this.connection.execute(
 				"UPDATE kv_snapshot SET created = " + this.connection.dialect().now() + " WHERE id = ? AND part = ?",
@@ -215,7 +234,8 @@ public final class SnapshotTable {
 		for (List<LogPosition> rows = replacedRows(0, kept); !rows.isEmpty();) {
 			long first = rows.get(0).seq();
 			long last = rows.get(rows.size() - 1).seq();
-			// If the database has lost the previous step, this one would leave a gap.
+			// Require that the preceding row is gone. If the database has lost the
+			// previous deletion, this one would otherwise leave a gap.
 			this.connection.execute(
 					"DELETE FROM kv_log WHERE seq BETWEEN ? AND ? AND NOT " + exists("kv_log WHERE seq = ?") + IF_KEPT,
 					first, last, first - 1, kept.id());
@@ -244,12 +264,15 @@ public final class SnapshotTable {
 				(row) -> new PartRange(row.getLong(1), row.getInt(2), row.getInt(3)), kept.position().seq());
 	}
 
-	/** In MySQL, a deletion can only read its own table through a derived one. */
+	/** In MySQL, a DELETE can only read its own table through a derived table. */
 	private static String exists(String rows) {
 		return "EXISTS (SELECT 1 FROM (SELECT id FROM " + rows + " LIMIT 1) AS found_row)";
 	}
 
-	/** What the table has of a snapshot, complete or not, or of a hold. */
+	/**
+	 * The range of parts that the table has for a snapshot, complete or not, or for a
+	 * hold.
+	 */
 	private record PartRange(long id, int first, int last) {
 	}
 

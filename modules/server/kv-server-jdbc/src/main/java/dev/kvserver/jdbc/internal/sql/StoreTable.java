@@ -23,8 +23,8 @@ import dev.kvserver.server.internal.support.metrics.Counter;
 import static java.util.Objects.requireNonNull;
 
 /**
- * The schema, and the row that says whose store the tables have. Several instances can
- * create both at the same time. All methods block.
+ * The schema, and the row that records which application owns the store. Several
+ * instances can try to create both at the same time. All methods block.
  */
 public final class StoreTable {
 
@@ -32,10 +32,13 @@ public final class StoreTable {
 
 	private static final int ATTEMPTS = 5;
 
-	/** What a row of the log or of a snapshot can have besides one largest request. */
+	/**
+	 * The room that a log row or a snapshot row needs in addition to one request of the
+	 * maximum size.
+	 */
 	private static final long ROW_BYTES_EXTRA = 2 << 20;
 
-	/** The beginning of the states for a violated constraint. */
+	/** The prefix of the SQL states for a constraint violation. */
 	private static final String CONSTRAINT = "23";
 
 	private final DatabaseConnection connection;
@@ -45,7 +48,7 @@ public final class StoreTable {
 	}
 
 	/**
-	 * Whether a store was created in a database, which this does not change.
+	 * Whether a database contains a store. Does not change the database.
 	 * @throws StorageException if the database cannot be used
 	 */
 	public static boolean hasStore(JdbcDatabase database, int timeoutSeconds) {
@@ -71,7 +74,7 @@ public final class StoreTable {
 	 */
 	public long open(String token, boolean create) throws SQLException {
 		this.connection.requirePrimary();
-		// Later reports then need no connection for the address.
+		// This also caches the address, so that later messages need no connection for it.
 		logger.debug("Opening the store in {}", this.connection.database().location());
 		SQLException failure = null;
 		for (int attempt = 0; attempt <= ATTEMPTS; attempt++) {
@@ -102,7 +105,7 @@ public final class StoreTable {
 			.formatted(requireNonNull(failure).getMessage(), this.connection.dialect().script()), failure);
 	}
 
-	/** Keeps the script from changing a table of somebody else. */
+	/** Keeps the script from changing an unrelated table with the same name. */
 	private void requireOwn(String table, String columns) throws SQLException {
 		try {
 			this.connection.query("SELECT " + columns + " FROM " + table + " WHERE 1 = 0", (row) -> true);

@@ -55,8 +55,8 @@ import static java.util.Objects.requireNonNull;
  * <li>where its calls go while its own member cannot serve ({@link RoutedKvStore});
  * <li>what the operator should know ({@link ClusterReport}).
  * </ul>
- * Raft's safety does not depend on any of it: changes pass the same checks as those of
- * clients. Thread-safe, unless stated otherwise.
+ * Raft's safety does not depend on these decisions: the autopilot's membership changes
+ * pass the same checks as a client's. Thread-safe, unless stated otherwise.
  */
 public final class Autopilot implements AutoCloseable {
 
@@ -95,12 +95,14 @@ public final class Autopilot implements AutoCloseable {
 
 	private volatile KvFormatStatus formats;
 
-	/** Why this build cannot take part in the cluster, if that is so. */
+	/** Why this build cannot take part in the cluster; {@code null} if it can. */
 	private volatile @Nullable UnsupportedFormatException unsupported;
 
 	private volatile String missingMajority = "";
 
-	/** Whether this member is going to be removed, and another one takes its calls. */
+	/**
+	 * Whether this member is about to be removed, so that its calls go to another member.
+	 */
 	private volatile boolean leaving;
 
 	/** The memory budget for responses while this replica has no engine. */
@@ -151,7 +153,8 @@ public final class Autopilot implements AutoCloseable {
 	/**
 	 * Opens the member if this replica has one, and starts the thread. Called once,
 	 * before {@link #act()}. Blocks, but does not wait for a cluster.
-	 * @param publish makes {@link #service()} available, when the data is known
+	 * @param publish makes {@link #service()} available; called once the data directory
+	 * has been read
 	 * @throws RuntimeException if the configuration or the data directory is wrong
 	 */
 	public void start(Runnable publish) {
@@ -170,7 +173,7 @@ public final class Autopilot implements AutoCloseable {
 		this.thread.start();
 	}
 
-	/** Returns the refusal if this build does not support the leader's format level. */
+	/** Returns the exception if this build does not support the leader's format level. */
 	public @Nullable UnsupportedFormatException unsupported() {
 		return this.unsupported;
 	}
@@ -181,8 +184,8 @@ public final class Autopilot implements AutoCloseable {
 			this.lifecycle.act(first);
 		}
 		catch (MembershipException ex) {
-			// The rejection may come from this replica's own cluster, if that responded
-			// too late or has changed since the poll.
+			// The rejection may come from this replica's own cluster, which may have
+			// responded too late or changed since the poll. Poll again before failing.
 			this.poller.awaitResponses();
 			if (pollAtStart().others().noneMatch(ReplicaState::getHasData)) {
 				throw ex;
@@ -254,7 +257,9 @@ public final class Autopilot implements AutoCloseable {
 		return (engine != null && this.targetHasSpace && !engine.quota().shortage().isEmpty()) ? null : engine;
 	}
 
-	/** Returns why the replicas of the last poll cannot elect a leader, or nothing. */
+	/**
+	 * Returns why the replicas of the last poll cannot elect a leader; empty if they can.
+	 */
 	public String missingMajority() {
 		return this.missingMajority;
 	}
@@ -428,7 +433,10 @@ public final class Autopilot implements AutoCloseable {
 			return urls;
 		}
 
-		/** Prefers members that stay, then those with space, then the leader itself. */
+		/**
+		 * Updates the forwarding targets. Prefers members that will remain voters, then
+		 * members with free space, then the leader.
+		 */
 		private void route(ClusterView view) {
 			ReplicaState leader = view.leader();
 			List<ReplicaState> serving = view.others()

@@ -12,8 +12,8 @@ import dev.kvserver.server.internal.shared.backup.BackupDriver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches the newest backup in the background. So the replica can be stopped meanwhile,
- * and can still join a member with data that returns. Thread-safe.
+ * Fetches the newest backup in the background, so that during the download the replica
+ * can still be stopped, or join a returning member that has data. Thread-safe.
  */
 final class BackupFetch {
 
@@ -28,7 +28,7 @@ final class BackupFetch {
 	/** The running or completed attempt. */
 	private @Nullable FutureTask<?> attempt;
 
-	/** The number of attempts whose result is not wanted any more. */
+	/** The number of finished or canceled fetches, used to detect a stale result. */
 	private int ended;
 
 	private boolean done;
@@ -99,7 +99,7 @@ final class BackupFetch {
 		return result;
 	}
 
-	/** Ends the attempt, and deletes its result. */
+	/** Cancels the attempt, and deletes its result. */
 	synchronized void cancel() {
 		if (this.attempt != null) {
 			this.attempt.cancel(true);

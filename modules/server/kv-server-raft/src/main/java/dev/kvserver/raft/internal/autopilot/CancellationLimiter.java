@@ -31,7 +31,8 @@ public final class CancellationLimiter {
 	private final AtomicInteger calls = new AtomicInteger();
 
 	/**
-	 * Counts probes, not bytes. Its queue keeps a burst from delaying later calls.
+	 * Counts probes, not bytes. The budget's queue alternates between the oldest and the
+	 * newest waiter, so a burst does not delay later calls.
 	 */
 	private final MemoryBudget probes = new MemoryBudget(MAX_PROBES);
 
@@ -39,9 +40,10 @@ public final class CancellationLimiter {
 	}
 
 	/**
-	 * Notes a call that was just cancelled.
+	 * Records a call that was just cancelled.
 	 * @param link the link of the call
-	 * @param requests the memory of its requests, which is released when they are gone
+	 * @param requests the memory of the call's requests, which is released once they have
+	 * left the connection's queues
 	 */
 	public void add(ReplicaLink link, @Nullable RequestMemory requests) {
 		boolean large = requests != null && requests.requestBytes() > CallMemory.SMALL_BYTES;

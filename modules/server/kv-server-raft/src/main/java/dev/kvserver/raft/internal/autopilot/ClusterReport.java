@@ -55,7 +55,7 @@ final class ClusterReport {
 		return member.getName().isEmpty() ? String.join(", ", member.getPeerURLsList()) : member.getName();
 	}
 
-	/** Adds to the notices about this replica itself, and leaves out empty ones. */
+	/** Returns this replica's own warnings and the cluster's, without the empty ones. */
 	List<ClusterWarning> clusterWarnings(List<ClusterWarning> own) {
 		List<ClusterWarning> clusterWarnings = new ArrayList<>(own);
 		clusterWarnings.add(new ClusterWarning(Level.ERROR, conflict()));
@@ -72,7 +72,7 @@ final class ClusterReport {
 		return clusterWarnings;
 	}
 
-	/** Takes the result of {@link #clusterWarnings}. */
+	/** Builds the status from the result of {@link #clusterWarnings}. */
 	KvClusterStatus status(List<ClusterWarning> clusterWarnings) {
 		return new Reports.KvClusterStatus(role(),
 				((this.leader != null) ? this.leader : this.view.self()).getClusterId(),
@@ -96,8 +96,9 @@ final class ClusterReport {
 	}
 
 	/**
-	 * Describes two histories that have diverged, or nothing. The first choice gives up
-	 * least: no writes of clients, or else the side that does not serve or is older.
+	 * Describes two histories that have diverged; empty if there are none. The choice
+	 * that loses least is listed first: the side without client writes, otherwise the
+	 * side that is not serving or is older.
 	 */
 	private String conflict() {
 		List<ReplicaState> holders = this.view.replicas()
@@ -253,7 +254,10 @@ final class ClusterReport {
 		return describe(name, urls, "catching up");
 	}
 
-	/** The given progress applies to a replica that responds, and holds no data back. */
+	/**
+	 * Describes a replica. The {@code progress} text is used if the replica responds and
+	 * has no unopened data.
+	 */
 	private String describe(String name, List<String> urls, String progress) {
 		PollFailure pollFailure = this.view.pollFailure(urls);
 		boolean kept = this.view.holders()
@@ -296,7 +300,10 @@ final class ClusterReport {
 		return warnings;
 	}
 
-	/** Forcing is only advised if the others have responded that their data is lost. */
+	/**
+	 * Names the replica with the newest data. Advises forcing a new cluster only if the
+	 * other replicas have reported that their data is lost.
+	 */
 	private String newest() {
 		ReplicaState newest = this.view.newest();
 		if (this.view.silent().values().stream().anyMatch(PollFailure::isRefusal)) {
@@ -307,7 +314,7 @@ final class ClusterReport {
 			return "";
 		}
 		if (!newest.getRunning() && !newest.getVacant() && newest.getLastIndex() == 0) {
-			// It restores a backup, with which it will be the only voter.
+			// The replica is restoring a backup, and will be the only voter.
 			return newest.getPlace().getName() + " is opening its data";
 		}
 		return ("Of the running instances, %1$s has the newest data (term %2$d, index %3$d). "

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * The states that the replicas have reported in one polling round. The autopilot bases
  * each decision on one round, so it needs no state that a new leader would lack.
  *
- * @param replicas those that have responded, first this one. Its state is the oldest
+ * @param replicas the replicas that have responded. This replica comes first, and its
+ * state was read before the others
  * @param silent the URLs without a response
  * @param withSpares whether the spares were asked, too
  */
@@ -45,7 +46,7 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 		return Instant.ofEpochMilli(replica.getLastWriteMillis());
 	}
 
-	/** Describes the data of a replica for a choice of the operator. */
+	/** Describes a replica's data, so that the operator can choose which copy to keep. */
 	static String describe(ReplicaState replica) {
 		return history(replica).describe(lastWrite(replica), replica.getCurrent() ? "serving" : "not serving");
 	}
@@ -72,7 +73,10 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 				|| other.getClusterId() == self().getClusterId();
 	}
 
-	/** Returns the leader of this member, or else the newest one that has its writes. */
+	/**
+	 * Returns this member's leader. Without one, prefers a leader that has this member's
+	 * writes, then the highest term.
+	 */
 	@Nullable ReplicaState leader() {
 		return leaders()
 			.max(Comparator.comparing((ReplicaState each) -> each.getMemberId() == self().getLeaderId())
@@ -120,7 +124,10 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 			.orElse(null);
 	}
 
-	/** Compares the writes, unless some may only be in a log and not applied yet. */
+	/**
+	 * Whether a replica has newer data than another. Compares the applied writes, or the
+	 * logs if they may contain writes that are not applied yet.
+	 */
 	static boolean isAhead(ReplicaState replica, ReplicaState other) {
 		if (!hasSameLog(replica, other) || history(replica).hasForkedFrom(history(other)) || lacksWrites(other, replica)
 				|| lacksWrites(replica, other)) {
@@ -129,7 +136,10 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 		return hasLaterLog(replica, other);
 	}
 
-	/** After a rollback of volumes, even a log with a later term can lack writes. */
+	/**
+	 * Whether a replica lacks writes that the holder has. After a volume rollback, even a
+	 * log with a later term can lack writes.
+	 */
 	private static boolean lacksWrites(ReplicaState replica, ReplicaState holder) {
 		boolean allApplied = replica.getAppliedIndex() >= Math.min(replica.getLastIndex(), holder.getLastIndex());
 		boolean tooShort = replica.getLastIndex() < Math.max(holder.getCommittedIndex(), holder.getAppliedIndex());
@@ -143,7 +153,8 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 	}
 
 	/**
-	 * Returns the voters that a replica knows, or the configured ones if it does not run.
+	 * Returns the voters that a replica knows, or the configured voters if it is not
+	 * running.
 	 */
 	private List<Member> voters(ReplicaState replica) {
 		return (replica.getMembersCount() > 0) ? MemberLists.voters(replica.getMembersList())
@@ -151,7 +162,7 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 	}
 
 	/**
-	 * Whether the replicas that respond can elect a leader for the history of this one.
+	 * Whether the replicas that respond can elect a leader for this replica's history.
 	 */
 	boolean hasMajority() {
 		return holders().filter((each) -> !each.getVacant() && !history(each).divergesFrom(history(self())))
@@ -162,7 +173,10 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 			});
 	}
 
-	/** Returns why no leader can be elected; empty if one can, or a replica knows one. */
+	/**
+	 * Returns why no leader can be elected; empty if an election is possible or a replica
+	 * knows a leader.
+	 */
 	String missingMajority() {
 		if (this.replicas.stream().anyMatch((each) -> each.getLeaderId() != 0 && isRelated(each)) || hasMajority()) {
 			return "";
@@ -208,7 +222,7 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 	}
 
 	/**
-	 * Whether another cluster has taken the place of this member's. A member is never
+	 * Whether another cluster has replaced this member's cluster. A member is never
 	 * superseded by a cluster that lacks its writes.
 	 */
 	boolean isSuperseded() {
@@ -219,15 +233,19 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 					.anyMatch((other) -> (self.getLeaderId() == 0) ? !canFollow(other) : givesWayTo(other));
 	}
 
-	/** After a rollback of volumes, this member can have removed the one that leads. */
+	/**
+	 * Whether this member can follow a leader. After a volume rollback, this member's
+	 * state can list that leader as removed.
+	 */
 	private boolean canFollow(ReplicaState leader) {
 		return isRelated(leader) && lists(leader, self().getMemberId())
 				&& !self().getRemovedIdsList().contains(leader.getMemberId());
 	}
 
 	/**
-	 * Applies to the members that a forced cluster has removed, and to a member that
-	 * leads its own cluster with outdated data while the real leader still lists it.
+	 * Whether this member must yield to another leader. That applies if a forced cluster
+	 * has removed this member, or if this member leads its own cluster with outdated data
+	 * while the real leader still lists it.
 	 */
 	private boolean givesWayTo(ReplicaState leader) {
 		ReplicaState self = self();
@@ -247,7 +265,10 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 		return lists(replica, memberId) || replica.getRemovedIdsList().contains(memberId);
 	}
 
-	/** Returns the members according to the leader, or else to the newest replica. */
+	/**
+	 * Returns the members according to the leader, or according to the most up-to-date
+	 * replica if there is no leader.
+	 */
 	List<Member> members() {
 		ReplicaState leader = leader();
 		return (leader != null) ? leader.getMembersList()
@@ -263,7 +284,10 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 		return members().stream().filter((member) -> isAt(member, place)).findFirst().orElse(null);
 	}
 
-	/** The URLs of a member can change before or after those in the configuration. */
+	/**
+	 * Matches by peer URL or by name, since a member's URLs and the configured URLs do
+	 * not change at the same time.
+	 */
 	static boolean isAt(Member member, Place place) {
 		return !Collections.disjoint(member.getPeerURLsList(), place.getPeerUrlsList())
 				|| (MemberLists.hasRun(member) && place.getName().equals(member.getName()));
@@ -334,7 +358,7 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 			.toList();
 	}
 
-	/** Returns why there was no response at some URLs, {@code null} if there was one. */
+	/** Returns why none of the URLs responded; {@code null} if one did. */
 	@Nullable PollFailure pollFailure(List<String> urls) {
 		return urls.stream().allMatch(this.silent::containsKey)
 				? urls.stream().map(this.silent::get).filter(Objects::nonNull).findFirst().orElse(null) : null;
@@ -359,7 +383,7 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 
 	}
 
-	/** Why a replica has not told its state. */
+	/** Why a replica has not reported its state. */
 	enum Cause {
 
 		/** The host name does not resolve, for example because the pod was deleted. */

@@ -6,8 +6,8 @@ import org.slf4j.event.Level;
 /**
  * Something that the operator should know.
  *
- * @param level an error if writes are at stake, information if all goes as planned
- * @param text empty for nothing
+ * @param level ERROR if writes could be lost, INFO if no action is needed
+ * @param text the message; empty if there is no warning
  * @param normalWhileForming whether it is to be expected until a new cluster has formed
  */
 record ClusterWarning(Level level, String text, boolean normalWhileForming) {
@@ -25,7 +25,9 @@ record ClusterWarning(Level level, String text, boolean normalWhileForming) {
 		return new ClusterWarning(Level.WARN, text);
 	}
 
-	/** Returns what stays the same for as long as the warning lasts. */
+	/**
+	 * Returns the text without its changing details, to identify the warning over time.
+	 */
 	String subject() {
 		return EpochHistory.withoutDescriptions(this.text);
 	}

@@ -9,9 +9,10 @@ import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a {@link StartPolicy} that says whether a member without a leader continues
- * alone. The operator asks for that by naming it, or by discarding the history of the
- * majority. It is refused while anything shows that the cluster lives, or has newer data.
+ * The part of a {@link StartPolicy} that decides whether a member without a leader
+ * continues alone. The operator requests that by naming the member, or by discarding the
+ * majority's history. The request is rejected while there is any sign that the cluster is
+ * alive or has newer data.
  */
 final class ForceNewClusterPolicy {
 
@@ -65,8 +66,9 @@ final class ForceNewClusterPolicy {
 	}
 
 	/**
-	 * Returns why the request to force a cluster does nothing. That is empty without a
-	 * request, and while it is up to the named replica, which reports its decision.
+	 * Returns why the request to force a new cluster has no effect. The result is empty
+	 * if there is no request, or if the decision is up to the named replica, which
+	 * reports it itself.
 	 * @param done whether this member has had a leader since the request was made
 	 */
 	static String withoutEffect(@Nullable String named, boolean done, ClusterView view) {

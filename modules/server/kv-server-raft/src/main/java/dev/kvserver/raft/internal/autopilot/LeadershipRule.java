@@ -19,7 +19,9 @@ final class LeadershipRule {
 
 	private static final Logger logger = LimitedLogger.withoutLimits(LeadershipRule.class);
 
-	/** A transfer blocks writes, so one that has failed is rarely repeated. */
+	/**
+	 * The long pause before a failed transfer is retried, since a transfer blocks writes.
+	 */
 	private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
 	private long term = -1;
@@ -37,7 +39,7 @@ final class LeadershipRule {
 		}
 	}
 
-	/** Returns who should take over now, if anyone, and counts that as an attempt. */
+	/** Returns the member that should take over now, if any, and records the attempt. */
 	@Nullable ReplicaState successor(ClusterView view, long nowNanos) {
 		ReplicaState self = view.self();
 		if (!ClusterView.leads(self)) {

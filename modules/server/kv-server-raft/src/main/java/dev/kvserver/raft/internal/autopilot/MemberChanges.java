@@ -28,8 +28,8 @@ import dev.kvserver.server.internal.support.url.PeerUrls;
 import org.slf4j.Logger;
 
 /**
- * Takes the steps of a {@link MembershipPlanner}, with the same checks as the changes of
- * clients.
+ * Executes the steps of a {@link MembershipPlanner}, with the same checks as for a
+ * client's membership changes.
  */
 final class MemberChanges {
 
@@ -52,7 +52,7 @@ final class MemberChanges {
 	}
 
 	/**
-	 * Takes a step. Blocks until it is in force.
+	 * Executes a step. Blocks until it has taken effect.
 	 * @return why it has failed, empty if it has not
 	 */
 	static String take(MembershipPlanner.Step step, Engine engine) {

@@ -60,18 +60,18 @@ final class MemberLifecycle {
 
 	private volatile StartAction last = StartAction.NONE;
 
-	/** Why the request to force a cluster does nothing, or nothing. */
+	/** Why the request to force a cluster has no effect; may be empty. */
 	private volatile String notForced = "";
 
-	/** Why the last attempt to open the member has failed, or nothing. */
+	/** Why the last attempt to open the member failed; empty if it did not. */
 	private volatile String notOpened = "";
 
 	private long retryNanos;
 
-	/** Whether the member needs another release, so that nothing is tried any more. */
+	/** Whether the member requires another release, so that opening it is not retried. */
 	private boolean unsupported;
 
-	/** When the member was last seen not to be superseded. */
+	/** The last time at which the member was not superseded. */
 	private long listedNanos;
 
 	MemberLifecycle(Host host, @Nullable MemberDirectory data, BackupLocationReader location, BackupFetch backup,
@@ -134,7 +134,7 @@ final class MemberLifecycle {
 		return (this.data != null && identity != null) ? this.data.progress(identity) : null;
 	}
 
-	/** Reads the directory at the start. */
+	/** Reads the directory at startup. */
 	void begin() {
 		if (this.data != null && forcedMember() == null) {
 			this.data.setForceDone(null);
@@ -163,8 +163,8 @@ final class MemberLifecycle {
 	/**
 	 * Takes the next action, unless the replica states predate the previous action.
 	 * @return the step
-	 * @throws RuntimeException if the member cannot be opened for a reason that its
-	 * replacement would not remove
+	 * @throws RuntimeException if the member cannot be opened and replacing it would not
+	 * help
 	 */
 	StartAction act(ClusterView view) {
 		this.notForced = ForceNewClusterPolicy.withoutEffect(forcedMember(), !isForcePending(), view);
@@ -190,7 +190,8 @@ final class MemberLifecycle {
 		}
 		this.last = action;
 		take(action);
-		// An attempt can begin with a new reading of the backup location.
+		// Keep the last failure while the backup location is being read, since that is
+		// the first step of a retry.
 		if (!(action instanceof StartAction.Wait wait && wait.forLocation())) {
 			this.notOpened = "";
 		}
@@ -226,7 +227,7 @@ final class MemberLifecycle {
 		this.data.endForce();
 	}
 
-	/** Notes a failure of {@link #act}, which is tried again after a pause. */
+	/** Records a failure of {@link #act}, which is retried after a pause. */
 	void failed(RuntimeException failure) {
 		this.unsupported = failure instanceof UnsupportedFormatException;
 		this.notOpened = "This instance cannot open its member: " + failure.getMessage();
@@ -251,7 +252,7 @@ final class MemberLifecycle {
 		else if (action instanceof StartAction.Join join) {
 			Map<String, List<String>> members = new TreeMap<>();
 			join.members().forEach((each) -> members.put(Long.toHexString(each.getID()), each.getPeerURLsList()));
-			// The request to force is about the data that this replica had before.
+			// A request to force a cluster only applies to this replica's previous data.
 			endForce();
 			open(new DataStart(null, false, true), members, true);
 		}
@@ -334,7 +335,7 @@ final class MemberLifecycle {
 		}
 	}
 
-	/** Ends the search for a backup. Any thread. */
+	/** Cancels the search for a backup. Any thread. */
 	void close() {
 		this.backup.cancel();
 	}
@@ -346,14 +347,17 @@ final class MemberLifecycle {
 		KvServerOptions options();
 
 		/**
-		 * Opens the engine of a member. Blocks. After an exception there is none.
+		 * Opens the engine of a member. Blocks. If this method throws, no engine is open.
 		 * @param start how it starts from its data
 		 * @param existing the peer URLs of the members if this is not one of the first
 		 * members of its cluster, otherwise {@code null}
 		 */
 		void open(DataStart start, @Nullable Map<String, List<String>> existing);
 
-		/** Closes the engine, if there is one, and continues without. Blocks. */
+		/**
+		 * Closes the engine, if there is one, and keeps the server running without an
+		 * engine. Blocks.
+		 */
 		void leave();
 
 	}

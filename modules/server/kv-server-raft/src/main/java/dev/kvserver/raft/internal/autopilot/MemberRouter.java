@@ -43,7 +43,7 @@ public final class MemberRouter {
 		last.complete(true);
 	}
 
-	/** Returns until when a call that begins now waits for a member. */
+	/** Returns the deadline for a call that starts waiting for a member now. */
 	public long deadlineNanos() {
 		return System.nanoTime() + this.timeout.toNanos();
 	}
@@ -78,7 +78,8 @@ public final class MemberRouter {
 	}
 
 	/**
-	 * Sends a unary call to a member, and again if one refuses it without executing it.
+	 * Sends a unary call to a member. Retries if the member rejects the call without
+	 * executing it.
 	 */
 	public <A> CompletableFuture<A> send(long memberId, MemberCall<?, A> call) {
 		CompletableFuture<A> result = new CompletableFuture<>();
@@ -131,7 +132,7 @@ public final class MemberRouter {
 	/** The connection through which calls are forwarded to one member. */
 	public record Route(ReplicaClient replicaClient, ReplicaLink link) {
 
-		/** The forwarded calls whose end the member may not have seen yet. */
+		/** Tracks the canceled calls that the member may still be processing. */
 		public CancellationLimiter cancelled() {
 			return this.replicaClient.cancelled();
 		}

@@ -40,14 +40,17 @@ final class MembershipPlanner {
 
 	private final LongPredicate connected;
 
-	/** In descending order of names, in which a StatefulSet deletes its pods. */
+	/**
+	 * Sorted by name in descending order, the order in which a StatefulSet deletes pods.
+	 */
 	private final List<Member> members;
 
 	/**
 	 * Creates the plan.
-	 * @param view a poll of the leader. Its members are older than the responses, so a
-	 * replica that is vacant at the URL of one of them has really lost it
-	 * @param connected whether a process answers the leader as a member, at any address
+	 * @param view the leader's poll. The member list was read before the responses, so a
+	 * replica that is vacant at a member's URL has really lost that member
+	 * @param connected whether a process responds to the leader with a member's ID, at
+	 * any address
 	 */
 	MembershipPlanner(ClusterView view, LongPredicate connected) {
 		this.view = view;
@@ -60,8 +63,9 @@ final class MembershipPlanner {
 	}
 
 	/**
-	 * Returns a replica with writes that this cluster lacks, if that needs a recovery:
-	 * the operator has discarded them, or no recovery has passed their revisions yet.
+	 * Returns a replica with writes that this cluster lacks, if those writes require a
+	 * recovery. They do if the operator has discarded them, or if no recovery has
+	 * advanced the cluster beyond their revisions yet.
 	 */
 	Optional<ReplicaState> lostWrites() {
 		ReplicaState self = this.view.self();
@@ -84,7 +88,7 @@ final class MembershipPlanner {
 	Optional<Step> next() {
 		Optional<Member> learner = this.members.stream().filter(Member::getIsLearner).findFirst();
 		if (learner.isPresent()) {
-			// A learner that has moved cannot catch up until it is found.
+			// A learner that has moved cannot catch up until its URLs are updated.
 			return move(learner.get()).findFirst().or(() -> next(learner.get()));
 		}
 		return this.members.stream()
@@ -115,8 +119,9 @@ final class MembershipPlanner {
 	}
 
 	/**
-	 * Gives a member the peer URLs at which it runs, unless a copy of it runs, too. No
-	 * two members can have the same URL, so one of those that exchange theirs makes way.
+	 * Updates a member's peer URLs to the URLs at which it runs, unless a copy of the
+	 * member is running, too. Two members cannot share a URL, so if members swap URLs,
+	 * one of them first gets a placeholder URL.
 	 */
 	private Stream<Step> move(Member member) {
 		List<Place> places = this.view.replicas()
@@ -138,7 +143,10 @@ final class MembershipPlanner {
 		return hasRoom(this.members.size(), this.members.stream().filter(this::answers).count());
 	}
 
-	/** As in etcd, a majority must be left if the new member never runs. */
+	/**
+	 * Whether a member can be added. As in etcd, a majority must remain even if the new
+	 * member never starts.
+	 */
 	static boolean hasRoom(int members, long responding) {
 		return members == 1 || responding > (members + 1) / 2;
 	}
@@ -164,7 +172,10 @@ final class MembershipPlanner {
 			.map((member) -> new Step(Action.REMOVE, member, reason));
 	}
 
-	/** A member that has never run is waiting for the replica at its URL to join. */
+	/**
+	 * Whether a member has lost its data. A member that has never run is normally not
+	 * lost: it is waiting for the replica at its URL to join.
+	 */
 	private boolean isLost(Member member) {
 		return !answers(member) && this.view.replicas()
 			.stream()
@@ -172,7 +183,10 @@ final class MembershipPlanner {
 					|| each.getMemberId() == member.getID() || !ClusterView.wantsToVote(each)));
 	}
 
-	/** A replica with data first checks that the cluster has its writes. */
+	/**
+	 * Whether a replica is available as a new member. A replica with data must first have
+	 * released it, after checking that the cluster has its writes.
+	 */
 	private boolean isFree(ReplicaState replica) {
 		return replica.getVacant() && (!replica.getHasData() || replica.getReleased())
 				&& this.view.unsupported(replica) == null;
@@ -222,7 +236,7 @@ final class MembershipPlanner {
 		/** Changes the peer URLs of a member. */
 		UPDATE,
 
-		/** Ends the alarm NOSPACE of a member that was removed. */
+		/** Disarms the NOSPACE alarm of a removed member. */
 		DISARM
 
 	}

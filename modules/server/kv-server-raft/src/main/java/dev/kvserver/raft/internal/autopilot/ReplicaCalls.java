@@ -16,8 +16,8 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 
 /**
- * Admits the calls that other replicas pass to this member. A refused call was not
- * executed, so its replica can send it elsewhere. Thread-safe.
+ * Admits the calls that other replicas pass to this member. A rejected call was not
+ * executed, so the forwarding replica can send it elsewhere. Thread-safe.
  */
 final class ReplicaCalls implements ServerInterceptor {
 

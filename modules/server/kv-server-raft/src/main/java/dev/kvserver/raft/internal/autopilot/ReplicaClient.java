@@ -40,10 +40,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicaClient implements AutoCloseable {
 
-	/** A busy machine needs long for its first TLS handshakes. */
+	/** The first TLS handshakes take a long time on a busy machine. */
 	private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(30);
 
-	/** After this time without a response, the calls on a link are given up. */
+	/** After this time without a response, the calls on a link are abandoned. */
 	private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
 	/** The DNS name of a Kubernetes Service can resolve to all its pods. */

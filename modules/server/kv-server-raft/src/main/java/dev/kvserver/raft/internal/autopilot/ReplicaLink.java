@@ -37,7 +37,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaLink implements AutoCloseable {
 
-	/** How many bytes of responses a call receives before they are asked for. */
+	/**
+	 * The flow-control window: how many response bytes a call buffers before the caller
+	 * requests them.
+	 */
 	public static final int WINDOW_BYTES = 128 << 10;
 
 	private static final ApplicationProtocolConfig HTTP2 = new ApplicationProtocolConfig(Protocol.ALPN,
@@ -50,7 +53,7 @@ public final class ReplicaLink implements AutoCloseable {
 	 * @param url the peer URL of the replica, whose scheme says whether to use TLS
 	 * @param address the resolved address of that URL
 	 * @param tls the options of the peer port, {@code null} for none
-	 * @param timeout the time for a call of its store
+	 * @param timeout the timeout for calls through {@link #store()}
 	 */
 	public ReplicaLink(String url, InetSocketAddress address, @Nullable TlsOptions tls, Duration timeout) {
 		URI uri = URI.create(url);
@@ -90,7 +93,10 @@ public final class ReplicaLink implements AutoCloseable {
 		this.store.close();
 	}
 
-	/** The caller tries another replica instead of waiting for this one. */
+	/**
+	 * Disables wait-for-ready, so that the caller can try another replica instead of
+	 * waiting.
+	 */
 	private static final class FailFast implements ClientInterceptor {
 
 		@Override

@@ -36,14 +36,16 @@ final class ReplicaPoller implements AutoCloseable {
 
 	private final Map<String, ReplicaClient> replicaClients = new HashMap<>();
 
-	/** The last request for each URL. No other is sent before it has ended. */
+	/**
+	 * The last request for each URL. The next request is not sent until it has completed.
+	 */
 	private final Map<String, CompletableFuture<@Nullable ReplicaState>> requests = new HashMap<>();
 
 	private volatile CompletableFuture<?> round = CompletableFuture.completedFuture(null);
 
 	private volatile boolean stopped;
 
-	/** The clients of the replicas in the last poll, by their processes. */
+	/** The clients of the replicas in the last poll, keyed by process number. */
 	private volatile Map<Long, ReplicaClient> responded = Map.of();
 
 	ReplicaPoller(Function<String, ReplicaClient> clientFactory, Duration timeout, boolean anyToken) {
@@ -144,7 +146,9 @@ final class ReplicaPoller implements AutoCloseable {
 		return this.responded.get(replica.getProcess());
 	}
 
-	/** Ends the wait for responses, also of later polls. Any thread. */
+	/**
+	 * Stops waiting for responses, in the current poll and in all later ones. Any thread.
+	 */
 	void stop() {
 		this.stopped = true;
 		this.round.complete(null);

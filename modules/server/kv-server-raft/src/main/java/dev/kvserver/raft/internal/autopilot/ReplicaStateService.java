@@ -22,8 +22,8 @@ import dev.kvserver.server.options.KvServerOptions;
 import static java.util.Objects.requireNonNull;
 
 /**
- * The state of this replica, and the service that tells it to the others. Thread-safe.
- * Does not block, unless stated otherwise.
+ * The state of this replica, and the service that reports it to the other replicas.
+ * Thread-safe. Does not block, unless stated otherwise.
  */
 final class ReplicaStateService extends ReplicaGrpc.ReplicaImplBase {
 
@@ -111,7 +111,7 @@ final class ReplicaStateService extends ReplicaGrpc.ReplicaImplBase {
 
 	private void describe(Engine engine, ReplicaState.Builder state) {
 		Leadership leadership = engine.consensus().leadership();
-		// A new leader has the members only when it has applied its log.
+		// A new leader's member list is only current once it has applied its log.
 		boolean led = leadership.hasLeader() && engine.hasCaughtUp() && engine.membership().isBootstrapped();
 		state.setRunning(true)
 			.setHistory((state.getHasData() || led) ? ((RaftConsensus) engine.consensus()).history().epochs()
@@ -148,8 +148,9 @@ final class ReplicaStateService extends ReplicaGrpc.ReplicaImplBase {
 	}
 
 	/**
-	 * Takes the result of a round. A member is behind if it lacks what the leader had a
-	 * round ago, or if it does not follow that leader. One thread; blocks on the disk.
+	 * Processes the result of a polling round. A member is behind if it has not applied
+	 * the leader's commit index from the previous round, or if it does not follow that
+	 * leader. One thread; blocks on the disk.
 	 */
 	void update(ClusterView view) {
 		ReplicaState leader = view.leader();

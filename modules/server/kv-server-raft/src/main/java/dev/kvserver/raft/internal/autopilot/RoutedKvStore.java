@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The store of a replica whose local member cannot serve. A call goes to another member,
- * falls back to the local member if that has ever caught up, or waits for either. A write
+ * falls back to the local member if it has ever caught up, or waits for either. A write
  * is only retried if it was certainly not executed. Thread-safe.
  */
 final class RoutedKvStore extends ForwardingKvStore {
@@ -43,7 +43,7 @@ final class RoutedKvStore extends ForwardingKvStore {
 
 	private final MemberRouter routes;
 
-	/** The responses that other members still owe. */
+	/** The pending responses from other members. */
 	private final Map<CompletableFuture<?>, Sent> awaited = new ConcurrentHashMap<>();
 
 	/** The term of the last leader that a poll has found. */
@@ -57,11 +57,11 @@ final class RoutedKvStore extends ForwardingKvStore {
 	}
 
 	/**
-	 * Gives up the responses of members that a new leader has left behind. Such a member,
-	 * often the former leader, cannot complete its calls, and would hold them until they
-	 * time out. Called after each poll that has found a leader.
+	 * Fails the calls in flight to members that do not follow the new leader. Those
+	 * members, often including the former leader, cannot complete their calls, and would
+	 * hold them until they time out. Called after each poll that has found a leader.
 	 * @param leaderTerm the term of that leader
-	 * @param following the members that have named it as their leader, including itself
+	 * @param following the members that follow that leader, and the leader itself
 	 */
 	void leaderFound(long leaderTerm, List<ReplicaClient> following) {
 		if (leaderTerm != this.term) {
@@ -71,7 +71,7 @@ final class RoutedKvStore extends ForwardingKvStore {
 		else if (System.nanoTime() - this.termSinceNanos >= FOLLOW_NANOS) {
 			this.awaited.forEach((response, sent) -> {
 				if (sent.term != leaderTerm && !following.contains(sent.route.replicaClient())) {
-					// The application's code must not run on the thread of the polls.
+					// The application's code must not run on the polling thread.
 					DaemonThreads.ASYNC.execute(() -> response.completeExceptionally(
 							new KvUnavailableException("The leader has changed before there was a response", null)));
 				}
@@ -132,7 +132,7 @@ final class RoutedKvStore extends ForwardingKvStore {
 				// The call was failed because the majority is lost.
 				return;
 			}
-			// Read first, so that it is not newer than the route.
+			// Read the term first, so that it is not newer than the route.
 			long sentTerm = RoutedKvStore.this.term;
 			Route route = RoutedKvStore.this.routes.find(MemberRouter.ANY);
 			Engine own = RoutedKvStore.this.engine.get();

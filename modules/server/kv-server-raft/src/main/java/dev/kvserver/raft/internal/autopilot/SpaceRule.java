@@ -19,11 +19,11 @@ import org.slf4j.Logger;
 /**
  * Lets a cluster take writes while a majority of its voters runs and has space.
  * <p>
- * In etcd, each member that is short of space raises the alarm NOSPACE for all. Here it
- * only reports that, and stores the writes of the others for as long as it can. The
- * leader raises the alarm as soon as it needs such a member for its majority, so that
- * there is space left for deletions. That alarm belongs to no member, so each later
- * leader ends it, and leaves the alarms of clients alone.
+ * In etcd, each member that is short of space raises the alarm NOSPACE for all. Here, the
+ * member only reports the shortage, and keeps storing writes for as long as it can. The
+ * leader raises the alarm as soon as the majority depends on a member that is short of
+ * space, while there is still space for deletions. That alarm has no member ID, so any
+ * later leader can disarm it without touching the alarms that clients have raised.
  */
 final class SpaceRule {
 
@@ -35,8 +35,9 @@ final class SpaceRule {
 	}
 
 	/**
-	 * Raises or ends the alarm if this member leads. Does not wait for the result.
-	 * @return whether the next poll should follow soon, since the alarm may be near
+	 * Raises or disarms the alarm if this member leads. Does not wait for the result.
+	 * @return whether the next poll should follow soon, since the alarm may soon be
+	 * needed
 	 */
 	static boolean enforce(ClusterView view, @Nullable Engine engine) {
 		if (engine == null || !ClusterView.leads(view.self())) {

@@ -16,7 +16,7 @@ sealed interface StartAction {
 	/**
 	 * Does nothing, since the situation changes by itself.
 	 *
-	 * @param reason what is waited for, or nothing
+	 * @param reason what the replica is waiting for; may be empty
 	 * @param forLocation whether the backup location has to be read
 	 */
 	record Wait(String reason, boolean forLocation) implements StartAction {
@@ -25,7 +25,7 @@ sealed interface StartAction {
 	/**
 	 * Does nothing, since every step could lose writes.
 	 *
-	 * @param reason the doubt, and how the operator can decide
+	 * @param reason why writes could be lost, and how the operator can resolve that
 	 * @param forLocation whether the backup location has to be read again
 	 */
 	record Refuse(String reason, boolean forLocation) implements StartAction {
@@ -35,7 +35,10 @@ sealed interface StartAction {
 	record Form(String reason) implements StartAction {
 	}
 
-	/** Restores the newest backup as the only member, or else forms a new cluster. */
+	/**
+	 * Restores the newest backup as the only member, or forms a new cluster if there is
+	 * no backup.
+	 */
 	record Restore(String reason) implements StartAction {
 	}
 

@@ -11,10 +11,10 @@ import dev.kvserver.server.options.KvServerOptions;
 import static java.util.Objects.requireNonNull;
 
 /**
- * All that a {@link StartPolicy} depends on.
+ * The inputs of a {@link StartPolicy}.
  *
  * @param options the configuration
- * @param own the data of this replica, and what became of it
+ * @param own the state of this replica's local data
  * @param view the responses of the replicas
  * @param location the backup location
  * @param uptime the time since the start of the replica
@@ -25,8 +25,8 @@ record StartContext(KvServerOptions options, LocalData own, ClusterView view, Ba
 
 	/**
 	 * Returns the member that the operator wants to continue alone. The request works
-	 * once: it ends when this replica is in a cluster with a leader.
-	 * @return the name; {@code null} if there is no request, or if it has ended
+	 * once: it expires when this replica is in a cluster with a leader.
+	 * @return the name; {@code null} if there is no request, or if it has expired
 	 */
 	@Nullable String forcedMember() {
 		String member = requireNonNull(this.options.cluster().autopilot()).forcedMember();

@@ -112,7 +112,10 @@ final class StartPolicy {
 				? ForceNewClusterPolicy.of(this.now, StartAction.NONE) : StartAction.NONE;
 	}
 
-	/** A follower's applied index can exceed the leader's, but not its commit index. */
+	/**
+	 * Whether the leader lacks writes that this member has committed. A follower may have
+	 * applied more than the leader, but its commit index cannot be higher.
+	 */
 	private boolean hasLostWrites(ReplicaState followed) {
 		EpochHistory theirs = ClusterView.history(followed);
 		return followed.hasHistory() && !theirs.contains(this.history)
@@ -185,7 +188,8 @@ final class StartPolicy {
 	}
 
 	/**
-	 * The choice between histories that have diverged is in the {@link ClusterReport}.
+	 * Keeps the data and stays out of the cluster. If the histories have diverged,
+	 * {@link ClusterReport} describes the operator's choices.
 	 */
 	private StartAction keep(ReplicaState other) {
 		EpochHistory theirs = ClusterView.history(other);
@@ -227,7 +231,8 @@ final class StartPolicy {
 		if (store.restoresBackup()) {
 			return form;
 		}
-		// Restored data is compared with the location when it is open.
+		// Restored data is compared with the backup location later, once it has been
+		// opened.
 		return admitted(StartAdmission.withoutData(this.now.location()),
 				(store.restore() != null) ? form : admitted(this.now.admission(false), form));
 	}
@@ -253,7 +258,8 @@ final class StartPolicy {
 				return "restores no backup until it knows that " + voter.getName() + " has none either";
 			}
 		}
-		// Several voters wait for each other, by which time all pods have their names.
+		// With several voters, the voters wait for each other, and by then the DNS names
+		// of all pods resolve. A single voter must wait for unresolved spares itself.
 		boolean alone = this.self.getVotersCount() == 1;
 		for (Place spare : this.self.getSparesList()) {
 			ClusterView.PollFailure pollFailure = this.view.pollFailure(spare.getPeerUrlsList());
@@ -266,8 +272,8 @@ final class StartPolicy {
 	}
 
 	/**
-	 * Whether this is the voter that looks for a backup. The others wait for it as for
-	 * any new cluster, and join it if it has found one.
+	 * Whether this is the voter that looks for a backup. The other voters wait for it as
+	 * they do when any new cluster forms, and join it if it has found a backup.
 	 */
 	private boolean restoresBackup() {
 		return this.now.options().store().restoresBackup()

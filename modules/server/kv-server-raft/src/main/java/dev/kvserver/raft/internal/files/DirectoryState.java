@@ -12,11 +12,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param kind whose data it is
  * @param identity the ids, {@code null} if they are missing or damaged
- * @param progress what a member has promised, {@code null} if that is missing or damaged
+ * @param progress the state that the member has acknowledged, {@code null} if it is
+ * missing or damaged
  * @param history the writes that a member with autopilot has applied; blank if unknown
  * @param lastWrite when it has applied the last of them
  * @param forcing whether a cluster is being forced with this data
- * @param forceDone the name in a request to force that has been dealt with, or nothing
+ * @param forceDone the member name in the force-new-cluster request that was already
+ * handled; empty if there is none
  */
 public record DirectoryState(MemberData.Kind kind, @Nullable MemberIdentity identity, @Nullable MemberProgress progress,
 		EpochHistory history, Instant lastWrite, boolean forcing, String forceDone) {

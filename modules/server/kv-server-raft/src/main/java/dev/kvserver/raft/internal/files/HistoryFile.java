@@ -15,19 +15,21 @@ import dev.kvserver.server.internal.store.storage.EpochPosition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the furthest {@link EpochHistory} that a member has applied. Its store lacks the
- * last writes after a crash, and cannot be read while the member is closed or damaged.
+ * Records the latest {@link EpochHistory} that a member has applied. The store cannot
+ * provide that history: it lacks the last writes after a crash, and cannot be read while
+ * the member is closed or damaged.
  * <p>
  * The file is replaced when an epoch begins, or is first used by a client. Each batch of
- * writes overwrites its head, without a sync. So after a power failure it can be behind,
- * but never ahead.
+ * writes overwrites the file's header, without a sync. So after a power failure it can be
+ * behind, but never ahead.
  * <p>
  * One thread writes, and blocks on the disk. Any thread can call {@link #history()}.
  */
 public final class HistoryFile implements AutoCloseable {
 
 	/**
-	 * The end of the open epoch, the time, the checksum of the rest and that of the head.
+	 * The header size. The header holds the end of the open epoch, the time, the checksum
+	 * of the body, and the checksum of the header.
 	 */
 	private static final int HEAD_BYTES = 3 * Long.BYTES + 2 * Integer.BYTES;
 

@@ -16,12 +16,15 @@ import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 
 /**
- * Also accesses what only a member of a cluster has in its data directory: reads its
- * {@link DirectoryState}, and records forced clusters.
+ * Adds access to the files that only a cluster member has in its data directory: reads
+ * the {@link DirectoryState}, and records forced clusters.
  */
 public final class MemberDirectory extends MemberData {
 
-	/** The function says whether the directory of Raft is before its first term. */
+	/**
+	 * Creates an instance. {@code neverVoted} tests whether the Raft directory has not
+	 * seen a term yet.
+	 */
 	public MemberDirectory(Disk disk, DataLayout layout, Predicate<Path> neverVoted) {
 		super(disk, layout,
 				() -> !ProgressFiles.hasTerm(disk, layout.progress()) && neverVoted.test(layout.consensus()));
@@ -40,7 +43,10 @@ public final class MemberDirectory extends MemberData {
 		return unlessDamaged(() -> ProgressFiles.read(disk(), layout().progress(), identity));
 	}
 
-	/** Returns the members without which a cluster is forced, {@code null} if none is. */
+	/**
+	 * Returns the members that a forced cluster removes; {@code null} if no cluster is
+	 * being forced.
+	 */
 	public @Nullable Set<Long> forcedWithout() {
 		try {
 			return has(DataFile.FORCED) ? text(DataFile.FORCED).lines()
@@ -52,17 +58,19 @@ public final class MemberDirectory extends MemberData {
 		}
 	}
 
-	/** Notes that a cluster is being forced without some members. */
+	/** Records that a new cluster is being forced, and which members it removes. */
 	public void beginForce(Set<Long> others) {
 		write(DataFile.FORCED, others.stream().map(Long::toHexString).collect(Collectors.joining("\n")));
 	}
 
-	/** Notes that no cluster is being forced. */
+	/** Records that no cluster is being forced. */
 	public void endForce() {
 		write(DataFile.FORCED, null);
 	}
 
-	/** Notes which request to force has been dealt with; {@code null} for none. */
+	/**
+	 * Records which force-new-cluster request has been handled; {@code null} for none.
+	 */
 	public void setForceDone(@Nullable String member) {
 		write(DataFile.FORCE_DONE, member);
 	}

@@ -6,7 +6,8 @@ import java.security.SecureRandom;
  * The Raft state that a member has acknowledged to other members. Its log and its vote
  * must never be older than this state.
  *
- * @param owner a random number of the data directory, which its log contains, too
+ * @param owner a random number that identifies the data directory and is also stored in
+ * its log
  * @param history the history to which the data belongs
  * @param term the last term of the member, 0 before its first election
  * @param votedFor the id of the member for which it has voted in that term, 0 for none
@@ -63,8 +64,8 @@ public record MemberProgress(long owner, LogIdentity history, long term, long vo
 	}
 
 	/**
-	 * The progress after a new cluster was forced. Its history differs from that of the
-	 * old members, also of those that this one does not know.
+	 * The progress after a new cluster was forced. The new history differs from the
+	 * history of every old member, including members that this member does not know.
 	 */
 	public MemberProgress forced() {
 		LogIdentity next = new LogIdentity(this.history.origin, new SecureRandom().nextLong(), true);
@@ -76,7 +77,10 @@ public record MemberProgress(long owner, LogIdentity history, long term, long vo
 		return this.history.confirmed || this.lastIndex > (this.history.isRestored() ? RESTORED : 0);
 	}
 
-	/** Whether a log that ends with an entry lacks what this member has acknowledged. */
+	/**
+	 * Whether a log that ends with the given entry lacks entries that this member has
+	 * acknowledged.
+	 */
 	public boolean isAfter(long index, long entryTerm) {
 		return this.lastTerm > entryTerm || (this.lastTerm == entryTerm && this.lastIndex > index);
 	}
@@ -99,9 +103,9 @@ public record MemberProgress(long owner, LogIdentity history, long term, long vo
 	 *
 	 * @param origin the hash of the restored data with which the cluster has started, or
 	 * {@link #EMPTY}
-	 * @param id a random number of the first leader
+	 * @param id a random number chosen by the first leader
 	 * @param confirmed whether an entry was committed in this history. Until then, the
-	 * member takes the history of each leader
+	 * member adopts the history of each leader
 	 */
 	public record LogIdentity(long origin, long id, boolean confirmed) {
 

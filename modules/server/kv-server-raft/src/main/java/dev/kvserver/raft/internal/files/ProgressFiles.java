@@ -19,8 +19,8 @@ import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copies of the {@link MemberProgress} of a member. They are in other directories
- * than its log and its vote, and one is in that of the store. So they show whether a part
+ * The copies of the {@link MemberProgress} of a member. They are kept apart from the log
+ * and the vote, and one copy is in the store's directory. So they reveal whether a part
  * of the data directory was lost, is older than the rest, or belongs to another member.
  * <p>
  * A copy is written after the log or the vote was synced, and is usually not synced

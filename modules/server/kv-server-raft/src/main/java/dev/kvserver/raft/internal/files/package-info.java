@@ -1,5 +1,5 @@
 /**
- * The files that only a member of a cluster has beside its log and its store.
+ * The files that only a member of a cluster has in addition to its log and its store.
  * <p>
  * Start reading at {@code MemberDirectory}.
  * <p>

@@ -35,15 +35,15 @@ import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 
 /**
- * Connects the call of a client with one to a member, which has its deadline. A message
- * is only read from one side when the other is ready for it. What piles up while one side
- * does not read is counted in the {@link MemoryAccount} of the call, so the port evicts
- * clients that keep too much. A large single response waits for the budget instead
- * ({@link ResponseSizeInterceptor}).
+ * Proxies a client's call to a member. The upstream call inherits the client's deadline.
+ * A message is only read from one side when the other is ready for it. Messages that are
+ * buffered while one side does not read are counted in the {@link MemoryAccount} of the
+ * call, so the port evicts clients that hold too much memory. A large single response
+ * waits for the budget instead ({@link ResponseSizeInterceptor}).
  * <p>
- * A call that a member has refused goes to another one, unless requests of a stream were
- * read for it. The events of both sides run one at a time, on the threads that cause
- * them.
+ * If a member rejects the call, it is retried on another member, unless streamed requests
+ * have already been read. The events of both sides run one at a time, on the threads that
+ * cause them.
  *
  * @param <Q> the request
  * @param <A> the response
@@ -53,7 +53,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 	/** The estimated memory overhead of a forwarded call. */
 	private static final long CALL_BYTES = 4 << 10;
 
-	/** A response is in memory as bytes, and as objects, which are larger. */
+	/** A response is held both as bytes and as parsed objects, which are larger. */
 	private static final int RESPONSE_FACTOR = 3;
 
 	private final ServerCall<Q, A> call;
@@ -78,7 +78,10 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
 	private final long deadlineNanos;
 
-	/** None while a member is being chosen, and after the end. */
+	/**
+	 * The call to the member; {@code null} while a member is being chosen, and after the
+	 * call has ended.
+	 */
 	private @Nullable ClientCall<Q, A> upstream;
 
 	/** The request of a unary or server-streaming method. */
@@ -88,7 +91,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
 	private boolean repeatable = true;
 
-	/* Whether a message of a stream was asked for, and has not arrived. */
+	/** Whether a streamed message was requested and has not arrived yet. */
 
 	private boolean awaitsRequest;
 
@@ -134,7 +137,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 		run(this.oneRequest ? () -> this.call.request(1) : this::connect);
 	}
 
-	/** Ends the call, since the server stops. */
+	/** Ends the call because the server is shutting down. */
 	void stop() {
 		run(() -> close(EtcdError.STOPPED.status()));
 	}
@@ -266,7 +269,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 		run(this::end);
 	}
 
-	/** An interceptor can have closed the call. */
+	/** Also cleans up on completion, since an interceptor may have closed the call. */
 	@Override
 	public void onComplete() {
 		run(this::end);
@@ -354,7 +357,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 					() -> ForwardedCall.this.serial.execute(() -> granted(bytes)));
 		}
 
-		/** Also runs after the end of the call. */
+		/** Called when the memory is granted, even if the call has already ended. */
 		private void granted(long bytes) {
 			ResponseMemory taken = ResponseMemory.of(ForwardedCall.this.memory, bytes);
 			taken.add(bytes);
@@ -384,7 +387,10 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 			});
 		}
 
-		/** gRPC closes the stream when this event has returned. */
+		/**
+		 * Reads the message at once, since gRPC closes the stream when the callback
+		 * returns.
+		 */
 		private static byte[] read(InputStream stream) {
 			try {
 				return stream.readAllBytes();

@@ -42,8 +42,8 @@ import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the calls of clients to another member while this replica has none that can
- * serve them. The chain of interceptors is cut in two: <pre>
+ * Forwards client calls to another member while this replica has no member that can serve
+ * them. The interceptor chain is split in two: <pre>
  * replica: the application's interceptors, its authenticator
  *            | peer port: the request, and a ReportedCaller
  * member:  leader, tokens, permissions, service
@@ -116,8 +116,8 @@ public final class Forwarder implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the interceptors that precede {@link #forward}, as one.
-	 * @param added those of the application among them
+	 * Returns a composite of the interceptors that precede {@link #forward}.
+	 * @param added the application's interceptors, which are included
 	 */
 	ServerInterceptor interceptor(List<ServerInterceptor> added) {
 		List<ServerInterceptor> interceptors = new ArrayList<>();
@@ -132,8 +132,9 @@ public final class Forwarder implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the interceptors of an engine, after one that forwards what the engine
-	 * cannot serve. Member-specific calls, such as Status, are not forwarded.
+	 * Returns the engine's interceptors, preceded by an interceptor that forwards the
+	 * calls that the engine cannot serve. Member-specific calls, such as Status, are not
+	 * forwarded.
 	 * @param added the interceptors of the application
 	 * @param engineInterceptors the interceptors of the engine
 	 */
@@ -211,7 +212,7 @@ public final class Forwarder implements AutoCloseable {
 		return this.auth.isEnabled();
 	}
 
-	/** Ends all streams, and all later ones when they begin. */
+	/** Ends all open streams. Later streams are ended as soon as they start. */
 	void endStreams() {
 		this.drained = true;
 		this.streams.forEach(ForwardedCall::stop);

@@ -20,8 +20,8 @@ import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps the local server of a replica. Whenever its own member cannot serve a call, or it
- * has none, the call goes to the member that the {@link Autopilot} has chosen.
+ * Wraps the local server of a replica. If the replica has no member, or its member cannot
+ * serve a call, the call goes to the member that the {@link Autopilot} has chosen.
  */
 public final class ForwardingStoreServer implements StoreServer {
 

@@ -15,7 +15,10 @@ import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
 
-/** The engine of a replica behind the client port. It forwards what it cannot serve. */
+/**
+ * The client port's backend for a replica with an engine. It forwards the calls that the
+ * engine cannot serve.
+ */
 public final class MemberBackend extends EngineBackend {
 
 	private final KvServerOptions options;

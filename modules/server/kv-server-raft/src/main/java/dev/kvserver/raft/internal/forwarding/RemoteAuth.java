@@ -29,9 +29,9 @@ import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 
 /**
- * Takes the place of the {@link AuthInterceptor} on a replica that forwards calls, and
- * has no users and tokens. For the audit log and the limits, it asks a member who a
- * caller is, and remembers that for a moment. Permissions never depend on this: the
+ * Takes the place of the {@link AuthInterceptor} on a replica that forwards calls and
+ * therefore knows no users or tokens. For the audit log and the limits, it asks a member
+ * who a caller is, and caches the result briefly. Permissions never depend on this: the
  * member checks them for each call. Thread-safe.
  */
 public final class RemoteAuth {
@@ -59,7 +59,10 @@ public final class RemoteAuth {
 
 	private volatile boolean enabled;
 
-	/** The first two functions are those of a {@link CredentialsReader}. */
+	/**
+	 * Creates an instance. {@code commonName} and {@code user} are passed to a
+	 * {@link CredentialsReader}.
+	 */
 	public RemoteAuth(Function<ServerCall<?, ?>, @Nullable String> commonName,
 			BiFunction<ServerCall<?, ?>, Metadata, @Nullable String> user,
 			Function<ReportedCaller, CompletableFuture<String>> member) {
@@ -97,9 +100,10 @@ public final class RemoteAuth {
 	}
 
 	/**
-	 * Returns the interceptor that precedes those of the application, and provides the
-	 * {@link CallerIdentity}. They have to run on {@link ExtensionThreads}, since it
-	 * blocks. It also notes a login before a large request asks for memory.
+	 * Returns the interceptor that provides the {@link CallerIdentity} to the
+	 * application's interceptors, which follow it. Resolving the identity blocks, so they
+	 * have to run on {@link ExtensionThreads}. The interceptor also records a login
+	 * before a large request asks for memory.
 	 */
 	public ServerInterceptor first() {
 		return this::attachIdentity;

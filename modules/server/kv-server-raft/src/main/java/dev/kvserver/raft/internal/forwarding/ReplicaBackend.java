@@ -52,8 +52,8 @@ import io.grpc.ServiceDescriptor;
 import org.slf4j.Logger;
 
 /**
- * A replica that has no engine behind the client port, for now or for good. It forwards
- * the calls of etcd's services.
+ * The client port's backend for a replica that has no engine, temporarily or permanently.
+ * It forwards the calls to etcd's services.
  */
 public final class ReplicaBackend implements PortBackend {
 
@@ -138,7 +138,10 @@ public final class ReplicaBackend implements PortBackend {
 		return routes;
 	}
 
-	/** Not a part of {@code /readyz}, or one failed member would make all unready. */
+	/**
+	 * The fault tolerance check. It is not part of {@code /readyz}, since one failed
+	 * member would then make all instances unready.
+	 */
 	static HttpRoute toleranceRoute(Autopilot autopilot) {
 		return HttpRoute.get("/readyz/fault_tolerance", (query) -> {
 			KvClusterStatus status = autopilot.status();
@@ -216,7 +219,7 @@ public final class ReplicaBackend implements PortBackend {
 		this.workers.close();
 	}
 
-	/** A replica is live by itself, and ready if it can read through a member. */
+	/** A replica is always live, and is ready if it can read through a member. */
 	private static final class Health implements HealthCheck {
 
 		private final Autopilot autopilot;

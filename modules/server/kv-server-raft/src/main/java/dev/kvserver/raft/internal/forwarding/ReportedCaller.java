@@ -21,15 +21,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a replica tells a member about the client whose call it forwards. The replica
- * writes new metadata, so no header of the client can pass for its report.
+ * writes new metadata, so a client cannot forge the report with its own headers.
  *
  * @param token the token, which the member verifies; {@code null} for none
- * @param user the user by a certificate or the authenticator, which the member believes;
+ * @param user the user from a certificate or the authenticator, which the member trusts;
  * {@code null} for none
  */
 public record ReportedCaller(@Nullable String token, @Nullable String user) {
 
-	/** Returns the user of the call, or nothing while auth is disabled. */
+	/** Returns the user of the call, or an empty string while auth is disabled. */
 	public static final MethodDescriptor<Empty, StringValue> IDENTIFY = MethodDescriptor
 		.newBuilder(ProtoUtils.marshaller(Empty.getDefaultInstance()),
 				ProtoUtils.marshaller(StringValue.getDefaultInstance()))
@@ -50,7 +50,10 @@ public record ReportedCaller(@Nullable String token, @Nullable String user) {
 	/** Several times the longest token that a member issues. */
 	private static final int MAX_TOKEN_LENGTH = 8 << 10;
 
-	/** A token that is unfit for a header is replaced by another invalid one. */
+	/**
+	 * Creates the report. A token that cannot be sent in a header is invalid anyway, and
+	 * is replaced by an empty token.
+	 */
 	static ReportedCaller of(Credentials credentials) {
 		String token = credentials.token();
 		if (token == null) {
@@ -73,14 +76,18 @@ public record ReportedCaller(@Nullable String token, @Nullable String user) {
 		return headers;
 	}
 
-	/** Whether a call on the peer port is that of a client, not of the replica itself. */
+	/**
+	 * Whether a call on the peer port was forwarded for a client, rather than made by the
+	 * replica itself.
+	 */
 	public static boolean isIn(Metadata headers) {
 		return headers.containsKey(CLIENT_HEADER);
 	}
 
 	/**
-	 * Returns the interceptor for such calls, which must only be used on the peer port.
-	 * It ignores the certificate of the connection, which is that of the replica.
+	 * Returns the interceptor for forwarded client calls, which must only be used on the
+	 * peer port. It ignores the connection's certificate, which identifies the replica
+	 * and not the client.
 	 */
 	public static AuthInterceptor interceptor(AuthStore auth) {
 		return new AuthInterceptor(auth, (call) -> null).withUsers((call, headers) -> {
@@ -104,7 +111,7 @@ public record ReportedCaller(@Nullable String token, @Nullable String user) {
 			.build();
 	}
 
-	/** Without the token. */
+	/** Omits the token. */
 	@Override
 	public String toString() {
 		return Credentials.of(this.token, this.user).toString();

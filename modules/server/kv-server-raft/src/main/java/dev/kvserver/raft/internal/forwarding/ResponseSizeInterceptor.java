@@ -18,7 +18,7 @@ import dev.kvserver.server.internal.support.memory.ResponseMemory;
  * The member's side of the flow control for a {@link ForwardedCall} with one response.
  * The headers announce the response size, so that the replica can reserve memory before
  * reading. Until then, the response counts toward the member's budget for clients, not
- * toward that of the peer port.
+ * toward the peer port's budget.
  */
 final class ResponseSizeInterceptor implements ServerInterceptor {
 
@@ -64,7 +64,10 @@ final class ResponseSizeInterceptor implements ServerInterceptor {
 
 	}
 
-	/** The port cancels the context of a call when it has been sent, or has failed. */
+	/**
+	 * Holds a response's memory until the call's context is canceled, which the port does
+	 * when the response has been sent or the call has failed.
+	 */
 	private static final class Tracker implements CallMemoryTracker {
 
 		private final CallMemoryTracker port;

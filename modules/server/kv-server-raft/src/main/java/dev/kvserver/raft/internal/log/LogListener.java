@@ -3,7 +3,7 @@ package dev.kvserver.raft.internal.log;
 import com.alipay.sofa.jraft.entity.LogId;
 
 /**
- * Is told about the changes of a {@link RaftLog}, on the thread that writes it. A
+ * Listener for changes to a {@link RaftLog}, called on the thread that writes the log. A
  * {@code StorageException} fails the change.
  */
 public interface LogListener {

@@ -31,10 +31,11 @@ import dev.kvserver.server.internal.support.loop.StallDetector;
 import dev.kvserver.server.internal.support.metrics.LogMetrics;
 
 /**
- * SOFAJRaft's log in the files of a {@link SegmentLog}, with its checks. An interrupted
- * write is removed. Any other damage is an error, since a member that loses acknowledged
- * entries endangers the cluster. The files are never changed in place: if SOFAJRaft
- * removes the end of its log, that is another record.
+ * Stores SOFAJRaft's log in a {@link SegmentLog}, and relies on that class's integrity
+ * checks. An interrupted write is removed. Any other damage is an error, since a member
+ * that loses acknowledged entries endangers the cluster. The files are never changed in
+ * place: if SOFAJRaft truncates the tail of its log, a record of the truncation is
+ * appended.
  * <p>
  * One thread at a time appends, and any thread can read.
  */
@@ -69,7 +70,10 @@ public final class RaftLog implements LogStorage {
 	 */
 	private long firstKeptRecord;
 
-	/** The number of the data directory, and the last record with it; 0 for none. */
+	/**
+	 * The ID of the owning data directory, and the last record that stores it; 0 for
+	 * none.
+	 */
 	private long owner;
 
 	private long ownerRecord;
@@ -160,16 +164,18 @@ public final class RaftLog implements LogStorage {
 	}
 
 	/**
-	 * Sets what sees each entry before it is written. A {@code StorageException} prevents
-	 * that. Called before SOFAJRaft opens the log.
+	 * Sets a callback that sees each entry before it is written, and can prevent the
+	 * write by throwing a {@code StorageException}. Called before SOFAJRaft opens the
+	 * log.
 	 */
 	public void beforeAppend(Consumer<LogEntry> action) {
 		this.admission = action;
 	}
 
 	/**
-	 * Sets what learns that an entry is damaged, on the executor. SOFAJRaft does not
-	 * report that if it only needs the entry's term. Called before it opens the log.
+	 * Sets a callback for damaged entries, which runs on the executor. SOFAJRaft does not
+	 * report damage if it only needs the entry's term. Called before SOFAJRaft opens the
+	 * log.
 	 */
 	public void onDamage(Consumer<StorageException> action) {
 		this.damageListener = action;
@@ -396,7 +402,8 @@ public final class RaftLog implements LogStorage {
 	}
 
 	/**
-	 * The files are deleted by the next call, since another thread may still read them.
+	 * Removes the entries before an index. Their files are only deleted by the next call,
+	 * since another thread may still be reading them.
 	 */
 	@Override
 	public boolean truncatePrefix(long firstIndexKept) {

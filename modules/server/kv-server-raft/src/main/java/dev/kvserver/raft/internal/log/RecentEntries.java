@@ -6,9 +6,9 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the newest small entries, and the last one, which SOFAJRaft reads for each
- * following one. Other large ones are read from the file, which costs less than keeping
- * them in memory.
+ * Caches the newest small entries. Also caches the last entry of any size, since
+ * SOFAJRaft reads it whenever it sends the next one. Other large entries are read from
+ * the file, which costs less than keeping them in memory.
  */
 final class RecentEntries {
 

@@ -15,8 +15,8 @@ import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import org.slf4j.Logger;
 
 /**
- * Compares the time of day of this member with that of the leader, and logs a warning if
- * they differ by more than a second, as etcd does.
+ * Compares this member's wall clock with the leader's, and logs a warning if they differ
+ * by more than a second, as etcd does.
  */
 public final class ClockCheck implements Agent {
 
@@ -62,8 +62,8 @@ public final class ClockCheck implements Agent {
 	}
 
 	/**
-	 * The leader has read its clock between the request and the response, so a slow
-	 * network does not look like a difference.
+	 * Warns only if the leader's time is well outside the interval between the request
+	 * and the response, so that network latency is not mistaken for clock skew.
 	 */
 	private void compare(Instant sent, Timestamp response) {
 		Instant leader = Instant.ofEpochSecond(response.getSeconds(), response.getNanos());

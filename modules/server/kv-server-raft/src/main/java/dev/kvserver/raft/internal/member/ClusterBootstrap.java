@@ -29,10 +29,10 @@ import dev.kvserver.server.tls.TlsOptions;
  * members from the peer URLs of the others, as etcd does. A member that joins an existing
  * cluster finds its id there.
  * <p>
- * A member of a new cluster fails here if the others already know it, or most of them
- * belong to another cluster. This only makes the reason visible early: members that do
- * not respond are ignored, so the consensus checks both again before the member votes.
- * Blocks.
+ * A member of a new cluster fails here if the others know that it has run before, or if
+ * most of them belong to another cluster. These checks only serve to fail fast: members
+ * that do not respond are ignored, so the consensus checks both conditions again before
+ * the member votes. Blocks.
  */
 public final class ClusterBootstrap {
 
@@ -52,7 +52,10 @@ public final class ClusterBootstrap {
 
 	private static final long JOIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-	/** Extracts member IDs, which lose precision as numbers of {@link JsonFormat}. */
+	/**
+	 * Matches member IDs, which are quoted before parsing, since {@link JsonFormat} would
+	 * lose precision if it read them as numbers.
+	 */
 	private static final Pattern ID = Pattern.compile("\"id\":(\\d+)");
 
 	private final String name;
@@ -85,8 +88,9 @@ public final class ClusterBootstrap {
 		if (!peers.existing()) {
 			return bootstrap.begin(responses);
 		}
-		// The members may be busy, or have no leader at the moment. The autopilot, which
-		// does not know the name of a member that it has added, tries again by itself.
+		// Retry, since the members may be busy or have no leader at the moment. A member
+		// that the autopilot has added is not listed by name, and leaves the retries to
+		// the autopilot.
 		boolean retries = peers.autopilot() == null || peers.initialMembers().containsKey(options.name());
 		boolean running = isAnyRunning(responses);
 		for (int i = 1; retries && isEmpty(responses) && i < (running ? JOIN_ATTEMPTS_RUNNING : JOIN_ATTEMPTS); i++) {
@@ -132,17 +136,17 @@ public final class ClusterBootstrap {
 	}
 
 	/**
-	 * Sends all requests at the same time, since some members may not be running. The
-	 * URLs of this member are included, since another process can respond there: the port
-	 * of this one does not serve requests yet.
+	 * Sends all requests at the same time, since some members may not be running. This
+	 * member's own URLs are included to detect a duplicate: its port does not serve
+	 * requests yet, so a response there comes from another process.
 	 */
 	private List<MemberList> requestMembers(PeerOptions peers) {
 		List<CompletableFuture<MemberList>> responses = new ArrayList<>();
 		for (List<String> urls : peers.initialMembers().values()) {
 			for (String url : urls) {
 				for (String tried : TlsOptions.urlsOfMember(this.options.port().tls(), url)) {
-					// A member that joins must not get an outdated list, in which it has
-					// not run.
+					// A joining member needs a linearizable read, since a stale list
+					// could hide that it has run before.
 					responses.add(PeerResponse
 						.request(tried + "/members?linearizable=" + peers.existing(), this.sockets, this.timeout)
 						.handle((response, failure) -> MemberList.of(url, response, failure)));
@@ -198,8 +202,9 @@ public final class ClusterBootstrap {
 	}
 
 	/**
-	 * The ids of initial members depend on the token. If the cluster has a member with
-	 * the URLs of this one, but no id that belongs to its token, the token is wrong.
+	 * The ids of initial members depend on the token. If the cluster lists a member with
+	 * this member's URLs, but none of its IDs derives from the configured token, the
+	 * token is wrong.
 	 */
 	private MembershipException otherCluster(MemberList cluster) {
 		boolean sameToken = cluster.members.stream()

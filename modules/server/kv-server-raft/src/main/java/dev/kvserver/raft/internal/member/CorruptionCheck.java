@@ -13,8 +13,8 @@ import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.PeerOptions;
 
 /**
- * Sends a hash of this member's data to the leader from time to time, which compares it
- * with its own data. Computing the hash blocks the thread.
+ * Periodically sends a hash of this member's data to the leader, which compares it with
+ * its own hash. Computing the hash blocks the thread.
  */
 public final class CorruptionCheck implements Agent {
 

@@ -20,8 +20,8 @@ import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import org.slf4j.Logger;
 
 /**
- * Compares the data of other members with that of this one, which is the leader. If a
- * member has other data, it raises the CORRUPT alarm, as etcd does.
+ * Runs on the leader, and compares other members' data with the leader's. Raises the
+ * CORRUPT alarm for a member whose data differs, as etcd does.
  */
 public final class HashComparison {
 
@@ -74,7 +74,7 @@ public final class HashComparison {
 		}
 		catch (EtcdException ex) {
 			if (ex.error() != EtcdError.FUTURE_REV) {
-				// The history was compacted meanwhile.
+				// The revision has been compacted since the member computed its hash.
 				return false;
 			}
 			logger.error("Member {} has revision {}, which the leader does not have", member, other.getHashRevision());

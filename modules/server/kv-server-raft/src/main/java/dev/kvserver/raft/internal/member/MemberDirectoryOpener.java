@@ -67,7 +67,8 @@ final class MemberDirectoryOpener extends DirectoryOpener {
 	}
 
 	/**
-	 * Replaces the database by a newer snapshot. The saved index belongs to the old one.
+	 * Replaces the database with a newer snapshot. Deletes the saved index, which belongs
+	 * to the old database.
 	 */
 	private void installNewer(@Nullable SavedState snapshot, DataDirectory directory) {
 		if (snapshot == null) {
@@ -102,8 +103,9 @@ final class MemberDirectoryOpener extends DirectoryOpener {
 	}
 
 	/**
-	 * Returns the cluster that etcdutl has prepared, or else that of the options. The
-	 * member that has fetched a backup begins alone, and the autopilot adds the others.
+	 * Returns the cluster that etcdutl has prepared, or otherwise the cluster that the
+	 * options describe. The member that has fetched a backup begins alone, and the
+	 * autopilot adds the others.
 	 */
 	private RestoredCluster cluster(DatabaseImport restored, RestoreOptions source) {
 		if (!restored.unsaved().isEmpty()) {

@@ -43,7 +43,10 @@ public final class MemberEntries implements Agent {
 
 	private volatile List<String> clientUrls;
 
-	/** The last proposals. Until the retry, they may still be applied. */
+	/**
+	 * The last proposals, which are not repeated before the retry time, since they may
+	 * still be applied.
+	 */
 	private List<InternalRaftRequest> proposed = List.of();
 
 	private long retryAtNanos;

@@ -3,7 +3,7 @@ package dev.kvserver.raft.internal.member;
 import dev.kvserver.raft.internal.files.DirectoryState;
 import dev.kvserver.server.internal.store.storage.MemberData;
 
-/** Where a member of a cluster gets its ids from when it opens its directory. */
+/** How a cluster member obtains its IDs when it opens its directory. */
 enum MemberStart {
 
 	/** The directory has no member yet, so the other members are asked. */
@@ -22,7 +22,7 @@ enum MemberStart {
 	RESUME;
 
 	/**
-	 * Decides the start. A pure function.
+	 * Decides how the member starts. A pure function.
 	 * @param found what the directory contains
 	 * @param hasIds whether the directory has a file with ids
 	 * @param existing whether the member belongs to a cluster that others have formed

@@ -46,8 +46,8 @@ final class MemberStateMachine implements StateMachine, Agent {
 	private final Consumer<Throwable> onFailure;
 
 	/**
-	 * Whether only a part of a batch was applied because of a failure. Then nothing may
-	 * be written any more: the changes would be stored without their index, and applied
+	 * Whether only a part of a batch was applied because of a failure. If so, nothing
+	 * more may be written: the changes would be stored without their index, and applied
 	 * again after a restart.
 	 */
 	private boolean inconsistent;

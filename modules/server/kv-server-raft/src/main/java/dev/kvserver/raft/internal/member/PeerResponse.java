@@ -18,12 +18,12 @@ import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.raft.internal.port.PeerMember;
 
 /**
- * The response to an HTTP request to the peer port of a member. The JDK's
- * {@code HttpClient} is not used, since it refuses host names with underscores.
+ * The response to an HTTP request to the peer port of a member. The JDK's {@code
+ * HttpClient} is not used, since it rejects host names with underscores.
  *
  * @param statusCode the status
  * @param memberId the id of the member in hexadecimal; empty if it is missing
- * @param clusterId the same for its cluster
+ * @param clusterId the ID of the member's cluster, in the same format
  * @param body the content; empty unless the status is 200
  */
 record PeerResponse(int statusCode, String memberId, String clusterId, String body) {

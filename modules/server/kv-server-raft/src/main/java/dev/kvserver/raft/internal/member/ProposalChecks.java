@@ -12,12 +12,12 @@ import dev.kvserver.server.internal.support.proto.UnknownFields;
 
 /**
  * Validates what another member proposes, before the leader logs it. Applying an entry
- * relies on the checks of the service that has created it. An entry without them would
- * stop every member, again after each restart.
+ * relies on the checks of the service that has created it. An unchecked entry could stop
+ * every member, and would do so again after each restart.
  * <p>
  * No check depends on the state or on the options, so a proposal of a correct member
- * always passes. It has no unknown fields, since all members know those of the active
- * format level.
+ * always passes. A correct proposal has no unknown fields, since all members know the
+ * fields of the active format level.
  */
 public final class ProposalChecks {
 

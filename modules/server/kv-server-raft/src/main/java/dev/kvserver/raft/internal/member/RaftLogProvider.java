@@ -44,7 +44,7 @@ public final class RaftLogProvider implements LogProvider {
 
 	private final PeerOptions peers;
 
-	/** The options have the members to start from. */
+	/** Creates the provider. {@code peers} lists the initial members. */
 	public RaftLogProvider(RaftProvider raft, PeerOptions peers) {
 		this.raft = raft;
 		this.peers = peers;
@@ -64,7 +64,7 @@ public final class RaftLogProvider implements LogProvider {
 		DataDirectory directory = opened.directory();
 		Log ownLog = opener.hasOwnLog(directory) ? opener.openOwnLog(opened) : null;
 		if (ownLog == null) {
-			// Marks the data as that of a member of a cluster.
+			// Marks the data as belonging to a cluster member.
 			files.disk().createDirectories(files.layout().consensus());
 		}
 		directory.complete();
@@ -92,7 +92,10 @@ public final class RaftLogProvider implements LogProvider {
 		return openConsensus(context, parts, describe(parts, files, progress), acknowledged);
 	}
 
-	/** With the autopilot, only its own decision forces a new cluster. */
+	/**
+	 * Whether to force a new cluster. With the autopilot, the option alone does not force
+	 * one: the autopilot decides.
+	 */
 	private boolean isForced(DataStart start) {
 		return (this.peers.autopilot() != null) ? start.forced() : this.peers.forceNewCluster();
 	}
@@ -105,7 +108,10 @@ public final class RaftLogProvider implements LogProvider {
 		return members;
 	}
 
-	/** Forces only once while the option is set, or members added since would be lost. */
+	/**
+	 * Forces a new cluster, but only once while the option is set. Forcing again would
+	 * remove the members that were added since.
+	 */
 	private static void force(Membership members, MemberDirectory files) {
 		Set<Long> others = members.others();
 		Set<Long> before = files.forcedWithout();

@@ -29,7 +29,7 @@ import dev.kvserver.server.options.PeerOptions;
 /** The work of a member of a Raft cluster, beyond that of a single server. */
 public final class RaftTasks implements MemberTasks {
 
-	/** How the message of an outage begins. */
+	/** The prefix of an outage message. */
 	public static final String NO_MAJORITY = "No majority of the cluster is available: ";
 
 	private final ConsensusParts parts;
@@ -108,7 +108,10 @@ public final class RaftTasks implements MemberTasks {
 		}
 	}
 
-	/** New members that are still receiving the log cannot replace a removed one yet. */
+	/**
+	 * Rejects the removal of a voter if the remaining active voters are no majority. New
+	 * members that are still receiving the log do not count.
+	 */
 	private void checkVotes(InternalRaftRequest change) {
 		long removed = change.getMemberRemove().getID();
 		Set<Long> votes = this.consensus.voters();
@@ -144,7 +147,7 @@ public final class RaftTasks implements MemberTasks {
 				: "A new cluster forms when all of its initial members are running";
 	}
 
-	/** Names the voters that are not connected, if the others are too few to elect. */
+	/** Names the disconnected voters if too few voters remain to elect a leader. */
 	@Override
 	public String outage() {
 		// An added member has no name until it has run, and does not enlarge the

@@ -45,13 +45,14 @@ public record ReceivedState(Path files, long index) {
 	}
 
 	/**
-	 * Verifies the files, which may have waited for this start. If that fails, deletes
-	 * them, so that the leader sends them again.
+	 * Verifies the files, which may have been on disk for a while before this startup. If
+	 * they are damaged, deletes them, so that the leader sends them again.
 	 * @return whether they are intact
 	 */
 	public boolean verifyOrDelete(Disk disk) {
 		try {
-			// The directory has had their level since they were received.
+			// The data directory was prepared for the files' format level when they were
+			// received.
 			verify((level) -> {
 			});
 			return true;

@@ -13,8 +13,8 @@ import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 
 /**
- * Completes restored data to the first state of a cluster. That state counts as the first
- * entry of the log, so a member that lacks it receives it as a snapshot.
+ * Turns restored data into a cluster's initial state. That state counts as the first log
+ * entry, so a member without the state receives it as a snapshot.
  */
 final class RestoredMembers {
 

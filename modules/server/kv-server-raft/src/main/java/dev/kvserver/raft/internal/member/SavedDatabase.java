@@ -16,7 +16,9 @@ import dev.kvserver.server.internal.store.storage.Storage;
  */
 final class SavedDatabase {
 
-	/** The files with nearly all data, which never change. */
+	/**
+	 * The suffix of RocksDB's table files, which hold nearly all data and never change.
+	 */
 	private static final String TABLE = ".sst";
 
 	private final Disk disk;

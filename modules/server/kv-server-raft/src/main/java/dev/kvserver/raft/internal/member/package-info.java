@@ -6,8 +6,8 @@
  * {@code RaftTasks}.
  * <p>
  * An entry that cannot be applied would stop all members. So the leader validates the
- * proposals of other members before it logs them, without the state or the options
- * ({@code ProposalChecks}).
+ * proposals of other members before it logs them, independently of the state and the
+ * options ({@code ProposalChecks}).
  * <p>
  * Internal: may change in every release.
  */

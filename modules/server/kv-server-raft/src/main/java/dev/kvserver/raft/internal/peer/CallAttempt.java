@@ -11,9 +11,9 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * Opens a call for requests of this member. It connects to the other member. If that
- * fails or takes long, it also asks the other member to call back, over a connection that
- * this one has accepted. The first call that is open is used, so it is enough that one of
- * two members can connect to the other. Thread-safe; no method blocks.
+ * fails or is slow, it also asks the other member to call back, and sends that request
+ * over an existing inbound connection. The call that opens first is used, so it is enough
+ * that one of two members can connect to the other. Thread-safe; no method blocks.
  */
 final class CallAttempt {
 
@@ -37,16 +37,16 @@ final class CallAttempt {
 	/** The number of that request; guarded by this. */
 	private long number;
 
-	/** Whether a call is open, or there will be none; guarded by this. */
+	/** Whether the attempt has succeeded or failed; guarded by this. */
 	private boolean decided;
 
 	private volatile @Nullable PeerCall call;
 
 	/**
-	 * Creates it without connecting.
+	 * Creates the attempt without connecting.
 	 * @param route how the other member is reached
-	 * @param method the method for messages, or that for a snapshot
-	 * @param listener is notified of the call that is used, or that there is none
+	 * @param method {@link PeerMethods#MESSAGES} or {@link PeerMethods#SNAPSHOT}
+	 * @param listener receives the events of the opened call, or the attempt's failure
 	 */
 	CallAttempt(PeerRoute route, MethodDescriptor<byte[], byte[]> method, PeerCall.Listener listener) {
 		PeerSocket.Target target = route.target();
@@ -95,7 +95,8 @@ final class CallAttempt {
 	}
 
 	/**
-	 * Asks for a call back when it is time. Returns why the attempt has failed, if so.
+	 * Requests a call back when one is due. Returns the status if the attempt has failed,
+	 * otherwise {@code null}.
 	 */
 	private synchronized @Nullable Status next(long nowNanos) {
 		if (this.decided) {
@@ -145,7 +146,7 @@ final class CallAttempt {
 
 	/**
 	 * Called when the other member calls back.
-	 * @return the listener for its call; {@code null} if that is not needed any more
+	 * @return the listener for its call; {@code null} if the call is no longer needed
 	 */
 	ServerCall.@Nullable Listener<byte[]> calledBack(ServerCall<byte[], byte[]> incoming, Metadata headers) {
 		ReverseCall returned;

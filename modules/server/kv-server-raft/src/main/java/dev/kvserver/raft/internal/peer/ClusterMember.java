@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * it
  * @param snapshots the directory for snapshots, on the file system of the store; absent
  * or empty at the first start
- * @param progress what the member has promised to the others; not opened yet
- * @param disk reports the free space, as it does for the alarm of the server
+ * @param progress the state that the member has acknowledged; not opened yet
+ * @param disk reports the free space; also used for the server's NOSPACE alarm
  * @param limits the limits for proposals
  * @param memoryBytes the memory for all entries that the consensus keeps
  * @param clock the source of time
@@ -48,7 +48,9 @@ public record ClusterMember(MemberIdentity identity, String version, FormatLevel
 		return this.memoryBytes / 8;
 	}
 
-	/** Returns the rest, for entries on their way to all other members together. */
+	/**
+	 * Returns the remaining memory, for in-flight entries to all other members combined.
+	 */
 	public long sentBytes() {
 		return this.memoryBytes - unappliedBytes() - cachedBytes();
 	}

@@ -14,12 +14,12 @@ import dev.kvserver.server.internal.store.storage.MemberIdentity;
 
 /**
  * Sends the committed index of the leader to the other members. The next entries and
- * heartbeats contain it, too. It is only sent by itself to a member whose clients are
+ * heartbeats contain it, too. A separate notice is only sent if the member's clients are
  * waiting, or if no entries follow soon.
  */
 final class CommitNotifier {
 
-	/** The time for which the others may not know that entries are committed. */
+	/** How long a commit notice is delayed in case further entries follow. */
 	private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
 	/** The maximum delay, which is reached during a long series of writes. */
@@ -43,7 +43,7 @@ final class CommitNotifier {
 	private volatile long delayNanos = DELAY_NANOS;
 
 	/**
-	 * Creates it.
+	 * Creates the notifier.
 	 * @param self the identity of this member
 	 * @param thread sends notices later
 	 * @param links the connections by the ids of the members

@@ -8,10 +8,11 @@ import java.net.Socket;
 import java.net.SocketException;
 
 /**
- * A socket that reads why the other member has rejected it. That member sends its TLS
- * alert and closes the connection while this one may still be writing its part of the
- * handshake. The JDK would then report a broken pipe and never read the alert. So writes
- * do not fail before the first response: the next read reports the end of the connection.
+ * A socket that lets this member read why the other member has rejected the handshake.
+ * The other member sends its TLS alert and closes the connection while this member may
+ * still be writing its part of the handshake. The JDK would then report a broken pipe and
+ * never read the alert. So write failures are ignored until the first response, and the
+ * next read reports the alert or the closed connection.
  */
 final class HandshakeSocket extends Socket {
 

@@ -30,7 +30,7 @@ final class Http2Frames {
 	/** The initial flow-control window of connections and streams. */
 	static final int FIRST_WINDOW = 65_535;
 
-	/** What each gRPC message starts with: whether it is compressed, and its length. */
+	/** The size of a gRPC message's prefix: the compression flag and the length. */
 	static final int MESSAGE_HEAD_BYTES = 1 + Integer.BYTES;
 
 	private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -97,7 +97,10 @@ final class Http2Frames {
 		string(to, value);
 	}
 
-	/** The length has a prefix of 7 bits, the first of which means Huffman coding. */
+	/**
+	 * Writes an HPACK string. The length is an integer with a 7-bit prefix, and the
+	 * Huffman flag before it is not set.
+	 */
 	private static void string(ByteArrayOutputStream to, String text) {
 		byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
 		if (bytes.length < 0x7f) {

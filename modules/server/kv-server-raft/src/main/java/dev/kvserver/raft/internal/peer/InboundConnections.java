@@ -10,10 +10,10 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections that one other member has opened to this one, over which it can be
- * asked to call back. It is only asked while a single process connects with its id: two
- * copies of a member must not both vote, and neither has proved that it has the address
- * of the member. Thread-safe; no method blocks.
+ * The connections that one other member has opened to this member, over which that member
+ * can be asked to call back. It is only asked while a single process connects with its
+ * ID: two copies of a member must not both vote, and an inbound connection does not prove
+ * which copy owns the member's address. Thread-safe; no method blocks.
  */
 final class InboundConnections {
 
@@ -83,19 +83,19 @@ final class InboundConnections {
 		return nanos != null && nanos - sinceNanos >= 0;
 	}
 
-	/** Returns the number with which the member calls back for an attempt. */
+	/** Registers an attempt, and returns the number that identifies its call back. */
 	long expect(CallAttempt attempt) {
 		long number = this.lastNumber.incrementAndGet();
 		this.waiting.put(number, attempt);
 		return number;
 	}
 
-	/** Returns the attempt with a number, which no longer waits; {@code null} if none. */
+	/** Removes and returns the waiting attempt with this number; {@code null} if none. */
 	@Nullable CallAttempt remove(long number) {
 		return this.waiting.remove(number);
 	}
 
-	/** Whether the member is asked at once, since connections to it have failed. */
+	/** Whether to request a call back at once, since direct connections have failed. */
 	boolean isPreferred() {
 		return this.preferred;
 	}
@@ -110,7 +110,7 @@ final class InboundConnections {
 		this.ignoring = null;
 	}
 
-	/** Called if the member can neither be connected to, nor has called back. */
+	/** Called if the member is unreachable and has not called back. */
 	void ignored(PeerInbox caller, long nowNanos) {
 		if (hasProbed(caller, nowNanos - this.silenceNanos)) {
 			this.ignoring = caller;

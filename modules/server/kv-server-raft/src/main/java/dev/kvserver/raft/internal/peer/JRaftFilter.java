@@ -24,7 +24,10 @@ public final class JRaftFilter {
 	/** The thread in {@link #withoutCatchUp}. */
 	private volatile @Nullable Thread adding;
 
-	/** Responds to the first request for the new member. Only used by that thread. */
+	/**
+	 * Delivers the simulated response to the new member's first request. Only used by the
+	 * thread in {@link #withoutCatchUp}.
+	 */
 	private @Nullable Runnable caughtUp;
 
 	private volatile boolean muted;
@@ -52,9 +55,9 @@ public final class JRaftFilter {
 
 	/**
 	 * Adds a voting member without waiting for it. SOFAJRaft would wait for a successful
-	 * response, so its first request gets one from here. That request has no entries, so
-	 * nothing is committed because of it, and the member checks the next one as usual.
-	 * One thread at a time, without the lock of the node.
+	 * response, so this filter simulates one for the first request. That request has no
+	 * entries, so nothing is committed because of it, and the member checks the next one
+	 * as usual. One thread at a time, without the lock of the node.
 	 * @param addPeer calls SOFAJRaft, which sends the request on the same thread
 	 */
 	public void withoutCatchUp(Runnable addPeer) {
@@ -72,7 +75,10 @@ public final class JRaftFilter {
 		}
 	}
 
-	/** Whether a request must not be sent, and needs no response from the caller. */
+	/**
+	 * Whether this filter consumes a request. The caller then neither sends the request
+	 * nor completes its callback.
+	 */
 	boolean takes(Object request, InvokeCallback callback) {
 		if (!(request instanceof AppendEntriesRequest append)) {
 			return false;
@@ -86,10 +92,10 @@ public final class JRaftFilter {
 	}
 
 	/**
-	 * A member must not receive the entry that removes it until that is committed. If the
-	 * leader died then, the member would neither start an election nor vote for shorter
-	 * logs, and the others could still need its vote. SOFAJRaft stops sending to it when
-	 * the configuration is committed.
+	 * A member must not receive the entry that removes it until the entry is committed.
+	 * If the leader died in between, the member would neither start an election nor vote
+	 * for shorter logs, and the others could still need its vote. SOFAJRaft stops sending
+	 * to it when the configuration is committed.
 	 */
 	private static boolean removesReceiver(AppendEntriesRequest request) {
 		for (int i = 0; i < request.getEntriesCount(); i++) {
@@ -107,7 +113,8 @@ public final class JRaftFilter {
 	/**
 	 * Returns the callback for a request. The heartbeats that confirm a read share one
 	 * object, in which each stores its response before it is counted. Without a lock, a
-	 * confirmation could replace a refusal in between, and be counted twice.
+	 * successful response could overwrite a rejection before the rejection is counted,
+	 * and so be counted twice.
 	 */
 	InvokeCallback callback(Object request, InvokeCallback callback) {
 		boolean heartbeat = request instanceof AppendEntriesRequest append && !append.hasData()

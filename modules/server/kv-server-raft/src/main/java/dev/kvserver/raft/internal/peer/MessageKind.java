@@ -45,17 +45,20 @@ enum MessageKind {
 
 	/**
 	 * Asks the sender of probes to open a connection for the requests of this member. The
-	 * id is the number that the new call has in its headers.
+	 * new call sends this message's ID back in a header.
 	 */
 	CALL_BACK(11),
 
-	/** The same for a connection on which the sender of probes sends a snapshot. */
+	/**
+	 * Like {@link #CALL_BACK}, but the new connection carries a snapshot from the sender
+	 * of the probes.
+	 */
 	CALL_BACK_WITH_SNAPSHOT(12),
 
 	/**
-	 * The only term in which the following proposals of this stream may be appended. So
-	 * their sender knows that they are lost when a later term has begun without them.
-	 * There is no response.
+	 * The only term in which the following proposals of this stream may be appended. The
+	 * sender therefore knows that a proposal is lost if it is not in the log when a later
+	 * term begins. There is no response.
 	 */
 	TERM(13);
 

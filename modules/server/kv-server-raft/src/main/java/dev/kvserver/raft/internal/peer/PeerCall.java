@@ -23,10 +23,10 @@ interface PeerCall {
 	 */
 	boolean isSilent(long nowNanos, long limitNanos);
 
-	/** Ends the call, of which its listener is notified. */
+	/** Ends the call, and notifies its listener. */
 	void close();
 
-	/** Is notified by one thread at a time, which it may block. */
+	/** Receives the events of a call, on one thread at a time. May block. */
 	interface Listener {
 
 		/** The call is open. The headers describe the other member. */

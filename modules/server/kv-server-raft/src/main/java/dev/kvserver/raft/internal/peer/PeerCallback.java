@@ -1,8 +1,8 @@
 package dev.kvserver.raft.internal.peer;
 
 /**
- * Receives the outcome of a request to another member. Either method is called once, on
- * any thread, and must not block.
+ * Receives the outcome of a request to another member. Exactly one of the methods is
+ * called once, on any thread, and must not block.
  */
 interface PeerCallback {
 

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class PeerConnection {
 
 	/**
-	 * Up to this many bytes may be on their way when a thread writes to a socket itself,
-	 * so that they always fit into its buffer.
+	 * The maximum number of in-flight bytes at which the calling thread still writes to
+	 * the socket directly. This many bytes always fit into the socket buffer.
 	 */
 	private static final int MAX_DIRECT_BYTES = Http2Frames.MAX_PAYLOAD_BYTES - Http2Frames.MESSAGE_HEAD_BYTES;
 
@@ -43,7 +43,9 @@ final class PeerConnection {
 
 	private final Map<Long, Call> calls = new ConcurrentHashMap<>();
 
-	/** The connections that were opened for the other member; guarded by the streams. */
+	/**
+	 * The connections opened at the other member's request; guarded by {@link #streams}.
+	 */
 	private final List<ReverseConnection> callBacks = new ArrayList<>();
 
 	private final AtomicLong lastId = new AtomicLong();
@@ -61,7 +63,7 @@ final class PeerConnection {
 	private volatile long roundTripNanos;
 
 	/**
-	 * Creates it. The first message starts to connect.
+	 * Creates the connection. The first message starts to connect.
 	 * @param route how the other member is reached
 	 * @param peer the other member
 	 * @param link is notified of the state of the connection
@@ -78,7 +80,8 @@ final class PeerConnection {
 		long id = this.lastId.incrementAndGet();
 		byte[] message = PeerMessage.encode(kind, id, request);
 		long before = this.bytes.getAndAdd(message.length);
-		// The last message may exceed the limit, or a large one could never be sent.
+		// Check the size without this message. Otherwise, a message larger than the limit
+		// could never be sent.
 		if (streamType == StreamType.ENTRIES && before > this.peer.maxBytes().getAsLong()) {
 			this.bytes.addAndGet(-message.length);
 			this.metrics.sendFailures().increment();
@@ -137,8 +140,8 @@ final class PeerConnection {
 	}
 
 	/**
-	 * Called when the other member has accepted a stream. Returns whether it is used. All
-	 * streams must lead to the same process.
+	 * Called when the other member has accepted a stream. Returns whether the stream can
+	 * be used, which requires that all streams lead to the same process.
 	 */
 	boolean opened(Metadata headers) {
 		String number = String.valueOf(headers.get(PeerMethods.PROCESS));
@@ -180,7 +183,7 @@ final class PeerConnection {
 		return this.route;
 	}
 
-	/** The recent time for a request and its response; 0 if it is not known. */
+	/** The recent round-trip time; 0 if it is not known. */
 	long roundTripNanos() {
 		return this.roundTripNanos;
 	}
@@ -246,8 +249,8 @@ final class PeerConnection {
 
 	/**
 	 * Fails calls that have timed out, and sends a probe. Closes the connection if there
-	 * is no response at all on one of its streams. Entries wait as long as there are
-	 * responses to earlier ones, since they would only be sent again.
+	 * is no response at all on one of its streams. Requests with entries do not time out
+	 * while responses to earlier requests keep arriving, since they would only be resent.
 	 */
 	void expire(long nowNanos) {
 		long limit = this.route.timeout().nanos();
@@ -279,7 +282,10 @@ final class PeerConnection {
 		}
 	}
 
-	/** If the silent member's probes still arrive, prefers call backs from now on. */
+	/**
+	 * Whether the unresponsive member's probes still arrive. If they do, later attempts
+	 * prefer call backs.
+	 */
 	private boolean isBrokenOneWay(long sinceNanos) {
 		InboundConnections inbound = this.route.inbound();
 		boolean running = inbound.hasProbed(inbound.current(sinceNanos), sinceNanos);
@@ -342,9 +348,10 @@ final class PeerConnection {
 	}
 
 	/**
-	 * A request without a response.
+	 * A request that is waiting for its response.
 	 *
-	 * @param prompt whether the time until the response is a round trip
+	 * @param prompt whether the receiver responds at once, so that the response time
+	 * measures the round trip
 	 */
 	private record Call(PeerCallback callback, PeerStream stream, StreamType streamType, boolean prompt, int bytes,
 			long sinceNanos, long timeoutNanos) {

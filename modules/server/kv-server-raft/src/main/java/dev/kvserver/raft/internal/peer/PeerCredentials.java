@@ -78,9 +78,9 @@ public final class PeerCredentials {
 
 	/**
 	 * Checks the other side of a connection before this member takes requests from it, as
-	 * the peer port would. Blocks. A connection without TLS has no certificate. It is
-	 * only opened if the options allow that, see {@link #urls}.
-	 * @throws IOException if its name is not allowed, or its certificate is revoked
+	 * the peer port would. Blocks. A connection without TLS has no certificate. A
+	 * plaintext connection is only opened if the options allow it, see {@link #urls}.
+	 * @throws IOException if the certificate is revoked, or its name is not allowed
 	 */
 	void requireAllowed(Socket socket) throws IOException {
 		if (this.tls != null && socket instanceof SSLSocket secure) {

@@ -12,8 +12,8 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream of another member to this one. Its messages are processed in order on the
- * event loop, since that only serves members, and a change of the thread would delay
+ * An inbound stream from another member. Its messages are processed in order on the event
+ * loop, since that loop only serves members, and a handoff to another thread would delay
  * followers. Only a few messages are requested at a time, so that flow control slows down
  * the sender if necessary.
  */
@@ -21,7 +21,7 @@ final class PeerInbox extends ServerCall.Listener<byte[]> implements PeerReplies
 
 	private static final int MESSAGES_AT_ONCE = 16;
 
-	/** The time in which a member usually receives the entry with its removal. */
+	/** How long a removed member usually needs to receive the entry that removes it. */
 	private static final long REMOVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
 	private final AtomicLong proposalTerm = new AtomicLong();
@@ -55,7 +55,7 @@ final class PeerInbox extends ServerCall.Listener<byte[]> implements PeerReplies
 		call.request(MESSAGES_AT_ONCE);
 	}
 
-	/** The number of the process of the sender. */
+	/** The sender's process number. */
 	String process() {
 		return this.process;
 	}
@@ -103,8 +103,8 @@ final class PeerInbox extends ServerCall.Listener<byte[]> implements PeerReplies
 	}
 
 	/**
-	 * A removed member that has missed its removal only learns of it when it connects
-	 * again.
+	 * Whether the sender was removed a while ago. Its stream must then be closed, since a
+	 * member that has missed its removal only learns of it by reconnecting.
 	 */
 	private boolean isRemovedForLong(PeerReceiver receiver) {
 		long now = System.nanoTime();

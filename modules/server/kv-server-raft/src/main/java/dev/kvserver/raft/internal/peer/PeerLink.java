@@ -38,7 +38,7 @@ public final class PeerLink {
 	/** A separate logger for etcd's messages, so that applications can disable it. */
 	private static final Logger etcdLogger = LoggerFactory.getLogger("dev.kvserver.raft.internal.peer.EtcdMessages");
 
-	/** The time before another handshake, which takes much processor time. */
+	/** The delay before a handshake is retried, since handshakes are CPU-intensive. */
 	private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 	/** How long a member may be unreachable without a warning. */
@@ -51,11 +51,12 @@ public final class PeerLink {
 	private final PeerTimeout timeout;
 
 	/**
-	 * The last refusal that was reported; none after the member has accepted this one.
+	 * The last reported rejection; {@code null} once the member has accepted a
+	 * connection.
 	 */
 	private volatile @Nullable PeerRefusal refusal;
 
-	/** Why there was no connection the last time. */
+	/** Why the last connection failed or ended. */
 	private volatile String failure = "not connected yet";
 
 	/** The last known version of the member; empty if unknown. */
@@ -118,8 +119,8 @@ public final class PeerLink {
 	}
 
 	/**
-	 * Sends a request. Its timeout is at least an election timeout, and is longer in a
-	 * slow network: SOFAJRaft would drop each response to a heartbeat there.
+	 * Sends a request. The timeout is at least an election timeout, plus two round trips.
+	 * Otherwise, every heartbeat would time out on a slow network.
 	 */
 	void call(StreamType streamType, MessageKind kind, MessageLite request, long timeoutNanos, PeerCallback callback) {
 		PeerConnection current = connection();
@@ -207,7 +208,7 @@ public final class PeerLink {
 		return this.inbound;
 	}
 
-	/** The recent time for a request and its response, at most an election timeout. */
+	/** The recent round-trip time, capped at the election timeout. */
 	long roundTripNanos() {
 		PeerConnection current = this.connection;
 		return (current != null) ? Math.min(current.roundTripNanos(), this.peer.electionNanos()) : 0;
@@ -228,8 +229,9 @@ public final class PeerLink {
 
 	/**
 	 * Logs the first attempt that fails, and warns if a known member stays away. A short
-	 * absence is normal, since a member reopens its data after a snapshot. An application
-	 * can start its log later than this member.
+	 * absence is normal, since a member reopens its data after a snapshot. A message only
+	 * counts as logged if its level is enabled, since an application can initialize its
+	 * logging after this member has started.
 	 */
 	private synchronized void reportUnreachable(String reason) {
 		long now = System.nanoTime();
@@ -260,13 +262,13 @@ public final class PeerLink {
 			}
 			else if ((status.getCause() == null || status.getCause() instanceof PeerRefusal) && this.connection != null
 					&& !this.connection.isOpen()) {
-				// The member is starting, for example. Handshakes must leave it time for
-				// that.
+				// The member may still be starting. Back off, so that handshakes do not
+				// take the CPU time that it needs.
 				long now = System.nanoTime();
 				this.retryNanos = now + Math.min(HANDSHAKE_NANOS, 2 * (now - this.connectingNanos));
 			}
 		}
-		// Each connection is rejected again, but only the first one is worth a report.
+		// Every reconnect is rejected again, so report each reason only once.
 		if (status.getCause() instanceof PeerRefusal refused && (last == null || !last.reason().equals(reason))) {
 			this.peer.refusals().accept(refused);
 		}
@@ -284,7 +286,7 @@ public final class PeerLink {
 			logger.info("Member {} is connected", Long.toHexString(this.peer.memberId()));
 		}
 		if (!this.peer.isSelf()) {
-			// Start scripts wait for this line of etcd.
+			// Startup scripts wait for this line, which etcd logs.
 			etcdLogger.atInfo()
 				.addKeyValue("stream-reader-type", "stream Message")
 				.addKeyValue("local-member-id", this.peer.headers().get(PeerMethods.FROM))
@@ -299,7 +301,7 @@ public final class PeerLink {
 		return (current != null && current.isOpen()) ? "" : this.failure;
 	}
 
-	/** Returns the kind of the {@link #failure()}, if that is a refusal. */
+	/** Returns the kind of rejection, if the {@link #failure()} is a rejection. */
 	public Optional<PeerRefusal.Kind> refusal() {
 		String reason = failure();
 		return Optional.ofNullable(this.refusal).filter((last) -> last.reason().equals(reason)).map(PeerRefusal::kind);
@@ -331,8 +333,8 @@ public final class PeerLink {
 	}
 
 	/**
-	 * SOFAJRaft only sends a heartbeat after the response to the previous one. In a slow
-	 * network, the member receives copies meanwhile, so that it starts no election.
+	 * Repeats the last heartbeat on a slow network, so that the member does not start an
+	 * election. SOFAJRaft only sends a heartbeat after the response to the previous one.
 	 */
 	private void repeatHeartbeat(PeerConnection current, long nowNanos) {
 		Heartbeat last = this.heartbeat;
@@ -364,7 +366,7 @@ public final class PeerLink {
 		return (known.term == term) ? known.index : 0;
 	}
 
-	/** Called when the member has proposed an entry up to a committed index. */
+	/** Called when a newly committed batch contains one of the member's proposals. */
 	void awaiting(long committedIndex) {
 		this.awaitedCommit = committedIndex;
 	}
@@ -400,8 +402,9 @@ public final class PeerLink {
 	}
 
 	/**
-	 * Called for each heartbeat. Returns whether it is much later than planned. A member
-	 * that does not respond gets fewer heartbeats, which is not counted.
+	 * Called for each heartbeat. Returns whether the heartbeat is much later than
+	 * planned. An unresponsive member gets fewer heartbeats, which does not count as
+	 * late.
 	 */
 	boolean isHeartbeatLate(AppendEntriesRequest request, long limitNanos) {
 		Heartbeat before = this.heartbeat;
@@ -440,7 +443,7 @@ public final class PeerLink {
 	}
 
 	/**
-	 * What a link needs.
+	 * The settings and collaborators of a link.
 	 *
 	 * @param memberId the id of the other member
 	 * @param urls returns its current peer URLs
@@ -452,13 +455,16 @@ public final class PeerLink {
 	 * @param refusals receives the reasons for which the other member rejects this one
 	 * @param receiver returns the handlers of this member, {@code null} if there are none
 	 * @param metrics the metrics of the other member
-	 * @param maxBytes returns the memory for requests that have no response yet
+	 * @param maxBytes returns the memory limit for in-flight requests
 	 */
 	record Settings(long memberId, Supplier<List<String>> urls, Metadata headers, PeerCredentials credentials,
 			Executor blocking, long electionNanos, LongConsumer notTaken, Consumer<PeerRefusal> refusals,
 			Supplier<@Nullable PeerReceiver> receiver, ClusterMetrics.Peer metrics, LongSupplier maxBytes) {
 
-		/** Whether the link leads to the address of this member, to find a duplicate. */
+		/**
+		 * Whether the link connects to this member's own address, to detect a duplicate
+		 * process.
+		 */
 		boolean isSelf() {
 			return Long.toHexString(this.memberId).equals(this.headers.get(PeerMethods.FROM));
 		}

@@ -10,10 +10,10 @@ final class PeerMessageReader {
 
 	private final byte[] head = new byte[Http2Frames.MESSAGE_HEAD_BYTES];
 
-	/** The head, or the message after it. */
+	/** The buffer being filled: the prefix, or the message after it. */
 	private byte[] current = this.head;
 
-	/** How much of it was read. */
+	/** The number of bytes read into the current buffer. */
 	private int filled;
 
 	PeerMessageReader(PeerCall.Listener listener) {

@@ -25,27 +25,33 @@ final class PeerMethods {
 	 */
 	static final int MAX_MESSAGE_BYTES = 16 << 20;
 
-	/** Messages in order, in both directions. */
+	/** Streams ordered messages in both directions. */
 	static final MethodDescriptor<byte[], byte[]> MESSAGES = method(MethodType.BIDI_STREAMING, "Messages");
 
 	/** Transfers the whole state of the leader. */
 	static final MethodDescriptor<byte[], byte[]> SNAPSHOT = method(MethodType.SERVER_STREAMING, "Snapshot");
 
-	/** Like the other two methods, but the member that is called is the client. */
+	/**
+	 * Opens a call in the reverse direction: the gRPC client takes the role of the server
+	 * in {@link #MESSAGES} or {@link #SNAPSHOT}.
+	 */
 	static final MethodDescriptor<byte[], byte[]> CALL_BACK = method(MethodType.BIDI_STREAMING, "CallBack");
 
-	/** The number of the request to call back. */
+	/** The header that identifies the call back request that a call responds to. */
 	static final Metadata.Key<String> NUMBER = key("x-kv-call-back");
 
-	/** The cluster of the sender, in the header of etcd. */
+	/** The header with the sender's cluster ID. etcd uses the same name. */
 	static final Metadata.Key<String> CLUSTER = key("x-etcd-cluster-id");
 
 	static final Metadata.Key<String> FROM = key("x-server-from");
 
-	/** The receiver, since another member may have the address meanwhile. */
+	/**
+	 * The header with the intended receiver's member ID. The receiver checks it, since
+	 * the address may now belong to another member.
+	 */
 	static final Metadata.Key<String> TO = key("x-raft-to");
 
-	/** The version of a member, in the header of etcd. */
+	/** The header with a member's version. etcd uses the same name. */
 	static final Metadata.Key<String> VERSION = key("x-server-version");
 
 	/** The trailer with the kind of a {@link PeerRefusal}. */
@@ -54,7 +60,10 @@ final class PeerMethods {
 	/** The {@link Build} of a member. */
 	static final Metadata.Key<String> BUILD = key("x-kv-build");
 
-	/** A random number of a member, by which a second process is noticed. */
+	/**
+	 * The header with a random process number, used to detect a second process with the
+	 * same member ID.
+	 */
 	static final Metadata.Key<String> PROCESS = key("x-kv-process");
 
 	private PeerMethods() {
@@ -71,7 +80,7 @@ final class PeerMethods {
 		return headers;
 	}
 
-	/** The headers by which a member accepts a call. */
+	/** Returns the response headers with which a member accepts a call. */
 	static Metadata accepted(PeerReceiver receiver) {
 		Metadata headers = new Metadata();
 		headers.put(VERSION, receiver.version());

@@ -27,7 +27,7 @@ public final class PeerNodeOptions extends NodeOptions {
 	}
 
 	/**
-	 * Sets what prepares each request before it is sent.
+	 * Sets the function that prepares each request before it is sent.
 	 * @param value returns the request to send, or {@code null} to drop it; must not
 	 * block
 	 */
@@ -52,9 +52,9 @@ public final class PeerNodeOptions extends NodeOptions {
 	}
 
 	/**
-	 * The time after which a leader without responses of a majority steps down. SOFAJRaft
-	 * counts from the sending of the last heartbeat that has a response, which is up to
-	 * two round trips ago. Reads do not rely on this time.
+	 * Returns the time after which a leader steps down if no majority responds. SOFAJRaft
+	 * measures from when the last acknowledged heartbeat was sent, which is up to two
+	 * round trips ago, so that time is added. Reads do not rely on this timeout.
 	 */
 	@Override
 	public int getLeaderLeaseTimeoutMs() {

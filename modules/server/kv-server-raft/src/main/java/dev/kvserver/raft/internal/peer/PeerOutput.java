@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends frames to another member in order. A thread may write small frames itself, since
- * waking up another one takes longer. All other output is written by a thread of its own,
+ * waking up another one takes longer. All other output is written by a background thread,
  * which waits for the other member if necessary.
  */
 final class PeerOutput {
@@ -55,8 +55,7 @@ final class PeerOutput {
 	 * Sends frames. Any thread.
 	 * @param frames the frames
 	 * @param direct whether the calling thread may write them. They must be a single DATA
-	 * frame, and the other member must have received so much of the previous output that
-	 * this does not block.
+	 * frame, and so little earlier output may be in flight that the write cannot block.
 	 */
 	void send(byte[] frames, boolean direct) {
 		OutputStream open;
@@ -80,7 +79,8 @@ final class PeerOutput {
 			}
 		}
 		catch (Throwable ex) {
-			// Includes OutOfMemoryError, or the output would stall forever.
+			// Also catch OutOfMemoryError, which would otherwise stall the output
+			// forever.
 			this.broken.run();
 		}
 	}
@@ -106,12 +106,16 @@ final class PeerOutput {
 			}
 		}
 		catch (Throwable ex) {
-			// Includes OutOfMemoryError, or the output would stall forever.
+			// Also catch OutOfMemoryError, which would otherwise stall the output
+			// forever.
 			this.broken.run();
 		}
 	}
 
-	/** Many small frames are written at once, for example proposals of a follower. */
+	/**
+	 * Returns the next bytes to write. Combines small frames, such as a follower's
+	 * proposals, into one write.
+	 */
 	private synchronized byte @Nullable [] next() {
 		this.busy = !this.waiting.isEmpty();
 		notifyAll();
@@ -151,7 +155,7 @@ final class PeerOutput {
 	}
 
 	/**
-	 * Waits until all frames are being written.
+	 * Waits until the writing thread has taken all queued frames.
 	 * @return {@code false} if the connection is closed
 	 * @throws IOException if that takes longer than the timeout
 	 */

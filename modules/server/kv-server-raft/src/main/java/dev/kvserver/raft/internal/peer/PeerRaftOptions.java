@@ -17,7 +17,10 @@ public final class PeerRaftOptions extends RaftOptions {
 		this.peers = peers;
 	}
 
-	/** Members that start an election within a round trip split the votes. */
+	/**
+	 * Adds the round-trip time, since members that start an election within one round
+	 * trip of each other split the vote.
+	 */
 	@Override
 	public int getMaxElectionDelayMs() {
 		return super.getMaxElectionDelayMs() + this.peers.roundTripMillis();

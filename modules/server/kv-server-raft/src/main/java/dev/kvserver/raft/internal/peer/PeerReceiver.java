@@ -76,8 +76,9 @@ public final class PeerReceiver {
 	}
 
 	/**
-	 * Processes a message. This member neither elects nor follows one that takes none of
-	 * its requests, so that a leader that cannot serve a majority loses its leadership.
+	 * Processes a message. This member neither votes for nor follows a member to which it
+	 * cannot send requests, so that a leader that cannot serve a majority loses its
+	 * leadership.
 	 */
 	void handle(long sender, byte[] message, PeerReplies replies) {
 		MessageKind kind = PeerMessage.kind(message);

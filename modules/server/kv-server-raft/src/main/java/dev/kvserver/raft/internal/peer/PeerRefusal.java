@@ -41,7 +41,7 @@ public final class PeerRefusal extends Exception {
 		return String.valueOf(getMessage());
 	}
 
-	/** The names are a part of the protocol. */
+	/** The kinds of rejection. The constant names are part of the wire protocol. */
 	public enum Kind {
 
 		/** The caller was removed from the cluster. */
@@ -53,10 +53,13 @@ public final class PeerRefusal extends Exception {
 		/** The rejecting member has the options of another cluster, and no data yet. */
 		OTHER_NEW_CLUSTER,
 
-		/** The caller lacks the active format level. */
+		/** The caller does not support the active format level. */
 		OTHER_LEVEL,
 
-		/** Any other reason, also one of a later release. It is only logged. */
+		/**
+		 * Any other reason, including one that a later release has added. It is only
+		 * logged.
+		 */
 		OTHER;
 
 		/** Whether the two members have different cluster IDs. */

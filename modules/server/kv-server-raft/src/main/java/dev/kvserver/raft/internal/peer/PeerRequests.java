@@ -58,7 +58,7 @@ public final class PeerRequests {
 	private final Executor executor;
 
 	/**
-	 * Creates it.
+	 * Creates the handler.
 	 * @param node provides the Raft node, {@code null} while it is not running
 	 * @param term returns the term that is stored on the disk
 	 * @param leading processes requests to the leader
@@ -118,7 +118,7 @@ public final class PeerRequests {
 				if (request.getTerm() <= this.term.getAsLong()) {
 					return running.handleAppendEntriesRequest(request, new RpcRequestClosure(reply));
 				}
-				// A new term is stored first.
+				// The node first writes the new term to disk, so use another thread.
 				later(reply, () -> running.handleAppendEntriesRequest(request, new RpcRequestClosure(reply)));
 			}
 			case COMMITTED -> {
@@ -194,7 +194,10 @@ public final class PeerRequests {
 		reply.failed(EtcdError.UNKNOWN_METHOD.exception());
 	}
 
-	/** SOFAJRaft throws exceptions when it stops meanwhile, which are not reported. */
+	/**
+	 * Converts an exception to an error response. Does not log the exceptions that
+	 * SOFAJRaft throws during shutdown.
+	 */
 	private ErrorResponse failed(Exception failure) {
 		if (this.node.get() == null) {
 			return NOT_STARTED;
@@ -204,7 +207,7 @@ public final class PeerRequests {
 		return error(new Status(RaftError.EINTERNAL, String.valueOf(failure.getMessage())));
 	}
 
-	/** Returns a refusal as SOFAJRaft expects it. */
+	/** Returns an error response in the form that SOFAJRaft expects. */
 	public static ErrorResponse error(Status status) {
 		return ErrorResponse.newBuilder()
 			.setErrorCode(status.getCode())
@@ -228,12 +231,12 @@ public final class PeerRequests {
 
 		boolean isLeading();
 
-		/** Whether SOFAJRaft may tell other members the index for their reads. */
+		/** Whether SOFAJRaft may respond to other members' ReadIndex requests. */
 		boolean mayConfirmReads();
 
 		/**
-		 * Whether a candidate may lead, although SOFAJRaft has refused it.
-		 * @param candidate the request of the candidate, which has a term that is not old
+		 * Whether a candidate may lead, although SOFAJRaft has rejected it.
+		 * @param candidate the candidate's request, whose term is not stale
 		 */
 		boolean mayLead(RequestVoteRequest candidate);
 

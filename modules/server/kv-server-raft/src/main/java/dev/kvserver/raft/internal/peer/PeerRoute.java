@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param inbound asks the other member to connect instead
  * @param timeout how long the other member may take
  * @param blocking runs blocking work without a limit of threads
- * @param failures receives why this member could not connect; must not block
+ * @param failures receives the reason if this member cannot connect; must not block
  */
 record PeerRoute(PeerSocket.@Nullable Target target, InboundConnections inbound, PeerTimeout timeout, Executor blocking,
 		Consumer<Status> failures) {

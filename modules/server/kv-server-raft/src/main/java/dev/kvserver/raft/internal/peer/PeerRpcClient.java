@@ -96,7 +96,10 @@ final class PeerRpcClient implements RpcClient {
 				new JRaftCallback(all, link, request, requests.callback(request, callback)));
 	}
 
-	/** Heartbeats do not have the field for data. */
+	/**
+	 * Returns the stream for a request. Heartbeats are recognized by having no data
+	 * field.
+	 */
 	private static StreamType streamType(Object request) {
 		return (request instanceof AppendEntriesRequest append && (append.getEntriesCount() > 0 || append.hasData()))
 				? StreamType.ENTRIES : StreamType.CONTROL;
@@ -104,9 +107,9 @@ final class PeerRpcClient implements RpcClient {
 
 	/**
 	 * Passes a response to SOFAJRaft, on SOFAJRaft's executor. If a follower has appended
-	 * the newest entries, this happens directly on the connection's thread. Otherwise
-	 * SOFAJRaft reads the next entries from the disk, for which the other members must
-	 * not wait.
+	 * the newest entries, this happens directly on the connection's thread. For a lagging
+	 * follower, SOFAJRaft reads the next entries from disk, which must not delay the
+	 * other members.
 	 */
 	private static final class JRaftCallback implements PeerCallback {
 

@@ -36,7 +36,10 @@ public final class PeerService {
 	/** etcd's text for a member of another cluster. */
 	public static final String OTHER_CLUSTER = "cluster ID mismatch";
 
-	/** Limits senders whose addition to the cluster is not yet applied here. */
+	/**
+	 * Limits the senders that this member does not know yet, because it has not applied
+	 * the entries that add them.
+	 */
 	static final int MAX_UNKNOWN_SENDERS = 64;
 
 	/** Each transfer needs a thread and a copy of the state. */
@@ -122,7 +125,10 @@ public final class PeerService {
 		return listener.apply(receiver);
 	}
 
-	/** A link and metrics are kept for each sender, and callers can claim any id. */
+	/**
+	 * Limits the number of unknown senders, since a link and metrics are kept for each
+	 * sender, and callers can claim any ID.
+	 */
 	private synchronized boolean admit(PeerReceiver receiver, long sender) {
 		LongPredicate known = (id) -> !receiver.peers().urls(id).isEmpty() || receiver.removed().test(id);
 		if (known.test(sender) || this.unknown.contains(sender)) {
@@ -151,8 +157,9 @@ public final class PeerService {
 	}
 
 	/**
-	 * A member that replaces another one at the same address tries to reach that one,
-	 * until it has applied its removal. This is no reason for a warning.
+	 * Whether this member has called itself under another member's ID. A member that
+	 * replaces another at the same address keeps trying to reach its predecessor until it
+	 * has applied the predecessor's removal. That needs no warning.
 	 */
 	private static boolean isMisdirectedSelfCall(MemberIdentity self, Metadata headers) {
 		return number(headers, PeerMethods.CLUSTER) == self.clusterId() && sender(headers) == self.memberId()

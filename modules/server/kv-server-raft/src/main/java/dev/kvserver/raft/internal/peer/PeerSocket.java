@@ -27,8 +27,8 @@ import io.netty.handler.codec.http2.Http2Headers;
 /**
  * A connection to another member with a single gRPC call, which has messages in both
  * directions. It is a blocking socket with a thread that reads, so that any thread can
- * also write to it. The channels of grpc-java pass all messages to an event loop, which
- * takes longer than sending them.
+ * also write to it. The channels of grpc-java pass all messages to an event loop, and
+ * that handoff takes longer than the send itself.
  */
 final class PeerSocket implements PeerCall {
 
@@ -42,7 +42,7 @@ final class PeerSocket implements PeerCall {
 	private static final int SNAPSHOT_WINDOW_BYTES = 2 << 20;
 
 	/**
-	 * The time without input after which a ping is sent. A member accepts one in 5
+	 * The idle time after which a ping is sent. A member accepts at most one ping every 5
 	 * seconds.
 	 */
 	private static final long PING_NANOS = TimeUnit.SECONDS.toNanos(6);
@@ -68,11 +68,11 @@ final class PeerSocket implements PeerCall {
 	/** When the last ping was sent. */
 	private long pingedNanos = this.receivedNanos;
 
-	/** Received since the last window update. */
+	/** The bytes received since the last window update. */
 	private int unreturned;
 
 	/**
-	 * Creates it without connecting.
+	 * Creates the socket without connecting.
 	 * @param target the other member
 	 * @param method the method of the call
 	 * @param blocking runs blocking work without a limit of threads
@@ -87,8 +87,8 @@ final class PeerSocket implements PeerCall {
 	}
 
 	/**
-	 * Connects and reads until the connection is closed. Blocks. The time for the TLS
-	 * handshake is limited by whoever closes it.
+	 * Connects and reads until the connection is closed. Blocks. The TLS handshake has no
+	 * timeout of its own, so the owner must close the socket if it takes too long.
 	 */
 	void run() {
 		Status end;

@@ -62,7 +62,7 @@ final class PeerStream implements PeerCall.Listener {
 		dropped(message);
 	}
 
-	/** Sends a proposal like any message, after its term if that has changed. */
+	/** Sends a proposal, preceded by a TERM message if the term has changed. */
 	synchronized void propose(byte[] message, long term, boolean direct) {
 		if (term != this.proposalTerm) {
 			this.proposalTerm = term;
@@ -82,7 +82,9 @@ final class PeerStream implements PeerCall.Listener {
 		return this.accepted;
 	}
 
-	/** How long nothing has arrived on the open call since a request; otherwise 0. */
+	/**
+	 * How long the call has been silent since a request was sent; 0 if it is not open.
+	 */
 	long silentNanos(long requestNanos, long nowNanos) {
 		return this.accepted ? Math.min(nowNanos - requestNanos, nowNanos - this.answeredNanos) : 0;
 	}

@@ -3,16 +3,16 @@ package dev.kvserver.raft.internal.peer;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long another member may take to accept a call, or to respond. With a fixed time, a
- * member that lacks processor time would never finish a TLS handshake, since each new one
- * takes more of that time. So the timeout grows whenever it was too short, and shrinks
- * while the member responds fast. Thread-safe.
+ * How long another member may take to accept a call, or to respond. With a fixed timeout,
+ * a member that is short of CPU would never finish a TLS handshake, since each retry uses
+ * up more CPU. So the timeout grows whenever it was too short, and shrinks while the
+ * member responds fast. Thread-safe.
  */
 final class PeerTimeout {
 
 	private static final int MAX_FACTOR = 16;
 
-	/** The time with fast responses after which the timeout is halved. */
+	/** How long responses must stay fast before the timeout is halved. */
 	private static final long SHRINK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
 	/** The timeout does not shrink below this many round trips. */
@@ -50,20 +50,22 @@ final class PeerTimeout {
 	}
 
 	/**
-	 * The time for a connection with TLS. The first handshake of a JVM takes by far the
-	 * longest, so it gets the maximum.
+	 * The timeout for opening a TLS connection. The first handshake of a JVM takes by far
+	 * the longest, so it gets the maximum.
 	 */
 	synchronized long handshakeNanos() {
 		return this.opened ? this.nanos : MAX_FACTOR * this.minNanos;
 	}
 
-	/** Called when a call is open after some time. */
+	/** Called when a call has opened, with the time that opening it took. */
 	synchronized void opened(long tookNanos, long nowNanos) {
 		this.opened = true;
 		needed(tookNanos, nowNanos);
 	}
 
-	/** Called when the member has needed at least so long. Allows twice as much. */
+	/**
+	 * Raises the timeout to twice the time that the member has needed, up to the maximum.
+	 */
 	synchronized void needed(long tookNanos, long nowNanos) {
 		if (2 * tookNanos > this.nanos) {
 			this.changedNanos = nowNanos;

@@ -67,7 +67,7 @@ public final class Peers implements Agent, AutoCloseable {
 	private final BiConsumer<Long, PeerRefusal> refusals;
 
 	/**
-	 * Writes late notices to the sockets while this member leads.
+	 * Writes the delayed commit notices to the sockets while this member leads.
 	 */
 	private final ScheduledExecutorService thread = DaemonThreads.timer("kv-commit-notices");
 
@@ -86,7 +86,10 @@ public final class Peers implements Agent, AutoCloseable {
 	/** The number of connections that share the request memory, at least 1. */
 	private volatile long connected = 1;
 
-	/** SOFAJRaft always sends a second message before the first one has a response. */
+	/**
+	 * The minimum request memory per member. It fits two requests, since SOFAJRaft always
+	 * allows a second message while the first is in flight.
+	 */
 	private final long minSentBytes;
 
 	/** The estimated size of append messages, which rises at once and decays slowly. */
@@ -105,11 +108,11 @@ public final class Peers implements Agent, AutoCloseable {
 
 	private long polledNanos = System.nanoTime();
 
-	/** Whether timeouts were not checked the last time. */
+	/** Whether the last poll skipped the timeout check. */
 	private boolean skipped;
 
 	/**
-	 * Creates it without connecting.
+	 * Creates an instance without connecting.
 	 * @param self the configuration of this member; its keys are also used for
 	 * connections
 	 * @param process a random number that no other process has
@@ -247,7 +250,7 @@ public final class Peers implements Agent, AutoCloseable {
 	}
 
 	/**
-	 * Adds peer URLs of a member, which this one also tries.
+	 * Sets additional peer URLs to try for a member.
 	 * @param memberId the id of the member
 	 * @param current its URLs
 	 */
@@ -263,7 +266,8 @@ public final class Peers implements Agent, AutoCloseable {
 	 * Whether another process has the identity of this member, and is reached at its
 	 * address. Connects to this address.
 	 * @param process the number of this process
-	 * @return also {@code false} if that is not known yet
+	 * @return {@code true} for a duplicate; {@code false} if there is none or that is not
+	 * known yet
 	 */
 	public boolean isDuplicated(long process) {
 		PeerLink own = link(this.self.memberId());
@@ -297,12 +301,14 @@ public final class Peers implements Agent, AutoCloseable {
 	}
 
 	/**
-	 * Also restores lost connections, so that a new leader can be reached at once.
+	 * Checks timeouts and restores lost connections, so that a new leader can be reached
+	 * at once.
 	 */
 	@Override
 	public int doWork() {
 		long now = System.nanoTime();
-		// After a pause of this process, responses may only be waiting to be read.
+		// Skip the timeout check once after this process was paused, since responses may
+		// have arrived and not been read yet.
 		boolean paused = now - this.polledNanos > this.electionNanos + POLL_NANOS && !this.skipped;
 		this.polledNanos = now;
 		this.skipped = paused;

@@ -7,8 +7,8 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 
 /**
- * A call that another member has opened because this one has asked for it. It carries the
- * requests of this member, and ends with the connection over which it was asked for.
+ * A call that another member has opened at this member's request. It carries this
+ * member's requests, and ends with the connection on which the call back was requested.
  */
 final class ReverseCall extends ServerCall.Listener<byte[]> implements PeerCall {
 
@@ -44,7 +44,10 @@ final class ReverseCall extends ServerCall.Listener<byte[]> implements PeerCall 
 		}
 	}
 
-	/** The listener may block, which the event loop must not. */
+	/**
+	 * Queues a notification on another thread, since the listener may block and the event
+	 * loop must not.
+	 */
 	private synchronized void later(Runnable notification) {
 		this.notified = this.notified.whenCompleteAsync((done, earlier) -> {
 			try {

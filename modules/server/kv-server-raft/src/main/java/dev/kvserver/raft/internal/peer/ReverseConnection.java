@@ -12,8 +12,8 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that this member opens because another one has asked for it. This member
- * receives requests on it, or sends a snapshot.
+ * A connection that this member opens at another member's request. This member receives
+ * requests on it, or sends a snapshot.
  */
 final class ReverseConnection implements PeerCall.Listener, PeerReplies, SnapshotSink {
 
@@ -34,7 +34,7 @@ final class ReverseConnection implements PeerCall.Listener, PeerReplies, Snapsho
 	private volatile boolean ended;
 
 	/**
-	 * Creates it without connecting.
+	 * Creates the connection without connecting.
 	 * @param target where the other member has accepted a connection
 	 * @param request its request to call back
 	 * @param peer the other member
@@ -119,7 +119,9 @@ final class ReverseConnection implements PeerCall.Listener, PeerReplies, Snapsho
 		this.ended = true;
 	}
 
-	/** Closes it if the other member is gone. Returns whether it has ended. */
+	/**
+	 * Closes the connection if the other member is gone. Returns whether it has ended.
+	 */
 	boolean expire(long nowNanos, long limitNanos) {
 		// A ping would wait behind the parts of a snapshot.
 		if (!this.snapshot && this.socket.isSilent(nowNanos, limitNanos)) {

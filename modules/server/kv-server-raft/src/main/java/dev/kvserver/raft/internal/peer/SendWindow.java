@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 
 /**
- * How much the other member allows to be sent: on the connection, and on its only stream.
- * Thread-safe.
+ * The HTTP/2 flow-control windows for sending: one for the connection, and one for its
+ * only stream. Thread-safe.
  */
 final class SendWindow {
 
@@ -15,7 +15,7 @@ final class SendWindow {
 	/** Can be negative after a change of the settings; guarded by this. */
 	private long stream = Http2Frames.FIRST_WINDOW;
 
-	/** The initial size of streams; guarded by this. */
+	/** The initial stream window size; guarded by this. */
 	private int initial = Http2Frames.FIRST_WINDOW;
 
 	/** Guarded by this. */
@@ -30,7 +30,7 @@ final class SendWindow {
 		return true;
 	}
 
-	/** Waits until so much may be sent. */
+	/** Waits until both windows allow this many bytes, and consumes them. */
 	synchronized void take(int bytes) throws IOException {
 		while (!tryTake(bytes)) {
 			if (this.closed) {
@@ -56,7 +56,7 @@ final class SendWindow {
 		notifyAll();
 	}
 
-	/** Called when the other member sets the initial size of streams. */
+	/** Called when the other member sets the initial stream window size. */
 	synchronized void resize(int size) {
 		this.stream += size - this.initial;
 		this.initial = size;

@@ -49,7 +49,10 @@ public final class SnapshotParts implements AutoCloseable {
 		}
 	}
 
-	/** Waits a moment for a part or the end, and returns whether there is one. */
+	/**
+	 * Waits briefly for a part or the end of the stream. Returns whether either has
+	 * arrived.
+	 */
 	private synchronized boolean await() {
 		if (this.parts.isEmpty() && this.end == null) {
 			pause();

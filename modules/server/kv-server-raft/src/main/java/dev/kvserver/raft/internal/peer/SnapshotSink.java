@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 /** Sends a snapshot to another member, as fast as that member reads. */
 public interface SnapshotSink {
 
-	/** A member that reads nothing for so long may start again. */
+	/**
+	 * The transfer fails if the receiver reads nothing for this long. The receiver can
+	 * then start over.
+	 */
 	long STALLED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
 	/**

@@ -8,19 +8,20 @@
  * for heartbeats and votes, and one for proposals ({@code StreamType}), each on a socket
  * of its own, so that none of them waits for another.
  * <p>
- * If a member cannot connect, or that takes long, it also asks the other one to call
- * back, over a connection that it has accepted from it ({@code CallAttempt},
- * {@code InboundConnections}). The first call that is open is used, for a stream or for a
+ * If connecting fails or is slow, a member also asks the other member to call back, over
+ * an existing inbound connection from that member ({@code CallAttempt}, {@code
+ * InboundConnections}). The call that opens first is used, for a stream or for a
  * snapshot. The member that calls back ({@code ReverseConnection}) checks the other one
  * as its peer port would.
  * <p>
- * Members send each other probes four times a second. They detect broken connections, and
- * measure the round trip, by which timeouts and the number of messages in flight grow.
- * The time to connect and to respond doubles whenever it was too short
- * ({@code PeerTimeout}).
+ * Members send each other probes four times a second. The probes detect broken
+ * connections and measure the round-trip time. Timeouts and the number of in-flight
+ * messages grow with that time. The timeout for connecting and responding doubles
+ * whenever it was too short ({@code PeerTimeout}).
  * <p>
- * The thread that has a small message writes it to the socket ({@code PeerSocket}), since
- * waking up another thread takes longer. Channels of grpc-java cannot do that.
+ * A small message is written to the socket by the thread that sends it ({@code
+ * PeerSocket}), since waking up another thread takes longer. Channels of grpc-java cannot
+ * do that.
  * <p>
  * Internal: may change in every release.
  */

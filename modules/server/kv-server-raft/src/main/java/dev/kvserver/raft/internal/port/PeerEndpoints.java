@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP endpoints that an etcd uses on other members. An etcd cannot join this
- * cluster, so the responses are those of an etcd that belongs to another cluster. Callers
+ * cluster, so the endpoints respond like an etcd that belongs to another cluster. Callers
  * are not authenticated on this port, so lease requests are rejected.
  */
 final class PeerEndpoints {
@@ -106,8 +106,8 @@ final class PeerEndpoints {
 	}
 
 	/**
-	 * A member that joins has temporary ids for the members until it has received the
-	 * log.
+	 * Returns the member list. Fails on a joining member, which only has temporary member
+	 * IDs until it has received the log.
 	 */
 	private static KvHttpResponse members(PeerMember self) {
 		if (!self.membership().isBootstrapped()) {

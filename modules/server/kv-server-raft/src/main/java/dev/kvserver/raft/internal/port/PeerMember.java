@@ -20,7 +20,7 @@ public record PeerMember(long clusterId, String version, Membership membership, 
 	/** The header with the id of the cluster. */
 	public static final String CLUSTER_ID = "X-Etcd-Cluster-Id";
 
-	/** The header with the id of the member, which etcd does not have. */
+	/** The header with the member ID. etcd does not send this header. */
 	public static final String MEMBER_ID = "X-Kv-Member-Id";
 
 	/** The value of the header for the cluster. */

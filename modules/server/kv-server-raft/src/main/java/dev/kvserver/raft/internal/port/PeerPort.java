@@ -32,7 +32,8 @@ public final class PeerPort implements AutoCloseable {
 	private static final int MAX_MESSAGE_BYTES = 16 << 20;
 
 	/**
-	 * Limits the rate of entries: to 160 MB per second if a round trip takes 100 ms.
+	 * The maximum flow-control window. It limits replication to 160 MB per second at a
+	 * round-trip time of 100 ms.
 	 */
 	private static final int MAX_WINDOW_BYTES = 16 << 20;
 
@@ -41,7 +42,7 @@ public final class PeerPort implements AutoCloseable {
 	/** The number of streams that can buffer a full window before one is evicted. */
 	private static final int WINDOWS = 6;
 
-	/** Members that lack processor time need long for their first TLS handshakes. */
+	/** The first TLS handshakes take a long time on members that are short of CPU. */
 	private static final Duration HANDSHAKE_TIMEOUT = Duration.ofMinutes(1);
 
 	/**
@@ -59,7 +60,7 @@ public final class PeerPort implements AutoCloseable {
 		this.port.expectMore();
 	}
 
-	/** Replaces the limits and times that are meant for clients. */
+	/** Replaces the limits and timeouts that are meant for clients. */
 	static PortOptions adjust(PortOptions options, MemoryPlan plan) {
 		int maxBytes = Math.max(options.maxRequestBytes(), MAX_MESSAGE_BYTES);
 		long window = Longs.constrainToRange(plan.bytes(MemoryShare.PEER_OPEN) / WINDOWS, MIN_WINDOW_BYTES,

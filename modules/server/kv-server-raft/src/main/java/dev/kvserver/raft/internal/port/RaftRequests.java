@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Rejects the Raft messages of an etcd. The checks and errors are those of etcd's package
+ * Rejects the Raft messages of an etcd. The checks and errors follow etcd's package
  * {@code rafthttp}, so that the log of the sender contains the reason. Thread-safe.
  */
 final class RaftRequests {

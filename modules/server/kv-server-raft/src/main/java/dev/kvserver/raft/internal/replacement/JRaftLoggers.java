@@ -7,9 +7,10 @@ import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 
 /**
  * Replaces SLF4J's {@code LoggerFactory} for all classes of the jar. SOFAJRaft logs each
- * request that it rejects, so the loggers have limits. It also warns of ordinary steps of
- * Raft, such as a vote that arrives after the election, so its warnings get the level
- * INFO. The server reports failures, unreachable members and a missing leader itself.
+ * request that it rejects, so the loggers are rate-limited. It also warns of ordinary
+ * steps of Raft, such as a vote that arrives after the election, so its warnings get the
+ * level INFO. The server reports failures, unreachable members and a missing leader
+ * itself.
  */
 public final class JRaftLoggers {
 

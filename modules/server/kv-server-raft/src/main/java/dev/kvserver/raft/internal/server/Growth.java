@@ -46,9 +46,10 @@ final class Growth implements Agent {
 	}
 
 	/**
-	 * Before an added member joins, it requests the latest list of members. It gets none
-	 * from a single server, and tries again. Until then, the server does not have to be
-	 * reopened.
+	 * Returns the barrier for requests for the latest member list. An added member
+	 * requests that list before it joins. On a single server, the request fails and
+	 * triggers the reopening as a cluster member, and the joining member retries. So the
+	 * server is not reopened until the added member actually starts.
 	 */
 	ReadBarrier beforeListingMembers(Engine engine) {
 		boolean expectsOthers = this.mayGrow && !this.grown && !engine.membership().others().isEmpty();

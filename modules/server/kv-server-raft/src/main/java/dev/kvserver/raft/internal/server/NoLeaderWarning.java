@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * Logs why a member of a cluster has no leader, at increasing intervals while this is the
- * case. That is normal while the other members start, and during an election.
+ * Logs why a member of a cluster has no leader, at increasing intervals. Having no leader
+ * is normal while the other members start, and during an election.
  */
 final class NoLeaderWarning implements Agent {
 

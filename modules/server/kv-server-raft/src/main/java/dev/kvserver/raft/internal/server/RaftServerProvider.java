@@ -69,7 +69,10 @@ public final class RaftServerProvider implements ServerProvider {
 				List.of(growth, engine.supervisor(), new NoLeaderWarning(engine::get), twoVotersWarning(engine)));
 	}
 
-	/** Starts a member of a cluster whose members only clients change, as in etcd. */
+	/**
+	 * Starts a member without the autopilot. As in etcd, only clients change the
+	 * cluster's membership.
+	 */
 	private static StartedServer startMember(ServerContext context, RaftProvider raft, PeerPort port,
 			PeerOptions peers) {
 		CurrentEngine engine = context.engine();
@@ -98,7 +101,10 @@ public final class RaftServerProvider implements ServerProvider {
 				List.of(new ReplicaSupervisor(engine, autopilot), new NoLeaderWarning(engine::get)));
 	}
 
-	/** The function returns what a request for the latest list of members waits for. */
+	/**
+	 * Describes the current member. {@code barrier} returns the barrier that a request
+	 * for the latest member list waits for.
+	 */
 	private static @Nullable PeerMember describe(ServerContext context, Function<Engine, ReadBarrier> barrier) {
 		Engine engine = context.engine().get();
 		return (engine != null) ? new PeerMember(engine.data().clusterId(), context.options().version(),

@@ -30,7 +30,7 @@ final class ReplicaStatus implements StatusSource {
 	public KvServerHealth health() {
 		Engine current = this.engine.get();
 		KvServerHealth own = this.local.health();
-		// The engine can come or go while its health is read.
+		// The engine can be opened or closed while its health is read.
 		boolean withoutEngine = current == null || this.engine.get() == null;
 		if (withoutEngine && !this.engine.isClosed() && this.engine.liveness().isUp()) {
 			return KvServerHealth.running(this.autopilot.reason());

@@ -7,7 +7,7 @@ import dev.kvserver.server.internal.support.loop.Agent;
 
 /**
  * Wraps the {@link Supervisor} of a replica. The {@link Autopilot} decides whether there
- * is a member to supervise, and takes the failures that a new member would mend.
+ * is a member to supervise, and handles the failures that replacing the member would fix.
  */
 final class ReplicaSupervisor implements Agent {
 

@@ -21,7 +21,7 @@ final class MarkReader extends SnapshotReader implements NothingOpen {
 	private final List<String> urls;
 
 	/**
-	 * Creates it.
+	 * Creates the reader.
 	 * @param mark the mark
 	 * @param memberId the id of the member that has the state
 	 * @param urls the peer URLs of this member
@@ -38,8 +38,9 @@ final class MarkReader extends SnapshotReader implements NothingOpen {
 	}
 
 	/**
-	 * The member always sends its newest state. Its URLs may be newer than those in the
-	 * state of the receiver.
+	 * Returns the member's name and peer URLs. The URI names no snapshot, since the
+	 * member always sends its newest state. The URLs are included because the receiver
+	 * may only know outdated ones.
 	 */
 	@Override
 	public String generateURIForCopy() {

@@ -3,7 +3,7 @@ package dev.kvserver.raft.internal.snapshot;
 import com.alipay.sofa.jraft.Lifecycle;
 import org.jspecify.annotations.Nullable;
 
-/** The life cycle of a part of SOFAJRaft's snapshots that keeps nothing open. */
+/** A no-op lifecycle for SOFAJRaft snapshot components that hold no resources. */
 interface NothingOpen extends Lifecycle<Void> {
 
 	@Override

@@ -9,7 +9,10 @@ import java.util.Arrays;
  */
 enum PartKind {
 
-	/** The first part: the mark. The state contains at least its entry. */
+	/**
+	 * The first part: the mark. The state includes all entries up to the marked one, and
+	 * possibly more.
+	 */
 	MARK(0),
 	/** The name of the next file. */
 	FILE(1),
@@ -22,7 +25,9 @@ enum PartKind {
 
 	private static final PartKind[] KINDS = values();
 
-	/** An array of 1 MB would take two regions of a small heap. */
+	/**
+	 * The maximum size of a part. A 1 MB array would take two G1 regions in a small heap.
+	 */
 	static final int MAX_BYTES = 256 << 10;
 
 	private final byte number;

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state of another member, which replaces that of this one when the server is opened
- * the next time. All steps can be repeated after a crash.
+ * The state received from another member, which replaces the local state when the server
+ * is next opened. All steps can be repeated after a crash.
  */
 public final class ReceivedSnapshot {
 

@@ -9,7 +9,7 @@ import dev.kvserver.server.internal.replication.consensus.StateMachine;
  *
  * @param files a directory written by {@link StateMachine#save}, on this or another
  * member; its files are linked or copied, not changed
- * @param index the last entry that the state contains at least
+ * @param index the state includes all entries up to this index, and possibly more
  */
 public record SavedState(Path files, long index) {
 }

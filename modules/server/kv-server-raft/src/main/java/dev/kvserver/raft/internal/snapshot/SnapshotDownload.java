@@ -38,15 +38,15 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 	private static final int CHECKED_BYTES = 8 << 20;
 
 	/**
-	 * The free space that must remain. With less than one file of the log, this member
-	 * would raise an alarm, and all members would reject writes.
+	 * The free space that must remain. With less free space than one log file needs, this
+	 * member would raise an alarm, and all members would reject writes.
 	 */
 	private static final long FREE_BYTES = 2L * SegmentLog.SEGMENT_BYTES_DEFAULT + CHECKED_BYTES;
 
 	/** The progress is logged in steps of this size. */
 	private static final long PROGRESS_BYTES = 100 << 20;
 
-	/** The time until the next attempt if it would probably fail, too. */
+	/** The delay before a retry that would probably fail, too. */
 	private static final long PAUSE_SECONDS = 10;
 
 	private final Path directory;
@@ -68,7 +68,7 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 	/** Whether there was not enough space, or the state was damaged. */
 	private boolean pausing;
 
-	/** Received since the last check of the free space. */
+	/** The bytes received since the last free space check. */
 	private int unchecked = CHECKED_BYTES;
 
 	private volatile @Nullable SnapshotReader reader;

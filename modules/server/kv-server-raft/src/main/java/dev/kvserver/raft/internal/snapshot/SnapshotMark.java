@@ -14,8 +14,8 @@ import dev.kvserver.server.internal.store.storage.FileDisk;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file with the last entry of a state. It contains a checksum and the metadata of
- * SOFAJRaft.
+ * A file that identifies the last entry of a state. It contains a checksum and
+ * SOFAJRaft's snapshot metadata.
  */
 final class SnapshotMark {
 

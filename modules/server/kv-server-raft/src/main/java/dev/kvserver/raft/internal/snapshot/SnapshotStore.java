@@ -91,7 +91,7 @@ public final class SnapshotStore implements SnapshotStorage, NothingOpen {
 	/**
 	 * Moves the mark to the last entry that the state machine has applied, so that
 	 * SOFAJRaft continues after it. The stored mark can be an earlier entry, or a later
-	 * one with voting members, which the state machine does not receive. The file is not
+	 * configuration entry, which the state machine does not receive. The file is not
 	 * changed until the next snapshot.
 	 * @param index the index of the entry, which must be durable in the store
 	 * @param term the term of the entry. If the state was received from another member,
@@ -131,7 +131,7 @@ public final class SnapshotStore implements SnapshotStorage, NothingOpen {
 	}
 
 	/**
-	 * The same entry with its term.
+	 * The index and term of the newest entry that is known to be durable in the store.
 	 * @return its id, with 0 for both if there is none
 	 */
 	public LogId id() {
@@ -186,7 +186,7 @@ public final class SnapshotStore implements SnapshotStorage, NothingOpen {
 
 	@Override
 	public void setSnapshotThrottle(SnapshotThrottle throttle) {
-		// Not needed, since the other member only reads as fast as it can write.
+		// Not needed, since the receiver only reads as fast as it can write to its disk.
 	}
 
 }

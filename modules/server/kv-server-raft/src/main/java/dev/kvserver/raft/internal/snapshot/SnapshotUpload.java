@@ -79,7 +79,7 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 	 * Whether a member needs the entries that follow the state it receives, or has
 	 * received.
 	 * @param matchIndex returns the last log index of a member by its id
-	 * @param recent the index from which a member has caught up
+	 * @param recent the match index at which a member counts as caught up
 	 * @return {@code true} if the log should not be shortened
 	 */
 	public boolean isWanted(LongUnaryOperator matchIndex, long recent) {
@@ -121,8 +121,8 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 	}
 
 	/**
-	 * Reads the mark first, so that the state contains at least its entry. Returns
-	 * whether the other member has taken everything.
+	 * Sends the state. Reads the mark first, so that the state includes the marked entry.
+	 * Returns whether the other member has accepted all parts.
 	 */
 	private boolean send(Path files, SnapshotSink sink) throws IOException, InterruptedException {
 		SnapshotMeta mark = this.store.mark();
@@ -183,7 +183,7 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 
 		private final long memberId;
 
-		/** The last entry that the state contains at least. */
+		/** The state includes all entries up to this index, and possibly more. */
 		private final long index;
 
 		private volatile long deadlineNanos;
@@ -195,7 +195,7 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 			this.index = index;
 		}
 
-		/** Sets the deadline. Only that of the first transfer counts. */
+		/** Sets the deadline, unless an earlier transfer has already set it. */
 		void end(long nanos) {
 			if (!this.ended) {
 				this.deadlineNanos = nanos;

@@ -26,7 +26,7 @@ final class GeneratedCertificate {
 
 	static GeneratedCertificate create() throws IOException {
 		GeneratedCertificate created = new GeneratedCertificate(Files.createTempDirectory("kv-test-tls"));
-		// For a server that runs until the JVM ends.
+		// Cleans up after a server that is never closed.
 		Stream.of(created.directory(), created.file(), created.key()).forEach((path) -> path.toFile().deleteOnExit());
 		new SelfSigned(created.directory(), Set.of("localhost", "127.0.0.1", "::1")).load();
 		return created;

@@ -27,7 +27,7 @@ import io.grpc.Status;
 /** Fails the calls that a test has chosen. Thread-safe. */
 final class InjectedFailures implements KvServerInterceptor, KvBuiltInInterceptor {
 
-	/** By the full name of the method. */
+	/** The pending failures, keyed by full method name. */
 	private final Map<String, Queue<Status>> failures = new ConcurrentHashMap<>();
 
 	void add(String method, String error) {

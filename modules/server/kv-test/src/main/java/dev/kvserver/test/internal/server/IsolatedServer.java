@@ -33,7 +33,10 @@ public final class IsolatedServer implements ServerControls {
 
 	private final String endpoint;
 
-	/** None after it was closed, so that a test's static field keeps no data. */
+	/**
+	 * Set to {@code null} on close, so that a test's static field does not retain the
+	 * data.
+	 */
 	private @Nullable KvServer server;
 
 	private boolean listening;
@@ -58,7 +61,7 @@ public final class IsolatedServer implements ServerControls {
 		boolean tls = port.acceptsTls(port.listenAddresses(PortAddress.Serves.ALL).get(0));
 		InetAddress address = port.addresses().get(0).getAddress();
 		String host = address.isAnyLocalAddress() ? "127.0.0.1" : address.getHostAddress();
-		// Certificates for tests have this name more often than the address.
+		// Test certificates are more often issued for "localhost" than for 127.0.0.1.
 		String name = (tls && host.equals("127.0.0.1")) ? "localhost" : host;
 		return (tls ? "https://" : "http://") + NetUtil.toSocketAddressString(name, server.port());
 	}

@@ -33,17 +33,17 @@ final class TestServerOptions {
 		KvServerOptions options = InMemoryFlags.options(flags, settings.port());
 		return options.toBuilder()
 			.clock(clock)
-			// A pause would never end while the clock stands still.
+			// A compaction pause would never end while the clock stands still.
 			.compactionPause(settings.virtualClock() ? Duration.ZERO : options.compactionPause())
-			// The command would end the JVM.
+			// The etcd command's failure policy would exit the JVM.
 			.onFailure(FailurePolicy.STAY)
-			// A native library could collide with that of the test's own Netty.
+			// A native transport could conflict with the test's own copy of Netty.
 			.port(options.port().toBuilder().transport(PortTransport.NIO).eventLoopThreads(1).daemon(true).build())
 			.auth(options.auth().toBuilder().declaration(declaration(settings.users())).build())
 			.build();
 	}
 
-	/** Each user but root gets a role with its own name. */
+	/** Each user except root gets a role that is named after the user. */
 	private static @Nullable AuthDeclaration declaration(List<TestServerSettings.User> users) {
 		if (users.isEmpty()) {
 			return null;
