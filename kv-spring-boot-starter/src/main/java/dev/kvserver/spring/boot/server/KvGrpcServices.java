@@ -6,15 +6,15 @@ import io.grpc.BindableService;
 
 /**
  * etcd's gRPC services, for a server that the application builds itself. The starter
- * defines this bean whenever it has an embedded server. The bean opens no port, and no
- * gRPC starter finds the services through it.
+ * defines this bean whenever it has an embedded server. The bean opens no port, and gRPC
+ * starters do not discover the services through it.
  * <p>
- * Each service brings the logins, the guards and all interceptors of the client port, and
- * refuses a call that lacks the TLS that {@code kv.server.tls} demands, unless
- * {@code kv.server.allow-less-protected-ports} is set. The interceptors include the
- * global ones, so a server of Spring gRPC runs those twice unless
- * {@code kv.server.grpc.expose-on-application-server} is set. Watches and other streams
- * end when the application context stops.
+ * Each service applies the same authentication, guards and interceptors as the client
+ * port. It rejects calls that do not meet the requirements of {@code kv.server.tls},
+ * unless {@code kv.server.allow-less-protected-ports} is set. The service's interceptors
+ * include the global interceptors. A Spring gRPC server therefore runs the global
+ * interceptors twice, unless {@code kv.server.grpc.expose-on-application-server} is set.
+ * Watches and other streams end when the application context stops.
  * <p>
  * The methods are thread-safe, do not block, and never return {@code null}. A service may
  * be added to several servers. Applications do not implement this interface.
@@ -28,7 +28,7 @@ public interface KvGrpcServices {
 	BindableService kv();
 
 	/**
-	 * Returns the service that streams the changes of keys.
+	 * Returns the service that streams changes to keys.
 	 * @return {@code etcdserverpb.Watch}
 	 */
 	BindableService watch();
@@ -52,7 +52,7 @@ public interface KvGrpcServices {
 	BindableService cluster();
 
 	/**
-	 * Returns the service that has the status, alarms and snapshots.
+	 * Returns the service that provides the status, alarms and snapshots.
 	 * @return {@code etcdserverpb.Maintenance}
 	 */
 	BindableService maintenance();

@@ -4,10 +4,10 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 
 /**
- * Opens and closes the server with its store. A bean of this type replaces the default,
- * which opens the server when the context starts and closes it with the context. It can,
- * for example, prepare the data directory, download a snapshot to restore, or share a
- * server between contexts.
+ * Opens and closes the server and its store. A bean of this type replaces the default,
+ * which opens the server when the context starts and closes it with the context. A custom
+ * factory can, for example, prepare the data directory, download a snapshot to restore,
+ * or share a server between contexts.
  * <p>
  * To choose where the data is kept, define a {@code StoreOptions} bean instead.
  */

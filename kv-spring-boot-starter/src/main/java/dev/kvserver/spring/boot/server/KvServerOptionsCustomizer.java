@@ -5,8 +5,8 @@ import dev.kvserver.server.options.KvServerOptions;
 /**
  * Customizes the options of the server after the properties were applied. Beans of this
  * type are called in their {@link org.springframework.core.annotation.Order order}. The
- * store and the keepalive policy are beans of their own, and changing them here fails the
- * start.
+ * store and the keepalive policy are defined by separate beans, and startup fails if a
+ * customizer changes them.
  */
 @FunctionalInterface
 public interface KvServerOptionsCustomizer {

@@ -1,8 +1,8 @@
 package dev.kvserver.spring.boot.server;
 
 /**
- * The records behind the events of the server. They have the names of their interfaces,
- * which {@code toString()} prints.
+ * The records that implement the server's events. Each record is named after its
+ * interface, so that {@code toString()} prints that name.
  */
 final class ServerRecords {
 

@@ -40,9 +40,10 @@ import org.springframework.grpc.server.service.GrpcServiceConfigurer;
 /**
  * {@link EnableAutoConfiguration Auto-configuration} that serves etcd's services on the
  * application's gRPC server if {@code kv.server.grpc.expose-on-application-server} is
- * enabled. That is the server of Spring Boot's gRPC starter or of {@code net.devh}'s. It
- * has its own health and reflection services. Spring Boot's auto-configuration comes
- * after this one, since it requires a service.
+ * enabled. That server comes from either Spring Boot's gRPC starter or the
+ * {@code net.devh} starter, and has its own health and reflection services. This class is
+ * applied before Spring Boot's gRPC server auto-configuration, which backs off unless
+ * there is a service bean.
  */
 @AutoConfiguration(after = KvServerAutoConfiguration.class,
 		beforeName = { "org.springframework.boot.grpc.server.autoconfigure.GrpcServerAutoConfiguration",
@@ -53,7 +54,10 @@ import org.springframework.grpc.server.service.GrpcServiceConfigurer;
 @Import({ SpringGrpcServer.class, ServletGrpcServer.class, DevhGrpcServer.class })
 public final class KvApplicationGrpcServerAutoConfiguration {
 
-	/** Depends on the lazy chain, so that its properties are checked at the start. */
+	/**
+	 * Depends on the lazy interceptor chain, so that the interceptor properties are
+	 * validated at startup.
+	 */
 	@Bean
 	@DependsOn("kvInterceptorChain")
 	@ConditionalOnMissingBean
@@ -73,8 +77,9 @@ public final class KvApplicationGrpcServerAutoConfiguration {
 		}
 
 		/**
-		 * The global interceptors may check credentials, and run before the chain on
-		 * Spring's server. So the login limit has to begin before them.
+		 * Makes the login limit the first interceptor on Spring's gRPC server. On that
+		 * server, the global interceptors run before the interceptor chain. They may
+		 * check credentials, so the login limit has to run before them.
 		 */
 		@Bean(name = BuiltInInterceptors.LOGIN_LIMIT_BEAN, defaultCandidate = false)
 		@GlobalServerInterceptor

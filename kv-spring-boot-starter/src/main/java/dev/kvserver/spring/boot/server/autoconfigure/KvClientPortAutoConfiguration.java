@@ -37,8 +37,8 @@ import org.springframework.context.annotation.Role;
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the client port, which serves
  * etcd's gRPC services, the JSON gateway, {@code /health}, {@code /version} and
- * {@code /metrics}. It is opened before the beans of the application are created, so that
- * they can connect to it, and is drained and closed when the context stops.
+ * {@code /metrics}. The port is opened before the application's beans are created, so
+ * that they can connect to it. It is drained and closed when the context stops.
  * {@link KvHttpHandler} beans and the {@link ApplicationServices} are added when the
  * beans start. The {@link InterceptorChain} is created together with the port, since it
  * must see every call.
@@ -53,8 +53,8 @@ public final class KvClientPortAutoConfiguration {
 	private static final String START_STOP = "kvServerStartStopLifecycle";
 
 	/**
-	 * Opens the port before other beans are created. Without this, beans of the
-	 * application would be created first.
+	 * Opens the port before other beans are created. Spring would otherwise create the
+	 * application's beans before the auto-configured ones.
 	 */
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)

@@ -12,7 +12,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 
-/** Lets the application wait for its cluster, and learn who leads it. */
+/**
+ * Lets the application wait for a majority of its cluster, and publishes leader changes.
+ */
 @Configuration(proxyBeanMethods = false)
 class KvClusterConfiguration {
 

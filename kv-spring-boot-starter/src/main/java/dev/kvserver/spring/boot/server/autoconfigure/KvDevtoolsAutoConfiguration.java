@@ -15,7 +15,8 @@ import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} that keeps in-memory data when the
- * developer tools restart the application, since external clients rely on its revisions.
+ * developer tools restart the application. External clients rely on the store's
+ * revisions.
  */
 @AutoConfiguration(before = KvServerAutoConfiguration.class)
 @ConditionalOnClass(Restarter.class)

@@ -10,9 +10,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * The services Election and Lock, which {@code kv.server.election.enabled} and
- * {@code kv.server.lock.enabled} turn off on all ports. Like the services of
- * {@link KvGrpcServicesConfiguration}, they are only beans for the application's server.
+ * The Election and Lock services. The properties {@code kv.server.election.enabled} and
+ * {@code kv.server.lock.enabled} can disable them on all ports. As in
+ * {@link KvGrpcServicesConfiguration}, the services are only defined as beans if they are
+ * exposed on the application's gRPC server.
  */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnBooleanProperty(EtcdServices.EXPOSE)

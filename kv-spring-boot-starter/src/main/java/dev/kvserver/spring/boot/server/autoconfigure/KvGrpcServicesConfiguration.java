@@ -15,10 +15,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * etcd's gRPC services. The client port serves them, and the bean {@link KvGrpcServices}
- * offers them to other servers. gRPC servers serve each {@link BindableService} bean that
- * they find, so there are only such beans if
- * {@code kv.server.grpc.expose-on-application-server} is enabled.
+ * etcd's gRPC services. The client port serves them, and the {@link KvGrpcServices} bean
+ * makes them available to other servers. A gRPC server publishes every
+ * {@link BindableService} bean that it finds, so the services are only defined as beans
+ * if {@code kv.server.grpc.expose-on-application-server} is enabled.
  */
 @Configuration(proxyBeanMethods = false)
 class KvGrpcServicesConfiguration {

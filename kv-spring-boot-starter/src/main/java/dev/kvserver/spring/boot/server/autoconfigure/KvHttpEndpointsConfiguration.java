@@ -14,10 +14,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * HTTP on the client port. The server itself answers {@code /health}, {@code /livez},
+ * HTTP on the client port. The server itself serves {@code /health}, {@code /livez},
  * {@code /readyz}, {@code /version}, {@code /metrics} and the JSON gateway below
- * {@code /v3/}, as {@code kv.server.http.*} configures. The beans here add the console
- * and the v2 API, whose modules an application can exclude.
+ * {@code /v3/}, as configured by {@code kv.server.http.*}. The beans here add the console
+ * and the v2 API. An application can exclude the module for either of them.
  */
 @Configuration(proxyBeanMethods = false)
 class KvHttpEndpointsConfiguration {

@@ -26,13 +26,14 @@ import org.springframework.context.annotation.ProxyType;
 import org.springframework.context.annotation.Proxyable;
 
 /**
- * The interceptors, from {@code kv.server.interceptors.*}, and the chain that orders them
- * together with those of the application.
+ * The interceptors that {@code kv.server.interceptors.*} configures, and the chain that
+ * orders them together with the application's interceptors.
  * <p>
- * A built-in interceptor is {@code null} unless the properties enable it: a condition
- * would be decided when the application is compiled ahead of time. The beans are lazy,
- * since they are only needed if a port serves etcd. Their classes are final, so an aspect
- * of the application can only proxy their interfaces.
+ * The bean of a built-in interceptor is {@code null} unless the properties enable that
+ * interceptor. The beans do not use conditions for this, because ahead-of-time processing
+ * would evaluate the conditions at build time. The beans are lazy, since they are only
+ * needed if a port serves etcd. The interceptor classes are final, so the application's
+ * aspects can only proxy their interfaces.
  */
 @Configuration(proxyBeanMethods = false)
 @Lazy

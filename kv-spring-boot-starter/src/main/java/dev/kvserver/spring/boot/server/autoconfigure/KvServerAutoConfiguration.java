@@ -39,7 +39,8 @@ import org.springframework.context.annotation.ImportRuntimeHints;
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the embedded server. It combines
  * the properties, the store and the keepalive policy into {@link KvServerOptions}, and
- * opens the {@link KvServer} with them. Other beans can use it until they are destroyed.
+ * opens the {@link KvServer} with these options. Other beans can use the server until
+ * they are destroyed.
  */
 @AutoConfiguration(after = SslAutoConfiguration.class, before = KvClientAutoConfiguration.class)
 @Conditional(EmbeddedServerCondition.class)

@@ -17,8 +17,8 @@ import org.springframework.context.annotation.Configuration;
 class KvStoreConfiguration {
 
 	/**
-	 * Backs off if the application defines {@code KvServerOptions}, since those already
-	 * contain the options of the store.
+	 * Backs off if the application defines {@code KvServerOptions}, which already
+	 * contains the store options.
 	 */
 	@Bean
 	@ConditionalOnMissingBean({ StoreOptions.class, KvServerOptions.class })

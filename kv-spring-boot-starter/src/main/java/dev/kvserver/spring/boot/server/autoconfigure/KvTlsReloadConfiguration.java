@@ -10,7 +10,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 
-/** Gives new connections the certificates of a reloaded SSL bundle. */
+/**
+ * Makes new connections use the updated certificates after an SSL bundle has been
+ * reloaded.
+ */
 @Configuration(proxyBeanMethods = false)
 class KvTlsReloadConfiguration {
 

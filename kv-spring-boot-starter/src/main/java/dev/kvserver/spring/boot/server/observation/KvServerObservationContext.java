@@ -10,8 +10,8 @@ import io.micrometer.observation.transport.ReceiverContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Context of the observation of a call. The metadata is its carrier, so that a span of
- * the client becomes the parent.
+ * Observation context for a call. The call's metadata is the carrier for trace headers,
+ * so the client's span becomes the parent span.
  */
 public final class KvServerObservationContext extends ReceiverContext<Metadata> {
 
@@ -29,7 +29,10 @@ public final class KvServerObservationContext extends ReceiverContext<Metadata> 
 		setRemoteServiceName("etcd client");
 	}
 
-	/** Lists, such as {@code baggage}, can be spread over several headers. */
+	/**
+	 * Returns the value of a header. Joins the values of list headers, such as
+	 * {@code baggage}, which can be spread over several headers.
+	 */
 	private static @Nullable String header(Metadata headers, String name) {
 		Metadata.Key<String> key = Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
 		Iterable<String> values = LISTS.contains(key.name()) ? headers.getAll(key) : null;
@@ -37,7 +40,8 @@ public final class KvServerObservationContext extends ReceiverContext<Metadata> 
 	}
 
 	/**
-	 * The call, for its attributes and its method. Must not be used to send a response.
+	 * Returns the call, which provides its attributes and its method. The call must not
+	 * be used to send a response.
 	 * @return the call
 	 */
 	public ServerCall<?, ?> getCall() {

@@ -17,8 +17,9 @@ import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.internal.support.KnownProperties;
 
 /**
- * Creates the declaration of users and roles from the properties. The options check the
- * values, and this class adds the name of the property. No exception contains a password.
+ * Creates the declaration of users and roles from the properties. The options classes
+ * validate the values, and this class adds the property name to their errors. No
+ * exception contains a password.
  */
 final class AuthDeclarationMapper {
 
@@ -67,8 +68,9 @@ final class AuthDeclarationMapper {
 	}
 
 	/**
-	 * Merges map entries from environment variables: Spring Boot binds
-	 * {@code ..._MYAPP_PASSWORD} to {@code myapp} instead of the intended {@code my-app}.
+	 * Merges each map entry that comes from environment variables into the entry that it
+	 * was meant for. This is needed because Spring Boot binds {@code ..._MYAPP_PASSWORD}
+	 * to {@code myapp} instead of the intended {@code my-app}.
 	 */
 	private static <T> Map<String, T> withVariables(Map<String, T> bound, BinaryOperator<T> merge) {
 		Map<String, T> merged = new TreeMap<>(bound);
@@ -124,7 +126,8 @@ final class AuthDeclarationMapper {
 
 	private static void requireResolved(String property, @Nullable String value) {
 		if (value != null && PLACEHOLDER.matcher(value).find()) {
-			// Only quote a plain placeholder. Other text may be part of a password.
+			// Only include the value in the message if it is nothing but a placeholder.
+			// Any other text may be part of a password.
 			String name = value.matches("\\$\\{[\\w.-]+}") ? value : "it";
 			throw new InvalidPropertiesException("The property '" + property + "' has an unresolved placeholder.",
 					"Set the environment variable or the property that " + name + " refers to.");

@@ -21,22 +21,23 @@ import org.springframework.boot.convert.DurationUnit;
 public class AuthProperties {
 
 	/**
-	 * Whether clients have to authenticate, as the declared users or as those that root
-	 * adds. 'false' disables the authentication that this property has enabled. If unset,
-	 * clients enable and disable it, as in etcd.
+	 * Whether clients have to authenticate, either as a declared user or as a user that
+	 * root has added. If authentication was enabled through this property, 'false'
+	 * disables it again. When not set, clients can enable and disable authentication, as
+	 * in etcd.
 	 */
 	private @Nullable Boolean enabled;
 
 	/**
-	 * Users by name, including 'root'. Each has 'roles', and a 'password', a bcrypt
-	 * 'password-hash', or neither if it is identified by a certificate. Requires
-	 * 'kv.server.auth.enabled'.
+	 * Users by name, including 'root'. Each user has 'roles' and either a 'password' or a
+	 * bcrypt 'password-hash'. A user who is identified by a certificate needs no
+	 * password. Requires 'kv.server.auth.enabled'.
 	 */
 	private Map<String, User> users = new LinkedHashMap<>();
 
 	/**
-	 * Roles by name. Each has the prefixes of the keys that it can 'read', and of those
-	 * that it can 'write'.
+	 * Roles by name. Each role lists the key prefixes that it can 'read' and the key
+	 * prefixes that it can 'write'.
 	 */
 	private Map<String, Role> roles = new LinkedHashMap<>();
 
@@ -60,9 +61,9 @@ public class AuthProperties {
 	private int bcryptCost = 10;
 
 	/**
-	 * Users of the server as whom callers act that Spring Security has authenticated.
-	 * Each entry has a 'user', and the 'name' or an 'authority' of the principal. The
-	 * first matching entry counts.
+	 * Mappings from callers that Spring Security has authenticated to users of the
+	 * server. Each entry has a 'user', and either the 'name' or an 'authority' of the
+	 * principal. The first matching entry wins.
 	 */
 	private List<PrincipalMapping> principals = new ArrayList<>();
 
@@ -125,7 +126,7 @@ public class AuthProperties {
 	/**
 	 * Returns what the properties declare.
 	 * @return the declaration, {@code null} if {@code enabled} is not set
-	 * @throws RuntimeException if a property is invalid; the message has its name
+	 * @throws RuntimeException if a property is invalid; the message names the property
 	 */
 	public @Nullable AuthDeclaration declaration() {
 		return AuthDeclarationMapper.declaration(this);

@@ -24,8 +24,9 @@ public class CompactionProperties {
 	 * History to keep (etcd: --auto-compaction-retention). A duration or a number of
 	 * hours in mode 'periodic', a number of revisions in mode 'revision'. Less is kept if
 	 * the quota or the heap runs short. Automatic compaction is disabled when 0, which is
-	 * the default of etcd. When not set, all history is kept until it reaches 16MB, and
-	 * then that of 1h, or of 5m with 'kv.server.store.jdbc.copy-dir'.
+	 * etcd's default. When not set, all history is kept until it reaches 16MB. Beyond
+	 * that size, the last hour is kept, or the last five minutes with
+	 * 'kv.server.store.jdbc.copy-dir'.
 	 */
 	private @Nullable String retention;
 

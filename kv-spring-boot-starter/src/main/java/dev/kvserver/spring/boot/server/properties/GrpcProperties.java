@@ -44,15 +44,15 @@ public class GrpcProperties {
 	private int maxTxnOps = 128;
 
 	/**
-	 * Maximum number of unanswered calls that a client may reset on one connection within
-	 * 30 seconds before it has to use a new connection. Unlimited when 0.
+	 * Maximum number of pending calls that a client may reset on one connection within 30
+	 * seconds before it has to use a new connection. Unlimited when 0.
 	 */
 	private int maxResets = 10000;
 
 	/**
-	 * Maximum memory for responses in transit, which also limits a single one. It is a
-	 * part of 'kv.server.memory', so a larger value leaves less for the data. When 0, a
-	 * fifth of that memory.
+	 * Maximum memory for responses in transit, which also limits the size of a single
+	 * response. This memory is part of 'kv.server.memory', so a larger value leaves less
+	 * for the data. When 0, a fifth of 'kv.server.memory'.
 	 */
 	private DataSize maxBufferedSize = DataSize.ofBytes(0);
 
@@ -87,8 +87,8 @@ public class GrpcProperties {
 
 	/**
 	 * Names of the application's gRPC service beans that the client port serves, or '*'
-	 * for all. They stay on the application's own server, unless that is disabled with
-	 * 'spring.grpc.server.factory.enabled=false'.
+	 * for all. The application's own gRPC server still serves them too, unless it is
+	 * disabled with 'spring.grpc.server.factory.enabled=false'.
 	 */
 	private List<String> services = new ArrayList<>();
 
@@ -270,7 +270,7 @@ public class GrpcProperties {
 		public static class Permit {
 
 			/**
-			 * Minimum time between pings of a client (etcd: --grpc-keepalive-min-time).
+			 * Minimum time between a client's pings (etcd: --grpc-keepalive-min-time).
 			 * Connections with more frequent pings are closed.
 			 */
 			@DurationUnit(ChronoUnit.SECONDS)

@@ -19,8 +19,8 @@ import org.springframework.boot.convert.DurationUnit;
 public class HttpProperties {
 
 	/**
-	 * Whether to serve HTTP/1.1 on 'kv.server.listen.addresses'. When disabled, they
-	 * serve gRPC only. Does not affect 'kv.server.listen.metrics-addresses'.
+	 * Whether to serve HTTP/1.1 on 'kv.server.listen.addresses'. When disabled, these
+	 * addresses serve gRPC only. Does not affect 'kv.server.listen.metrics-addresses'.
 	 */
 	private boolean enabled = true;
 
@@ -46,7 +46,7 @@ public class HttpProperties {
 
 	/**
 	 * Level of detail of the metrics (etcd: --metrics). The level 'extensive' adds
-	 * histograms of the duration of calls.
+	 * histograms of call durations.
 	 */
 	private MetricsLevel metricsLevel = MetricsLevel.BASIC;
 
@@ -61,22 +61,22 @@ public class HttpProperties {
 	private boolean debugVars = true;
 
 	/**
-	 * Whether to serve '/debug/pprof/' (etcd: --enable-pprof), with thread dumps, heap
-	 * histograms and Java Flight Recorder recordings. They expose internals of the
-	 * application, so restrict access to them.
+	 * Whether to serve '/debug/pprof/' (etcd: --enable-pprof), which provides thread
+	 * dumps, heap histograms and Java Flight Recorder recordings. This data exposes
+	 * application internals, so restrict access to the endpoint.
 	 */
 	private boolean pprof;
 
 	/**
-	 * Allowed origins of cross-origin requests from browsers; '*' allows all (etcd:
-	 * --cors, with a default of '*'). Requests from other origins are rejected, except
-	 * those from pages that the server itself served.
+	 * Origins from which browsers may send cross-origin requests (etcd: --cors, with a
+	 * default of '*'). Use '*' to allow all origins. Requests from other origins are
+	 * rejected, unless they come from pages that the server itself served.
 	 */
 	private List<String> allowedOrigins = new ArrayList<>();
 
 	/**
-	 * Allowed host names, without port, in the 'Host' header of HTTP requests without
-	 * TLS; '*' allows all (etcd: --host-whitelist).
+	 * Host names that are allowed in the 'Host' header of plaintext HTTP requests (etcd:
+	 * --host-whitelist). Omit the port. Use '*' to allow all hosts.
 	 */
 	private List<String> allowedHosts = List.of("*");
 

@@ -6,21 +6,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Properties of the interceptors that calls of etcd's services pass.
+ * Properties of the interceptors that apply to calls to etcd's services.
  */
 public class InterceptorProperties {
 
 	public static final String PREFIX = "kv.server.interceptors.";
 
 	/**
-	 * Names of further ServerInterceptor beans that apply to the server. Beans that
+	 * Names of additional ServerInterceptor beans that apply to the server. Beans that
 	 * implement KvServerInterceptor or have the annotation GlobalServerInterceptor apply
-	 * without being named. All beans run in the order of their Order annotations.
+	 * without being listed. All beans run in the order of their Order annotations.
 	 */
 	private List<String> include = new ArrayList<>();
 
 	/**
-	 * Names of built-in interceptors and of beans that are left out.
+	 * Names of built-in interceptors and interceptor beans to exclude.
 	 */
 	private List<String> exclude = new ArrayList<>();
 
@@ -31,13 +31,13 @@ public class InterceptorProperties {
 	private boolean audit;
 
 	/**
-	 * Whether to create observations for calls. When not set, they are created if tracing
-	 * is available.
+	 * Whether to create observations for calls. When not set, observations are created if
+	 * tracing is available.
 	 */
 	private @Nullable Boolean observation;
 
 	/**
-	 * Whether to refuse all calls that would change something. The application's own
+	 * Whether to reject all calls that would modify the store. The application's own
 	 * KvClient and KvStore can still write.
 	 */
 	private boolean readOnly;
@@ -100,10 +100,10 @@ public class InterceptorProperties {
 	public static class Deny {
 
 		/**
-		 * Methods that are refused with PERMISSION_DENIED, such as
+		 * Methods that are rejected with PERMISSION_DENIED, such as
 		 * 'etcdserverpb.KV/Compact', or 'etcdserverpb.Cluster/*' for a whole service.
-		 * Range, Put, DeleteRange and LeaseGrant also stand for all other requests with
-		 * their effect.
+		 * Denying Range, Put, DeleteRange or LeaseGrant also denies any other request
+		 * that has the same effect, such as a transaction.
 		 */
 		private List<String> methods = new ArrayList<>();
 
@@ -118,26 +118,26 @@ public class InterceptorProperties {
 	}
 
 	/**
-	 * The limit for the calls of each caller.
+	 * The rate limit that applies to each caller.
 	 */
 	public static class RateLimit {
 
 		/**
-		 * Number of calls that each caller can start in a second, on each member. Further
-		 * ones are refused with RESOURCE_EXHAUSTED. Renewals of leases and health checks
-		 * are never limited. When not set, there is no limit.
+		 * Number of calls that each caller can start per second, on each member.
+		 * Additional calls are rejected with RESOURCE_EXHAUSTED. Lease renewals and
+		 * health checks are never limited. When not set, there is no limit.
 		 */
 		private @Nullable Double callsPerSecond;
 
 		/**
 		 * Number of calls that a caller can start at once after a pause. Defaults to the
-		 * calls of one second.
+		 * number of calls per second.
 		 */
 		private @Nullable Integer burst;
 
 		/**
-		 * What counts as one caller. With 'user', calls without a user count for their
-		 * address.
+		 * How callers are identified for the rate limit. With 'user', calls that have no
+		 * user are counted per IP address.
 		 */
 		private Per per = Per.USER;
 
@@ -167,10 +167,13 @@ public class InterceptorProperties {
 
 	}
 
-	/** What counts as one caller. */
+	/** How callers are identified for the rate limit. */
 	public enum Per {
 
-		/** A user of the server, from any address. */
+		/**
+		 * Calls from the same server user are counted together, regardless of their
+		 * address.
+		 */
 		USER,
 
 		/** An IP address. */

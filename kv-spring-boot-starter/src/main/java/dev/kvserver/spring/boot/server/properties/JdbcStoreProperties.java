@@ -10,56 +10,58 @@ import org.springframework.util.unit.DataSize;
 public class JdbcStoreProperties {
 
 	/**
-	 * JDBC URL of the PostgreSQL, MySQL or MariaDB database, with any properties of the
-	 * driver as its parameters. If it is set, no setting of the application's data source
-	 * applies. A @KvDataSource bean takes precedence. With an embedded database, the
-	 * store is in memory.
+	 * JDBC URL of the PostgreSQL, MySQL or MariaDB database, with any driver properties
+	 * as URL parameters. When set, the settings of the application's data source are
+	 * ignored. A @KvDataSource bean takes precedence. If the database is an embedded one,
+	 * such as H2, the store is kept in memory instead.
 	 */
 	private @Nullable String url;
 
 	/**
 	 * Login user of the database. Unless 'kv.server.store.jdbc.url' is set, defaults to
-	 * the current one of the application's data source.
+	 * the current username of the application's data source.
 	 */
 	private @Nullable String username;
 
 	/**
 	 * Login password of the database. Unless 'kv.server.store.jdbc.url' is set, defaults
-	 * to the current one of the application's data source.
+	 * to the current password of the application's data source.
 	 */
 	private @Nullable String password;
 
 	/**
-	 * Beginning of the names of the tables, possibly with a schema, as in 'myschema.kv_'.
+	 * Prefix of the table names, optionally with a schema, as in 'myschema.kv_'.
 	 */
 	private String tablePrefix = "kv_";
 
 	/**
-	 * Whether to create missing tables. With 'never', the script
-	 * 'dev/kvserver/jdbc/schema-postgresql.sql' or 'schema-mysql.sql' must create them,
-	 * for example as a migration of Flyway.
+	 * Whether to create missing tables. With 'never', create them with the script
+	 * 'dev/kvserver/jdbc/schema-postgresql.sql' or 'schema-mysql.sql', for example in a
+	 * Flyway migration.
 	 */
 	private InitializeSchema initializeSchema = InitializeSchema.ALWAYS;
 
 	/**
-	 * Revision to which a start raises a lower one, so that none is given out twice after
-	 * the database was restored while no instance ran. Has no effect on a store that has
-	 * reached it.
+	 * Minimum revision of the store. If the store's revision is lower, it is raised to
+	 * this value at startup. Set this property if you restored the database while no
+	 * instance was running. This prevents a revision from being issued twice. Has no
+	 * effect on a store that has already reached this revision.
 	 */
 	private long minRevision;
 
 	/**
-	 * Directory for a disposable copy of the values, which then take no heap. It must
-	 * have no other files, and only one instance can use it at a time. The copy is built
-	 * anew at each start. Requires 'kv-spring-boot-starter-rocksdb'.
+	 * Directory for a disposable copy of the values. With this copy, the values are not
+	 * kept in the heap. The directory must contain no other files, and only one instance
+	 * can use it at a time. The copy is rebuilt at each startup. Requires
+	 * 'kv-spring-boot-starter-rocksdb'.
 	 */
 	private @Nullable String copyDir;
 
 	/**
-	 * Part of 'kv.server.store.quota' that the data can take without its values. An
-	 * instance with 'kv.server.store.jdbc.copy-dir' only needs heap for this part. The
-	 * store keeps the last value, at first the whole quota. Ignored without that
-	 * directory.
+	 * Part of 'kv.server.store.quota' that is available for keys and all other data
+	 * except values. Only applies if 'kv.server.store.jdbc.copy-dir' is set, in which
+	 * case an instance needs heap for this part only. The store remembers the last
+	 * setting, which is initially the whole quota.
 	 */
 	private @Nullable DataSize keyQuota;
 
@@ -130,10 +132,10 @@ public class JdbcStoreProperties {
 	/** When the tables are created. */
 	public enum InitializeSchema {
 
-		/** At each start that finds them missing. */
+		/** At each startup, if they are missing. */
 		ALWAYS,
 
-		/** Not by the server. */
+		/** The server never creates the tables. */
 		NEVER
 
 	}

@@ -12,13 +12,13 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.convert.DurationUnit;
 
 /**
- * Configuration properties of the backups of the embedded server.
+ * Configuration properties for the embedded server's backups.
  */
 @ConfigurationProperties("kv.backup")
 public class KvBackupProperties implements KvPropertyGroup {
 
 	/**
-	 * Location of the backups of the embedded server, the same for all members:
+	 * Location of the embedded server's backups. Must be the same for all members. Use
 	 * 'file:/directory', or 's3://bucket/prefix' with the optional parameters 'endpoint'
 	 * and 'region'. A directory needs the dependency kv-backup, and S3 needs
 	 * kv-backup-s3. No backups are made by default.
@@ -26,41 +26,45 @@ public class KvBackupProperties implements KvPropertyGroup {
 	private @Nullable String location;
 
 	/**
-	 * Maximum age of changes that are not archived yet, while the location works.
+	 * Maximum time until a change is written to the backup location, provided that the
+	 * location is available.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration interval = Duration.ofSeconds(10);
 
 	/**
-	 * Time between two snapshots, if there were changes.
+	 * Time between two snapshots. A snapshot is only taken if there were changes.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration snapshotInterval = Duration.ofHours(1);
 
 	/**
-	 * Time between two verifications, which restore the newest backup aside and compare
-	 * it with the live data.
+	 * Time between two verifications. A verification restores the newest backup into a
+	 * temporary copy, and compares that copy with the live data.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration verifyInterval = Duration.ofHours(6);
 
 	/**
-	 * How far back any moment can be restored. The newest verified backup is always kept.
+	 * Period within which the store can be restored to any point in time. The newest
+	 * verified backup is always kept.
 	 */
 	@DurationUnit(ChronoUnit.DAYS)
 	private Duration retention = Duration.ofDays(7);
 
 	/**
-	 * Encryption keys of 32 bytes in Base64. The first one encrypts, and all of them
-	 * decrypt. The entry 'none' stands for backups that are not encrypted, which is the
-	 * default.
+	 * Base64-encoded encryption keys, each 32 bytes long. The first key is used for
+	 * encryption, and all keys are used for decryption. The entry 'none' stands for
+	 * unencrypted backups. By default, backups are not encrypted.
 	 */
 	private List<String> encryptionKeys = new ArrayList<>();
 
 	/**
-	 * When to start with the newest backup: 'never', or 'if-empty' when the server or all
-	 * members of its cluster have no data. 'read-only' does the same, but makes no
-	 * backups, as for a copy of production. A cluster needs the autopilot for that.
+	 * When to restore the newest backup at startup. With 'never', it is not restored.
+	 * With 'if-empty', it is restored if the server has no data or, in a cluster, if no
+	 * member has data. 'read-only' is like 'if-empty', but the server writes no backups,
+	 * which is useful for a copy of production. In a cluster, restoring requires the
+	 * autopilot.
 	 */
 	private Restore restore = Restore.NEVER;
 
@@ -126,16 +130,19 @@ public class KvBackupProperties implements KvPropertyGroup {
 		return this.s3;
 	}
 
-	/** When a server starts with its newest backup. */
+	/** When a server restores its newest backup at startup. */
 	public enum Restore {
 
 		/** Backups are only restored by hand. */
 		NEVER,
 
-		/** If the server has no data, or no member of its cluster has any. */
+		/**
+		 * The backup is restored if the server has no data or, in a cluster, if no member
+		 * has data.
+		 */
 		IF_EMPTY,
 
-		/** The same, but nothing is written to the location. */
+		/** Like {@link #IF_EMPTY}, but nothing is written to the backup location. */
 		READ_ONLY
 
 	}
@@ -145,7 +152,7 @@ public class KvBackupProperties implements KvPropertyGroup {
 
 		/**
 		 * Access key for a location in S3. By default, the AWS SDK finds the credentials,
-		 * for example those of the pod.
+		 * for example the pod's credentials.
 		 */
 		private @Nullable String accessKey;
 

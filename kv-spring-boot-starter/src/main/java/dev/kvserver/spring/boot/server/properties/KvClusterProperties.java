@@ -19,63 +19,67 @@ import org.springframework.util.Assert;
 import org.springframework.util.StringUtils;
 
 /**
- * Configuration properties of the cluster of the embedded server. Descriptions contain
- * the corresponding flags of etcd.
+ * Configuration properties for the embedded server's cluster. The descriptions name the
+ * corresponding etcd flags.
  */
 @ConfigurationProperties("kv.cluster")
 public class KvClusterProperties implements KvPropertyGroup {
 
 	/**
 	 * Members of a new cluster, including this one, each as 'name=URL' (etcd:
-	 * --initial-cluster). The name is the 'kv.server.name' of the member. Several members
-	 * require the dependency 'kv-server-raft' and a data directory. When empty, the
-	 * server is not part of a cluster.
+	 * --initial-cluster). The name is the 'kv.server.name' of the member. A cluster with
+	 * more than one member requires the dependency 'kv-server-raft' and a data directory.
+	 * When empty, the server is not part of a cluster.
 	 */
 	private List<String> members = new ArrayList<>();
 
 	/**
 	 * Domain with DNS SRV records of the members (etcd: --discovery-srv), used instead of
-	 * 'kv.cluster.members' at the first start. The records are those of
-	 * '_etcd-server-ssl._tcp' and '_etcd-server._tcp'. The record of this member is
-	 * recognized by the host and port in 'kv.cluster.peer-urls'.
+	 * 'kv.cluster.members' at the first start. The services '_etcd-server-ssl._tcp' and
+	 * '_etcd-server._tcp' are looked up. This member recognizes its own record by the
+	 * host and port in 'kv.cluster.peer-urls'.
 	 */
 	private @Nullable String discoverySrv;
 
 	/**
-	 * Suffix of the service name in these records, after 'etcd-server-' (etcd:
-	 * --discovery-srv-name).
+	 * Suffix for the SRV service name that is looked up in 'kv.cluster.discovery-srv'
+	 * (etcd: --discovery-srv-name). The suffix follows 'etcd-server-'.
 	 */
 	private @Nullable String discoverySrvName;
 
 	/**
 	 * DNS name of the headless Service of a Kubernetes StatefulSet, used instead of
-	 * 'kv.cluster.members'. The pods are the members and use port 2380, with https if
-	 * 'kv.cluster.tls.bundle' or 'kv.cluster.tls.auto' is set, and port 2381 for health
-	 * probes. In a pod of a StatefulSet with the dependency 'kv-server-raft', it defaults
-	 * to the Service of the pod, unless other addresses of members are set or the data
-	 * belongs to a single server. An empty value turns that off. Other pods, such as
-	 * those of a Deployment, become clients of that cluster.
+	 * 'kv.cluster.members'. The StatefulSet's pods are the members. They use port 2380 as
+	 * the peer port and port 2381 for health probes. The peer port uses https if
+	 * 'kv.cluster.tls.bundle' or 'kv.cluster.tls.auto' is set. Defaults to the pod's own
+	 * Service if the application runs in a StatefulSet and has the dependency
+	 * 'kv-server-raft'. This default does not apply if member addresses are configured in
+	 * another way, or if the existing data belongs to a single server. An empty value
+	 * also disables the default. Pods outside the StatefulSet, such as a Deployment's
+	 * pods, become clients of the cluster.
 	 */
 	private @Nullable String service;
 
 	/**
-	 * Number of voting members, from 1 to 9: the first pods of 'kv.cluster.service', or
-	 * the first of 'kv.cluster.members'. Further instances forward to them, with the same
-	 * rights, and need no data directory. Defaults to 3 pods, or to all that are listed.
-	 * The autopilot follows a change when all instances have it.
+	 * Number of voting members, from 1 to 9. The voting members are the first pods of
+	 * 'kv.cluster.service', or the first entries of 'kv.cluster.members'. Additional
+	 * instances forward their calls to the members, have the same rights as members, and
+	 * need no data directory. Defaults to 3 pods, or to all listed members. The autopilot
+	 * applies a new size once all instances are configured with it.
 	 */
 	private @Nullable Integer size;
 
 	/**
-	 * Whether the cluster changes its members by itself: it replaces those that have lost
-	 * their data, and follows 'kv.cluster.size'. Otherwise only clients change them, as
-	 * in etcd, and all instances must be members.
+	 * Whether the cluster manages its membership automatically: it replaces members that
+	 * have lost their data, and adjusts to 'kv.cluster.size'. When disabled, only clients
+	 * change the membership, as in etcd, and all instances must be members.
 	 */
 	private boolean autopilot = true;
 
 	/**
-	 * Whether the cluster is new, or an existing one to which this member was added
-	 * (etcd: --initial-cluster-state). Only used by a member that starts without data.
+	 * Whether this member forms a new cluster, or joins an existing cluster to which it
+	 * was added (etcd: --initial-cluster-state). Only used by a member that starts
+	 * without data.
 	 */
 	private ClusterState state = ClusterState.NEW;
 
@@ -95,15 +99,15 @@ public class KvClusterProperties implements KvPropertyGroup {
 
 	/**
 	 * Whether a majority of the initial members is enough to form a new cluster, as in
-	 * etcd. By default, all of them must run, since a missing one may have data. Requires
-	 * 'autopilot=false'.
+	 * etcd. By default, all initial members must be running, since a missing member may
+	 * have data. Requires 'autopilot=false'.
 	 */
 	private boolean startWithMajority;
 
 	/**
-	 * Time for which a starting application waits for a majority of the members, if it
-	 * imports required configuration or its beans send requests. Each of the two has this
-	 * limit.
+	 * Maximum time to wait for a majority of the members during startup. The application
+	 * only waits if it imports required configuration, or if its beans send requests
+	 * during startup. The timeout applies to each of these two waits separately.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration startTimeout = Duration.ofMinutes(10);
@@ -115,29 +119,30 @@ public class KvClusterProperties implements KvPropertyGroup {
 	private int catchUpEntries = 500_000;
 
 	/**
-	 * Interval at which the data of this member is compared with that of the leader, 0
-	 * for never (etcd: --corrupt-check-time). If it differs, the CORRUPT alarm is raised
-	 * and the cluster rejects writes.
+	 * Interval at which this member's data is compared with the leader's (etcd:
+	 * --corrupt-check-time). Use 0 to disable the check. If the data differs, the CORRUPT
+	 * alarm is raised and the cluster rejects writes.
 	 */
 	private Duration corruptCheckInterval = Duration.ZERO;
 
 	/**
-	 * Whether the data is also compared after the start (etcd: --feature-gates
-	 * InitialCorruptCheck).
+	 * Whether this member's data is also compared with the leader's after startup (etcd:
+	 * --feature-gates InitialCorruptCheck).
 	 */
 	private boolean initialCorruptCheck;
 
 	/**
-	 * Name of the member that continues with its data and without the other members,
-	 * after a majority was lost permanently (etcd: --force-new-cluster). Takes effect
-	 * once, and not on an empty data directory. Remove it when the cluster works again.
+	 * Name of the member that should continue alone after the cluster has permanently
+	 * lost its majority (etcd: --force-new-cluster). That member keeps its data. Takes
+	 * effect only once, and has no effect on an empty data directory. Remove this
+	 * property when the cluster works again.
 	 */
 	private @Nullable String forceNewCluster;
 
 	/**
 	 * Peer URLs of the member (etcd: --initial-advertise-peer-urls). They determine the
 	 * member ID and appear in the member list. An existing data directory keeps the URLs
-	 * of its first start, unless these were the default. Not used when
+	 * that it was first started with, unless they were the default. Not used when
 	 * 'kv.cluster.members' is set.
 	 */
 	private List<String> peerUrls = List.of("http://localhost:2380");
@@ -145,30 +150,33 @@ public class KvClusterProperties implements KvPropertyGroup {
 	/**
 	 * Addresses to listen on for other members (etcd: --listen-peer-urls), in the format
 	 * of 'kv.server.listen.addresses'. When empty, members of a cluster listen on the
-	 * host and port of their peer URL. Requires the dependency 'kv-server-raft'. When
-	 * set, a single server with a data directory becomes a member of a cluster as soon as
-	 * an added member starts.
+	 * host and port of their peer URL. Requires the dependency 'kv-server-raft'. Setting
+	 * this property also allows you to add members to a single server that has a data
+	 * directory. That server becomes a cluster member as soon as an added member starts.
 	 */
 	private List<String> listenAddresses = new ArrayList<>();
 
 	/**
-	 * Secret that all members share, at least 32 random characters, for example from
-	 * 'openssl rand -base64 32'. Members then use mutual TLS without certificate files,
-	 * also with http URLs. Cannot be combined with 'kv.cluster.tls'.
+	 * Secret that all members share. Must have at least 32 random characters, for example
+	 * from 'openssl rand -base64 32'. With a secret, members use mutual TLS without
+	 * certificate files, even if their URLs start with http. Cannot be combined with
+	 * 'kv.cluster.tls'.
 	 */
 	private @Nullable String secret;
 
 	/**
-	 * Secret that is being replaced by 'kv.cluster.secret'. Members that only have this
-	 * one are accepted, too. Remove it when all members have the new one.
+	 * Secret that is being replaced by 'kv.cluster.secret'. Members that only have the
+	 * previous secret are still accepted. Remove this property when all members have the
+	 * new secret.
 	 */
 	private @Nullable String previousSecret;
 
 	/**
-	 * Whether to start although anyone can connect to the port for members, and thus read
-	 * and change all data: from another machine, or from this one if users or
-	 * interceptors restrict the clients. With 'kv.cluster.secret', members without a
-	 * secret are accepted, too.
+	 * Whether to start even if the peer port is unprotected. Anyone who connects to an
+	 * unprotected peer port can read and change all data. Required if other machines can
+	 * reach the unprotected port. Also required for a loopback address if client access
+	 * is restricted by authentication or interceptors. If 'kv.cluster.secret' is set as
+	 * well, members without a secret are still accepted.
 	 */
 	private boolean insecure;
 
@@ -186,13 +194,19 @@ public class KvClusterProperties implements KvPropertyGroup {
 		this.outsider = true;
 	}
 
-	/** Whether a property says where the members are, or that there are no others. */
+	/**
+	 * Whether the member addresses are configured explicitly. This includes an empty
+	 * {@code service}, which means that there are no other members.
+	 */
 	public boolean hasAddresses() {
 		return this.service != null || !this.members.isEmpty() || StringUtils.hasText(this.discoverySrv)
 				|| !this.peerUrls.equals(new KvClusterProperties().peerUrls);
 	}
 
-	/** Resolves the listen addresses, for a port with or without TLS. */
+	/**
+	 * Resolves the peer port's listen addresses. The argument specifies whether that port
+	 * uses TLS.
+	 */
 	public List<PortAddress> portAddresses(boolean encrypted) {
 		return ListenUrl.ofPeers(getListenAddresses(), encrypted);
 	}
@@ -367,7 +381,8 @@ public class KvClusterProperties implements KvPropertyGroup {
 	 * @throws IllegalArgumentException if the initial members are invalid
 	 */
 	public PeerOptions.Builder peerOptions(Map<String, List<String>> initialMembers) {
-		// The interval is checked with the shortest timeout that it allows.
+		// To validate the heartbeat interval on its own, pair it with the shortest valid
+		// election timeout. The configured election timeout is set afterward.
 		return OptionsMapper.of("kv.cluster", PeerOptions.builder(initialMembers))
 			.set("heartbeat-interval", this.heartbeatInterval,
 					(options, interval) -> options.heartbeatInterval(interval)

@@ -6,22 +6,23 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**
- * Configuration properties of the console in the browser.
+ * Configuration properties for the web console.
  */
 @ConfigurationProperties("kv.console")
 public class KvConsoleProperties implements KvPropertyGroup {
 
 	/**
-	 * Whether the client port of the embedded server has the console, at /console/. By
-	 * default, it does if HTTP is only served on loopback addresses and unix sockets, and
-	 * the JSON gateway is enabled.
+	 * Whether to serve the console at /console/ on the embedded server's client port. By
+	 * default, the console is enabled if the JSON gateway is enabled and HTTP is served
+	 * only on loopback addresses and unix sockets.
 	 */
 	private @Nullable Boolean enabled;
 
 	/**
-	 * Whether the server refuses changes that are made in the console. This only prevents
-	 * accidents, since gRPC and the JSON gateway still accept them. By default, it does
-	 * unless HTTP is only served on loopback addresses and unix sockets.
+	 * Whether the server rejects changes that are made in the console. This only prevents
+	 * accidents, since gRPC and the JSON gateway still accept changes. By default, the
+	 * console is read-only unless HTTP is only served on loopback addresses and unix
+	 * sockets.
 	 */
 	private @Nullable Boolean readOnly;
 

@@ -17,8 +17,8 @@ import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Configuration properties of the embedded server. Descriptions contain the corresponding
- * flags of etcd.
+ * Configuration properties of the embedded server. The descriptions name the
+ * corresponding etcd flags.
  */
 @ConfigurationProperties("kv.server")
 public class KvServerProperties implements KvPropertyGroup {
@@ -26,9 +26,9 @@ public class KvServerProperties implements KvPropertyGroup {
 	private static final String PREFIX = "kv.server";
 
 	/**
-	 * Name of this server in the list of members (etcd: --name). Defaults to the name of
-	 * the pod with 'kv.cluster.service' or a store in a database, and otherwise to
-	 * 'spring.application.name', or 'default' if that is not set.
+	 * Name of this server in the list of members (etcd: --name). In a pod, defaults to
+	 * the pod name if 'kv.cluster.service' is set or the store is in a database.
+	 * Otherwise, defaults to 'spring.application.name', or 'default' if that is not set.
 	 */
 	private @Nullable String name;
 
@@ -39,29 +39,30 @@ public class KvServerProperties implements KvPropertyGroup {
 	private String version = "3.7.0";
 
 	/**
-	 * Highest format level that may be activated; 0 for the highest that the previous
-	 * deployment can read. Does not lower the active level.
+	 * Highest format level that may be activated. When 0, the limit is the highest level
+	 * that the previous deployment can read. This property never lowers the active level.
 	 */
 	private int maxFormatLevel;
 
 	/**
-	 * Action when the server fails, for example because of its disk: 'reopen' closes the
-	 * store and opens it again until that succeeds, 'stay' rejects all calls, 'exit'
-	 * terminates the application.
+	 * Action to take when the server fails, for example because of a disk error. 'reopen'
+	 * closes the store and keeps trying to open it again. 'stay' rejects all calls.
+	 * 'exit' terminates the application.
 	 */
 	private FailurePolicy onFailure = FailurePolicy.REOPEN;
 
 	/**
-	 * Heap that the server may use for its data, requests, responses and connections
-	 * together. All its limits are derived from it. When not set, half of the maximum
-	 * heap size.
+	 * Total amount of heap that the server may use for its data, requests, responses and
+	 * connections. The server derives all its memory limits from this value. When not
+	 * set, half of the maximum heap size.
 	 */
 	private @Nullable DataSize memory;
 
 	/**
-	 * Whether the store may be served at ports that are less protected than
-	 * 'kv.server.tls' demands of the client port, as behind a service mesh. This concerns
-	 * the application's gRPC server and 'kv.server.listen.http-addresses'.
+	 * Whether the store may be served on ports that are less protected than the client
+	 * port, as configured by 'kv.server.tls'. Enable this if something else protects
+	 * these ports, such as a service mesh. Applies to the application's gRPC server and
+	 * to 'kv.server.listen.http-addresses'.
 	 */
 	private boolean allowLessProtectedPorts;
 
@@ -225,7 +226,7 @@ public class KvServerProperties implements KvPropertyGroup {
 		return this.v2;
 	}
 
-	/** Sets all options except for those of TLS, keepalive pings and the cluster. */
+	/** Sets all options except for the TLS, keepalive and cluster options. */
 	public void applyTo(KvServerOptions.Builder server, PortOptions.Builder port, String defaultName) {
 		OptionsMapper.of(PREFIX, server)
 			.set("name", (this.name != null) ? this.name : defaultName, KvServerOptions.Builder::name)
@@ -292,14 +293,15 @@ public class KvServerProperties implements KvPropertyGroup {
 	}
 
 	/**
-	 * Flushes of the database, which limit the log that a start has to replay.
+	 * Properties for flushing the store to disk. Flushing limits how much of the log is
+	 * replayed at startup.
 	 */
 	public static class Snapshot {
 
 		/**
-		 * Number of writes after which the database is flushed to disk, which limits what
-		 * a restart has to replay (etcd: --snapshot-count). When 0, it is flushed after
-		 * 64MB of log only.
+		 * Number of writes after which the store is flushed to disk, which limits what a
+		 * restart has to replay (etcd: --snapshot-count). When 0, the store is only
+		 * flushed after every 64MB of log.
 		 */
 		private int count;
 
@@ -341,9 +343,10 @@ public class KvServerProperties implements KvPropertyGroup {
 	public static class Lease {
 
 		/**
-		 * Whether to store the remaining time of leases longer than five minutes every
-		 * five minutes, so that a restart does not renew them in full (etcd:
-		 * --feature-gates=LeaseCheckpoint=true, disabled by default).
+		 * Whether to checkpoint the remaining time to live of leases every five minutes,
+		 * so that a restart does not reset them to their full time to live. Applies to
+		 * leases longer than five minutes (etcd: --feature-gates=LeaseCheckpoint=true,
+		 * disabled by default).
 		 */
 		private boolean checkpoint = true;
 
@@ -403,15 +406,16 @@ public class KvServerProperties implements KvPropertyGroup {
 	public static class Warnings {
 
 		/**
-		 * Time after which applying a request is counted and logged as slow (etcd:
-		 * --warning-apply-duration).
+		 * Maximum time that applying a request may take before the request is counted and
+		 * logged as slow (etcd: --warning-apply-duration).
 		 */
 		@DurationUnit(ChronoUnit.MILLIS)
 		private Duration applyDuration = Duration.ofMillis(100);
 
 		/**
-		 * Time after which a unary call is logged as slow, with its client and request
-		 * (etcd: --warning-unary-request-duration).
+		 * Time after which a unary call is logged as slow (etcd:
+		 * --warning-unary-request-duration). The log entry includes the client and the
+		 * request.
 		 */
 		@DurationUnit(ChronoUnit.MILLIS)
 		private Duration requestDuration = Duration.ofMillis(300);

@@ -13,8 +13,9 @@ import org.springframework.boot.convert.DurationUnit;
 public class LifecycleProperties {
 
 	/**
-	 * Lifecycle phase in which the port is closed, and opened again after a stop. By
-	 * default it is closed after nearly all other beans have stopped.
+	 * Lifecycle phase in which the port is closed, and in which it is reopened when a
+	 * stopped context is restarted. By default, the port is closed after nearly all other
+	 * beans have stopped.
 	 */
 	private int phase = -2147482624;
 

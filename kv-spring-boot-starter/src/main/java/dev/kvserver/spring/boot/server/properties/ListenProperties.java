@@ -24,17 +24,18 @@ public class ListenProperties {
 	private boolean enabled = true;
 
 	/**
-	 * Addresses to listen on (etcd: --listen-client-urls). Each is host:port,
-	 * [IPv6]:port, or *:port for all interfaces, or 'unix:' or 'unixs:' and a path. The
-	 * prefixes 'http://' and 'unix:' disable TLS for an address. With port 0, a free port
-	 * is used and published as 'local.kv.server.port'.
+	 * Addresses to listen on (etcd: --listen-client-urls). A TCP address has the form
+	 * host:port, [IPv6]:port, or *:port for all interfaces. A unix socket address is
+	 * 'unix:' or 'unixs:' followed by a path. The prefixes 'http://' and 'unix:' disable
+	 * TLS for an address. With port 0, a free port is used and published as
+	 * 'local.kv.server.port'.
 	 */
 	private List<String> addresses = List.of("localhost:2379");
 
 	/**
-	 * URLs to advertise to clients (etcd: --advertise-client-urls). Derived from the
-	 * listen addresses when not set, with the name of the pod if there is a
-	 * 'kv.cluster.service'.
+	 * URLs to advertise to clients (etcd: --advertise-client-urls). When not set, the
+	 * URLs are derived from the listen addresses. If 'kv.cluster.service' is set, the
+	 * derived URLs contain the pod's name.
 	 */
 	private List<String> advertise = new ArrayList<>();
 
@@ -51,9 +52,9 @@ public class ListenProperties {
 	private List<String> metricsAddresses = new ArrayList<>();
 
 	/**
-	 * Maximum number of open connections. A further connection displaces one without a
-	 * login, or is closed if there is none. Unlimited when 0. When not set, half of the
-	 * process's limit of open files, but at most 16384.
+	 * Maximum number of open connections. At the limit, a new connection displaces an
+	 * unauthenticated connection, or is closed if there is none. Unlimited when 0. When
+	 * not set, half of the process's open file limit, but at most 16384.
 	 */
 	private @Nullable Integer maxConnections;
 
@@ -106,8 +107,8 @@ public class ListenProperties {
 	}
 
 	/**
-	 * Sets the options. The server must have its in-process name already, without which
-	 * it needs an address.
+	 * Sets the options. The in-process name must already be set on the server builder,
+	 * since a server without that name requires an address.
 	 */
 	void applyTo(KvServerOptions.Builder server, PortOptions.Builder port, TlsProperties tls) {
 		List<PortAddress> all = new ArrayList<>(

@@ -20,8 +20,8 @@ final class ListenUrl {
 	}
 
 	/**
-	 * Parses and resolves the addresses of a property. An invalid one is reported with
-	 * its index.
+	 * Parses and resolves the addresses in a list property. The error for an invalid
+	 * address includes its index in the list.
 	 */
 	static List<PortAddress> addresses(String property, List<String> texts, Serves serves, TlsProperties tls) {
 		return addresses(property, texts, serves, tls.wanted(), "'kv.server.tls.bundle' or 'kv.server.tls.auto'");
@@ -39,7 +39,8 @@ final class ListenUrl {
 		for (String text : texts) {
 			urls.add(OptionsMapper.convert(property + "[" + urls.size() + "]", text, () -> {
 				EtcdUrl url = parse(text, tls, tlsProperties);
-				// Reports an unknown host with the property.
+				// Resolve the host here, so that the error for an unknown host names the
+				// property.
 				PortAddresses.of(List.of(url), serves);
 				return url;
 			}));

@@ -3,8 +3,8 @@ package dev.kvserver.spring.boot.server.properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry of {@code kv.server.auth.principals}: callers whom Spring Security has
- * authenticated, and the user of the server as whom they act.
+ * An entry of {@code kv.server.auth.principals}, which maps callers that Spring Security
+ * has authenticated to a user of the server.
  */
 public class PrincipalMapping {
 

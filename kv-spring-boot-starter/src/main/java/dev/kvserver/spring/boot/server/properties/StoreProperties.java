@@ -28,25 +28,25 @@ public class StoreProperties {
 	private static final int MAX_UNSYNCED_WRITES = 10_000;
 
 	/**
-	 * Type of the store. Defaults to 'jdbc' with 'kv-spring-boot-starter-jdbc', and to
-	 * 'auto' without it. The type 'auto' is 'rocksdb' if a data directory is set, and
-	 * 'memory' otherwise.
+	 * Type of the store. Defaults to 'jdbc' if 'kv-spring-boot-starter-jdbc' is on the
+	 * class path, and to 'auto' otherwise. The type 'auto' selects 'rocksdb' if a data
+	 * directory is set, and 'memory' otherwise.
 	 */
 	private @Nullable StoreType type;
 
 	/**
-	 * Name of the store, the same for all instances that share it (etcd:
-	 * --initial-cluster-token). Members, tables and backups of a store with another name
-	 * are refused. Defaults to 'spring.application.name' for a store in a database, and
-	 * to 'etcd-cluster' otherwise.
+	 * Name of the store (etcd: --initial-cluster-token). Must be the same for all
+	 * instances that share the store. Members, tables and backups that belong to a store
+	 * with another name are rejected. Defaults to 'spring.application.name' for a store
+	 * in a database, and to 'etcd-cluster' otherwise.
 	 */
 	private @Nullable String name;
 
 	/**
 	 * Data directory (etcd: --data-dir). Created if it does not exist. Only one server
 	 * can use it at a time. On Kubernetes, it defaults to a directory in /var/lib/kv if a
-	 * volume is mounted there. An empty value keeps the data in memory, also there. A
-	 * directory requires 'kv-spring-boot-starter-rocksdb'.
+	 * volume is mounted there. An empty value keeps the data in memory, even on
+	 * Kubernetes. A directory requires 'kv-spring-boot-starter-rocksdb'.
 	 */
 	private @Nullable String dataDir;
 
@@ -60,9 +60,9 @@ public class StoreProperties {
 	private @Nullable String walDir;
 
 	/**
-	 * Snapshot or database file of etcd to import into the data directory, which must be
-	 * empty, or into the tables of the database if they are empty. Remove this property
-	 * after the first start.
+	 * Path of an etcd snapshot or etcd database file to import. The data directory must
+	 * be empty. For a store in a database, the file is imported if the tables are empty.
+	 * Remove this property after the first start.
 	 */
 	private @Nullable String restoreFrom;
 
@@ -74,8 +74,9 @@ public class StoreProperties {
 	private long restoreBumpRevision;
 
 	/**
-	 * Writes to give up where two copies have diverged, by the names in the log. A name
-	 * only applies to the conflict that it comes from.
+	 * Identifiers of the writes that should be discarded when two copies of the store
+	 * have diverged. Take the values from the log message that reports the conflict. Each
+	 * value only applies to the conflict for which it was logged.
 	 */
 	private List<String> discardHistory = new ArrayList<>();
 
@@ -86,16 +87,17 @@ public class StoreProperties {
 	private @Nullable DataSize blockCacheSize;
 
 	/**
-	 * Maximum size of the data (etcd: --quota-backend-bytes). When it is exceeded, writes
-	 * are refused and an alarm is raised. Defaults to 2GB, and is unlimited when
-	 * negative. A store in a database keeps its last quota, at first 44MB, and each
-	 * instance must be able to hold it.
+	 * Maximum size of the data (etcd: --quota-backend-bytes). When the quota is exceeded,
+	 * writes are rejected and an alarm is raised. Defaults to 2GB. A negative value means
+	 * no limit. A store in a database remembers its last quota, which is initially 44MB.
+	 * Each instance must be able to hold that much data.
 	 */
 	private @Nullable DataSize quota;
 
 	/**
-	 * When to sync writes to disk (etcd: --unsafe-no-fsync). A power failure can lose the
-	 * last acknowledged writes with 'interval', and all of them with 'never'.
+	 * When to sync writes to disk (etcd: --unsafe-no-fsync). With 'interval', a power
+	 * failure can lose the most recent acknowledged writes. With 'never', it can lose all
+	 * writes.
 	 */
 	private Fsync fsync = Fsync.ALWAYS;
 
@@ -134,7 +136,10 @@ public class StoreProperties {
 		this.dataDirEmpty = dataDir != null && this.dataDir == null;
 	}
 
-	/** Whether a property says that there is no data directory. */
+	/**
+	 * Whether the properties rule out a data directory, either with the type
+	 * {@code memory} or with an empty {@code data-dir}.
+	 */
 	public boolean excludesDataDir() {
 		return this.type == StoreType.MEMORY || this.dataDirEmpty;
 	}
@@ -212,12 +217,15 @@ public class StoreProperties {
 		return this.jdbc;
 	}
 
-	/** Returns the options that these properties describe, without a database. */
+	/** Returns the options for a store that does not use a database. */
 	public StoreOptions options() {
 		return options(null);
 	}
 
-	/** Returns the options of a store in the given database, if there is one. */
+	/**
+	 * Returns the store options. If a database is given, the store is kept in that
+	 * database.
+	 */
 	public StoreOptions options(@Nullable KvDatabase database) {
 		OptionsMapper<StoreOptions.Builder> mapper = OptionsMapper
 			.of("kv.server.store", StoreOptions.builder().database(database))
@@ -248,7 +256,9 @@ public class StoreProperties {
 		return (restore != null) ? options.restore(restore.toBuilder().bumpRevision(amount).build()) : options;
 	}
 
-	/** Interval and limit are checked even if they are not used. */
+	/**
+	 * Returns the sync policy. Validates the interval even if the policy does not use it.
+	 */
 	SyncPolicy syncPolicy() {
 		SyncPolicy batches = OptionsMapper.convert("kv.server.store.fsync-interval", this.fsyncInterval,
 				() -> new SyncPolicy.Interval(this.fsyncInterval, MAX_UNSYNCED_WRITES));
@@ -266,7 +276,10 @@ public class StoreProperties {
 		ALWAYS,
 		/** Shortly after they were acknowledged. */
 		INTERVAL,
-		/** Not by the server, only by the operating system. For data that may be lost. */
+		/**
+		 * The server leaves syncing to the operating system. Use this only for data that
+		 * you can afford to lose.
+		 */
 		NEVER
 
 	}
@@ -274,7 +287,7 @@ public class StoreProperties {
 	/** Type of a store. */
 	public enum StoreType {
 
-		/** {@link #ROCKSDB} when a data directory is set, else {@link #MEMORY}. */
+		/** {@link #ROCKSDB} when a data directory is set, otherwise {@link #MEMORY}. */
 		AUTO,
 		/** In memory, lost when the application stops. A data directory is ignored. */
 		MEMORY,

@@ -9,7 +9,7 @@ import dev.kvserver.server.tls.TlsVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS properties of the embedded server, for clients or for other members.
+ * TLS properties for the embedded server's client port or peer port.
  */
 public class TlsProperties {
 
@@ -22,7 +22,8 @@ public class TlsProperties {
 	/**
 	 * SSL bundle name. The bundle provides the server's key and certificate, and the
 	 * certificates to trust for clients (etcd: --cert-file, --key-file,
-	 * --trusted-ca-file). New connections use the reloaded bundle.
+	 * --trusted-ca-file). When the bundle is reloaded, new connections use the updated
+	 * bundle.
 	 */
 	private @Nullable String bundle;
 
@@ -32,18 +33,18 @@ public class TlsProperties {
 	private TlsProvider provider = TlsProvider.JDK;
 
 	/**
-	 * Whether clients must present a certificate (etcd: --client-cert-auth, which is
-	 * 'require').
+	 * Whether clients must present a certificate (etcd: --client-cert-auth, which
+	 * corresponds to 'require').
 	 */
 	private ClientAuthentication clientAuth = ClientAuthentication.NONE;
 
 	/**
-	 * Allowed common names of client certificates. Any name is allowed when empty.
+	 * Allowed common names in client certificates. Any name is allowed when empty.
 	 */
 	private List<String> allowedCommonNames = new ArrayList<>();
 
 	/**
-	 * Allowed host names and IP addresses of client certificates (etcd:
+	 * Allowed host names and IP addresses in client certificates (etcd:
 	 * --client-cert-allowed-hostname). Any name is allowed when empty.
 	 */
 	private List<String> allowedHostnames = new ArrayList<>();
@@ -55,8 +56,8 @@ public class TlsProperties {
 	private @Nullable String crl;
 
 	/**
-	 * Whether to generate a key and a self-signed certificate, stored in the data
-	 * directory if there is one (etcd: --auto-tls).
+	 * Whether to generate a key and a self-signed certificate (etcd: --auto-tls). Both
+	 * are stored in the data directory if there is one.
 	 */
 	private boolean auto;
 
@@ -77,8 +78,8 @@ public class TlsProperties {
 	private @Nullable TlsVersion maxVersion;
 
 	/**
-	 * Supported cipher suites of TLS 1.2, by their Java or Go names (etcd:
-	 * --cipher-suites). When empty, those recommended for HTTP/2.
+	 * Supported TLS 1.2 cipher suites, by their Java or Go names (etcd: --cipher-suites).
+	 * When empty, the cipher suites recommended for HTTP/2 are used.
 	 */
 	private List<String> ciphers = new ArrayList<>();
 

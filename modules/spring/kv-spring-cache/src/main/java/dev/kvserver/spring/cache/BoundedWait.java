@@ -7,10 +7,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Lets the caller of an asynchronous method wait for a lookup, unless it is an event
- * loop. If Spring gets an incomplete future, it calls the method on the thread that
- * completes it, without the caller's tenant, user and transaction. Code on an event loop
- * has those in Reactor's context, which Spring keeps. Thread-safe.
+ * Blocks the caller of an asynchronous method until a lookup completes, unless the caller
+ * is an event loop. If Spring gets an incomplete future, it calls the method on the
+ * thread that completes it, without the caller's tenant, user and transaction. Code on an
+ * event loop keeps this state in Reactor's context, which Spring preserves. Thread-safe.
  */
 final class BoundedWait {
 
@@ -35,7 +35,8 @@ final class BoundedWait {
 
 	private <T> T await(CompletableFuture<T> lookup, T fallback) {
 		try {
-			// This can be the only thread that times out futures, so it cannot use that.
+			// Avoid orTimeout(): the caller may be the single thread on which
+			// CompletableFuture runs its timeouts.
 			return lookup.get(this.limit.toNanos(), TimeUnit.NANOSECONDS);
 		}
 		catch (InterruptedException ex) {

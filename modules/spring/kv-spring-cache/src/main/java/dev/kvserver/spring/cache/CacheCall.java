@@ -7,8 +7,8 @@ import org.springframework.cache.interceptor.CacheOperationInvoker;
 
 /**
  * One call of an annotated method. If the error handler throws, Spring skips the
- * remaining changes of the call, and their entries would stay in use. So the exception is
- * kept until the method is about to run, or the call ends.
+ * remaining changes of the call, and their entries would stay in use. The exception is
+ * therefore deferred until the method is about to run, or the call ends.
  */
 final class CacheCall implements CacheOperationInvoker {
 
@@ -35,7 +35,10 @@ final class CacheCall implements CacheOperationInvoker {
 		return call;
 	}
 
-	/** Makes a change. Its exception is only thrown now if no call can keep it. */
+	/**
+	 * Makes a change. During the call of a synchronous method, an exception is deferred.
+	 * Otherwise, it is thrown at once.
+	 */
 	static void change(Runnable change) {
 		try {
 			change.run();
@@ -51,7 +54,10 @@ final class CacheCall implements CacheOperationInvoker {
 		}
 	}
 
-	/** Whether the call of this thread will fail, so that it need not wait any more. */
+	/**
+	 * Whether this thread's call has a deferred exception. If so, its remaining changes
+	 * need not wait for the store.
+	 */
 	static boolean isFailing() {
 		CacheCall call = CURRENT.get();
 		return call != null && call.failure != null;

@@ -3,8 +3,9 @@ package dev.kvserver.spring.cache;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of a cache, as the instances tell each other: {@code evict books Long:42}.
- * Another format needs another first word, for which this release empties all copies.
+ * A cache change, which instances announce to each other as text, such as
+ * {@code evict books Long:42}. A new format must use a different first word; this release
+ * empties all local copies when it sees an unknown word.
  *
  * @param eviction whether the entry was evicted, rather than set
  * @param cache the name of the cache, without spaces and slashes
@@ -23,7 +24,8 @@ record CacheChange(boolean eviction, String cache, EntryId id) {
 	}
 
 	/**
-	 * The change of a local key names its sender, which need not remove other entries.
+	 * Returns the announcement. For a local key, it includes the sender, so that the
+	 * sender can keep its other entries with local keys.
 	 */
 	String text(String sender) {
 		return (this.eviction ? "evict " : "put ") + this.cache + " " + this.id + (this.id.isLocal() ? sender : "");

@@ -26,11 +26,12 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
 
 /**
- * Evicts the oldest {@link SharedValues} of one page of keys after the other. Most hits
- * never reach the store, so it only knows when a value was written.
+ * Evicts {@link SharedValues}: scans the keys page by page, and deletes the oldest values
+ * in each page. Age is measured from the last write, since most hits never reach the
+ * store.
  * <p>
- * A value goes together with its marker. A load that began before the value was put could
- * otherwise store an older one.
+ * A value is deleted together with its marker. Otherwise, a load that began before the
+ * value was put could store a stale value.
  */
 final class CacheEvictor implements Evictor {
 
@@ -39,7 +40,10 @@ final class CacheEvictor implements Evictor {
 	/** An entry takes two operations, so a batch fits the default {@code max-txn-ops}. */
 	private static final int MAX_BATCH_ENTRIES = 64;
 
-	/** Only a read tells the size of a value, which can have megabytes. */
+	/**
+	 * Kept small: values must be read to find their sizes, and each can be megabytes in
+	 * size.
+	 */
 	private static final int MAX_READ_KEYS = 4;
 
 	private final StoreReader reader;

@@ -10,7 +10,7 @@ import org.springframework.util.ClassUtils;
  *
  * @param namePrefix precedes the name of the cache in the store
  * @param codec encodes the values; {@code null} if they are kept as they are
- * @param allowsNull whether {@code null} is a value
+ * @param allowsNull whether {@code null} can be cached
  */
 record CacheFormat(String namePrefix, @Nullable KvCodec<Object> codec, boolean allowsNull) {
 
@@ -23,7 +23,9 @@ record CacheFormat(String namePrefix, @Nullable KvCodec<Object> codec, boolean a
 		return new CacheFormat(this.namePrefix, other, this.allowsNull);
 	}
 
-	/** Returns what the cache keeps for a value. Throws what the codec throws. */
+	/**
+	 * Converts a value to the form in which it is cached. Propagates codec exceptions.
+	 */
 	@Nullable Object encode(@Nullable Object value) {
 		if (value == null && !this.allowsNull) {
 			throw new IllegalArgumentException("The settings for Redis do not allow null in this cache. "

@@ -57,8 +57,9 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * Converts keys to text that is the same in each process, and different for keys that are
- * not equal. {@code toString()} is neither: it may contain an identity hash code, and is
- * the same for {@code 1} and {@code "1"}. Keys of other types are local.
+ * not equal. {@code toString()} guarantees neither: it may contain an identity hash code,
+ * and is the same for {@code 1} and {@code "1"}. A key whose type has no such text is
+ * <em>local</em>, which means that other instances cannot identify it.
  */
 final class CacheKeys {
 
@@ -66,11 +67,12 @@ final class CacheKeys {
 	private static final int MAX_LENGTH = 256;
 
 	/**
-	 * Encloses the type of a part without a stable text. In all others, it is escaped.
+	 * Delimits the type name of a key part that has no stable text. This character is
+	 * escaped everywhere else.
 	 */
 	private static final String UNKNOWN = "\0";
 
-	/** Types whose instances are equal exactly if their {@code toString()} is. */
+	/** Types whose instances are equal if and only if their strings are equal. */
 	private static final Set<Class<?>> PLAIN = Set.of(Boolean.class, Byte.class, Short.class, Integer.class, Long.class,
 			Float.class, Double.class, BigInteger.class, BigDecimal.class, UUID.class, Currency.class, Instant.class,
 			LocalDate.class, LocalTime.class, LocalDateTime.class, OffsetTime.class, OffsetDateTime.class,
@@ -78,7 +80,8 @@ final class CacheKeys {
 			OptionalInt.class, OptionalLong.class);
 
 	/**
-	 * The types that are equal if their milliseconds are. The module of SQL is optional.
+	 * Date types that are compared by their milliseconds. Listed by name, since the
+	 * {@code java.sql} module is optional.
 	 */
 	private static final Set<String> DATES = Set.of("java.util.Date", "java.sql.Date", "java.sql.Time");
 
@@ -141,7 +144,10 @@ final class CacheKeys {
 		return withSeveralSpellings(key);
 	}
 
-	/** For these types, {@code toString()} differs for equal keys, or loses a part. */
+	/**
+	 * Handles types whose {@code toString()} can differ for equal keys, or omits a part
+	 * of the key.
+	 */
 	@SuppressWarnings("JavaUtilDate")
 	private static String withSeveralSpellings(Object key) {
 		if (key instanceof URI uri) {
@@ -168,7 +174,10 @@ final class CacheKeys {
 		return composite(key);
 	}
 
-	/** The case of the scheme, of the host and of escaped octets does not count. */
+	/**
+	 * Normalizes the case of the scheme, the host and escaped octets, which
+	 * {@link URI#equals} ignores.
+	 */
 	private static Stream<@Nullable String> parts(URI uri) {
 		String authority = uri.getRawAuthority();
 		if (uri.getHost() != null) {
@@ -186,7 +195,7 @@ final class CacheKeys {
 		if (key.getClass() == SimpleKey.class) {
 			return join("(", elements((SimpleKey) key).map(CacheKeys::argument), ")");
 		}
-		// A subclass with an equality of its own differs from a copy of its elements.
+		// Comparing with a copy detects subclasses that define equality differently.
 		if (key instanceof List<?> list && key.equals(new ArrayList<>(list))) {
 			return join("[", list.stream().map(CacheKeys::text), "]");
 		}
@@ -224,7 +233,10 @@ final class CacheKeys {
 		}
 	}
 
-	/** Like the implicit {@code equals}, this uses the fields. */
+	/**
+	 * Reads a record's fields rather than its accessors, as the implicit {@code equals}
+	 * does.
+	 */
 	private static String components(Object key) {
 		Class<?> type = key.getClass();
 		try {
@@ -249,7 +261,10 @@ final class CacheKeys {
 		return '"' + escape(text) + '"';
 	}
 
-	/** UTF-8 would turn all unpaired surrogates into the same character. */
+	/**
+	 * Also escapes surrogates, since UTF-8 encoding would turn all unpaired surrogates
+	 * into the same character.
+	 */
 	private static String escape(String text) {
 		StringBuilder escaped = new StringBuilder(text.length());
 		for (int i = 0; i < text.length(); i++) {
@@ -264,7 +279,7 @@ final class CacheKeys {
 		return escaped.toString();
 	}
 
-	/** Takes the array of a key instead of writing it. */
+	/** Captures the element array of a {@link SimpleKey} instead of writing it. */
 	private static final class ElementStream extends ObjectOutputStream {
 
 		private @Nullable Object @Nullable [] elements;

@@ -25,9 +25,9 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 /**
- * What follows a miss in the local copy of one cache: the lookup in the store, the load,
- * and storing its result. Thread-safe; no method blocks. A failure of the store is a
- * miss.
+ * Handles a miss in the local copy of one cache: looks up the value in the store, loads
+ * it, and stores the result. Thread-safe; no method blocks. A store failure is treated as
+ * a miss.
  */
 final class CacheLoads {
 
@@ -55,7 +55,7 @@ final class CacheLoads {
 	/** The latest load of each id. */
 	private final Map<EntryId, Load> running = new ConcurrentHashMap<>();
 
-	/** The types that were logged since they keep values from being shared. */
+	/** The key types that prevent sharing, and for which a warning was already logged. */
 	private final Set<String> loggedTypes = ConcurrentHashMap.newKeySet();
 
 	CacheLoads(String cache, KvTimer timer, ChangeFeed feed, NearCache copy, CacheWriter writer,
@@ -88,7 +88,10 @@ final class CacheLoads {
 		this.feed.keepConfirmed();
 	}
 
-	/** Begins a lookup when the store has confirmed the copy, or has failed to. */
+	/**
+	 * Checks that the local copy is current, and then begins a lookup, even if the check
+	 * has failed.
+	 */
 	CompletableFuture<CacheMiss> begin(Object key, EntryId id) {
 		return this.feed.confirm()
 			.thenCompose((epoch) -> (epoch == null) ? CompletableFuture.<@Nullable FeedEpoch>completedFuture(null)
@@ -96,7 +99,10 @@ final class CacheLoads {
 			.thenApply((epoch) -> this.copy.miss(key, id, epoch));
 	}
 
-	/** Begins a lookup without waiting. Its value is at most stored in this instance. */
+	/**
+	 * Begins a lookup without waiting. The loaded value is never written to the store,
+	 * but may be cached locally.
+	 */
 	CacheMiss beginLocally(Object key, EntryId id) {
 		return this.copy.miss(key, id, this.feed.confirmed(this.timer.nanoTime())).localOnly();
 	}
@@ -160,7 +166,10 @@ final class CacheLoads {
 		});
 	}
 
-	/** Returns a running load whose value the caller may use, or else its own. */
+	/**
+	 * Returns a running load whose value the caller may use. If there is none, registers
+	 * and returns the caller's own load.
+	 */
 	Load join(Load own) {
 		Load before = this.running.get(own.miss.id());
 		Load load = this.running.merge(own.miss.id(), own, (other, same) -> mayUse(other.miss, own.miss) ? other : own);
@@ -188,7 +197,8 @@ final class CacheLoads {
 
 	/**
 	 * Like {@link #find}, but waits for a load in another instance. If nothing is found,
-	 * other instances wait until {@link #end}.
+	 * this instance keeps the key's lock, so other instances wait until {@link #end} is
+	 * called.
 	 */
 	CompletableFuture<LookupResult> claim(Load load) {
 		return read(load.miss).thenCompose((found) -> needsStore(found) ? completedFuture(found)
@@ -251,8 +261,9 @@ final class CacheLoads {
 	/**
 	 * The result of a load.
 	 *
-	 * @param own what the loader has returned, or what was found instead
-	 * @param kept what the cache keeps for it
+	 * @param own the value that the loader returned, or the cached object if one was
+	 * found
+	 * @param kept the value in the form in which it is cached
 	 * @param stored completes, always normally, when other instances can find the value
 	 */
 	record Loaded(@Nullable Object own, @Nullable Object kept, CompletableFuture<?> stored) {
@@ -261,7 +272,10 @@ final class CacheLoads {
 			return new Loaded(kept.get(), kept.get(), CompletableFuture.allOf());
 		}
 
-		/** Returns the value for the caller of the loader, or for one that has waited. */
+		/**
+		 * Returns the value for the caller of the loader, or for a caller that waited for
+		 * the load.
+		 */
 		@Nullable Object handOut(boolean toOwner) {
 			return EncodedValue.decode(toOwner ? this.own : this.kept);
 		}
@@ -278,12 +292,18 @@ final class CacheLoads {
 
 		final CacheMiss miss;
 
-		/** Its thread gave up before it called the loader, so another one takes over. */
+		/**
+		 * Whether the load's thread was interrupted before it called the loader. If so, a
+		 * waiting thread takes over.
+		 */
 		volatile boolean interrupted;
 
 		private volatile @Nullable KvOwnership hold;
 
-		/** A load that has stopped waiting for its lock can end before it gets it. */
+		/**
+		 * Whether the load has ended. A load that stops waiting for its lock can end
+		 * before the lock is acquired, and the lock must then be released.
+		 */
 		private volatile boolean ended;
 
 		Load(CacheMiss miss, @Nullable Thread thread) {

@@ -22,7 +22,7 @@ record CacheMiss(Object key, EntryId id, @Nullable FeedEpoch epoch, long revisio
 		return marked(this.revision, NO_STORE);
 	}
 
-	/** This miss after the store has confirmed it. */
+	/** Returns a copy of this miss with the given store revision and marker. */
 	CacheMiss marked(long storeRevision, long markerRevision) {
 		return new CacheMiss(this.key, this.id, this.epoch, storeRevision, this.nanos, markerRevision);
 	}

@@ -18,8 +18,9 @@ import org.springframework.core.ReactiveAdapterRegistry;
  * Gives each operation of an annotated method its own view of a {@link CoherentCache}.
  * Spring resolves the caches anew for each call. Other caches are left as they are.
  * <p>
- * Spring calls {@code put} both for loaded and for changed values, and only the latter
- * are announced. The view can tell them apart, since it knows the operation and its miss.
+ * Spring calls {@code put} both for loaded and for changed values, and only changed
+ * values are announced to other instances. The view can tell them apart, since it knows
+ * the operation and its miss.
  */
 final class CacheViews {
 
@@ -57,7 +58,10 @@ final class CacheViews {
 		return cache;
 	}
 
-	/** Whether a method has its result when it returns. */
+	/**
+	 * Whether a method is synchronous: it does not return a future or a publisher, and is
+	 * not a Kotlin suspending function.
+	 */
 	static boolean isBlocking(Method method) {
 		return BLOCKING.get(method.getReturnType()) && !KotlinDetector.isSuspendingFunction(method);
 	}

@@ -36,9 +36,10 @@ import static java.util.Objects.requireNonNull;
 /**
  * Sends the changes that this instance makes to one cache. Thread-safe; no method blocks.
  * <p>
- * The instance does not use a key from the start of its change until the store has
- * acknowledged it. If that fails, the key is evicted in the background until it succeeds.
- * Unlike a put, an eviction can be repeated whatever has happened meanwhile.
+ * While a change is in flight, the instance bypasses its cached entry for that key. If
+ * the change fails, the key is evicted in the background, with retries until the eviction
+ * succeeds. Unlike a put, an eviction is safe to retry, whatever has been written in
+ * between. The ID of such a key is called <em>lost</em>.
  */
 final class CacheWriter {
 
@@ -64,16 +65,22 @@ final class CacheWriter {
 
 	private final LongAdder failures = new LongAdder();
 
-	/** The last change of each id, while it is under way and nobody waits for it. */
+	/**
+	 * The latest change of each ID, if it is in flight and its caller does not wait for
+	 * it.
+	 */
 	private final Map<EntryId, Pending> deferred = new ConcurrentHashMap<>();
 
-	/** The ids to evict, which are blocked once each. Guarded by this. */
+	/**
+	 * The IDs that still have to be evicted. {@link NearCache#block} was called once for
+	 * each of them. Guarded by this.
+	 */
 	private final Set<EntryId> lost = new LinkedHashSet<>();
 
-	/** The evictions of lost ids that are under way. */
+	/** The in-flight evictions of lost IDs. */
 	private final Map<EntryId, CompletableFuture<?>> evicting = new ConcurrentHashMap<>();
 
-	/** Whether an eviction of a lost id is scheduled or under way. Guarded by this. */
+	/** Whether an eviction of a lost ID is scheduled or in flight. Guarded by this. */
 	private boolean repeating;
 
 	CacheWriter(String cache, StoreWriter writer, ClientScheduler scheduler, ChangeFeed feed, NearCache copy,
@@ -88,7 +95,7 @@ final class CacheWriter {
 	}
 
 	/**
-	 * Evicts an entry, or all.
+	 * Evicts one entry or all entries.
 	 * @param waits whether the caller waits for the result
 	 * @param answers whether the caller uses the result
 	 * @return whether there was an entry: in the store if it is shared, and otherwise in
@@ -109,9 +116,9 @@ final class CacheWriter {
 	}
 
 	/**
-	 * Sets a shared entry unless the store has it. Only the store is asked, after it has
-	 * received the earlier changes of this instance.
-	 * @return the value that the store has, or {@code null} if it has taken this one
+	 * Sets a shared entry unless the store has it. Ignores the local copy, and reads the
+	 * store once this instance's earlier changes have reached it.
+	 * @return the existing value, or {@code null} if the given value was stored
 	 */
 	CompletableFuture<@Nullable ValueWrapper> putIfAbsent(Object key, EntryId id, @Nullable Object value) {
 		SharedValues store = requireNonNull(this.shared);
@@ -138,7 +145,10 @@ final class CacheWriter {
 		});
 	}
 
-	/** An eviction that does not ask whether there was a value can simply be repeated. */
+	/**
+	 * Sends an eviction. It is safe to retry unless the caller needs to know whether a
+	 * value existed.
+	 */
 	private CompletableFuture<Boolean> sendEviction(EntryId id, StoreWriter sender, boolean asks) {
 		CacheChange change = new CacheChange(true, this.cache, id);
 		FeedEpoch epoch = this.feed.epoch();
@@ -171,7 +181,8 @@ final class CacheWriter {
 	 * @param value an {@link EncodedValue} or {@code null}, if the cache is shared
 	 * @param earlier the miss that the value may have been loaded after
 	 * @param waits whether the caller waits for the result
-	 * @return why the store has refused the value, if it is only kept in this instance
+	 * @return the store's reason for rejecting the value, which is then only cached in
+	 * this instance; {@code null} if it was not rejected
 	 */
 	CompletableFuture<@Nullable KvException> put(Object key, EntryId id, @Nullable Object value,
 			@Nullable CacheMiss earlier, boolean waits) {
@@ -238,7 +249,10 @@ final class CacheWriter {
 				? new Written(miss.marked(revision, 0), Math.min(miss.revision(), revision), refusal) : null;
 	}
 
-	/** Completes, always normally, after the changes of a key that nobody waits for. */
+	/**
+	 * Completes, always normally, when this instance's asynchronous changes to a key have
+	 * finished. A change is asynchronous if its caller does not wait for it.
+	 */
 	CompletableFuture<?> settled(EntryId id) {
 		return CompletableFuture.allOf(done(id), done(EntryId.ALL));
 	}
@@ -248,7 +262,7 @@ final class CacheWriter {
 		return (pending != null) ? pending.done() : CompletableFuture.completedFuture(null);
 	}
 
-	/** Returns the value of a recent put that is under way, and that nobody waits for. */
+	/** Returns the value of a recent in-flight put whose caller does not wait for it. */
 	@Nullable ValueWrapper pendingValue(EntryId id) {
 		Pending pending = this.deferred.get(id);
 		return (pending != null && this.feed.isRecent(pending.nanos(), this.scheduler.timer().nanoTime()))
@@ -259,7 +273,7 @@ final class CacheWriter {
 		return this.failures.sum();
 	}
 
-	/** Gives up the evictions that have failed. */
+	/** Stops retrying the evictions that have failed. */
 	synchronized void forget() {
 		this.lost.forEach(this.copy::unblock);
 		this.lost.clear();
@@ -279,7 +293,7 @@ final class CacheWriter {
 		return pending;
 	}
 
-	/** The instance sees its change at once, without waiting for the watch. */
+	/** Applies a change to the local copy at once, without waiting for the watch. */
 	private void acknowledged(CacheChange change, @Nullable FeedEpoch epoch, TxnResponse response) {
 		if (epoch != null) {
 			epoch.committed(response.getHeader().getRevision());
@@ -338,7 +352,7 @@ final class CacheWriter {
 				(deleted, failure) -> this.scheduler.timer().schedule(this::repeat, nextDelay(failure != null)));
 	}
 
-	/** Evicts an ID if it is lost, or joins such an eviction that is under way. */
+	/** Evicts an ID if it is lost, or joins its eviction if that is already in flight. */
 	private CompletableFuture<?> evictLost(EntryId id, StoreWriter sender) {
 		CompletableFuture<Boolean> done = new CompletableFuture<>();
 		synchronized (this) {
@@ -379,7 +393,7 @@ final class CacheWriter {
 
 	}
 
-	/** A change that is under way, with the value of a put and the time of its start. */
+	/** An in-flight change, with its value if it is a put, and its start time. */
 	private record Pending(CompletableFuture<?> done, @Nullable ValueWrapper value, long nanos) {
 
 	}

@@ -37,19 +37,21 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * Receives the changes of all caches, and knows up to which time it has all of them.
+ * Receives the changes of all caches, and tracks the time up to which no change is
+ * missing.
  * <p>
- * Each change is a put to one and the same key, so nothing accumulates, and the key's
- * version numbers the changes. A watch alone proves nothing: it is just as silent if the
+ * Each change is a put to the same key, so nothing accumulates, and the key's version
+ * numbers the changes. A watch alone proves nothing: it is just as silent if the
  * connection is dead, or if its member is cut off from the majority. So a check reads the
  * key linearizably, and waits until the watch has delivered that revision. Everything
  * that was acknowledged before the check was sent has then been applied. Lookups start
- * the checks, so an idle application sends none, unless it has lookups that cannot wait.
+ * the checks, so an idle application sends none, unless it has lookups that cannot wait
+ * for a check (see {@link #keepConfirmed}).
  * <p>
  * The watch also covers the shared values, which other clients may delete or overwrite.
- * Our server sends their events without the values, but etcd does not. So the watch asks
- * for fragments, since etcd would otherwise send a watcher that is behind up to 1,000
- * values in one response. Each event is applied at once, and none is kept.
+ * Our server sends their events without the values, but etcd includes the values. The
+ * watch therefore asks for fragments, since etcd would otherwise send a lagging watcher
+ * up to 1,000 values in one response. Each event is applied at once, and none is kept.
  * <p>
  * The watch is not resumed, since the next server may have another history. The
  * {@link FeedEpoch} ends with the stream, and the copies are emptied. Thread-safe.
@@ -71,7 +73,9 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 
 	private final ByteString values;
 
-	/** Identifies this instance in its changes of local keys. */
+	/**
+	 * Identifies this instance as the sender when it announces a change to a local key.
+	 */
 	private final String sender = UUID.randomUUID().toString();
 
 	private final long stalenessNanos;
@@ -82,7 +86,10 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 
 	private final Map<String, NearCache> copies = new ConcurrentHashMap<>();
 
-	/** Keeps checks out of the trace, the gRPC context and the test of a caller. */
+	/**
+	 * Runs the checks, so that they do not inherit a caller's trace, gRPC context or test
+	 * context.
+	 */
 	private final Executor threads = Executors.newCachedThreadPool((task) -> DaemonThreads.create("kv-cache", task));
 
 	/** The epoch of the watch stream. Written under the lock, like the next fields. */
@@ -91,7 +98,9 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 	/** Completes, always normally, after the check that is running. */
 	private volatile @Nullable CompletableFuture<?> checking;
 
-	/** Whether the last check has failed. Lookups do not wait then. */
+	/**
+	 * Whether the last check has failed. If so, lookups do not wait for the next check.
+	 */
 	private volatile boolean failing;
 
 	private final AtomicBoolean polling = new AtomicBoolean();
@@ -146,7 +155,7 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 
 	/**
 	 * From now on, starts checks without lookups. Otherwise, a lookup that cannot wait
-	 * for a check would miss after each idle time.
+	 * for a check would miss after every idle period.
 	 */
 	void keepConfirmed() {
 		if (this.polling.compareAndSet(false, true)) {
@@ -161,13 +170,13 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 		}
 	}
 
-	/** Whether a time is within the bound of staleness. */
+	/** Whether a time is no older than the maximum staleness. */
 	boolean isRecent(long nanos, long nowNanos) {
 		return nowNanos - nanos < this.stalenessNanos;
 	}
 
 	/**
-	 * Like {@link #confirmed}, but waits for a check unless the last one has failed.
+	 * Like {@link #confirmed}, but waits for a check unless the last check has failed.
 	 * Never fails.
 	 */
 	CompletableFuture<@Nullable FeedEpoch> confirm() {
@@ -268,7 +277,9 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 		this.copies.values().forEach(NearCache::empty);
 	}
 
-	/** Caches are bypassed from a failure until the next check that succeeds. */
+	/**
+	 * Starts a check after a failure, since caches are bypassed until a check succeeds.
+	 */
 	@Override
 	public synchronized Progress recover() {
 		if (!this.failing || this.closed) {
@@ -288,7 +299,7 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 		return this.closed;
 	}
 
-	/** Empties all copies for good. Idle threads end by themselves. */
+	/** Empties all copies permanently. Idle threads time out by themselves. */
 	@Override
 	public synchronized void close() {
 		this.closed = true;
@@ -296,7 +307,7 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 		end("they were closed");
 	}
 
-	/** A check, with what was known when it was sent. */
+	/** A check, with the state of the feed at the time when the check was sent. */
 	private static final class Check {
 
 		private final CompletableFuture<@Nullable Void> outcome = new CompletableFuture<>();
@@ -385,7 +396,8 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 			this.last = next;
 			this.period.committed(next.getModRevision());
 			NearCache copy = ChangeFeed.this.copies.get(change.cache());
-			// The writer applies its own change of a local key, and only to that key.
+			// Skip this instance's own change to a local key: the CacheWriter applies it
+			// to that key alone, rather than to all local keys.
 			boolean own = change.id().equals(EntryId.ALL_LOCAL) && text.endsWith(ChangeFeed.this.sender);
 			if (copy != null && !own) {
 				copy.apply(change, this.period, next.getModRevision());

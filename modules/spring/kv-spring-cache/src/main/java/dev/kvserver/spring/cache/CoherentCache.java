@@ -28,14 +28,15 @@ import org.springframework.util.Assert;
 /**
  * A cache of the {@link KvCacheManager}. Thread-safe.
  * <p>
- * Spring calls {@code put} for a value that has changed, which other instances must hear
- * of, and for one that was merely loaded. If loads were announced, instances would evict
- * each other's entries forever. Only the caller can tell the two apart, so each call of
- * an annotated method gets a {@linkplain #forInvocation view} of its own. Any other put
- * is a change.
+ * Spring calls {@code put} both for a changed value, which must be announced to other
+ * instances, and for a value that was merely loaded. If loads were announced, instances
+ * would evict each other's entries forever. Only the caller can tell the two apart, so
+ * each call of an annotated method gets a {@linkplain #forInvocation view} of its own.
+ * Any other put is a change.
  * <p>
- * An {@linkplain NonBlockingThreads event loop} never waits. Where it cannot get a
- * future, it does without the store, and without the loads of other threads.
+ * An {@linkplain NonBlockingThreads event loop} never waits. If it calls a method that
+ * cannot return a future, that method waits neither for the store nor for loads in other
+ * threads.
  */
 final class CoherentCache implements Cache {
 
@@ -52,18 +53,19 @@ final class CoherentCache implements Cache {
 
 	private final Caller caller;
 
-	/** Whether the caller is a method that has its result when it returns. */
+	/** Whether the caller is a synchronous method. */
 	private final boolean blocking;
 
 	/** Whether changes wait for the commit of a transaction. */
 	private final boolean transactional;
 
-	/** The miss of an invocation. */
+	/** The miss of this view's lookup, or {@code null} if there was none. */
 	private volatile @Nullable CacheMiss missed;
 
 	/**
-	 * The epoch in which an asynchronous load began, and its revision. Spring skips the
-	 * lookups that follow one with an incomplete future, but not their puts.
+	 * The epoch in which an asynchronous load began, and its revision. They stand in for
+	 * a missing lookup: once one cache returns an incomplete future, Spring skips the
+	 * lookups in the remaining caches, but still puts the value into them.
 	 */
 	private final @Nullable FeedEpoch beginEpoch;
 
@@ -86,7 +88,7 @@ final class CoherentCache implements Cache {
 		this.beginRevision = (this.beginEpoch != null) ? this.beginEpoch.revision() : 0;
 	}
 
-	/** What the views of a cache share. */
+	/** The state that all views of a cache share. */
 	record Parts(CacheFormat format, NearCache copy, CacheLoads loads, CacheWriter writer, KvTimer timer, Counts counts,
 			ThreadLocal<@Nullable CacheMiss> lastMiss, BoundedWait boundedWait,
 			Supplier<CacheErrorHandler> errorHandler) {
@@ -102,26 +104,32 @@ final class CoherentCache implements Cache {
 
 	}
 
-	/** What a put means. */
+	/** The kind of caller, which determines whether a put is a load or a change. */
 	enum Caller {
 
-		/** A change, though its value may have been loaded after the thread's miss. */
+		/**
+		 * A put is a change, but its value may have been loaded after the thread's last
+		 * miss.
+		 */
 		UNKNOWN,
 
-		/** The result of a load. */
+		/** A put stores the result of a load. */
 		CACHEABLE,
 
-		/** A change. */
+		/** A put is a change. */
 		CHANGE,
 
-		/** The result of a load if this view had a lookup, and otherwise a change. */
+		/**
+		 * A put stores the result of a load if it follows a lookup in this view.
+		 * Otherwise, it is a change.
+		 */
 		ANY_OPERATION
 
 	}
 
 	/**
 	 * Returns a view for one operation in one call of a method.
-	 * @param blocking whether the method has its result when it returns
+	 * @param blocking whether the method is synchronous
 	 */
 	CoherentCache forInvocation(Caller operation, boolean blocking) {
 		return new CoherentCache(this.name, this.parts, operation, blocking, this.transactional);
@@ -141,7 +149,10 @@ final class CoherentCache implements Cache {
 		return this.name;
 	}
 
-	/** Whoever changed the Caffeine cache directly would bypass the other instances. */
+	/**
+	 * Does not expose the Caffeine cache, since direct changes to it would not reach the
+	 * other instances.
+	 */
 	@Override
 	public Object getNativeCache() {
 		return this.copy;
@@ -205,7 +216,10 @@ final class CoherentCache implements Cache {
 		return this.parts.loads().id(key);
 	}
 
-	/** A value that arrives from the store later serves the next lookup. */
+	/**
+	 * Looks up a key without waiting. If the value arrives from the store later, it is
+	 * cached for the next lookup.
+	 */
 	private LookupResult findNow(Object key, EntryId id) {
 		this.parts.loads().keepConfirmed();
 		LookupResult late = LookupResult.nothing(this.parts.loads().beginLocally(key, id));
@@ -337,7 +351,7 @@ final class CoherentCache implements Cache {
 		});
 	}
 
-	/** Callers get the value of the loader before the store does. */
+	/** Loads asynchronously. Callers get the value without waiting until it is stored. */
 	private <T> void loadAsync(Load load, Supplier<CompletableFuture<T>> loader) {
 		CompletableFuture<LookupResult> claim = CompletableFuture.completedFuture(load)
 			.thenCompose(this.parts.loads()::claim);
@@ -362,7 +376,10 @@ final class CoherentCache implements Cache {
 		load.value.complete(loaded);
 	}
 
-	/** Spring would take an exception for one of the loader, and not ask the handler. */
+	/**
+	 * Stores a loaded value, and passes a failure to the error handler. If the exception
+	 * were thrown, Spring would treat it as a loader failure and skip the handler.
+	 */
 	private Loaded fillOrReport(CacheMiss miss, @Nullable Object value) {
 		try {
 			return fill(miss, value);
@@ -388,7 +405,7 @@ final class CoherentCache implements Cache {
 			change(() -> write(key, id, value), id, report);
 			return;
 		}
-		// Without an epoch, as after a lookup that has thrown, nothing is stored.
+		// Nothing is stored if there is no epoch, for example after a failed lookup.
 		CacheMiss miss = (looked != null && looked.key().equals(key)) ? looked : new CacheMiss(key, id(key),
 				this.beginEpoch, this.beginRevision, this.parts.timer().nanoTime(), CacheMiss.NO_STORE);
 		change(() -> fill(miss, value).stored(), miss.id(), report);
@@ -403,12 +420,12 @@ final class CoherentCache implements Cache {
 			kept = this.parts.format().encode(value);
 		}
 		catch (RuntimeException ex) {
-			// The value has changed, although the new one cannot be stored.
+			// The new value cannot be stored, but the old value is stale, so evict it.
 			var unused = this.parts.writer().evict(id, false, false);
 			throw ex;
 		}
-		// Other caches accept large values, so only a handler of the application hears of
-		// them.
+		// Other cache providers accept large values, so report a rejected value only to a
+		// custom error handler.
 		boolean handled = errorHandler().getClass() != SimpleCacheErrorHandler.class
 				&& (this.caller != Caller.UNKNOWN || isInTransaction());
 		return this.parts.writer().put(key, id, kept, earlier, waits()).thenAccept((refusal) -> {
@@ -419,7 +436,8 @@ final class CoherentCache implements Cache {
 	}
 
 	/**
-	 * Returns the miss of this thread that the value of a put may have been loaded after.
+	 * Removes and returns this thread's last miss, if the value that is being put may
+	 * have been loaded after that miss.
 	 */
 	private @Nullable CacheMiss takeLastMiss(EntryId id) {
 		CacheMiss last = this.parts.lastMiss().get();
@@ -431,7 +449,10 @@ final class CoherentCache implements Cache {
 		return (recent && this.caller == Caller.UNKNOWN) ? last : null;
 	}
 
-	/** For an entry that is not shared, this is a load, which no other instance sees. */
+	/**
+	 * If the entry is not shared, the value is treated as loaded, so other instances are
+	 * not notified.
+	 */
 	@Override
 	public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
 		EntryId id = id(key);
@@ -477,13 +498,13 @@ final class CoherentCache implements Cache {
 		takeLastMiss(id);
 		this.parts.loads().abandon(id);
 		this.parts.counts().removals().increment();
-		// Spring ignores the answer for an annotated method.
+		// Spring ignores the result for an annotated method.
 		return this.parts.writer().evict(id, waits(), answers && waits() && this.caller == Caller.UNKNOWN);
 	}
 
 	/**
 	 * Makes a change now, or after the commit.
-	 * @param id what to evict if the outcome of the transaction is unknown
+	 * @param id the entry to evict if the outcome of the transaction is unknown
 	 * @param report gets a failure that occurs after this method has returned
 	 */
 	private void change(Supplier<CompletableFuture<?>> change, EntryId id, Consumer<RuntimeException> report) {
@@ -514,7 +535,10 @@ final class CoherentCache implements Cache {
 		}
 	}
 
-	/** If the caller must not block, returns {@code null} and reports a failure later. */
+	/**
+	 * Waits for a request and returns its result. If the caller must not block, returns
+	 * {@code null} at once, and reports any failure asynchronously.
+	 */
 	@SuppressWarnings("UnnecessaryMethodReference") // hides the pool from the future
 	private @Nullable Object finish(CompletableFuture<?> request, Consumer<RuntimeException> report) {
 		if (waits()) {

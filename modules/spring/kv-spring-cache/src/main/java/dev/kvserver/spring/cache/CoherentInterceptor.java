@@ -14,8 +14,8 @@ import org.springframework.cache.interceptor.CacheResolver;
 
 /**
  * Takes the place of Spring's interceptor, to use {@linkplain CacheViews views} and
- * {@linkplain CacheCall calls}. It behaves like that one in an application without a
- * {@link KvCacheManager}. Thread-safe.
+ * {@linkplain CacheCall calls}. In an application without a {@link KvCacheManager}, it
+ * behaves like Spring's interceptor. Thread-safe.
  */
 @SuppressWarnings("serial")
 final class CoherentInterceptor extends CacheInterceptor {
@@ -30,7 +30,8 @@ final class CoherentInterceptor extends CacheInterceptor {
 	}
 
 	void activate() {
-		// Spring creates these under a lock, for which an event loop would have to wait.
+		// Create these now: Spring creates them lazily under a lock, which could block an
+		// event loop.
 		getKeyGenerator();
 		getErrorHandler();
 		this.active = true;

@@ -7,9 +7,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /**
  * A change of a cache that waits for the commit of a transaction.
  * <p>
- * Spring skips the remaining {@code afterCommit} callbacks if one throws. So changes come
- * first, and their failures are thrown last. A change that is made in such a callback
- * only gets {@code afterCompletion}.
+ * Spring skips the remaining {@code afterCommit} callbacks if one throws. Cache changes
+ * therefore run first, and their failures are thrown by a separate callback that runs
+ * last. A change that is registered during an {@code afterCommit} callback only receives
+ * {@code afterCompletion}, and is applied there.
  */
 final class DeferredChange implements TransactionSynchronization {
 
@@ -44,7 +45,10 @@ final class DeferredChange implements TransactionSynchronization {
 		return HIGHEST_PRECEDENCE;
 	}
 
-	/** By now, the callbacks of the application are registered. */
+	/**
+	 * Registers the callback that throws a failure. It runs last, since the application
+	 * has registered its own callbacks by now.
+	 */
 	@Override
 	public void beforeCompletion() {
 		TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {

@@ -5,17 +5,17 @@ import dev.kvserver.client.value.KvCodec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a cache that hands out copies keeps instead of a value other than {@code null}.
- * Only {@link CoherentCache} converts between the two.
+ * The form in which a cache that returns copies keeps a non-null value. Only
+ * {@link CoherentCache} converts between values and this form.
  */
 record EncodedValue(KvCodec<Object> codec, ByteString bytes) {
 
-	/** Returns what a caller gets for an object that a cache keeps. */
+	/** Converts a cached object to the value that is returned to the caller. */
 	static @Nullable Object decode(@Nullable Object kept) {
 		return (kept instanceof EncodedValue encoded) ? encoded.codec.decode(encoded.bytes) : kept;
 	}
 
-	/** Returns 0 for a value that is kept as it is. */
+	/** Returns the encoded size, or 0 for a value that is not encoded. */
 	static int sizeBytes(@Nullable Object kept) {
 		return (kept instanceof EncodedValue encoded) ? encoded.bytes.size() : 0;
 	}

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Identifies an entry of a cache. Most keys have a text that all instances agree on. The
  * others are local: only this instance can tell them apart.
  *
- * @param text what other instances know of the key
+ * @param text the text that identifies the key to other instances
  * @param hash the hash code, which stays the same if a key is mutated
  * @param localKey the key, if it is local
  */

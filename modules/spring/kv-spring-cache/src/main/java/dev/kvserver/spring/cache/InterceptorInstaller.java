@@ -24,9 +24,9 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * Replaces Spring's cache interceptors by {@link CoherentInterceptor}, and gives the
- * managers their error handler. The aspect of AspectJ and a subclass of the application
- * cannot be replaced. They get {@linkplain CacheViews views} from their resolvers and
- * managers instead.
+ * managers their error handler. The AspectJ aspect and an application's own interceptor
+ * subclass cannot be replaced. They get {@linkplain CacheViews views} from their
+ * resolvers and managers instead.
  */
 final class InterceptorInstaller
 		implements BeanPostProcessor, PriorityOrdered, BeanFactoryAware, SmartInitializingSingleton {
@@ -35,15 +35,18 @@ final class InterceptorInstaller
 	private ListableBeanFactory beans;
 
 	/**
-	 * To inject a parameter instead, Spring would create the application's factory beans
-	 * before it can bind any properties.
+	 * Used instead of an injected parameter. To resolve a parameter, Spring would create
+	 * the application's factory beans before it can bind any properties.
 	 */
 	@Override
 	public void setBeanFactory(BeanFactory beans) {
 		this.beans = (ListableBeanFactory) beans;
 	}
 
-	/** The creation of later post-processors can already create the interceptors. */
+	/**
+	 * This class is {@link PriorityOrdered}, since creating the later post-processors can
+	 * already create the interceptors.
+	 */
 	@Override
 	public int getOrder() {
 		return LOWEST_PRECEDENCE;
@@ -82,7 +85,10 @@ final class InterceptorInstaller
 		return (context) -> CacheViews.of(resolver.resolveCaches(context), context);
 	}
 
-	/** Where an aspect finds the resolvers and managers that operations name. */
+	/**
+	 * The bean factory in which an aspect looks up the resolvers and managers that cache
+	 * annotations refer to by name.
+	 */
 	@SuppressWarnings("serial")
 	private static final class NamedBeans extends DefaultListableBeanFactory {
 

@@ -16,9 +16,10 @@ import org.springframework.context.annotation.Primary;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the {@link KvCacheManager} of an
- * application with a provider of JCache. Hibernate's second-level cache can need Spring
+ * application with a JCache provider. Hibernate's second-level cache can need Spring
  * Boot's {@code javax.cache.CacheManager}, which is only defined while there is no other
- * cache manager. So this one follows, as the primary one.
+ * cache manager. The {@code KvCacheManager} is therefore defined after it, as the primary
+ * bean.
  */
 @AutoConfiguration(after = CacheAutoConfiguration.class)
 @ConditionalOnBean({ CacheAutoConfiguration.class, KvCacheAutoConfiguration.class, KvClient.class })

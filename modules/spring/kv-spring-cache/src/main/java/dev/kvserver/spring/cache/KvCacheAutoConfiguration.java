@@ -62,7 +62,7 @@ public final class KvCacheAutoConfiguration {
 		return new SharedFeature("caches", (beans) -> beans.has(KvCacheManager.class));
 	}
 
-	/** Also for a manager that the application creates itself. */
+	/** Defined unconditionally, since the application may create its own manager. */
 	@Bean
 	static InterceptorInstaller kvCacheInterceptorInstaller() {
 		return new InterceptorInstaller();
@@ -79,7 +79,10 @@ public final class KvCacheAutoConfiguration {
 
 	}
 
-	/** With a provider, {@link KvBesideJCacheAutoConfiguration} defines the manager. */
+	/**
+	 * Matches if there is no JCache provider. Otherwise,
+	 * {@link KvBesideJCacheAutoConfiguration} defines the manager.
+	 */
 	static final class NoJCacheProvider extends NoneNestedConditions {
 
 		NoJCacheProvider() {

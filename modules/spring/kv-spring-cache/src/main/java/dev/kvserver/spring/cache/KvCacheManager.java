@@ -42,22 +42,23 @@ import static java.util.Objects.requireNonNullElse;
 
 /**
  * Caches whose entries are in the heap of each instance, and are invalidated through the
- * store. An instance sees its own changes at once, and those of others after
- * {@link KvCacheProperties#getMaxStaleness()} at the latest. A cache is created when it
- * is first used, and accepts {@code null} values. Shared caches hand out copies of their
- * values.
+ * store. An instance sees its own changes at once, and the changes of other instances
+ * within {@link KvCacheProperties#getMaxStaleness()}. A cache is created when it is first
+ * used, and accepts {@code null} values. Shared caches return copies of their values.
  * <p>
- * Lookups do not fail if the store does: they miss. Puts and evictions block until the
- * store has acknowledged them, and throw the exceptions of {@link KvClient} otherwise. No
- * method waits on an event loop of Netty or a non-blocking thread of Reactor.
- * Thread-safe.
+ * If the store fails, a lookup is a miss rather than an error. Puts and evictions block
+ * until the store has acknowledged them, and throw the exceptions of {@link KvClient}
+ * otherwise. No method waits on an event loop of Netty or a non-blocking thread of
+ * Reactor. Thread-safe.
  */
 public final class KvCacheManager implements CacheManager, KvLocalState, AutoCloseable {
 
 	/** How long other instances wait for a loader that has died. */
 	private static final Duration LOCK_TIME = Duration.ofSeconds(5);
 
-	/** Times in nanoseconds and leases must not overflow. */
+	/**
+	 * The limit for durations, so that nanosecond times and lease TTLs do not overflow.
+	 */
 	static final Duration MAX_DURATION = Duration.ofDays(36_500);
 
 	private final StoreReader reader;
@@ -154,7 +155,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	}
 
 	/**
-	 * Sets how the values of a cache are shared and copied, instead of Java's
+	 * Sets the codec with which a cache shares and copies its values, instead of Java
 	 * serialization.
 	 * @param name the name of the cache, which must not have been used yet
 	 * @param codec the codec; it must accept all values of the cache, and gets no
@@ -167,7 +168,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		this.codecs.put(name, (KvCodec<Object>) codec);
 	}
 
-	/** Sets the format that each cache has if it hands out copies. */
+	/** Sets the format that each cache uses if it returns copies. */
 	void setFormats(Function<String, CacheFormat> formats) {
 		this.formats = formats;
 	}

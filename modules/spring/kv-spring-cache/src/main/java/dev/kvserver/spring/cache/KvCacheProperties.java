@@ -22,13 +22,14 @@ public class KvCacheProperties implements KvPropertyGroup {
 	private String prefix = "caches/";
 
 	/**
-	 * Longest time for which an instance uses an entry after another one has evicted or
-	 * changed it. Caches are bypassed while the store takes longer to respond.
+	 * Maximum time for which an instance may still use an entry after another instance
+	 * has evicted or changed it. Caches are bypassed while the store takes longer to
+	 * respond.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration maxStaleness = Duration.ofSeconds(2);
 
-	/** Time after which an entry expires, from when it was stored. */
+	/** Time after which an entry expires, counted from when it was stored. */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration timeToLive = Duration.ofMinutes(10);
 
@@ -41,8 +42,8 @@ public class KvCacheProperties implements KvPropertyGroup {
 	private boolean shared;
 
 	/**
-	 * Whether caches that are not shared hand out copies of their values, as shared ones
-	 * do. The default is true if the application has settings for Redis's caches.
+	 * Whether caches that are not shared return copies of their values, as shared caches
+	 * do. Defaults to true if the application has Redis cache settings.
 	 */
 	private boolean copyValues;
 
@@ -50,7 +51,7 @@ public class KvCacheProperties implements KvPropertyGroup {
 	private boolean transactionAware;
 
 	/**
-	 * Caches that exist from the start, by name. Each can have its own 'time-to-live',
+	 * Caches that exist at startup, by name. Each can have its own 'time-to-live',
 	 * 'max-entries', 'shared' and 'copy-values', as in 'kv.cache.caches.prices.shared'.
 	 */
 	private Map<String, Settings> caches = new LinkedHashMap<>();
@@ -119,10 +120,10 @@ public class KvCacheProperties implements KvPropertyGroup {
 		this.caches = caches;
 	}
 
-	/** The settings of one cache. Those that are not set are the same as for all. */
+	/** The settings of one cache. Unset properties default to the global settings. */
 	public static class Settings {
 
-		/** Time after which an entry expires, from when it was stored. */
+		/** Time after which an entry expires, counted from when it was stored. */
 		@DurationUnit(ChronoUnit.SECONDS)
 		private @Nullable Duration timeToLive;
 
@@ -132,7 +133,7 @@ public class KvCacheProperties implements KvPropertyGroup {
 		/** Whether values are kept in the store, too. */
 		private @Nullable Boolean shared;
 
-		/** Whether the cache hands out copies of its values even if it is not shared. */
+		/** Whether the cache returns copies of its values even if it is not shared. */
 		private @Nullable Boolean copyValues;
 
 		public @Nullable Duration getTimeToLive() {

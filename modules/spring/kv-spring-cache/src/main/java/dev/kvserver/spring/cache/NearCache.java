@@ -24,15 +24,15 @@ import static java.util.Objects.requireNonNull;
  * The entries of one cache in this instance. Thread-safe; lookups take no lock.
  * <p>
  * Each entry has the revision at which it was current, and only later changes remove it.
- * A load can end after the change that makes it obsolete has arrived. So the revisions of
- * changes are remembered, by the hash of the key, which needs no cleanup. A collision
- * only keeps a value from being stored.
+ * A change that makes a load obsolete can arrive before that load finishes. The revisions
+ * of changes are therefore recorded in fixed-size arrays, indexed by key hash, which need
+ * no cleanup. A hash collision is harmless: it only prevents a value from being cached.
  */
 final class NearCache {
 
 	private static final int SLOTS = 2048;
 
-	/** What the values of one cache may take, if they are encoded. */
+	/** The maximum total size of one cache's encoded values. */
 	private static final long MAX_BYTES = HeapLimit.BYTES / 4;
 
 	private final ChangeFeed feed;
@@ -46,7 +46,7 @@ final class NearCache {
 
 	private final Cache<Object, Entry> entries;
 
-	/** Changes name their entry by the text of its key. */
+	/** The entries by ID, since a change identifies its entry by the key's text. */
 	private final Map<EntryId, Entry> byId = new ConcurrentHashMap<>();
 
 	/** The entries with local keys, which are not in {@link #byId}. */
@@ -59,7 +59,7 @@ final class NearCache {
 
 	private final long[] evictedAt = new long[SLOTS];
 
-	/** When values in the store were deleted or replaced. */
+	/** The revisions at which values in the store were deleted or replaced. */
 	private final long[] replacedAt = new long[SLOTS];
 
 	private long clearedAt;
@@ -93,8 +93,8 @@ final class NearCache {
 	}
 
 	/**
-	 * The path of a hit. A flag that a timer clears would be cheaper than the clock, but
-	 * would still be set when a suspended process continues.
+	 * The hot path for hits. Reads the clock: a flag that a timer clears would be
+	 * cheaper, but would still be set when a suspended process resumes.
 	 */
 	@Nullable Entry find(Object key) {
 		long nowNanos = this.timer.nanoTime();
@@ -115,14 +115,14 @@ final class NearCache {
 		return new CacheMiss(key, id, isBlocked(id) ? null : epoch, revision, this.timer.nanoTime(), 0);
 	}
 
-	/** Whether no change of the key is known since a miss. */
+	/** Whether the key is unchanged since a miss, as far as this instance knows. */
 	synchronized boolean isCurrent(CacheMiss miss) {
 		FeedEpoch epoch = miss.epoch();
 		return epoch != null && !epoch.hasEnded() && !isBlocked(miss.id())
 				&& Math.max(clearedAt(miss.id()), this.changedAt[slot(miss.id())]) <= miss.revision();
 	}
 
-	/** Whether an eviction of the key is known after a revision. */
+	/** Whether the key is known to have been evicted after a revision. */
 	synchronized boolean isEvictedAfter(EntryId id, long revision) {
 		return Math.max(clearedAt(id), this.evictedAt[slot(id)]) > revision;
 	}
@@ -134,13 +134,15 @@ final class NearCache {
 
 	/**
 	 * Stores a value, unless it is obsolete.
-	 * @param miss has the revision after which any change removes the value
-	 * @param loadedAt the revision after which evictions remove it; not a later one
+	 * @param miss the miss; any change after its revision removes the value
+	 * @param loadedAt the revision after which an eviction removes the value; at most the
+	 * revision of the miss
 	 * @param value the value
 	 * @param remainingNanos limits the time to live
 	 */
 	void store(CacheMiss miss, long loadedAt, @Nullable Object value, long remainingNanos) {
-		// Lookups would find a key that the loader has mutated, but evictions would not.
+		// Skip a key that the loader has mutated: lookups would find its entry, but
+		// evictions would not.
 		if (CacheKeys.id(miss.key()).equals(miss.id())) {
 			storeIfCurrent(miss, loadedAt, value, remainingNanos);
 		}
@@ -164,7 +166,7 @@ final class NearCache {
 		this.entries.put(entry.key, entry);
 	}
 
-	/** Applies a change of any instance. Applying it again has no effect. */
+	/** Applies a change made by any instance. Idempotent. */
 	synchronized void apply(CacheChange change, FeedEpoch epoch, long revision) {
 		if (epoch.hasEnded()) {
 			return;
@@ -184,8 +186,8 @@ final class NearCache {
 	}
 
 	/**
-	 * Removes the copy of a shared value that was deleted or replaced in the store. Loads
-	 * stay current, since the value may only have expired.
+	 * Removes the copy of a shared value that was deleted or replaced in the store.
+	 * Running loads are not invalidated, since the value may only have expired.
 	 */
 	synchronized void replaced(EntryId id, long revision) {
 		this.replacedAt[slot(id)] = revision;
@@ -193,8 +195,8 @@ final class NearCache {
 	}
 
 	/**
-	 * Removes an entry, or all, and stores none until {@link #unblock} is called as
-	 * often.
+	 * Removes one entry or all entries, and prevents them from being stored until each
+	 * call of this method is matched by a call of {@link #unblock}.
 	 * @return whether there was an entry that had not expired
 	 */
 	synchronized boolean block(EntryId id) {
@@ -267,7 +269,8 @@ final class NearCache {
 	}
 
 	private boolean remove(Entry entry) {
-		// Caffeine does not find a key that was mutated.
+		// Invalidate the entry itself, since Caffeine cannot remove it if its key was
+		// mutated.
 		entry.epoch = null;
 		index(entry.id).remove(entry.id, entry);
 		return this.entries.asMap().remove(entry.key, entry) && !entry.isExpired(this.timer.nanoTime());
@@ -284,7 +287,7 @@ final class NearCache {
 
 		private final int weight;
 
-		/** Is {@code null} after the removal. */
+		/** Set to {@code null} when the entry is removed. */
 		private volatile @Nullable FeedEpoch epoch;
 
 		private final long revision;

@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 import reactor.core.scheduler.Schedulers;
 
-/** The threads that must never wait: those of Netty, and Reactor's non-blocking ones. */
+/**
+ * Support for threads that must never block: Netty's threads and Reactor's non-blocking
+ * threads.
+ */
 final class NonBlockingThreads {
 
 	private static final ClassLoader LOADER = NonBlockingThreads.class.getClassLoader();
@@ -22,7 +25,10 @@ final class NonBlockingThreads {
 	private static final @Nullable Class<?> NETTY_THREAD = ClassUtils.isPresent(NETTY, LOADER)
 			? ClassUtils.resolveClassName(NETTY, LOADER) : null;
 
-	/** The other pools of the JDK take a lock for each task, or start a thread. */
+	/**
+	 * A fork-join pool, since the JDK's other pools acquire a lock or start a thread when
+	 * a task is submitted.
+	 */
 	private static final ForkJoinPool SENDERS = new ForkJoinPool(Runtime.getRuntime().availableProcessors(), (pool) -> {
 		ForkJoinWorkerThread thread = ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(pool);
 		thread.setName("kv-cache-sender");
@@ -32,15 +38,16 @@ final class NonBlockingThreads {
 	private NonBlockingThreads() {
 	}
 
-	/** Whether this thread is one of them. */
+	/** Whether the current thread must never block. */
 	static boolean isCurrent() {
 		return (NETTY_THREAD != null && NETTY_THREAD.isInstance(Thread.currentThread()))
 				|| (REACTOR && Schedulers.isInNonBlockingThread());
 	}
 
 	/**
-	 * Runs a task that sends a request: at once, unless this thread is an event loop.
-	 * Sending can take locks, read random bytes, or read the disk of an embedded server.
+	 * Runs a task that sends a request: on the current thread or, if that is an event
+	 * loop, on a sender thread. Sending can take locks, read random bytes, or read the
+	 * disk of an embedded server.
 	 */
 	static void runOutside(Runnable task) {
 		if (isCurrent()) {
@@ -52,9 +59,9 @@ final class NonBlockingThreads {
 	}
 
 	/**
-	 * Returns a copy of a future for an event loop, whose further work must not occupy a
-	 * thread of the store.
-	 * @param result must not fail
+	 * Returns a copy of a future for a caller on an event loop. The copy completes on
+	 * another pool, so that the caller's dependent stages do not occupy a store thread.
+	 * @param result the future, which must not fail
 	 */
 	static <T> CompletableFuture<T> resumeAfter(CompletableFuture<T> result) {
 		CompletableFuture<T> resumed = new CompletableFuture<>();
@@ -67,7 +74,10 @@ final class NonBlockingThreads {
 		return resumed;
 	}
 
-	/** Reactor's hooks pass on the thread-locals that stand for its context. */
+	/**
+	 * Applies Reactor's schedule hooks, which propagate the thread-locals that mirror the
+	 * Reactor context.
+	 */
 	private static Runnable withContext(Runnable task) {
 		return REACTOR ? Schedulers.onSchedule(task) : task;
 	}

@@ -31,8 +31,9 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * Takes the names, sizes and expiry of caches from an application's configuration for
- * Caffeine or Redis, where {@code kv.cache} does not set them. An application with
- * settings for Redis can rely on copies, so it gets them.
+ * Caffeine or Redis, where {@code kv.cache} does not set them. An application with Redis
+ * settings may rely on receiving copies of cached values, so copying is enabled for it by
+ * default.
  */
 final class ProviderSettings {
 
@@ -51,7 +52,7 @@ final class ProviderSettings {
 			KvCacheProperties target) {
 		CaffeineCacheManager caffeine = caffeine(context, common);
 		List<String> names = List.copyOf(caffeine.getCacheNames());
-		// A cache that nobody has configured shows the defaults.
+		// Read the defaults from a new cache that has no configuration of its own.
 		caffeine.setCacheNames(null);
 		Limits defaults = limits(caffeine, ProviderSettings.class.getName());
 		CacheProperties.Redis redisProperties = common.getRedis();
@@ -98,7 +99,7 @@ final class ProviderSettings {
 	@SuppressWarnings("unchecked")
 	private static CaffeineCacheManager caffeine(ListableBeanFactory beans, CacheProperties common) {
 		CaffeineCacheManager manager = new CaffeineCacheManager();
-		// Caffeine refuses refreshAfterWrite without a loader.
+		// Caffeine rejects refreshAfterWrite without a loader.
 		manager.setCacheLoader((key) -> key);
 		String specification = common.getCaffeine().getSpec();
 		beans.getBeanProvider(Caffeine.class).ifUnique(manager::setCaffeine);

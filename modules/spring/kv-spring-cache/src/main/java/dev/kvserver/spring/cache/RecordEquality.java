@@ -13,8 +13,9 @@ import org.springframework.asm.SpringAsmInfo;
 import org.springframework.util.ClassUtils;
 
 /**
- * Finds out whether a record has the {@code equals} that the compiler generates. Only its
- * class file shows that. Without one, as in a native image, the method must be final.
+ * Finds out whether a record has the {@code equals} that the compiler generates. Only the
+ * class file shows this reliably. If the class file is unavailable, as in a native image,
+ * a final {@code equals} is assumed to be generated.
  */
 final class RecordEquality extends ClassVisitor {
 

@@ -23,8 +23,8 @@ import org.springframework.data.redis.serializer.RedisSerializationContext.Seria
 import static java.util.Objects.requireNonNull;
 
 /**
- * The settings in an application's beans for Redis. Only loaded if Spring Data Redis is
- * on the class path.
+ * The cache settings from an application's Redis configuration beans. Only loaded if
+ * Spring Data Redis is on the class path.
  */
 final class RedisSettings {
 
@@ -39,8 +39,10 @@ final class RedisSettings {
 	}
 
 	/**
-	 * Returns nothing if the application has no such beans.
-	 * @param properties what the properties say, which a bean of the defaults overrides
+	 * Reads the settings. Returns an empty result if the application has no Redis cache
+	 * configuration beans.
+	 * @param properties the format from the configuration properties, which a
+	 * {@link RedisCacheConfiguration} bean overrides
 	 */
 	static Optional<RedisSettings> of(ApplicationContext beans, CacheFormat properties) {
 		RedisCacheConfiguration defaults = beans.getBeanProvider(RedisCacheConfiguration.class).getIfUnique();
@@ -62,7 +64,10 @@ final class RedisSettings {
 		return Optional.of(settings);
 	}
 
-	/** The builder does not tell whether a customizer has made it transaction-aware. */
+	/**
+	 * Warns if there is a customizer, since the builder does not reveal whether
+	 * transaction awareness was enabled.
+	 */
 	void warnOfTransactions() {
 		if (this.customized) {
 			logger.warn("A call of transactionAware() in a RedisCacheManagerBuilderCustomizer is not carried over. "
@@ -70,7 +75,10 @@ final class RedisSettings {
 		}
 	}
 
-	/** Values that the application gave Redis as JSON need not be serializable. */
+	/**
+	 * Returns a format that uses the Redis serializer, since values that the application
+	 * stored in Redis as JSON may not be {@code Serializable}.
+	 */
 	CacheFormat format(String cache) {
 		RedisCacheConfiguration configuration = this.builder.getCacheConfigurationFor(cache)
 			.orElse(this.builder.cacheDefaults());
@@ -81,7 +89,10 @@ final class RedisSettings {
 				configuration.getAllowCacheNullValues());
 	}
 
-	/** A function of the application could give each instance another prefix. */
+	/**
+	 * Returns the prefix if it is constant. A custom prefix function is ignored, since it
+	 * could return a different prefix in each instance.
+	 */
 	private static String namePrefix(String cache, CacheKeyPrefix prefix) {
 		if (prefix.getClass() == CacheKeyPrefix.prefixed("").getClass()) {
 			String text = prefix.compute("");

@@ -49,7 +49,7 @@ import org.springframework.cache.support.SimpleValueWrapper;
  * an absent key leaves no trace that a transaction could compare. So a miss creates a
  * marker, an eviction deletes it, and the value is only stored if the marker is still the
  * same. Markers ({@code misses/books/Long:42}) and values ({@code values/books/Long:42})
- * end with their leases, unless the {@link CacheEvictor} deletes them earlier.
+ * expire with their leases, unless the {@link CacheEvictor} deletes them earlier.
  */
 final class SharedValues {
 
@@ -58,13 +58,16 @@ final class SharedValues {
 
 	private static final Log logger = LogFactory.getLog(SharedValues.class);
 
-	/** Stands for {@code null}, and precedes the bytes of a codec that begin with it. */
+	/**
+	 * The encoding of {@code null}. Also prepended as an escape to an encoded value that
+	 * starts with this byte.
+	 */
 	private static final ByteString NULL = ByteString.copyFrom(new byte[1]);
 
 	/** The format level that introduced this layout of a value. */
 	private static final byte LEVEL = 1;
 
-	/** The level and the id of the lease. */
+	/** The size of the header, which holds the format level and the lease ID. */
 	private static final int HEADER_BYTES = 1 + Long.BYTES;
 
 	private final StoreReader reader;
@@ -106,12 +109,12 @@ final class SharedValues {
 	 * The result of a lookup.
 	 *
 	 * @param miss the lookup, with the revision of the response
-	 * @param value what was found, {@code null} for nothing
+	 * @param value the value that was found, or {@code null} if there is none
 	 * @param remainingNanos the time until the value expires
 	 */
 	record LookupResult(CacheMiss miss, @Nullable ValueWrapper value, long remainingNanos) {
 
-		/** A value that this instance has. */
+		/** Returns the result of a lookup in this instance, without the store. */
 		static LookupResult local(CacheMiss miss, @Nullable ValueWrapper value) {
 			return new LookupResult(miss, value, 0);
 		}
@@ -131,7 +134,7 @@ final class SharedValues {
 			.thenApply((response) -> found(miss, response, 0));
 	}
 
-	/** Reads a value, and creates a marker unless there is one. */
+	/** Reads a value, and creates a marker unless one exists already. */
 	CompletableFuture<LookupResult> mark(CacheMiss miss) {
 		Write.Transaction txn = expiring(MARKER_TIME,
 				(lease) -> TxnRequest.newBuilder()
@@ -207,8 +210,8 @@ final class SharedValues {
 	}
 
 	/**
-	 * Sets a value. If the miss has a marker, and the key was evicted since, the value
-	 * may be old as well as new. The key is deleted then.
+	 * Sets a value. If the miss has a marker and the key has been evicted since the miss,
+	 * the value may be stale, so the key is deleted instead.
 	 */
 	CompletableFuture<TxnResponse> put(CacheMiss miss, ByteString value, RequestOp announcement) {
 		Write.Transaction txn = expiring(this.timeToLive, (lease) -> TxnRequest.newBuilder()
@@ -231,7 +234,7 @@ final class SharedValues {
 		return this.writer.submit(write.within(this.budget, WriteCost.ofNewKey(bytes)));
 	}
 
-	/** Sets a value, unless one was stored since a read has found none. */
+	/** Sets a value, unless another value has been stored since the miss. */
 	CompletableFuture<TxnResponse> putIfStillAbsent(CacheMiss miss, ByteString value, RequestOp announcement) {
 		Write.Transaction txn = expiring(this.timeToLive,
 				(lease) -> TxnRequest.newBuilder()
@@ -242,20 +245,22 @@ final class SharedValues {
 	}
 
 	/**
-	 * Evicts an entry, or all. The transaction succeeds if there was a value, since only
-	 * that can be found out after a lost response.
+	 * Evicts one entry or all entries. The transaction's success indicates whether a
+	 * value existed, since after a lost response only the success can be determined, not
+	 * the number of deleted keys.
 	 */
 	CompletableFuture<TxnResponse> evictIfPresent(EntryId id, RequestOp announcement) {
 		RequestOp deletion = deleteOp(this.values, id);
 		DeleteRangeRequest keys = deletion.getRequestDeleteRange();
-		// A comparison has to hold for each key of a range, so it cannot leave out the
-		// expired ones there.
+		// A range comparison must hold for every key in the range, so it cannot ignore
+		// the expired keys.
 		Compare present = id.equals(EntryId.ALL) ? Requests.createdAt(keys.getKey(), 0)
 			.toBuilder()
 			.setRangeEnd(keys.getRangeEnd())
 			.setResult(Compare.CompareResult.GREATER)
 			.build() : Expiry.notExpired(this.scheduler.timer(), keys.getKey());
-		// An attempt that was given up fails, too, and must leave a live value alone.
+		// An abandoned attempt that arrives late also runs the failure branch, so that
+		// branch must not delete an unexpired value.
 		TxnRequest deleteExpired = TxnRequest.newBuilder().addCompare(present).addFailure(deletion).build();
 		TxnRequest txn = TxnRequest.newBuilder()
 			.addCompare(present)
@@ -268,14 +273,14 @@ final class SharedValues {
 		return this.writer.submit(Write.of(txn).atMostOnce(WriteEvidence.NONE));
 	}
 
-	/** The operations that evict an entry, or all. */
+	/** The operations that evict one entry or all entries. */
 	List<RequestOp> evict(EntryId id) {
 		return List.of(deleteOp(this.values, id), deleteOp(this.misses, id));
 	}
 
 	/**
-	 * The id of the lease, which contains the deadline, is encrypted with the value. A
-	 * writer could otherwise prolong the value with another lease.
+	 * Encrypts the lease ID, which contains the deadline, together with the value.
+	 * Otherwise, a client could extend the value's lifetime by attaching another lease.
 	 */
 	private RequestOp putOp(CacheMiss miss, ByteString value, long lease) {
 		ByteString key = valueKey(miss);

@@ -14,8 +14,8 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 
 /**
  * The registration of this application's web server. The host and port are unknown until
- * that has started, since the port can be chosen then. The application can change the
- * metadata at any time.
+ * the web server has started, since the port may be chosen at startup. The application
+ * can change the metadata at any time.
  */
 class ApplicationInstance implements Registration {
 
@@ -50,7 +50,8 @@ class ApplicationInstance implements Registration {
 	}
 
 	/**
-	 * Keeps the application's changes of the metadata, unless they were configured anew.
+	 * Sets the instance. Metadata that the application has changed is kept, unless the
+	 * configured value of the same entry has changed too.
 	 */
 	synchronized void setInstance(KvServiceInstance started) {
 		this.configured.keySet()
@@ -66,7 +67,7 @@ class ApplicationInstance implements Registration {
 		this.instance = started;
 	}
 
-	/** Whether it waits to be registered until the application accepts traffic. */
+	/** Whether registration is postponed until the application accepts traffic. */
 	boolean isWithheld() {
 		return this.withheld;
 	}

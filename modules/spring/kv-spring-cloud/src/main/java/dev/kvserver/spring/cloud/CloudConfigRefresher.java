@@ -69,7 +69,10 @@ final class CloudConfigRefresher implements KvConfigRefresher {
 		this.beans.getBeanProvider(ImportedLogLevels.class).ifAvailable(ImportedLogLevels::update);
 	}
 
-	/** Published right after the event that Spring Cloud waits for. */
+	/**
+	 * Handles the readiness event, which is published right after the
+	 * {@code ApplicationReadyEvent} that Spring Cloud waits for.
+	 */
 	@EventListener
 	void onReadiness(AvailabilityChangeEvent<ReadinessState> event) {
 		if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC) {

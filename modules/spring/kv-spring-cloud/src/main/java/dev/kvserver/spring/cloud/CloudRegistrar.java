@@ -62,7 +62,7 @@ final class CloudRegistrar implements KvRegistrar, AutoServiceRegistration {
 			this.context.publishEvent(new InstanceRegisteredEvent<>(this, this.application));
 		}
 		catch (RuntimeException | Error ex) {
-			// The caller gets no registration that it could close.
+			// Deregister here, since the caller gets no registration that it could close.
 			deregister();
 			throw ex;
 		}

@@ -60,7 +60,7 @@ final class HttpServices {
 	 * @param services finds their instances
 	 * @param prefix the prefix of the names of these services
 	 * @param onChange called with the name of a service if its instances have changed, or
-	 * with an empty name if those of any service may have
+	 * with an empty name if any service may have changed
 	 */
 	HttpServices(KvClient client, KvServices services, String prefix, Consumer<String> onChange) {
 		ClientParts parts = ClientInternals.of(client);
@@ -87,7 +87,10 @@ final class HttpServices {
 				.toList());
 	}
 
-	/** Any client can write an address, and each call to a malformed one would fail. */
+	/**
+	 * Filters out malformed addresses, which any client can write, and to which every
+	 * call would fail.
+	 */
 	private static boolean hasValidAddress(KvServiceInstance instance) {
 		try {
 			String authority = HostAndPort.fromString(instance.address()).toString();
@@ -98,13 +101,13 @@ final class HttpServices {
 		}
 	}
 
-	/** There can be any number of names over time. */
+	/** Closes unused watches, since any number of services can be requested over time. */
 	private void closeUnused() {
 		long now = System.nanoTime();
 		this.watched.forEach((name, service) -> {
 			if (now - service.usedNanos > KEPT_NANOS && this.watched.remove(name, service)) {
 				service.watch.close();
-				// A cached list would not be updated any more.
+				// Report a change, since a cached instance list would become stale.
 				this.onChange.accept(name);
 			}
 		});
@@ -131,7 +134,9 @@ final class HttpServices {
 				.toList());
 	}
 
-	/** Any client can write a key below the prefix, also one that names no service. */
+	/**
+	 * Any client can write a key below the prefix, including a key that names no service.
+	 */
 	private static boolean isValid(String name) {
 		return !name.isEmpty() && !name.endsWith("/");
 	}
@@ -177,7 +182,10 @@ final class HttpServices {
 			return true;
 		}
 
-		/** The missed changes can be those of any service. */
+		/**
+		 * Reports a change to all services, since the missed events could affect any of
+		 * them.
+		 */
 		@Override
 		public long onCompacted(long compactRevision) {
 			HttpServices.this.onChange.accept("");

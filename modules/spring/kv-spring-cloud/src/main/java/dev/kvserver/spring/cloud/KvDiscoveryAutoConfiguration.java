@@ -39,8 +39,8 @@ import reactor.core.publisher.Flux;
 public final class KvDiscoveryAutoConfiguration {
 
 	/**
-	 * The value of the event must change, since its listeners compare it with the
-	 * previous one.
+	 * Each {@link HeartbeatEvent} gets a new value, since listeners compare it with the
+	 * previous value to detect a change.
 	 */
 	@Bean
 	@ConditionalOnMissingBean

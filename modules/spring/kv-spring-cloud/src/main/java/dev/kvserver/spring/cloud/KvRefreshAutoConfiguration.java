@@ -15,9 +15,9 @@ import org.springframework.context.annotation.Bean;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} that refreshes the application when
- * configuration that was imported with {@code spring.config.import=kv:} changes. Spring
- * Cloud's bootstrap context does not read such configuration again, so this does not
- * apply to it.
+ * configuration that was imported with {@code spring.config.import=kv:} changes. Does not
+ * apply if the application uses Spring Cloud's bootstrap context, which does not reload
+ * imported configuration.
  */
 @AutoConfiguration(after = RefreshAutoConfiguration.class)
 @ConditionalOnClass({ ConfigDataContextRefresher.class, KvConfigRefresher.class })

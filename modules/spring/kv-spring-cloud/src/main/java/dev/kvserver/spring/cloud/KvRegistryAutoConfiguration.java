@@ -64,7 +64,10 @@ public final class KvRegistryAutoConfiguration {
 				context.getBeanNamesForType(ApplicationRegistration.class, false, false).length > 0);
 	}
 
-	/** Another registry's auto-configuration may add its own beans after these. */
+	/**
+	 * Selects the registry and the registration by bean name, since another registry's
+	 * auto-configuration may add beans of the same types later.
+	 */
 	@Bean
 	@ConditionalOnMissingBean(KvRegistrar.class)
 	@ConditionalOnBean(KvServiceRegistry.class)
@@ -78,7 +81,8 @@ public final class KvRegistryAutoConfiguration {
 	/** Finds the application's wrapper of a registry, or else the registry itself. */
 	@SuppressWarnings("unchecked") // a wrapper accepts what it passes on
 	private static ServiceRegistry<Registration> outermost(String name, ConfigurableListableBeanFactory beans) {
-		// Dependencies are only known of the beans that exist.
+		// Instantiate all registries first, since Spring only knows the dependencies of
+		// beans that exist.
 		Set<String> registries = beans.getBeansOfType(ServiceRegistry.class).keySet();
 		return Stream.of(beans.getDependentBeans(name))
 			.filter(registries::contains)

@@ -16,7 +16,7 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.util.StringUtils;
 
 /**
- * The state of the {@link KvServiceRegistry}. It is a bean of its own, since a
+ * The state of the {@link KvServiceRegistry}. It is a separate bean, since a
  * post-processor may wrap the registry. Thread-safe.
  */
 final class Registrations {
@@ -28,10 +28,10 @@ final class Registrations {
 	/** The instances that accept traffic, by their keys. Guarded by this. */
 	private final Map<String, Registration> ready = new HashMap<>();
 
-	/** The keys of those that were taken out of service. Guarded by this. */
+	/** The keys of the instances that were taken out of service. Guarded by this. */
 	private final Set<String> outOfService = new HashSet<>();
 
-	/** Those that are ready and in service, by their keys. Guarded by this. */
+	/** The instances that are ready and in service, by their keys. Guarded by this. */
 	private final Map<String, KvRegistration> active = new HashMap<>();
 
 	Registrations(KvServices services, String prefix) {
@@ -96,7 +96,11 @@ final class Registrations {
 		this.ready.clear();
 	}
 
-	/** The application keeps its status when it gets its port, and with that its id. */
+	/**
+	 * Returns the map key of a registration. The application's own registration has a
+	 * constant key, so that it keeps its status when its port, and thus its id, is
+	 * assigned.
+	 */
 	private static String key(Registration registration) {
 		return (registration instanceof ApplicationInstance) ? ""
 				: registration.getServiceId() + "/" + id(registration);

@@ -8,7 +8,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
  * The current value of a {@link ConfigurationProperties @ConfigurationProperties} type.
  * Inject it with that type, as {@code KvConfig<Limits>}; the type does not have to be a
  * bean. When imported configuration changes, a new value is bound and validated. If that
- * fails, the change is refused, and the last good value remains. Thread-safe.
+ * fails, the change is rejected, and the last good value remains. Thread-safe.
  *
  * @param <T> a record, another class with constructor binding, or a JavaBean
  */
@@ -24,8 +24,8 @@ public interface KvConfig<T> {
 	/**
 	 * Adds a listener for later values. It is called on the thread that reloads the
 	 * configuration, and may block. An exception is logged, and does not undo the change.
-	 * @param listener receives each new value, after {@link #get} returns it
-	 * @return removes the listener
+	 * @param listener receives each new value, once it is visible through {@link #get}
+	 * @return a callback that removes the listener
 	 */
 	Runnable onChange(Consumer<? super T> listener);
 

@@ -10,7 +10,7 @@ import org.springframework.context.ApplicationEvent;
  * Published when imported configuration has changed and the environment contains the new
  * values. Changes within {@code kv.config.settle-time} cause a single event. Published on
  * a dedicated thread, so listeners may block. A listener that throws an exception rejects
- * the change: the environment gets the previous values, and another event is published.
+ * the change: the previous values are restored, and another event is published.
  */
 public final class KvConfigChangedEvent extends ApplicationEvent {
 

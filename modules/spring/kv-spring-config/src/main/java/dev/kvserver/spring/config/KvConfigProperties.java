@@ -31,28 +31,28 @@ public class KvConfigProperties implements KvPropertyGroup {
 
 	/**
 	 * Allowed properties whose imported values may contain expressions and placeholders.
-	 * A name includes the properties below it. Whoever can write their keys can read all
-	 * secrets of the application and run code in it.
+	 * A name includes the properties below it. Anyone who can write the keys of these
+	 * properties can read all secrets of the application and run code in it.
 	 */
 	private List<String> allowExpressions = new ArrayList<>();
 
 	/**
 	 * Prefix of the keys that 'spring.config.import=kv:' reads. It is followed by
-	 * 'application' for the keys of all applications, and by 'spring.application.name'
-	 * for those of this one.
+	 * 'application' for keys that all applications share, and by the value of
+	 * 'spring.application.name' for this application's own keys.
 	 */
 	private String prefix = "config/";
 
 	/**
-	 * Format of the configuration: 'key-value' is a key for each property, such as
-	 * 'config/orders/mail/host'; 'yaml' and 'properties' are a document in the key
-	 * 'config/orders/data'; 'files' are documents in keys that are named like files, such
-	 * as 'config/orders-dev.yml'.
+	 * Format of the configuration. With 'key-value', each property has its own key, such
+	 * as 'config/orders/mail/host'. With 'yaml' and 'properties', one document is stored
+	 * in a key such as 'config/orders/data'. With 'files', documents are stored in keys
+	 * that are named like files, such as 'config/orders-dev.yml'.
 	 */
 	private Format format = Format.KEY_VALUE;
 
 	/**
-	 * Whether to fail the start if the server of an import is unavailable. When disabled,
+	 * Whether startup fails if the server to import from is unavailable. When disabled,
 	 * all imports are optional, as with 'optional:kv:'.
 	 */
 	private boolean failFast = true;

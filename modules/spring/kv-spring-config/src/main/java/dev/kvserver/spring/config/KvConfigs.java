@@ -9,7 +9,7 @@ public interface KvConfigs {
 
 	/**
 	 * Returns the holder of a type. The first call binds its value, and throws an
-	 * exception if that is not valid.
+	 * exception if the value is not valid.
 	 * @param <T> the type
 	 * @param type a class with {@link ConfigurationProperties @ConfigurationProperties}
 	 * @return the holder, the same for all callers

@@ -10,10 +10,10 @@ import org.springframework.boot.actuate.endpoint.web.PathMappedEndpoints;
 import org.springframework.boot.actuate.endpoint.web.WebServerNamespace;
 
 /**
- * The paths of the Actuator, which must answer while the store does not. A request for
- * them waits only briefly for its session, and then continues like one without a cookie.
- * So it has no rights from that session. It gets no new session either, whose cookie
- * would replace that of the visitor.
+ * The Actuator's paths, which must respond even while the store is unavailable. A request
+ * for one of these paths waits only briefly for its session, and then continues as if it
+ * had no session cookie, without the session's permissions. It does not get a new session
+ * either, since the new cookie would replace the visitor's existing cookie.
  */
 final class ActuatorPaths {
 

@@ -21,7 +21,7 @@ import org.springframework.core.annotation.Order;
 import org.springframework.session.web.http.SessionRepositoryFilter;
 
 /**
- * Hides a session that cannot be read from servlet requests for {@link ActuatorPaths}.
+ * Treats an unreadable session as absent in servlet requests for {@link ActuatorPaths}.
  */
 @Order(SessionRepositoryFilter.DEFAULT_ORDER + 1)
 final class ActuatorSessionFilter implements Filter {

@@ -19,14 +19,18 @@ import org.springframework.session.events.SessionCreatedEvent;
 import org.springframework.util.ClassUtils;
 
 /**
- * Warns of listeners for new sessions while their event is switched off. Listeners for
- * all events do not count, nor do those of Spring, which only pass the event on.
+ * Warns if the application listens for new sessions while created events are disabled.
+ * Ignores listeners that accept all events, and Spring's own listeners, which only
+ * forward the event.
  */
 final class CreatedListenerCheck implements ApplicationListener<ContextRefreshedEvent> {
 
 	private static final Logger logger = LoggerFactory.getLogger(CreatedListenerCheck.class);
 
-	/** What Spring Security's {@code HttpSessionEventPublisher} makes of the event. */
+	/**
+	 * The event that Spring Security's {@code HttpSessionEventPublisher} publishes for a
+	 * new session.
+	 */
 	private static final String SECURITY_EVENT = "org.springframework.security.web.session.HttpSessionCreatedEvent";
 
 	private final ApplicationContext context;
@@ -67,7 +71,7 @@ final class CreatedListenerCheck implements ApplicationListener<ContextRefreshed
 		}
 	}
 
-	/** A class of its own, since a reactive application lacks the Servlet API. */
+	/** A separate class, since a reactive application lacks the Servlet API. */
 	private static final class ServletListeners {
 
 		static void add(ApplicationContext context, Set<String> names) {

@@ -9,9 +9,9 @@ import org.springframework.web.server.WebFilter;
 import org.springframework.web.server.WebFilterChain;
 
 /**
- * Commits a response without a body, such as a redirect to the login page. That saves the
- * session. WebFlux would only do it after its exception handlers, so a store that refuses
- * the session would give 500 instead of 503.
+ * Commits a response without a body, such as a redirect to the login page. Committing
+ * saves the session. WebFlux would only commit after its exception handlers have run, so
+ * a session that the store rejects would result in status 500 instead of 503.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class EarlyCommitFilter implements WebFilter {

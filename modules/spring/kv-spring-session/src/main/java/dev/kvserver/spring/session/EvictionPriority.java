@@ -1,6 +1,6 @@
 package dev.kvserver.spring.session;
 
-/** Which sessions {@link SessionCleanup} evicts first, in that order. */
+/** The kinds of sessions, in the order in which {@link SessionCleanup} evicts them. */
 enum EvictionPriority {
 
 	/** Only known to the request that has created it, like most sessions of a flood. */

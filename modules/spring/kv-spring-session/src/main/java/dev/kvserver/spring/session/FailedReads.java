@@ -16,7 +16,7 @@ import org.springframework.web.context.request.RequestContextHolder;
  */
 final class FailedReads {
 
-	/** The attribute of a request for one of the {@link ActuatorPaths}. */
+	/** The attribute that marks a request for one of the {@link ActuatorPaths}. */
 	static final String ACTUATOR = FailedReads.class.getName() + ".ACTUATOR";
 
 	private static final String FAILURE = FailedReads.class.getName();

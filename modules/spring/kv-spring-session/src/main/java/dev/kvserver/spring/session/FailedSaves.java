@@ -11,7 +11,7 @@ import dev.kvserver.client.internal.call.CallFailures;
 
 /**
  * Lets a servlet request try only once to save its session in an unavailable or full
- * store. Spring Session saves whenever the response is about to be sent, also by an
+ * store. Spring Session saves whenever the response is about to be sent, even by an
  * exception handler, and again at the end of its filter. The request is no longer bound
  * to the thread by then, so the session holds the failure.
  */
@@ -36,13 +36,14 @@ final class FailedSaves {
 				session.saveFailure(failure);
 			}
 		}
-		// A server error does not tell the visitor that anything was stored.
+		// No need to throw after a server error, which already tells the visitor that the
+		// request has failed.
 		if (failure.response().getStatus() < HttpServletResponse.SC_INTERNAL_SERVER_ERROR) {
 			throw failure.cause();
 		}
 	}
 
-	/** Returns {@code null} unless the session is that of the current request. */
+	/** Returns {@code null} unless the session belongs to the current request. */
 	private static @Nullable HttpServletResponse responseOf(KvSession session) {
 		if (FailedReads.isInRequest()
 				&& RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes current) {

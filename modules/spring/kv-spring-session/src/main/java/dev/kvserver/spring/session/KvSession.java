@@ -40,7 +40,7 @@ public final class KvSession implements Session {
 
 	private final boolean wasRead;
 
-	/** By the clock of the system. */
+	/** When this object was created, according to the system clock. */
 	private final Instant constructed = Instant.now();
 
 	/** The attributes as they were read or last encoded. */
@@ -49,7 +49,10 @@ public final class KvSession implements Session {
 	/** The attributes that the application has read or set. */
 	private final Map<String, Object> values = new HashMap<>();
 
-	/** The names of those that it has set or removed since the last save. */
+	/**
+	 * The names of the attributes that the application has set or removed since the last
+	 * save.
+	 */
 	private final Set<String> assigned = new HashSet<>();
 
 	private volatile FailedSaves.@Nullable Failure saveFailure;
@@ -68,7 +71,7 @@ public final class KvSession implements Session {
 
 	private Duration timeout;
 
-	/** The result of the last save, which the next one waits for. */
+	/** The result of the last save, which the next save waits for. */
 	private CompletableFuture<Saved> saved;
 
 	/** Creates a session that is not in the store. */
@@ -169,9 +172,9 @@ public final class KvSession implements Session {
 
 	/**
 	 * Sets the time of the last access. Spring passes the current time of the system. If
-	 * the client has another clock, as in tests, its current time is used instead. If the
-	 * stored session could expire during the request, the time is stored at once, in the
-	 * background.
+	 * the client uses a different clock, as in tests, that clock's current time is used
+	 * instead. If the stored session could expire during the request, the time is stored
+	 * at once, in the background.
 	 */
 	@Override
 	public void setLastAccessedTime(Instant time) {
@@ -187,7 +190,7 @@ public final class KvSession implements Session {
 				if (current && couldExpireDuringRequest(now)) {
 					Instant access = this.accessed;
 					CompletableFuture<Saved> previous = this.saved;
-					// After a failure, the save of the request stores the time.
+					// If this fails, the request's regular save stores the time.
 					this.saved = previous.thenCompose((last) -> storeAccess(last, access))
 						.exceptionally((failure) -> previous.join());
 				}
@@ -210,7 +213,10 @@ public final class KvSession implements Session {
 		return this.accessed;
 	}
 
-	/** Sets the timeout. With 0, the session ends, and a negative one means no limit. */
+	/**
+	 * Sets the timeout. Zero expires the session at once, and a negative value means no
+	 * limit.
+	 */
 	@Override
 	public void setMaxInactiveInterval(Duration interval) {
 		change(() -> {
@@ -262,8 +268,9 @@ public final class KvSession implements Session {
 	}
 
 	/**
-	 * An object that was read can have other bytes than the one that was written, such as
-	 * a map with more buckets. Saving those would undo the changes of other requests.
+	 * Whether two encodings represent the same value. An unchanged object can encode
+	 * differently after it was decoded, for example a map that now has more buckets.
+	 * Saving the new bytes would undo the changes of other requests.
 	 */
 	private boolean isSame(String name, ByteString before, ByteString now) {
 		if (before.equals(now)) {
@@ -292,7 +299,7 @@ public final class KvSession implements Session {
 		this.saveFailure = failure;
 	}
 
-	/** Whether an attribute was asked for that cannot be decoded. */
+	/** Whether a requested attribute could not be decoded. */
 	synchronized boolean hasMissedAttribute() {
 		return this.missedAttribute;
 	}
@@ -334,9 +341,10 @@ public final class KvSession implements Session {
 	 * @param content this session as it was read or last saved
 	 * @param stored the last known version, which can have changes of other requests;
 	 * {@code null} if the session is new
-	 * @param unknown the failure of a save that may have been applied. It is not
-	 * repeated, since that could undo later changes
-	 * @param unsaved what the saves that have failed since were to set
+	 * @param unknown the failure of a save that may have been applied. That save is not
+	 * retried, since that could undo later changes
+	 * @param unsaved the assignments of the saves that have failed since the last
+	 * successful save
 	 */
 	private record Saved(SessionRecord content, @Nullable StoredSession stored, @Nullable KvException unknown,
 			Assigned unsaved) {

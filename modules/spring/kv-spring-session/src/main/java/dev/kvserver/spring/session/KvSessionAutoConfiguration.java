@@ -65,7 +65,10 @@ public final class KvSessionAutoConfiguration {
 
 	private static final String ACTUATOR = "org.springframework.boot.actuate.endpoint.web.PathMappedEndpoints";
 
-	/** Not injected by its type, since it is unsafe for values without encryption. */
+	/**
+	 * Not a candidate for injection by type, since Java serialization is unsafe for
+	 * unencrypted values.
+	 */
 	@Bean(defaultCandidate = false)
 	@ConditionalOnMissingBean(name = "kvSessionCodec")
 	KvCodec<Object> kvSessionCodec(ConfigurableBeanFactory beans) {
@@ -101,11 +104,14 @@ public final class KvSessionAutoConfiguration {
 		if (!StringUtils.hasText(name)) {
 			name = packages(beans).stream().min(Comparator.naturalOrder()).orElse("application");
 		}
-		// With a slash, the keys of one application could be among those of another.
+		// Encode the name: a slash could nest one application's keys in another's prefix.
 		return "sessions/" + URLEncoder.encode(name, StandardCharsets.UTF_8) + "/";
 	}
 
-	/** A timeout of 0 is no limit for web servers, but the end for Spring Session. */
+	/**
+	 * Rejects a timeout of 0, which means no limit to web servers, but immediate expiry
+	 * to Spring Session.
+	 */
 	private static Duration timeout(SessionTimeout configured) {
 		Duration timeout = Objects.requireNonNullElse(configured.getTimeout(),
 				MapSession.DEFAULT_MAX_INACTIVE_INTERVAL);

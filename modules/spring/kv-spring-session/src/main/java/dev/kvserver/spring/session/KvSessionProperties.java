@@ -19,14 +19,14 @@ public class KvSessionProperties implements KvPropertyGroup {
 	private boolean enabled = true;
 
 	/**
-	 * Prefix of the keys of all sessions. By default, 'sessions/' and the name of the
-	 * application, or its package if it has no name.
+	 * Prefix of the keys of all sessions. Defaults to 'sessions/' followed by the
+	 * application's name, or by its package if it has no name.
 	 */
 	private @Nullable String prefix;
 
 	/**
-	 * Which attributes are stored if they have changed: those that were set, or also
-	 * those that were only read.
+	 * Which attributes are checked for changes when a session is saved: only attributes
+	 * that were set, or also attributes that were read.
 	 */
 	private SaveMode saveMode = SaveMode.ON_SET_ATTRIBUTE;
 

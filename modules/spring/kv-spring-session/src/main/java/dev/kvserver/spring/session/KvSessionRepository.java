@@ -19,10 +19,11 @@ import org.springframework.session.FlushMode;
 /**
  * The sessions of a servlet application. Thread-safe. The methods block, and fail with
  * the exceptions of {@link KvClient}. Saving a session that was deleted or has expired
- * has no effect. If the outcome of a save cannot be found out, further saves of that
- * object fail, too, and the session has to be read again. The session of a web request is
- * not saved again after the store was unavailable, and that failure is not thrown once
- * the response has a status of 500 or above.
+ * has no effect. If the outcome of a save cannot be determined, further saves of that
+ * object fail, too, and the session has to be read again. If saving a web request's
+ * session fails because the store is unavailable, later saves in that request are not
+ * attempted. They rethrow the failure, unless the response already has a status of 500 or
+ * above.
  */
 public class KvSessionRepository implements FindByIndexNameSessionRepository<KvSession> {
 
@@ -47,7 +48,7 @@ public class KvSessionRepository implements FindByIndexNameSessionRepository<KvS
 	@Override
 	public void save(KvSession session) {
 		if (session.isUnchangedActuatorRead()) {
-			// The Actuator must also answer if the store can only be read.
+			// The Actuator must respond even if the store accepts no writes.
 			var unused = session.save();
 		}
 		else {
@@ -96,7 +97,8 @@ public class KvSessionRepository implements FindByIndexNameSessionRepository<KvS
 	}
 
 	/**
-	 * Waits for a copy, since an interrupt must not cancel what later writes wait for.
+	 * Waits on a copy of the future, since an interrupt must not cancel an operation that
+	 * later writes are waiting for.
 	 */
 	static <T extends @Nullable Object> T await(Supplier<CompletableFuture<T>> operation) {
 		return BlockingCall.run(() -> operation.get().copy());

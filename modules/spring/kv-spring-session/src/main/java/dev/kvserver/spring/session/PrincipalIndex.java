@@ -25,7 +25,10 @@ final class PrincipalIndex implements IndexResolver<Session> {
 		return name.equals(SERVLET) || name.equals(REACTIVE);
 	}
 
-	/** Returns the name under which any index is stored. */
+	/**
+	 * Returns the name under which an index is stored. Both names of the principal index
+	 * map to the servlet name.
+	 */
 	static String storedName(String name) {
 		return hasName(name) ? SERVLET : name;
 	}

@@ -18,7 +18,7 @@ import org.springframework.web.server.session.InMemoryWebSessionStore;
 /**
  * Replaces a session that cannot be read in reactive requests for {@link ActuatorPaths}.
  * The replacement is empty, ends with the request, and has no cookie. A key in Reactor's
- * context tells the repository that such a request reads the session.
+ * context tells the repository that the session is being read for an Actuator request.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE + 1)
 final class ReactiveActuatorSessionFilter implements WebFilter {

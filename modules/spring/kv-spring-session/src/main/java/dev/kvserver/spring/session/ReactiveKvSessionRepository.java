@@ -23,7 +23,10 @@ public class ReactiveKvSessionRepository
 		this.store = store;
 	}
 
-	/** Generating an id can block until the system has enough entropy. */
+	/**
+	 * Creates a session on a thread that may block, since generating an id can block
+	 * until the system has enough entropy.
+	 */
 	@Override
 	public Mono<KvSession> createSession() {
 		return Mono.fromSupplier(() -> KvSession.create(this.store, null))
@@ -36,7 +39,7 @@ public class ReactiveKvSessionRepository
 		return Mono.defer(() -> {
 			boolean awaited = !session.isUnchangedActuatorRead();
 			CompletableFuture<?> saved = session.save();
-			// The Actuator must also answer if the store can only be read.
+			// The Actuator must respond even if the store accepts no writes.
 			return awaited ? Mono.fromFuture(saved, true).then() : Mono.empty();
 		});
 	}

@@ -15,14 +15,14 @@ import dev.kvserver.client.internal.key.KeyFormats;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of a session's small key. It has what a request without changes writes, and
- * all that is needed to expire or evict the session.
+ * The value of a session's small access key. It holds the fields that even a read-only
+ * request updates, and everything that is needed to expire or evict the session.
  *
  * @param accessed when the session was accessed last
  * @param timeout how long it lives without an access; negative for no limit
- * @param priority when it is evicted
+ * @param priority its eviction priority
  * @param indexes the hashes of the index values under which it is found
- * @param dataBytes the size of the value with the attributes
+ * @param dataBytes the size of the data key's value, which holds the attributes
  * @param dataDigest the digest of that value, so that nobody can combine earlier
  * attributes with a recent access
  */
@@ -42,7 +42,7 @@ record SessionAccess(Instant accessed, Duration timeout, EvictionPriority priori
 	}
 
 	/**
-	 * Returns when a session ends, or {@link Instant#MAX}. The timeout counts from the
+	 * Returns when a session expires, or {@link Instant#MAX}. The timeout counts from the
 	 * end of the second, since further accesses in that second are not stored.
 	 */
 	static Instant end(Instant accessed, Duration timeout) {
@@ -79,7 +79,10 @@ record SessionAccess(Instant accessed, Duration timeout, EvictionPriority priori
 		return bytes.toByteString();
 	}
 
-	/** Returns {@code null} if the value is malformed. Fails for another format. */
+	/**
+	 * Returns {@code null} if the value is malformed. Throws an exception if it has an
+	 * unsupported format.
+	 */
 	static @Nullable SessionAccess decode(ByteString key, ByteString value) {
 		CodedInputStream in = value.newCodedInput();
 		try {

@@ -29,23 +29,25 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.mvccpb.KeyValue;
 
 /**
- * Deletes sessions that have expired, and evicts others at the limit. Both only read
- * pages of access keys. Their names are hashes, so each page is a random sample. A
- * session that was used since its page was read is not deleted. Thread-safe; no method
- * blocks.
+ * Deletes sessions that have expired, and evicts other sessions when the budget is
+ * reached. Both operations only read pages of access keys. The key names are hashes, so
+ * each page is a random sample. A session that was used since its page was read is not
+ * deleted. Thread-safe; no method blocks.
  */
 final class SessionCleanup {
 
 	private static final int PAGE_KEYS = 1_000;
 
 	/**
-	 * The sample before sessions with a second request are evicted. One page can miss a
-	 * few large new sessions, or another instance may just have evicted those in it.
+	 * The size of the sample that is taken before any session with a second request is
+	 * evicted. A single page can miss a few large new sessions, or another instance may
+	 * just have evicted the new sessions in that page.
 	 */
 	private static final int LARGE_SAMPLE_KEYS = 10 * PAGE_KEYS;
 
 	/**
-	 * An eviction takes at most an eighth of a full sample, so it only takes old ones.
+	 * At most an eighth of a full sample is evicted, so that only old sessions are
+	 * chosen.
 	 */
 	private static final int SAMPLED_PER_EVICTED = 8;
 
@@ -53,12 +55,14 @@ final class SessionCleanup {
 	private static final int SESSIONS_PER_TXN = 32;
 
 	/**
-	 * The part of the limit that each priority keeps. New sessions wait there for their
-	 * second request, and anonymous ones for their login form.
+	 * The share of the limit that is reserved for each priority. It gives new sessions
+	 * time for their second request, and anonymous sessions time to log in.
 	 */
 	private static final double PROTECTED_SHARE = 0.1;
 
-	/** Stands for an access key that is missing or cannot be read. It has ended. */
+	/**
+	 * Stands for an access key that is missing or cannot be read. It counts as expired.
+	 */
 	private static final SessionAccess UNREADABLE = new SessionAccess(Instant.EPOCH, Duration.ZERO,
 			EvictionPriority.NEW, Set.of(), 0, 0);
 
@@ -93,8 +97,8 @@ final class SessionCleanup {
 	}
 
 	/**
-	 * Deletes all expired sessions, and returns their number. Unreadable ones are left to
-	 * their leases.
+	 * Deletes all expired sessions, and returns their number. Unreadable sessions are
+	 * left until their leases expire.
 	 */
 	CompletableFuture<Long> sweep() {
 		return sweep(ByteString.EMPTY);
@@ -126,8 +130,8 @@ final class SessionCleanup {
 			List<Candidate> victims = victims(sample, shortage, sampleKeys / SAMPLED_PER_EVICTED);
 			EvictionPriority priority = victims.get(0).access().priority();
 			if (priority == EvictionPriority.LOGGED_IN && !shortage.urgent()) {
-				// The other data may be the flood of another application, which has to
-				// yield.
+				// Other data has lowered the limit. That may be a flood of sessions in
+				// another application, which should evict its own sessions first.
 				return CompletableFuture.completedFuture(0L);
 			}
 			if (priority != EvictionPriority.NEW && sample.size() == sampleKeys && sampleKeys < LARGE_SAMPLE_KEYS) {
@@ -143,8 +147,8 @@ final class SessionCleanup {
 	}
 
 	/**
-	 * Chooses at least one session. All have the same priority, since the next sample may
-	 * have more of that one.
+	 * Chooses at least one session. All chosen sessions have the same priority, since the
+	 * next sample may have more sessions of that priority, which should be evicted first.
 	 */
 	private List<Candidate> victims(List<Candidate> sample, Budget.Shortage shortage, int maxCount) {
 		double sampledPart = Math.min(1, (double) cost(sample, shortage) / shortage.usedBytes());
@@ -168,7 +172,7 @@ final class SessionCleanup {
 		return segment.subList(0, count);
 	}
 
-	/** The least recently used come first. */
+	/** Returns the sessions with a priority, least recently used first. */
 	private static List<Candidate> withPriority(List<Candidate> sample, EvictionPriority priority) {
 		return sample.stream()
 			.filter((each) -> each.access().priority() == priority)
@@ -201,7 +205,7 @@ final class SessionCleanup {
 			.toList();
 	}
 
-	/** Reads a page from the cursor on, and continues at the first key after the last. */
+	/** Reads a page starting at the cursor, and wraps around after the last key. */
 	private CompletableFuture<List<Candidate>> sample(int size) {
 		RangeRequest.Builder tail = accessKeys(this.cursor).setLimit(size);
 		return page(tail).thenCompose((first) -> {
@@ -222,7 +226,10 @@ final class SessionCleanup {
 		return page.get(page.size() - 1).idHash().concat(ByteString.copyFrom(new byte[1]));
 	}
 
-	/** A page takes too long to decrypt for a thread of the client. */
+	/**
+	 * Reads a page and decrypts it on another thread, since decryption would occupy a
+	 * client thread for too long.
+	 */
 	private CompletableFuture<List<Candidate>> page(RangeRequest.Builder range) {
 		return read(range).thenApplyAsync((page) -> page.stream().map(this::candidate).toList(), DaemonThreads.ASYNC);
 	}
@@ -244,7 +251,10 @@ final class SessionCleanup {
 				entry.getValue().size(), (access != null) ? access : UNREADABLE);
 	}
 
-	/** Such keys are left if somebody has deleted only the access keys. */
+	/**
+	 * Deletes orphaned data keys, which remain if somebody has deleted only the access
+	 * keys.
+	 */
 	private CompletableFuture<Long> deleteDataWithoutAccess() {
 		ByteString prefix = Keys.of(this.keys.dataPrefix());
 		return read(Requests.prefix(prefix).setKeysOnly(true).setLimit(PAGE_KEYS))
@@ -276,7 +286,7 @@ final class SessionCleanup {
 			.build());
 	}
 
-	/** A session as its access key of that revision describes it. */
+	/** A session, as described by its access key at the given revision. */
 	private record Candidate(ByteString idHash, long revision, int accessBytes, SessionAccess access) {
 	}
 

@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Counts the sessions of all instances that were created, deleted or have expired, by the
  * rules of {@link SessionEvents}. It only receives the deleted keys, and keeps none. The
- * key of a former id is no session, and is deleted together with a key that says so.
+ * data key of a former session id is not counted. It is recognized by the {@code former/}
+ * key that is deleted in the same revision.
  */
 final class SessionCounts {
 
@@ -32,7 +33,10 @@ final class SessionCounts {
 		this.store = store;
 	}
 
-	/** Counts from now on, and reports the first revision of each call of the watch. */
+	/**
+	 * Starts counting. Each time the watch delivers deletions, passes their first
+	 * revision to the callback.
+	 */
 	KvWatch watch(LongConsumer onDeletions) {
 		KvWatchRequest deletions = KvWatchRequest.prefix(this.store.keys().prefix()).onlyDeletes();
 		return this.store.watcher().background().watch(deletions, new Deletions(onDeletions));
@@ -50,7 +54,7 @@ final class SessionCounts {
 		return this.expired;
 	}
 
-	/** Adds up one revision after the other. */
+	/** Counts the deletions, one revision at a time. */
 	private final class Deletions implements RevisionPartListener {
 
 		private final SessionKeys keys = SessionCounts.this.store.keys();

@@ -32,10 +32,10 @@ import org.springframework.session.events.SessionExpiredEvent;
 /**
  * Publishes Spring Session's events for the sessions of all instances.
  * <p>
- * A watch of all changes would send each write to each instance. This one only has
- * deletions, with the previous values. A new session is announced by deleting a copy of
- * it. A session has expired or was evicted if its access key is deleted in the same
- * revision.
+ * A watch of all changes would send each write to each instance. So this watch only
+ * receives deletions, with their previous values. A new session is announced by deleting
+ * a copy of it. A session has expired or was evicted if its access key is deleted in the
+ * same revision as its data key.
  * <p>
  * A revision can have more sessions than fit into the heap, so it is published in parts.
  * An access key comes before its data key, and is read from the history unless it is in
@@ -49,7 +49,7 @@ final class SessionEvents implements RevisionPartListener {
 
 	private final ApplicationEventPublisher publisher;
 
-	/** The last revision that has deleted an access key. */
+	/** The last revision in which an access key was deleted. */
 	private volatile long expiryRevision;
 
 	SessionEvents(SessionStore store, ApplicationEventPublisher publisher) {
@@ -57,7 +57,7 @@ final class SessionEvents implements RevisionPartListener {
 		this.publisher = publisher;
 	}
 
-	/** Publishes the events from a revision on, or with 0 from now on. */
+	/** Publishes events starting at a revision, or only future events if it is 0. */
 	KvWatch watch(long revision) {
 		KvWatchRequest deletions = KvWatchRequest.prefix(this.store.keys().prefix()).onlyDeletes().previousValues();
 		return this.store.watcher().background().watch(deletions.fromRevision(revision), this);
@@ -87,7 +87,10 @@ final class SessionEvents implements RevisionPartListener {
 				(revision == this.expiryRevision) ? SessionExpiredEvent::new : SessionDeletedEvent::new);
 	}
 
-	/** If the times are lost, the event still has the id and the attributes. */
+	/**
+	 * Returns the access data from before the deletion. Falls back to defaults if that
+	 * data is unavailable, so that the event still has the id and the attributes.
+	 */
 	private SessionAccess accessBefore(long revision, String key, @Nullable KvEvent deletion) {
 		KvEntry entry = this.store.encryption()
 			.decrypt((deletion != null) ? deletion.previous() : read(key, revision - 1));

@@ -16,10 +16,10 @@ import com.google.common.hash.Hashing;
  * data/ID               its attributes
  * index/VALUE/ID        empty, for each index value of the session
  * new/ID                the session, only while it is announced
- * former/ID             empty, only while the key of a former id is
+ * former/ID             empty, exists only as long as the data key of a former id
  * </pre>
  *
- * @param prefix the start of all keys
+ * @param prefix the prefix of all keys
  */
 record SessionKeys(String prefix) {
 

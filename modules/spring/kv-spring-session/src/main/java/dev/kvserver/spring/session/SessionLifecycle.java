@@ -13,14 +13,17 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Publishes events and deletes expired sessions, from before the web server starts until
- * after it has stopped. Events need the content of each session that ends, so they are
- * only watched once there is a listener.
+ * after it has stopped. Events need the content of each deleted or expired session, so
+ * their watch only starts once there is a listener.
  */
 final class SessionLifecycle implements SmartLifecycle {
 
 	private static final Logger logger = LoggerFactory.getLogger(SessionLifecycle.class);
 
-	/** A sweep reads all access keys, and a longer timeout means more of them. */
+	/**
+	 * Sweeps are less frequent with a longer timeout, since there are then more access
+	 * keys, and each sweep reads all of them.
+	 */
 	private static final int SWEEPS_PER_TIMEOUT = 30;
 
 	private static final Duration MAX_SWEEP_PAUSE = Duration.ofHours(1);
@@ -33,10 +36,10 @@ final class SessionLifecycle implements SmartLifecycle {
 
 	private final SessionCounts counts;
 
-	/** The watch of the counts; {@code null} while this is stopped. */
+	/** The watch that counts sessions; {@code null} while this is stopped. */
 	private @Nullable KvWatch watch;
 
-	/** The watch of the events; {@code null} while nobody listens. */
+	/** The watch that publishes events; {@code null} while nobody listens. */
 	private @Nullable KvWatch published;
 
 	private Runnable cancelSweep = () -> {
@@ -62,7 +65,10 @@ final class SessionLifecycle implements SmartLifecycle {
 		this.store.budget().refresh();
 	}
 
-	/** Also called for deletions, since a listener can be added at any time. */
+	/**
+	 * Starts publishing events if there is a listener. Called again whenever keys are
+	 * deleted, since a listener can be added at any time.
+	 */
 	private synchronized void publishFrom(long revision) {
 		if (this.watch != null && this.published == null && this.listeners.exist()) {
 			this.published = this.events.watch(revision);

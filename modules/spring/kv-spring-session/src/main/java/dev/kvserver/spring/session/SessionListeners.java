@@ -23,15 +23,20 @@ import org.springframework.session.events.SessionExpiredEvent;
 import org.springframework.util.ClassUtils;
 
 /**
- * Finds the listeners for the events of sessions. In case of doubt, somebody listens,
- * which only costs the transfer of the sessions that end. Not thread-safe.
+ * Finds the listeners for session events. If in doubt, it assumes that a listener exists,
+ * which only costs the transfer of deleted and expired sessions. Not thread-safe.
  */
 final class SessionListeners {
 
-	/** Spring Session always registers it. It calls the {@code HttpSessionListener}s. */
+	/**
+	 * The listener that Spring Session always registers to call the
+	 * {@code HttpSessionListener}s.
+	 */
 	private static final String ADAPTER = "org.springframework.session.web.http.SessionEventHttpSessionListenerAdapter";
 
-	/** Their listeners for all events have no use for those of Spring Session. */
+	/**
+	 * Packages whose catch-all listeners are not interested in Spring Session's events.
+	 */
 	private static final Pattern UNCONCERNED = Pattern
 		.compile("(org\\.springframework\\.(boot|cloud|security|web)|dev\\.kvserver\\.spring\\.boot)\\..*");
 
@@ -46,7 +51,7 @@ final class SessionListeners {
 		this.publisher = publisher;
 	}
 
-	/** Whether an event could reach somebody. Cheap unless a listener was added. */
+	/** Whether an event could reach a listener. Cheap unless a listener was added. */
 	boolean exist() {
 		if (!(this.publisher instanceof ApplicationContext context)) {
 			return true;
@@ -74,7 +79,7 @@ final class SessionListeners {
 					: !listener.forAllEvents() || !UNCONCERNED.matcher(listener.name()).matches());
 	}
 
-	/** The application can create an adapter for listeners that are no beans. */
+	/** The application can create an adapter for listeners that are not beans. */
 	private static boolean hasSecondAdapter(AbstractApplicationContext context) {
 		return context.getApplicationListeners()
 			.stream()
@@ -108,7 +113,8 @@ final class SessionListeners {
 			}
 			Class<?> accepted = type.as(ApplicationListener.class).getGeneric().toClass();
 			boolean forAllEvents = accepted.isAssignableFrom(ApplicationEvent.class);
-			// A bean that exists has said itself which of all events it accepts.
+			// Skip a catch-all bean that is already instantiated: find() has asked the
+			// instance which events it supports.
 			if (accepted.isAssignableFrom(event)
 					&& !(forAllEvents && beans.containsSingleton(BeanFactoryUtils.transformedBeanName(name)))) {
 				listeners.add(new Listener(type.toClass().isInterface() ? "the bean '" + name + "'"
@@ -126,7 +132,7 @@ final class SessionListeners {
 	record Listener(String name, boolean forAllEvents) {
 	}
 
-	/** A class of its own, since a reactive application lacks the Servlet API. */
+	/** A separate class, since a reactive application lacks the Servlet API. */
 	private static final class ServletApi {
 
 		/** The adapter also gets the beans of parent contexts. */

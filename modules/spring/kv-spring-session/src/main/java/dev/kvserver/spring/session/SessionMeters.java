@@ -20,9 +20,9 @@ import dev.kvserver.spring.boot.internal.support.GaugeSample;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * The meters of sessions. Each instance reports those of the whole application, but only
- * its own evictions. A scrape gets the last number of sessions, which a thread reads
- * periodically and after the scrape.
+ * The session meters. Each instance reports values for the whole application, except that
+ * it only counts its own evictions. A scrape returns the last known session count, which
+ * a background thread refreshes periodically and after each scrape.
  */
 final class SessionMeters implements MeterBinder, AutoCloseable {
 

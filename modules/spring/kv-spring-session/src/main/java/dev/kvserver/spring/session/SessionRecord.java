@@ -28,7 +28,7 @@ import static java.util.function.Predicate.not;
  * @param timeout how long it lives without an access; negative for no limit
  * @param attributes the encoded attributes by their names
  * @param indexes the hashes of the index values under which it is found
- * @param priority when it is evicted
+ * @param priority its eviction priority
  */
 record SessionRecord(String id, Instant created, Instant accessed, Duration timeout, Map<String, ByteString> attributes,
 		Set<String> indexes, EvictionPriority priority) {
@@ -42,7 +42,7 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 		indexes = Collections.unmodifiableSet(new HashSet<>(indexes));
 	}
 
-	/** Returns when the session ends, or {@link Instant#MAX}. */
+	/** Returns when the session expires, or {@link Instant#MAX}. */
 	Instant end() {
 		return SessionAccess.end(this.accessed, this.timeout);
 	}
@@ -65,8 +65,8 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 	}
 
 	/**
-	 * Whether this lacks the login of another version, or its CSRF token, which Spring
-	 * Security removes first.
+	 * Whether the login or the CSRF token has been removed since an earlier version. The
+	 * token counts because Spring Security removes it first during a logout.
 	 */
 	boolean isLogoutOf(SessionRecord before) {
 		return before.attributes.keySet()
@@ -85,8 +85,8 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 	}
 
 	/**
-	 * Returns this session with the changes of a request. What the request has neither
-	 * set nor changed keeps the value that concurrent requests have given it.
+	 * Merges the changes of a request into this session. Anything that the request has
+	 * neither set nor changed keeps the value that concurrent requests have saved.
 	 */
 	SessionRecord merge(SessionRecord before, SessionRecord after, Assigned assigned) {
 		Map<String, ByteString> merged = new HashMap<>(this.attributes);
@@ -143,8 +143,8 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 	}
 
 	/**
-	 * Returns {@code null} if the value is not a session. Fails for another format, which
-	 * must not look like a logout.
+	 * Returns {@code null} if the value is not a session. Throws an exception for an
+	 * unsupported format, since returning {@code null} would look like a logout.
 	 */
 	static @Nullable SessionRecord decode(ByteString key, ByteString value, SessionAccess access) {
 		CodedInputStream in = value.newCodedInput();
@@ -166,8 +166,9 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 	}
 
 	/**
-	 * What a request has set. That replaces what others have saved meanwhile, even if it
-	 * is the value that the request has read.
+	 * The parts of a session that a request has set explicitly. They overwrite the values
+	 * that concurrent requests have saved, even if the request has set the same value
+	 * that it read.
 	 *
 	 * @param attributes the names of the attributes that were set or removed
 	 * @param timeout whether the timeout was set

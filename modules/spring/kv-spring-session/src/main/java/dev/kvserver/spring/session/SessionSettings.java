@@ -11,7 +11,7 @@ import org.springframework.session.SessionIdGenerator;
 /**
  * The settings of the sessions of an application.
  *
- * @param prefix the start of their keys
+ * @param prefix the prefix of the session keys
  * @param timeout how long a new session lives without an access; negative for no limit
  * @param saveMode which attributes are checked for changes
  * @param codec converts the values of attributes

@@ -52,8 +52,8 @@ import dev.kvserver.spring.session.SessionRecord.Assigned;
  * <p>
  * A session has a data key and a small access key, which are read and written in
  * transactions. A write is conditional on the version that it is based on. If another
- * request was faster, the changes are merged into its version. If the session is gone,
- * they are dropped, so nothing revives it.
+ * request has written first, the changes are merged into the newer version. If the
+ * session no longer exists, the changes are dropped, so a late write cannot revive it.
  */
 final class SessionStore {
 
@@ -83,7 +83,7 @@ final class SessionStore {
 
 	private final TemporaryKeys temporaryKeys;
 
-	/** These problems can occur in every request. */
+	/** Warnings are throttled, since their causes can recur in every request. */
 	private final Throttle attributeWarnings = new Throttle(Duration.ofSeconds(10));
 
 	private final Throttle spaceWarnings = new Throttle(Duration.ofSeconds(10));
@@ -156,7 +156,10 @@ final class SessionStore {
 				Requests.getOp(Keys.of(this.keys.dataPrefix() + idHash)));
 	}
 
-	/** Begins a transaction that requires a version, and otherwise reads the session. */
+	/**
+	 * Begins a transaction that succeeds only if the session still has the given version,
+	 * and otherwise reads the current version.
+	 */
 	TxnRequest.Builder ifUnchanged(StoredSession version) {
 		String id = version.content().id();
 		return TxnRequest.newBuilder()
@@ -166,9 +169,9 @@ final class SessionStore {
 	}
 
 	/**
-	 * Returns {@code null} unless both keys are authentic and belong together. Fails for
-	 * an unknown format. Each write is conditional on a version that was decoded, so no
-	 * request replaces or deletes such a session.
+	 * Returns {@code null} unless both keys are authentic and belong together. Throws an
+	 * exception for an unknown format. Each write is conditional on a version that was
+	 * decoded, so no request replaces or deletes a session with an unknown format.
 	 */
 	@Nullable StoredSession decode(TxnResponse response) {
 		KvEntry small = this.encryption.decrypt(entry(response, 0));
@@ -222,8 +225,8 @@ final class SessionStore {
 	}
 
 	/**
-	 * A session that has ended is deleted first. Otherwise, a write that is already on
-	 * its way could prolong a session that was reported as expired.
+	 * Deletes an expired session before reporting it as absent. Otherwise, an in-flight
+	 * write could extend a session that was already reported as expired.
 	 */
 	private CompletableFuture<@Nullable StoredSession> unlessEnded(@Nullable StoredSession stored) {
 		return (stored != null && stored.content().hasEnded(now())) ? remove(stored, this::unlessEnded)
@@ -280,11 +283,13 @@ final class SessionStore {
 	 * @param known the last version that the request knows
 	 * @param before the session as the request has read or last saved it
 	 * @param after the session as the request sees it now
-	 * @param assigned what the request has set since
+	 * @param assigned the parts that the request has set since it read or last saved the
+	 * session
 	 */
 	CompletableFuture<@Nullable StoredSession> update(StoredSession known, SessionRecord before, SessionRecord after,
 			Assigned assigned) {
-		// Taken before the turn, or the waits of a session's requests would add up.
+		// Set the deadline before queuing. Otherwise, the budget waits of a session's
+		// queued requests would add up.
 		long budgetDeadlineNanos = this.budget.newDeadline();
 		return inTurn(before.id(), (conflicts) -> apply(
 				new Change(known.data().createRevision(), before, after, assigned, budgetDeadlineNanos, conflicts),
@@ -302,7 +307,8 @@ final class SessionStore {
 		if (accessedTooLate || merged.hasEnded(now())) {
 			return remove(current, retry);
 		}
-		// After an assignment, only a write shows that this version is still the latest.
+		// An assignment is written even if it changes nothing, since only the conditional
+		// write proves that this version is still the latest.
 		if (!merged.differsFrom(content) && change.assigned().isEmpty()) {
 			return CompletableFuture.completedFuture(current);
 		}
@@ -313,8 +319,9 @@ final class SessionStore {
 	}
 
 	/**
-	 * A full store only accepts deletions. Requests that only read have to work then, and
-	 * so do logouts that change the session instead of deleting it.
+	 * Handles a write that a full store has rejected. Read-only requests must still work,
+	 * so they succeed without storing their access time. A logout that changes the
+	 * session must work too, so it becomes a deletion, which a full store accepts.
 	 */
 	private CompletableFuture<@Nullable StoredSession> unlessFull(Throwable failure, StoredSession current,
 			SessionRecord refused, Conflicts conflicts) {
@@ -374,9 +381,10 @@ final class SessionStore {
 	}
 
 	/**
-	 * The keys of an expired session are deleted together, as by their lease. Otherwise,
-	 * the access key follows later, which tells {@link SessionEvents} the difference
-	 * without a put that a full store would refuse.
+	 * Deletes a session. The keys of an expired session are deleted in one revision, as
+	 * when their lease expires. For any other session, the access key is deleted in a
+	 * later revision. This lets {@link SessionEvents} tell the two cases apart without a
+	 * put, which a full store would reject.
 	 */
 	private CompletableFuture<@Nullable StoredSession> remove(StoredSession current, Retry retry) {
 		String id = current.content().id();
@@ -390,7 +398,8 @@ final class SessionStore {
 			txn.addSuccess(Requests.deleteOp(Keys.of(this.keys.announcement(id))));
 		}
 		this.keys.indexes(current.content()).forEach((index) -> txn.addSuccess(Requests.deleteOp(Keys.of(index))));
-		// If a lost attempt has deleted the session, the next one finds no data.
+		// Safe to retry: if an attempt with a lost response has deleted the session, the
+		// retry finds no data key.
 		return this.writer.submit(Write.of(txn.build()).idempotent()).thenCompose((response) -> {
 			if (!response.getSucceeded() && entry(response, 1) != null) {
 				return retry.with(decode(response));
@@ -400,7 +409,10 @@ final class SessionStore {
 		});
 	}
 
-	/** Continues after a transaction has certainly not been applied. */
+	/**
+	 * Retries with the current version, once a transaction is known not to have been
+	 * applied.
+	 */
 	@FunctionalInterface
 	interface Retry {
 

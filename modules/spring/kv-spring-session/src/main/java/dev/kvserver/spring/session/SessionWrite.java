@@ -20,16 +20,17 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 
 /**
  * One attempt to store a version of a session. It always writes the access key, and the
- * data key only if that needs another value or lease.
+ * data key only if its value or lease must change.
  * <p>
  * All keys of a session share a lease, which deletes them if no instance does. It lasts
- * about one timeout longer than the session, so that accesses only have to replace it
- * once in that time.
+ * about one timeout longer than the session, so that an active session needs a new lease
+ * only about once per timeout.
  * <p>
  * {@link SessionEvents} only sees deletions. So a new session that has to be announced is
- * also written to a key that is deleted right afterwards. And the data key of a former id
- * is emptied before it is deleted, which would otherwise be a logout.
- * {@link SessionCounts} sees no values, and needs a second key.
+ * also written to a key that is deleted right afterwards. Similarly, the data key of a
+ * former id is emptied before it is deleted, since the deletion would otherwise look like
+ * a logout. {@link SessionCounts} sees no values, so it needs an additional
+ * {@code former/} key to recognize a changed id.
  */
 final class SessionWrite {
 
@@ -38,7 +39,10 @@ final class SessionWrite {
 
 	private static final Duration MAX_LEASE_MARGIN = Duration.ofDays(365);
 
-	/** The ends of leases are rounded to this part of the margin, so they are shared. */
+	/**
+	 * Lease deadlines are rounded to this fraction of the margin, so that sessions share
+	 * leases.
+	 */
 	private static final int STEPS_PER_MARGIN = 16;
 
 	private final SessionStore store;
@@ -108,10 +112,12 @@ final class SessionWrite {
 
 	private Write toWrite() {
 		if (this.data == null) {
-			// If a lost attempt has stored the access, the next one finds nothing to do.
+			// Safe to retry: if an attempt with a lost response has stored the access,
+			// the retry is a no-op.
 			return transaction().idempotent();
 		}
-		// Each encryption differs, and nobody else knows a new id yet.
+		// If the response is lost, the store shows whether this write was applied: each
+		// ciphertext is unique, and no other request knows a new id yet.
 		return transaction().atMostOnce((this.current != null && !hasNewId())
 				? new WriteEvidence(this.current.accessRevision(), true) : WriteEvidence.PRESENT);
 	}
@@ -135,7 +141,8 @@ final class SessionWrite {
 				: TxnRequest.newBuilder();
 		txn.addSuccess(put(this.keys.access(this.next.id()), this.accessValue));
 		if (this.data == null) {
-			// Without the reads, the request usually fits into one sector of the log.
+			// Drop the reads of the failure branch. Without them, the request usually
+			// fits into one sector of the log.
 			return txn.clearFailure().build();
 		}
 		txn.addSuccess(put(this.keys.data(this.next.id()), this.data));

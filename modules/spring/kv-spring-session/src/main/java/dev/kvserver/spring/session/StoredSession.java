@@ -17,7 +17,8 @@ record StoredSession(SessionRecord content, long accessRevision, Data data) {
 	 * @param lease the lease of all keys of the session, 0 if it never expires
 	 * @param bytes the size of its value
 	 * @param digest the digest of its value
-	 * @param currentSecret whether the value needs none of the previous secrets
+	 * @param currentSecret whether the value can be decrypted without any of the previous
+	 * secrets
 	 */
 	record Data(long createRevision, long modRevision, long lease, int bytes, long digest, boolean currentSecret) {
 	}

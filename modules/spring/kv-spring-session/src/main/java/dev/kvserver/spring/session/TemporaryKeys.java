@@ -15,7 +15,8 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 
 /**
  * Deletes the keys that are left when a session is announced, is deleted or gets a new
- * id. Keys that arrive during a deletion are combined into the next one. Thread-safe.
+ * id. Keys that arrive while a deletion is in flight are batched into the next deletion.
+ * Thread-safe.
  */
 final class TemporaryKeys {
 
@@ -26,10 +27,10 @@ final class TemporaryKeys {
 
 	private final StoreWriter writer;
 
-	/** Not sent yet. Guarded by this. */
+	/** The batch that has not been sent yet. Guarded by this. */
 	private Batch next = new Batch();
 
-	/** The batches without a response. Guarded by this. */
+	/** The number of batches in flight. Guarded by this. */
 	private int running;
 
 	TemporaryKeys(StoreWriter writer) {
@@ -63,7 +64,10 @@ final class TemporaryKeys {
 		return batch;
 	}
 
-	/** Detached, so that no caller can cancel the shared batch. */
+	/**
+	 * Sends a batch, detached from the caller so that no caller can cancel it for the
+	 * others.
+	 */
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	private void send(@Nullable Batch batch) {
 		if (batch != null) {
@@ -73,7 +77,10 @@ final class TemporaryKeys {
 		}
 	}
 
-	/** The next batch starts first, since dependent stages may take long. */
+	/**
+	 * Sends the next batch before completing this one, since dependent stages may be
+	 * slow.
+	 */
 	private void end(Batch batch, @Nullable Throwable failure) {
 		if (failure != null) {
 			logger.debug("Temporary keys of sessions stay until their leases end", failure);

@@ -47,7 +47,10 @@ public final class KvServerHealthContributorAutoConfiguration
 		return createContributor(beanFactory, KvServer.class);
 	}
 
-	/** There is no contributor without endpoints: the client uses the embedded server. */
+	/**
+	 * Returns {@code null} if no endpoints are configured, since the client then uses the
+	 * embedded server.
+	 */
 	@Bean
 	@ConditionalOnBean(KvConnectionDetails.class)
 	@ConditionalOnSingleCandidate(KvClient.class)

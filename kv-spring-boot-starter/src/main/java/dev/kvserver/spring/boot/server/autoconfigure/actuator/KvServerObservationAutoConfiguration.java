@@ -22,8 +22,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for observations of the calls of
- * etcd's services.
+ * {@link EnableAutoConfiguration Auto-configuration} for observing calls to etcd's
+ * services.
  */
 @AutoConfiguration(after = KvServerAutoConfiguration.class,
 		afterName = { "org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration",
@@ -41,8 +41,10 @@ public final class KvServerObservationAutoConfiguration {
 	}
 
 	/**
-	 * Lets the application's gRPC server only observe etcd's calls if the client port
-	 * does, as it does with tracing. The meters of the KV server count them in any case.
+	 * Lets the application's gRPC server observe calls to etcd's services only if the
+	 * client port observes such calls too. By default, the client port does so if the
+	 * application uses tracing. The KV server's own meters count these calls in either
+	 * case.
 	 */
 	@Bean
 	@ConditionalOnBooleanProperty(EtcdServices.EXPOSE)

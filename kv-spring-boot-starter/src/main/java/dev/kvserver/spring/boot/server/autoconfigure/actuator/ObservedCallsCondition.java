@@ -5,8 +5,9 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 
 /**
- * Matches if observations are enabled, or by default if the application uses tracing.
- * Meters do not need them, and an observation costs more than a small read.
+ * Matches if observations are explicitly enabled. If the property is not set, matches
+ * only if the application uses tracing. Observations are otherwise off, because meters do
+ * not need them and an observation costs more than a small read request.
  */
 class ObservedCallsCondition extends AnyNestedCondition {
 

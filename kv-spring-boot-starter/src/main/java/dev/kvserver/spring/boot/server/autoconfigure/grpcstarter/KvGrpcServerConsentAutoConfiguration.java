@@ -31,10 +31,11 @@ import org.springframework.grpc.server.InProcessGrpcServerFactory;
 import org.springframework.grpc.server.service.GrpcService;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} that fails the start if Spring
- * Boot's gRPC server would publish the application's services although nothing asks for
- * it. They may be meant for a server that the application builds and protects itself.
- * Turning the server off would be a guess, too, so the developer has to decide.
+ * {@link EnableAutoConfiguration Auto-configuration} that fails startup if Spring Boot's
+ * gRPC server would publish the application's services although the application has not
+ * asked for that server. The services may be meant for a server that the application
+ * builds and protects itself. Turning the server off automatically could be just as
+ * wrong, so the developer has to decide.
  */
 @AutoConfiguration
 @ConditionalOnClass({ GrpcService.class, GrpcServerProperties.class })
@@ -42,7 +43,10 @@ public final class KvGrpcServerConsentAutoConfiguration {
 
 	private static final String PREFIX = "spring.grpc.server";
 
-	/** Runs before that server opens its port, even with lazy initialization. */
+	/**
+	 * Runs before Spring Boot's gRPC server opens its port, even with lazy
+	 * initialization.
+	 */
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 	@ConditionalOnMissingBean(name = "kvGrpcServerConsentCheck", search = SearchStrategy.CURRENT)
@@ -59,12 +63,18 @@ public final class KvGrpcServerConsentAutoConfiguration {
 		};
 	}
 
-	/** Returns the names of Spring Boot's beans of a type, without creating them. */
+	/**
+	 * Returns the names of the beans of the given type that Spring Boot declares. Does
+	 * not create the beans.
+	 */
 	private static Stream<String> bootBeans(ConfigurableListableBeanFactory beans, Class<?> type) {
 		return Stream.of(beans.getBeanNamesForType(type, true, false)).filter((name) -> isDeclaredByBoot(beans, name));
 	}
 
-	/** An application can declare servers and services of the same types. */
+	/**
+	 * Whether Spring Boot declares the bean. The type is not enough to tell, since an
+	 * application can declare servers and services of the same types.
+	 */
 	private static boolean isDeclaredByBoot(ConfigurableListableBeanFactory beans, String name) {
 		String owner = beans.containsBeanDefinition(name) ? beans.getBeanDefinition(name).getFactoryBeanName() : null;
 		Class<?> configuration = (owner != null) ? beans.getType(owner, false) : null;
@@ -81,7 +91,8 @@ public final class KvGrpcServerConsentAutoConfiguration {
 	}
 
 	/**
-	 * A build that is processed ahead of time keeps its server, whatever is set later.
+	 * Fails if the property is {@code false} in an application that was processed ahead
+	 * of time. In such an application, a runtime setting can no longer remove the server.
 	 */
 	private static void requireNotDisabled(String property, ConfigurableEnvironment environment) {
 		if (AotDetector.useGeneratedArtifacts() && !environment.getProperty(property, Boolean.class, true)) {
@@ -97,7 +108,8 @@ public final class KvGrpcServerConsentAutoConfiguration {
 	}
 
 	private static boolean hasServerProperty(ConfigurableEnvironment environment) {
-		// Look up "enabled" directly, since some sources cannot list their names.
+		// Look up "enabled" directly, since some sources cannot list their property
+		// names.
 		return environment.containsProperty(PREFIX + ".enabled") || environment.getPropertySources()
 			.stream()
 			.filter((source) -> !source.getName().equals(KvUnusedGrpcServerAutoConfiguration.PROPERTY_SOURCE))

@@ -23,11 +23,11 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.type.AnnotationMetadata;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} that disables what Spring Boot's
- * gRPC starter defines even without a server. Its scheduler of health checks would make
- * the injection of an {@code Executor} ambiguous, and its interceptor for observations
- * that of a {@code ServerInterceptor}. Applied as late as possible, to see the services
- * of other auto-configurations.
+ * {@link EnableAutoConfiguration Auto-configuration} that disables the beans that Spring
+ * Boot's gRPC starter defines even without a server. The starter's health check scheduler
+ * would make the injection of an {@code Executor} ambiguous, and its observation
+ * interceptor would do the same for a {@code ServerInterceptor}. This class is applied as
+ * late as possible, so that it sees the services that other auto-configurations define.
  */
 @AutoConfiguration(after = KvApplicationGrpcServerAutoConfiguration.class,
 		before = TaskSchedulingAutoConfiguration.class,
@@ -59,7 +59,11 @@ public final class KvUnusedGrpcServerAutoConfiguration {
 
 	}
 
-	/** Runs before the conditions of later auto-configurations are checked again. */
+	/**
+	 * Adds default properties that disable the unused beans. This class is a registrar
+	 * because registrars run before the conditions of later auto-configurations are
+	 * evaluated again.
+	 */
 	static final class DisablingDefaults implements ImportBeanDefinitionRegistrar {
 
 		private final Environment environment;

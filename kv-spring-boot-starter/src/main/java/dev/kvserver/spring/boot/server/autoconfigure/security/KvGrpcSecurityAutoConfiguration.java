@@ -30,8 +30,9 @@ import org.springframework.security.config.annotation.authentication.configurati
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for Spring Security on etcd's
- * services. Spring Boot only defines {@link GrpcSecurity}, and its interceptor for OAuth
- * 2.0 resource servers, if its gRPC server has a port of its own. This fills in for both.
+ * services. Spring Boot defines {@link GrpcSecurity} and the OAuth 2.0 resource server
+ * interceptor only if its gRPC server has a dedicated port. This class defines both if
+ * Spring Boot does not.
  */
 @AutoConfiguration(after = { KvServerAutoConfiguration.class, GrpcServerSecurityAutoConfiguration.class,
 		GrpcServerOAuth2ResourceServerAutoConfiguration.class })
@@ -45,7 +46,10 @@ public final class KvGrpcSecurityAutoConfiguration {
 
 	private static final String DECODER = "org.springframework.security.oauth2.jwt.JwtDecoder";
 
-	/** Also defined without an embedded server, so that all modes work alike. */
+	/**
+	 * This bean is defined even if there is no embedded server, so that all modes behave
+	 * the same.
+	 */
 	@Bean
 	@Lazy
 	@ConditionalOnMissingBean
@@ -63,8 +67,9 @@ public final class KvGrpcSecurityAutoConfiguration {
 	}
 
 	/**
-	 * Demands a token if there is a single way to check it. The beans have the names of
-	 * Spring Boot's, but are not global, so the application's services do not change.
+	 * Requires callers to send a token if the application has exactly one JWT decoder or
+	 * token introspector. The interceptor beans have the same names as Spring Boot's, but
+	 * are not global, so they do not affect the application's services.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(name = INTROSPECTOR)
@@ -96,7 +101,8 @@ public final class KvGrpcSecurityAutoConfiguration {
 		}
 
 		/**
-		 * Only checks tokens, so it does not use the application's authentication
+		 * Returns a {@link GrpcSecurity} that requires authentication for all requests.
+		 * It only checks tokens, so it does not use the application's authentication
 		 * managers.
 		 */
 		private static GrpcSecurity authenticated(ApplicationContext context, ObjectPostProcessor<Object> postProcessor)

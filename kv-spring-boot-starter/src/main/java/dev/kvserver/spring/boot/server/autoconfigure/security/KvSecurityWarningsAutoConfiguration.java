@@ -27,7 +27,8 @@ import org.springframework.security.config.ObjectPostProcessor;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} that warns if an application has
- * Spring Security, but the store has neither users nor an interceptor of Spring Security.
+ * Spring Security, but the store is protected neither by declared users nor by a Spring
+ * Security interceptor.
  */
 @AutoConfiguration(after = KvServerAutoConfiguration.class)
 @ConditionalOnClass(ObjectPostProcessor.class)

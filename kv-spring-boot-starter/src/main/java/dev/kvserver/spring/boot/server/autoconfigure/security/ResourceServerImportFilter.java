@@ -7,9 +7,10 @@ import org.springframework.boot.autoconfigure.AutoConfigurationMetadata;
 import org.springframework.util.ClassUtils;
 
 /**
- * Skips Spring Boot's gRPC configuration for OAuth 2.0 resource servers if their library
- * is absent. It would define no beans, but cause warnings about missing classes in every
- * application with Spring Security.
+ * Skips Spring Boot's gRPC configuration for OAuth 2.0 resource servers if the resource
+ * server library is absent. Without that library, the configuration would define no
+ * beans, but would cause warnings about missing classes in every application with Spring
+ * Security.
  */
 class ResourceServerImportFilter implements AutoConfigurationImportFilter {
 

@@ -9,7 +9,7 @@ import dev.kvserver.server.report.KvServerStatus;
 import org.springframework.boot.actuate.info.Info;
 import org.springframework.boot.actuate.info.InfoContributor;
 
-/** Adds the reported version, and the IDs of the cluster and the member. */
+/** Contributes the reported etcd version, the cluster ID and the member ID. */
 public final class KvInfoContributor implements InfoContributor {
 
 	private final KvServer server;
@@ -33,7 +33,7 @@ public final class KvInfoContributor implements InfoContributor {
 			details.put("member", status.name());
 		}
 		catch (IllegalStateException ex) {
-			// This replica has no member.
+			// This instance is not a member.
 			if (cluster != null && cluster.clusterId() != 0) {
 				details.put("clusterId", Long.toHexString(cluster.clusterId()));
 			}

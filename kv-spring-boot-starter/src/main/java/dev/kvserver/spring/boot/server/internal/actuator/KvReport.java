@@ -28,25 +28,25 @@ import dev.kvserver.spring.boot.server.internal.ports.ServedAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The response of the endpoint {@code kv}. IDs are hexadecimal, as in etcd's tools. It
- * contains keys, but no values, passwords or tokens.
+ * The response of the endpoint {@code kv}. IDs are hexadecimal, as in etcd's tools. The
+ * response contains keys, but no values, passwords or tokens.
  *
  * @param status state of the member
  * @param cluster state of the cluster, {@code null} without autopilot
  * @param formatLevel the active format level, 0 if it is not known
- * @param build the release of KV Server that this replica runs
+ * @param build the release of KV Server that this instance runs
  * @param members the members of the cluster
  * @param alarms the alarms that are active
  * @param leases number of leases
  * @param watches streams and watchers
  * @param space used space, and a forecast
- * @param memory the memory plan and its use
- * @param backup state of the backups, {@code null} if this replica makes none
+ * @param memory the memory plan and the current usage
+ * @param backup state of the backups, {@code null} if this instance makes no backups
  * @param coordination locks, roles and services of this instance, {@code null} without a
  * client
  * @param refusedConfiguration configuration in the store that this instance does not use
  * @param addresses where clients reach the store on this instance
- * @param interceptors names of the interceptors of the client port, in their order
+ * @param interceptors names of the client port's interceptors, in order
  * @param store where the data is kept
  * @param keepalive the keepalive policy of the client port
  */
@@ -69,7 +69,7 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 				Store.of(server.options().store()), Keepalive.of(server.options().port().keepalive()));
 	}
 
-	/** Returns the report of a replica that has no data, or cannot read it. */
+	/** Returns the report of an instance that has no data, or cannot read it. */
 	static KvReport withoutData(KvServer server, KvServerHealth health, @Nullable KvClusterStatus cluster,
 			Application application) {
 		KvServerOptions options = server.options();
@@ -117,7 +117,7 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 	 *
 	 * @param type {@code memory}, {@code rocksdb} or {@code jdbc}
 	 * @param dataDirectory the absolute path, {@code null} without a directory
-	 * @param database its address and tables, {@code null} without a database
+	 * @param database the database's address and tables, {@code null} without a database
 	 */
 	public record Store(String type, @Nullable String dataDirectory, @Nullable String database) {
 
@@ -142,12 +142,13 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 	}
 
 	/**
-	 * What the autopilot sees.
+	 * The state of the cluster as the autopilot sees it.
 	 *
 	 * @param role {@code voter}, {@code joining} or {@code client}
 	 * @param failuresTolerated how many more voting members can fail before the majority
-	 * is lost; -1 without a majority
-	 * @param complete whether all replicas that should vote do so and have caught up
+	 * is lost; -1 if it is already lost
+	 * @param complete whether all instances that should be voting members are voting
+	 * members and have caught up
 	 * @param warnings what needs attention, and what to do
 	 */
 	public record Cluster(String role, int failuresTolerated, boolean complete, List<String> warnings) {
@@ -160,17 +161,17 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 	}
 
 	/**
-	 * State of the member. While the server is reopened after a failure, and on a replica
-	 * that is not a member, there is no ID of a member, and all numbers are 0.
+	 * State of the member. While the server is being reopened after a failure, and on an
+	 * instance that is not a member, there is no member ID, and all numbers are 0.
 	 *
 	 * @param up whether the server works, and its cluster has a leader
-	 * @param reason why it is not up, {@code null} if there is no reason
+	 * @param reason why the server is not up; {@code null} if no reason is reported
 	 * @param name name of the member
 	 * @param version etcd version that is reported to clients
 	 * @param clusterId id of the cluster
 	 * @param memberId id of the member
 	 * @param leaderId id of the leader, {@code null} while there is none
-	 * @param term term of the log
+	 * @param term current Raft term
 	 * @param committedIndex index of the last durable log entry
 	 * @param appliedIndex index of the last applied log entry
 	 * @param revision current revision
@@ -199,14 +200,15 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 	 * @param clientUrls URLs for clients
 	 * @param learner whether it is a learner
 	 * @param leader whether it is the leader
-	 * @param lag how many committed entries of the log it is behind, {@code null} if this
-	 * is not known: the leader reports it for all members, others only for themselves
-	 * @param responding whether it responds to the leader, {@code null} unless this
-	 * member is the leader
-	 * @param healthy whether it responds to this replica, and has caught up with the
+	 * @param lag how many committed log entries the member is behind; {@code null} if
+	 * unknown. The leader reports the lag of all members, and other members report only
+	 * their own lag
+	 * @param responding whether it responds to the leader, {@code null} unless the
+	 * reporting instance is the leader
+	 * @param healthy whether it responds to this instance, and has caught up with the
 	 * leader; {@code null} without autopilot
-	 * @param revision the revision of its data, {@code null} if this is not known:
-	 * without autopilot, a member only knows its own
+	 * @param revision the revision of its data; {@code null} if unknown. Without
+	 * autopilot, a member only knows its own revision
 	 * @param build the release that it runs, {@code null} if it is not connected
 	 */
 	public record MemberRow(String id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner,
@@ -287,7 +289,8 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 	 * @param key first watched key, escaped and truncated
 	 * @param rangeEnd end of the watched range, exclusive; empty for a single key
 	 * @param nextRevision next revision to deliver
-	 * @param revisionsBehind number of revisions from that one to the current one
+	 * @param revisionsBehind number of revisions from {@code nextRevision} to the current
+	 * revision
 	 */
 	public record SlowWatcherReport(long stream, long id, String key, String rangeEnd, long nextRevision,
 			long revisionsBehind) {
@@ -306,10 +309,10 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 	 * @param inUse size of the live data
 	 * @param quota maximum size, {@code null} if unlimited
 	 * @param growthPerSecond recent growth, negative if the size has decreased;
-	 * {@code null} until the endpoint was called at least a minute ago
+	 * {@code null} until a minute has passed since the first call to the endpoint
 	 * @param measuredOver period over which the growth was measured
-	 * @param reachedIn time until the quota is reached at this rate; {@code null} without
-	 * quota or growth
+	 * @param reachedIn time until the quota is reached at this rate; {@code null} if
+	 * there is no quota or no growth
 	 */
 	public record Space(long size, long inUse, @Nullable Long quota, @Nullable Double growthPerSecond,
 			@Nullable Duration measuredOver, @Nullable Duration reachedIn) {

@@ -68,7 +68,7 @@ public final class KvServerEndpoint {
 				this.server, application) : KvReport.withoutData(this.server, health, cluster, application);
 	}
 
-	/** Returns {@code null} on a replica without a member. */
+	/** Returns {@code null} if this instance is not a member. */
 	private @Nullable KvServerStatus status() {
 		try {
 			return this.server.status();

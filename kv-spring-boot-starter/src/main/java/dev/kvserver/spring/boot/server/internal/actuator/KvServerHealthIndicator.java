@@ -19,10 +19,10 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
 /**
- * Health of the embedded server: down if the server has failed, if its cluster has no
- * leader or its database is away, if it should vote and does not yet, or if there is an
- * alarm, for example for lack of space. It is also down while the {@link SecretCheck}
- * fails.
+ * Health of the embedded server. The status is down if the server has failed, its cluster
+ * has no leader, or its database is unreachable. It is also down while the server is
+ * still joining as a voting member, while an alarm is active (for example, for lack of
+ * space), and while the {@link SecretCheck} fails.
  */
 public final class KvServerHealthIndicator extends AbstractHealthIndicator {
 
@@ -65,7 +65,7 @@ public final class KvServerHealthIndicator extends AbstractHealthIndicator {
 			}
 		}
 		catch (IllegalStateException ex) {
-			// This replica has no member.
+			// This instance is not a member.
 		}
 		KvRemoteHealthIndicator.addSecretCheck(builder, this.secrets);
 	}
@@ -78,7 +78,7 @@ public final class KvServerHealthIndicator extends AbstractHealthIndicator {
 			builder.withDetail("warnings", cluster.warnings());
 		}
 		if (cluster.role() == Role.JOINING && health.reason().isEmpty()) {
-			// A rolling update must not go on with the next member.
+			// Report DOWN, so that a rolling update does not proceed to the next member.
 			builder.down().withDetail("reason", "This member does not vote yet");
 		}
 	}

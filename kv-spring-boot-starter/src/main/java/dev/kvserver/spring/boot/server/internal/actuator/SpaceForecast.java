@@ -8,12 +8,12 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.server.report.KvServerStatus;
 
 /**
- * Estimates when the quota will be reached, from the growth of the data between calls of
- * the endpoint.
+ * Estimates when the quota will be reached. The estimate is based on how much the data
+ * has grown between calls to the endpoint.
  */
 final class SpaceForecast {
 
-	/** Minimum time between two readings, to measure a trend. */
+	/** Minimum time between two readings that are used to measure a trend. */
 	private static final long STEP_NANOS = Duration.ofMinutes(1).toNanos();
 
 	private static final int MAX_READINGS = 60;
@@ -22,7 +22,7 @@ final class SpaceForecast {
 
 	private final Clock clock;
 
-	/** The oldest first. Guarded by this. */
+	/** The readings, oldest first. Guarded by this. */
 	private final Deque<SizeSample> readings = new ArrayDeque<>();
 
 	SpaceForecast(Clock clock) {

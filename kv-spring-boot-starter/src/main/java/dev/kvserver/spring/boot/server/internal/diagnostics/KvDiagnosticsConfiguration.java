@@ -53,12 +53,15 @@ public final class KvDiagnosticsConfiguration {
 		return () -> new UnusedSettings(context).log(properties);
 	}
 
-	/** Runs when all beans exist, since any post-processor can wrap the store. */
+	/**
+	 * Warns if the application has wrapped or replaced the {@link KvStore} bean. Runs
+	 * when all beans exist, since any post-processor can wrap the store.
+	 */
 	@Bean
 	@ConditionalOnMissingBean(name = "kvStoreWrapperCheck")
 	SmartInitializingSingleton kvStoreWrapperCheck(KvServer server, ApplicationContext context) {
 		return () -> context.getBeansOfType(KvStore.class, false, false).forEach((name, store) -> {
-			// Do not warn about the wrappers of this project.
+			// Do not warn about KV Server's own wrappers.
 			if (store != server.store() && !(store instanceof ForwardingKvStore)) {
 				logger.warn("The KvStore bean '" + name + "' only sees the application's own calls, not those of "
 						+ "etcdctl and other clients. For these, define a KvServerInterceptor or a KvGuard bean "

@@ -30,7 +30,7 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 			+ "and 'kv.client.endpoints' to its address. For sessions, shared caches and encrypted values, also give "
 			+ "both instances the same 'kv.encryption.secret', such as the output of 'openssl rand -base64 32'. ";
 
-	/** Each type comes before its supertypes. */
+	/** Checks for each exception type before its supertypes. */
 	@Override
 	protected @Nullable FailureAnalysis analyze(Throwable failure, Throwable cause) {
 		return find(failure, MissingLibraryException.class).map(ServerFailureAnalyzer::missingLibrary)

@@ -25,10 +25,10 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextRefreshedEvent;
 
 /**
- * Logs the start of the server in one line, followed by warnings about the configuration.
- * That happens when the client port opens. Without that port, or if the application's
- * gRPC server also serves the store, it happens when the application's servers have
- * started.
+ * Logs a one-line startup message, followed by warnings about the configuration. The
+ * report is logged when the client port opens. If there is no client port, or if the
+ * application's gRPC server also serves the store, it is logged when the application's
+ * servers have started.
  */
 public final class StartupReport implements ApplicationListener<ContextRefreshedEvent> {
 
@@ -104,7 +104,7 @@ public final class StartupReport implements ApplicationListener<ContextRefreshed
 		}
 	}
 
-	/** Addresses with the same details share them: {@code a:1, b:1 (grpc, tls)}. */
+	/** Lists the addresses, grouped by their details: {@code a:1, b:1 (grpc, tls)}. */
 	private String describe(List<ServedAddress> served) {
 		Map<String, String> byDetails = new LinkedHashMap<>();
 		served.forEach(

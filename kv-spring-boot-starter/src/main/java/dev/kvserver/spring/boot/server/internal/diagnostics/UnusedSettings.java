@@ -17,15 +17,15 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
 
-/** Warns of the properties of a gRPC server that is off. */
+/** Warns about properties that are set for a disabled gRPC server. */
 public final class UnusedSettings {
 
 	/** The name of the bean that logs the warnings. */
 	public static final String BEAN_NAME = "kvUnusedSettingsWarning";
 
 	/**
-	 * The properties that only affect that server. Others with this prefix also configure
-	 * interceptors, or turn the server off.
+	 * The properties that only affect Spring Boot's gRPC server. Other properties with
+	 * this prefix also configure interceptors, or turn the server off.
 	 */
 	private static final List<String> SPRING_SERVER_PROPERTIES = below("spring.grpc.server.", "port", "address", "ssl",
 			"keepalive", "inbound", "shutdown", "netty", "inprocess", "reflection");
@@ -53,7 +53,7 @@ public final class UnusedSettings {
 		return Stream.of(names).map((name) -> prefix + name).toList();
 	}
 
-	/** Logs one warning for each server that is off, if it has such properties. */
+	/** Logs one warning for each disabled server for which properties are set. */
 	public void log(KvServerProperties properties) {
 		if (!SpringGrpcServer.existsIn(this.context) && !ServletGrpcServer.existsIn(this.context)) {
 			warn(SPRING_SERVER_PROPERTIES,
@@ -85,7 +85,10 @@ public final class UnusedSettings {
 		}
 	}
 
-	/** Returns the properties that are set, with this name or below it. */
+	/**
+	 * Returns the names of the configured properties that match or are nested under the
+	 * given name.
+	 */
 	private Stream<String> configured(String name) {
 		Environment environment = this.context.getEnvironment();
 		if (environment.containsProperty(name) || environment.containsProperty(name + "[0]")) {

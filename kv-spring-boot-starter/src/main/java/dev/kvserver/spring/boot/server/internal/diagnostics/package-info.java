@@ -1,4 +1,4 @@
-/** Internal: the reports, warnings and failure messages of the start. */
+/** Internal: the startup reports, warnings and failure messages. */
 @NullMarked
 package dev.kvserver.spring.boot.server.internal.diagnostics;
 

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 
-/** Provides the embedded server to the import of configuration. */
+/** Provides the embedded server to the configuration import. */
 final class BootstrapServerProvider implements BootstrapServer.Provider {
 
 	@Override

@@ -46,8 +46,8 @@ import org.springframework.util.FileSystemUtils;
  * The embedded server, opened before the application context exists, to import
  * configuration from its data directory, its cluster or its database. The context uses
  * this server unless its final options differ, for example because of customizers or
- * declared users. With a database they always do, since the connections of the context
- * come from its beans. Thread-safe.
+ * declared users. With a database, the options always differ, since the context gets its
+ * connections from beans. Thread-safe.
  */
 public final class DefaultBootstrapServer implements BootstrapServer {
 
@@ -59,7 +59,10 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 
 	private final KvServerOptions options;
 
-	/** The store and the backups of the properties that were known at the import. */
+	/**
+	 * The store and backup options, derived from the properties that were known at import
+	 * time.
+	 */
 	private final StoreOptions declared;
 
 	private final @Nullable BootstrapDatabase database;
@@ -77,11 +80,12 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	private final long beginNanos = System.nanoTime();
 
 	/**
-	 * Whether a snapshot was restored, which must not be tried again. Guarded by this.
+	 * Whether a snapshot was restored, in which case the restore must not be repeated.
+	 * Guarded by this.
 	 */
 	private boolean restored;
 
-	/** Null after it was taken over or closed. Guarded by this. */
+	/** Null after the server was handed over or closed. Guarded by this. */
 	private @Nullable KvServer server;
 
 	private DefaultBootstrapServer(KvServerOptions options, StoreOptions declared, @Nullable BootstrapDatabase database,
@@ -100,12 +104,12 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	 * Opens the server, which does not listen yet.
 	 * @param binder binds the properties
 	 * @param bundles the SSL bundles
-	 * @return the server, or {@code null} without a data directory, a database, a cluster
-	 * and a backup to restore, since there is no data then
+	 * @return the server, or {@code null} if there is no data to import because the
+	 * server has no data directory, no database, no cluster and no backup to restore
 	 */
 	public static @Nullable DefaultBootstrapServer open(Binder binder, SslBundles bundles) {
-		// With a misspelled property, the data directory could be created for a single
-		// server instead of a member of a cluster.
+		// Check the names first. A misspelled property could cause the data directory to
+		// be created for a single server instead of a cluster member.
 		UnknownPropertyCheck.check(binder);
 		KvServerProperties properties = binder.bindOrCreate("kv.server", KvServerProperties.class);
 		StoreProperties store = properties.getStore();
@@ -129,7 +133,8 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	private static @Nullable DefaultBootstrapServer open(Binder binder, SslBundles bundles,
 			KvServerProperties properties, StoreOptions store, @Nullable BootstrapDatabase database) {
 		boolean users = Boolean.TRUE.equals(properties.getAuth().getEnabled());
-		// The files of profiles are read later, and can declare other users.
+		// Ignore the declared users for now: profile-specific files are read later, and
+		// can declare other users.
 		properties.getAuth().setEnabled(null);
 		properties.getAuth().setUsers(Map.of());
 		properties.getAuth().setRoles(Map.of());
@@ -147,8 +152,9 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 			return null;
 		}
 		boolean fresh = (database != null) ? !database.hasStore() : !hasData(options.store());
-		// There is nothing to import, and the final options may have a snapshot or a
-		// cluster for the directory. So it is left alone, and so is a database, whose
+		// A new, empty store has nothing to import, so use an in-memory server instead. A
+		// data directory must stay untouched, since the final options may still specify a
+		// snapshot or a cluster for it. A database must stay untouched, since its
 		// migrations have not run yet.
 		boolean empty = alone && fresh && !restores;
 		KvServerOptions early = options.toBuilder().backup(deferred).build();
@@ -163,8 +169,9 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	}
 
 	/**
-	 * Only the context creates tables, since its beans decide about their owner and their
-	 * schema. So the import reads the snapshot into memory, like a backup.
+	 * Returns options that restore the snapshot into memory instead of into the database.
+	 * The snapshot is treated like a backup. Only the application context may create the
+	 * tables, since its beans determine the tables' owner and schema.
 	 */
 	private static KvServerOptions restoringIntoMemory(KvServerOptions options) {
 		RestoreOptions snapshot = Objects.requireNonNull(options.store().restore());
@@ -186,9 +193,10 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	}
 
 	/**
-	 * Keeps the format level of the data, since a profile or a customizer can still limit
-	 * it, and a rise cannot be undone. If the final options allow one, they differ from
-	 * these, so the server is opened again.
+	 * Returns options that keep the data's current format level. Raising the level cannot
+	 * be undone, and a profile or a customizer may still limit the level later. If the
+	 * final options allow a higher level, they differ from the returned options, so the
+	 * server is reopened.
 	 */
 	static KvServerOptions withoutFormatRise(KvServerOptions.Builder builder, Build build) {
 		KvServerOptions options = builder.build();
@@ -248,8 +256,9 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	}
 
 	/**
-	 * Returns the server of the context. That is this one if the context would open it in
-	 * the same way. Otherwise, this one is closed first.
+	 * Returns the server for the application context. The bootstrap server is reused if
+	 * the context would open it with the same factory and options. Otherwise, it is
+	 * closed and a new server is opened.
 	 */
 	public synchronized ManagedServer handOver(KvServerFactory factory, KvServerOptions next) {
 		requireSameStore(next);
@@ -257,7 +266,10 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		return kept ? this.managed : new ManagedServer(factory, closeFor(next));
 	}
 
-	/** Gives the server to the context, unless its options differ or it was closed. */
+	/**
+	 * Hands the server over to the context, unless the context needs different options or
+	 * the server was closed.
+	 */
 	private synchronized boolean takeOver(KvServerOptions next) {
 		KvServerOptions options = (this.options.store().backup() instanceof DeferredBackup deferred)
 				? next.toBuilder().backup(deferred).build() : next;
@@ -272,16 +284,21 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		return true;
 	}
 
-	/** Closes the server, and returns the options for the next one with its data. */
+	/**
+	 * Closes the server, and returns the options with which the next server opens the
+	 * same data.
+	 */
 	private synchronized KvServerOptions closeFor(KvServerOptions next) {
 		if (this.fresh && this.options.store().dataDirectory() != null) {
-			// Only this server can record in the location which backup it has restored.
+			// Start the backups before closing: only this server knows which backup it
+			// has restored, and can record that in the backup location.
 			confirmBackups();
 		}
 		close();
 		if (this.restored && this.options.cluster().peers() == null && next.cluster().peers() != null
 				&& next.store().restore() != null) {
-			// Discard the restored files, or each replica would have its own history.
+			// Discard the restored files. Otherwise, each instance of the new cluster
+			// would have its own history.
 			files().stream()
 				.filter((file) -> !this.preexistingFiles.contains(file))
 				.forEach(FileSystemUtils::deleteRecursively);
@@ -291,9 +308,10 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	}
 
 	/**
-	 * Rejects another directory, whose configuration would not be the imported one, and
-	 * changed backup settings, with which a cluster that has lost its data could be
-	 * bootstrapped without its backup, or from the wrong one.
+	 * Fails if the final options specify a different store from the one that the import
+	 * used. Another directory would not contain the imported configuration. With
+	 * different backup settings, a cluster that has lost its data could be bootstrapped
+	 * without a backup, or from the wrong backup.
 	 */
 	private void requireSameStore(KvServerOptions next) {
 		KvDatabase contextDatabase = next.store().database();
@@ -313,14 +331,16 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 					"Set 'kv.server.store.data-dir' to the final directory, beside 'spring.config.import' or in an "
 							+ "environment variable. The files of profiles and a StoreOptions bean come too late.");
 		}
-		// The import would load all values into the heap, and fail once they have grown.
+		// Without the copy directory, the import loads all values into the heap, and
+		// would fail once the data has grown.
 		if (this.declared.copyDirectory() == null && next.store().copyDirectory() != null) {
 			throw new InvalidPropertiesException(
 					"The directory of the copy was set after the KV server was opened to import configuration.",
 					"Set 'kv.server.store.jdbc.copy-dir' beside 'spring.config.import' or in an environment variable. "
 							+ "The files of profiles and a StoreOptions bean come too late.");
 		}
-		// Each start would change the quota of all instances for a moment.
+		// Require the same quota. Otherwise, each startup would briefly change the quota
+		// for all instances.
 		if (contextDatabase != null && (isOverridden(this.declared.quotaBytes(), next.store().quotaBytes())
 				|| isOverridden(this.declared.keyQuotaBytes(), next.store().keyQuotaBytes()))) {
 			throw new InvalidPropertiesException(
@@ -368,7 +388,8 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 			}
 		}
 		catch (IllegalStateException ex) {
-			// The server is not a member, or is being reopened and will log its leader.
+			// Either the server is not a member, or it is being reopened and will log its
+			// leader itself.
 		}
 	}
 
@@ -377,8 +398,9 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		KvServer open = this.server;
 		this.server = null;
 		if (open != null) {
-			// An autopilot restores only what is missing, and needs the snapshot until
-			// the cluster has formed.
+			// In a cluster, the restore is only complete once the cluster has formed.
+			// Until then, the autopilot needs the snapshot, which it only uses if data is
+			// missing.
 			this.restored = this.database == null && open.options().store().restore() != null
 					&& (open.cluster() == null || (this.fresh && ServerInternals.of(open).hasJoined()));
 			this.managed.close();

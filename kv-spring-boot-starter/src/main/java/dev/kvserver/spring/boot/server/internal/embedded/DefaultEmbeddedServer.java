@@ -17,14 +17,14 @@ import io.grpc.ClientInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
 
-/** Connects the beans of the client to the embedded server. */
+/** Connects the client beans to the embedded server. */
 public final class DefaultEmbeddedServer implements EmbeddedServer {
 
 	private final KvServer server;
 
 	private final ApplicationContext context;
 
-	/** Other beans are requested when they are needed, since they may need a client. */
+	/** Looks up other beans lazily, since they may depend on a client. */
 	public DefaultEmbeddedServer(KvServer server, ApplicationContext context) {
 		this.server = server;
 		this.context = context;
@@ -58,9 +58,10 @@ public final class DefaultEmbeddedServer implements EmbeddedServer {
 	}
 
 	/**
-	 * Whether instances on other hosts have other data with these options. A cluster of
-	 * one member is shared if they can forward their calls to it. Without autopilot, the
-	 * members may only be in the data.
+	 * Whether these options give the server a private store, which instances on other
+	 * hosts cannot use. A single-member cluster is not private if those instances can
+	 * forward their calls to it. A cluster without the autopilot is never private, since
+	 * it may have members that are recorded only in its data.
 	 */
 	public static boolean isPrivate(KvServerOptions options) {
 		PeerOptions peers = options.cluster().peers();
@@ -69,7 +70,10 @@ public final class DefaultEmbeddedServer implements EmbeddedServer {
 						&& peers.initialMembers().values().stream().allMatch(SharedStoreCheck::areLocal));
 	}
 
-	/** Whether other servers can have the same store, in a cluster or in a database. */
+	/**
+	 * Whether other servers can share this server's store, through a cluster or a
+	 * database.
+	 */
 	public static boolean hasOtherServers(KvServerOptions options) {
 		return options.cluster().peers() != null || options.store().database() != null;
 	}
@@ -88,7 +92,10 @@ public final class DefaultEmbeddedServer implements EmbeddedServer {
 		return this.server.options().store().backup() != null;
 	}
 
-	/** Also applies to a cluster member, which may have begun as a single server. */
+	/**
+	 * Returns the file for a cluster member too, since the member may have started out as
+	 * a single server.
+	 */
 	@Override
 	public List<Path> secretFiles() {
 		Path data = this.server.options().store().dataDirectory();

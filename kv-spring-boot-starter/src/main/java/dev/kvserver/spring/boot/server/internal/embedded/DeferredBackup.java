@@ -16,12 +16,13 @@ import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backups of a {@link DefaultBootstrapServer}, which write nothing until the
- * application context has confirmed them. The file of a profile can still name another
- * location or keys. Opening the server without backups would discard the changes that it
- * has kept for them.
+ * Defers the backups of a {@link DefaultBootstrapServer}. No backup is written until the
+ * application context has confirmed the backup settings. Until then, a profile-specific
+ * file can still specify another location or other keys. The server cannot simply be
+ * opened without backups, since it would discard the changes that it has retained for
+ * archiving.
  * <p>
- * Thread-safe. Belongs to one server, so it compares by identity.
+ * Thread-safe. Each object belongs to one server, so equality is by identity.
  */
 final class DeferredBackup implements BackupDriver, BackupDriver.Running {
 
@@ -35,7 +36,7 @@ final class DeferredBackup implements BackupDriver, BackupDriver.Running {
 	/** Guarded by this. */
 	private boolean confirmed;
 
-	/** The member that was opened before the confirmation. Guarded by this. */
+	/** The member whose backups are waiting for {@link #confirm()}. Guarded by this. */
 	private @Nullable BackupSource waiting;
 
 	private volatile @Nullable Running running;
@@ -87,7 +88,8 @@ final class DeferredBackup implements BackupDriver, BackupDriver.Running {
 		this.confirmed = true;
 		if (this.waiting != null) {
 			if (this.waiting.restoredFrom() != null) {
-				// Spring Boot has discarded what the restore has logged.
+				// Log the restore again, since Spring Boot has discarded the early log
+				// messages.
 				logger.error("There was no data, so the timeline " + this.waiting.restoredFrom()
 						+ " was restored from the backups, up to " + this.restored + ". Later writes are lost");
 			}

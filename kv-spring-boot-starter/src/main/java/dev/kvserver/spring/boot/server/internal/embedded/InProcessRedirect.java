@@ -16,9 +16,10 @@ import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 
 /**
- * Connects jetcd to the embedded server. jetcd does not accept a channel, but
- * interceptors: this one redirects all calls to an in-process channel. So the client does
- * not need a port, and can be used until the beans that use it are destroyed.
+ * Connects jetcd to the embedded server. jetcd cannot be given a channel, but it accepts
+ * interceptors, so this interceptor redirects all calls to an in-process channel. The
+ * client therefore does not need a port, and can be used until the beans that use it are
+ * destroyed.
  */
 public final class InProcessRedirect implements ClientInterceptor, AutoCloseable {
 

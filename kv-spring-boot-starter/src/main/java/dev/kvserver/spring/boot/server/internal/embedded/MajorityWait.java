@@ -25,8 +25,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 
 /**
- * Lets a starting application wait for a majority of its cluster, since other replicas
- * can take much longer to start than the timeout of a request. The wait ends when there
+ * Lets a starting application wait for a majority of its cluster. The other instances can
+ * take so long to start that an ordinary request would time out. The wait ends when there
  * is a majority, after {@code kv.cluster.start-timeout}, when the member has to leave its
  * cluster, or when the JVM shuts down. A single server never waits. Thread-safe.
  */
@@ -41,10 +41,13 @@ public final class MajorityWait implements AutoCloseable {
 
 	private final long beginNanos = System.nanoTime();
 
-	/** Whether there is a majority. */
+	/** Completes when the wait ends. The value tells whether there is a majority. */
 	private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
-	/** Ends the wait on shutdown, since Spring Boot's hook waits for the startup. */
+	/**
+	 * Ends the wait on shutdown, since Spring Boot's shutdown hook blocks until startup
+	 * has finished.
+	 */
 	private final Thread hook = new Thread(() -> this.end.complete(false), "kv-end-waiting");
 
 	public MajorityWait(KvServer server, Duration timeout) {
@@ -85,7 +88,10 @@ public final class MajorityWait implements AutoCloseable {
 		}
 	}
 
-	/** A replica that is joining already passes its calls to the members. */
+	/**
+	 * Whether the cluster has a majority. This instance may still be joining, since it
+	 * can already forward its calls to the members.
+	 */
 	private boolean hasMajority() {
 		KvServerHealth health = this.server.health();
 		KvClusterStatus cluster = this.server.cluster();
@@ -102,7 +108,9 @@ public final class MajorityWait implements AutoCloseable {
 		}
 	}
 
-	/** Ends the wait when an application has started, including its runners. */
+	/**
+	 * Ends the wait once the given application has started and its runners have finished.
+	 */
 	public void endWithStartOf(ConfigurableApplicationContext context) {
 		if (this.end.isDone()) {
 			return;
@@ -124,14 +132,14 @@ public final class MajorityWait implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the end of the wait.
-	 * @return completes with whether there is a majority
+	 * Returns a stage that completes when the wait ends.
+	 * @return a stage whose value tells whether there is a majority
 	 */
 	public CompletionStage<Boolean> end() {
 		return this.end.minimalCompletionStage();
 	}
 
-	/** Blocks, and returns whether the wait has ended. An interrupt ends it. */
+	/** Blocks, and returns whether the wait has ended. An interrupt ends the wait. */
 	boolean await(long millis) {
 		try {
 			this.end.get(millis, TimeUnit.MILLISECONDS);

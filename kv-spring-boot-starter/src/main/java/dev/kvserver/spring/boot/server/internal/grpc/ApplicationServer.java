@@ -12,29 +12,34 @@ import org.springframework.util.unit.DataSize;
  */
 public interface ApplicationServer {
 
-	/** Returns the name of the server in a sentence. */
+	/** Returns the name of the server for use in messages. */
 	String name();
 
 	/**
-	 * Whether the application has it, and other processes will be able to connect to it.
+	 * Whether the application has this server, and other processes will be able to
+	 * connect to it.
 	 */
 	boolean listens();
 
-	/** Returns how its port is protected. Only called if it listens. */
+	/** Returns how the server's port is protected. Only called if the server listens. */
 	PortProtection protection();
 
-	/** Compares its protection with the client port's. Only called if it listens. */
+	/**
+	 * Compares the server's protection with the client port's. Only called if the server
+	 * listens.
+	 */
 	default void checkProtection(ProtectionCheck check) {
 		check.check(name(), this::protection);
 	}
 
 	/**
-	 * Permits the pings that a policy permits, unless the application has settings for
-	 * them. Called before the server is built, and only if it listens.
+	 * Configures the server to accept the pings that the policy allows, unless the
+	 * application has its own ping settings. Called before the server is built, and only
+	 * if the server {@linkplain #listens() listens}.
 	 */
 	void permitPings(KeepaliveOptions policy);
 
-	/** Returns the size of the largest message that its properties accept. */
+	/** Returns the maximum inbound message size according to the server's properties. */
 	DataSize maxMessageSize();
 
 }

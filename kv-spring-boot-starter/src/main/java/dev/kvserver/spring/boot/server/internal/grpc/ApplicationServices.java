@@ -49,7 +49,7 @@ public final class ApplicationServices {
 	/** Names of beans, or {@code *} for all. */
 	private final List<String> wanted;
 
-	/** Contain the denied methods, which must exist. */
+	/** The properties that list the denied methods. Each listed method must exist. */
 	private final InterceptorProperties properties;
 
 	public ApplicationServices(ApplicationContext context, List<String> wanted, InterceptorProperties properties) {
@@ -60,7 +60,8 @@ public final class ApplicationServices {
 
 	/**
 	 * Creates the services.
-	 * @param chain its interceptors precede those that Spring gRPC applies
+	 * @param chain the chain whose interceptors run before the ones that Spring gRPC
+	 * applies
 	 * @return the services with all their interceptors
 	 */
 	public List<ServerServiceDefinition> create(InterceptorChain chain) {
@@ -87,7 +88,10 @@ public final class ApplicationServices {
 		return services;
 	}
 
-	/** Leaves out the services that the client port has itself, such as health. */
+	/**
+	 * Finds the service beans, except for services that the client port already provides,
+	 * such as health.
+	 */
 	private Map<String, GrpcServiceSpec> discover() {
 		GrpcServiceDiscoverer discoverer = this.context.getBeanProvider(GrpcServiceDiscoverer.class).getIfAvailable();
 		List<GrpcServiceSpec> specs = (discoverer != null) ? discoverer.findServices()
@@ -118,10 +122,11 @@ public final class ApplicationServices {
 	}
 
 	/**
-	 * Fails unless all denied methods exist, since a misspelled one would stay open.
-	 * @param context contains the services
-	 * @param properties contain the denied methods
-	 * @param added the services apart from etcd's
+	 * Fails unless all denied methods exist, since a typo would leave the intended method
+	 * accessible.
+	 * @param context the context that contains the services
+	 * @param properties the properties that list the denied methods
+	 * @param added the services that are served in addition to etcd's
 	 */
 	public static void checkDenied(ApplicationContext context, InterceptorProperties properties,
 			List<ServerServiceDefinition> added) {

@@ -23,19 +23,28 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.ApplicationContext;
 
-/** The names of the built-in interceptors, and the setup of those that need one. */
+/**
+ * The names of the built-in interceptors, and factory methods for the interceptors that
+ * need setup.
+ */
 public final class BuiltInInterceptors {
 
-	/** The name of the bean that is the built-in interceptor {@code observation}. */
+	/** The bean name of the built-in {@code observation} interceptor. */
 	public static final String OBSERVATION_BEAN = "kvObservationInterceptor";
 
-	/** The name of the bean that begins the login limit on Spring's gRPC server. */
+	/**
+	 * The name of the bean that applies the login limit before the global interceptors on
+	 * Spring's gRPC server.
+	 */
 	public static final String LOGIN_LIMIT_BEAN = "kvLoginLimitInterceptor";
 
 	/** The names that {@code kv.server.interceptors.exclude} accepts. */
 	static final List<String> NAMES = List.of("observation", "audit", "deny", "read-only", "rate-limit", "guard");
 
-	/** The names of the beans. The guard consists of all {@link KvGuard} beans. */
+	/**
+	 * The bean names of the built-in interceptors. The {@code guard} interceptor has no
+	 * entry, since it combines all {@link KvGuard} beans.
+	 */
 	static final Map<String, String> BEANS = Map.of("observation", OBSERVATION_BEAN, "audit", "kvAuditInterceptor",
 			"deny", "kvDenyInterceptor", "read-only", "kvReadOnlyInterceptor", "rate-limit", "kvRateLimitInterceptor",
 			"login-limit", LOGIN_LIMIT_BEAN);
@@ -47,7 +56,10 @@ public final class BuiltInInterceptors {
 	private BuiltInInterceptors() {
 	}
 
-	/** Combines the guards into one interceptor, or returns {@code null} for none. */
+	/**
+	 * Combines the guards into one interceptor. Returns {@code null} if there are no
+	 * guards.
+	 */
 	static @Nullable ServerInterceptor guard(List<KvGuard> guards, ApplicationContext context) {
 		if (guards.isEmpty()) {
 			return null;
@@ -56,7 +68,10 @@ public final class BuiltInInterceptors {
 		return KvInterceptors.guard(GrpcLibraries.hasGrpcSecurity(context) ? SecurityGuards.withCaller(all) : all);
 	}
 
-	/** Puts the mapping of principals, if any, before the application's authenticator. */
+	/**
+	 * Returns an authenticator that tries the principal mappings, if any, before the
+	 * application's authenticator.
+	 */
 	static @Nullable KvAuthenticator authenticator(AuthProperties properties, @Nullable KvAuthenticator own,
 			ApplicationContext context) {
 		if (own != null && !Boolean.TRUE.equals(properties.getEnabled())) {
@@ -77,8 +92,9 @@ public final class BuiltInInterceptors {
 	}
 
 	/**
-	 * Creates the rate limit, or returns {@code null} if the properties set none. It uses
-	 * the system clock, since the server's clock can be one that does not advance itself.
+	 * Creates the rate limit, or returns {@code null} if the properties set none. The
+	 * limit uses the system clock, since the server's clock may be a manual clock that
+	 * does not advance by itself.
 	 */
 	public static @Nullable ServerInterceptor rateLimit(InterceptorProperties properties) {
 		InterceptorProperties.RateLimit limit = properties.getRateLimit();
@@ -86,7 +102,10 @@ public final class BuiltInInterceptors {
 				limit.getPer() == InterceptorProperties.Per.USER, Clock.system()) : null;
 	}
 
-	/** Creates the limit for wrong credentials, or returns {@code null} for none. */
+	/**
+	 * Creates the limit on failed logins, or returns {@code null} if the properties set
+	 * no limit.
+	 */
 	public static @Nullable KvLoginLimit loginLimit(InterceptorProperties properties) {
 		InterceptorProperties.RateLimit limit = properties.getRateLimit();
 		return isLimited(properties) ? SecurityInterceptors.loginLimit(rate(limit), burst(limit), Clock.system())
@@ -94,8 +113,8 @@ public final class BuiltInInterceptors {
 	}
 
 	/**
-	 * Returns an interceptor that begins the login limit for the calls of etcd's
-	 * services, and ignores other calls.
+	 * Returns an interceptor that applies {@link KvLoginLimit#before()} to calls to
+	 * etcd's services, and ignores other calls.
 	 */
 	public static ServerInterceptor beginningOf(KvLoginLimit logins) {
 		return new ServerInterceptor() {

@@ -35,7 +35,7 @@ import org.springframework.util.unit.DataSize;
 
 /**
  * The server of {@code net.devh}'s gRPC starter. That starter only finds services with
- * its own annotation, so etcd's are added to the builder of the server.
+ * its own annotation, so etcd's services are added directly to the server builder.
  */
 @ConditionalOnClass(GrpcServerConfigurer.class)
 public final class DevhGrpcServer implements ApplicationServer {
@@ -97,7 +97,10 @@ public final class DevhGrpcServer implements ApplicationServer {
 				(security.getClientAuth() == ClientAuth.REQUIRE) ? authorities(security) : List.of(), REMEDY);
 	}
 
-	/** Returns none for the JDK's public CAs, from which anybody gets a certificate. */
+	/**
+	 * Returns the trusted CAs. The JDK's public CAs do not count, since anybody can get a
+	 * certificate from them. If the server uses the public CAs, the list is empty.
+	 */
 	private static List<X509Certificate> authorities(Security security) {
 		try {
 			if (security.getTrustCertCollection() != null) {
@@ -115,7 +118,10 @@ public final class DevhGrpcServer implements ApplicationServer {
 		}
 	}
 
-	/** Changes the properties, after which the starter applies all configurers. */
+	/**
+	 * Changes the properties rather than the builder. The starter applies all configurers
+	 * after the properties, so a configurer still takes precedence.
+	 */
 	@Override
 	public void permitPings(KeepaliveOptions policy) {
 		Environment environment = this.context.getEnvironment();

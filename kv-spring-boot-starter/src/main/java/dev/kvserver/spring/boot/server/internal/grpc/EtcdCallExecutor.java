@@ -16,9 +16,9 @@ import org.springframework.grpc.server.ServerBuilderCustomizer;
 
 /**
  * Chooses the threads for etcd's calls on Spring Boot's server. gRPC's default executor
- * wakes a thread for each event of a call, which costs more than a get. These threads
- * take many events in a row instead. As on the default executor, a global interceptor may
- * block without holding up other calls.
+ * wakes a thread for each event in a call, and the wakeups cost more than reading a key.
+ * The threads of this executor process many events in a row instead. As with the default
+ * executor, a global interceptor may block without delaying other calls.
  *
  * @param <T> the type of the builder
  */
@@ -34,8 +34,9 @@ public final class EtcdCallExecutor<T extends ServerBuilder<T>>
 	}
 
 	/**
-	 * The application's executor must win. A builder does not reveal its executor, which
-	 * any other customizer may set.
+	 * Sets this executor, unless the application may have its own executor, which must
+	 * take precedence. Any other customizer counts as a possible source of an executor,
+	 * since the builder does not reveal whether an executor was set.
 	 */
 	@Override
 	public void customize(T builder) {

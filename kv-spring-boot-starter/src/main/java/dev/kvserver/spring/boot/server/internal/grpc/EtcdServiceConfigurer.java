@@ -9,9 +9,10 @@ import org.springframework.grpc.server.service.DefaultGrpcServiceConfigurer;
 import org.springframework.grpc.server.service.GrpcServiceSpec;
 
 /**
- * Applies the global interceptors for the servers of Spring gRPC, as the default
- * configurer does, and therefore takes etcd's services without them. Any other server
- * that collects the same beans gets the whole chain.
+ * Applies the global interceptors on Spring gRPC's servers, as the default configurer
+ * does. To keep those interceptors from running twice, this configurer leaves them out of
+ * the interceptor chain for etcd's services. Any other server that collects the same
+ * service beans gets the whole chain.
  */
 public final class EtcdServiceConfigurer extends DefaultGrpcServiceConfigurer {
 

@@ -31,12 +31,12 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Creates etcd's services for the gRPC servers of the application, and ends their streams
- * when it stops. A server would otherwise wait for its whole grace period, since watches
- * do not end by themselves. Thread-safe.
+ * when the application stops. A server would otherwise wait for its whole grace period,
+ * since watches do not end by themselves. Thread-safe.
  */
 public final class EtcdServices extends PhasedLifecycle implements KvGrpcServices, AutoCloseable {
 
-	/** Lets the application's gRPC server serve the services. */
+	/** The property that exposes the services on the application's gRPC server. */
 	public static final String EXPOSE = "kv.server.grpc.expose-on-application-server";
 
 	/** The full names of the services. */
@@ -53,7 +53,7 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 
 	private final Supplier<InterceptorChain> chain;
 
-	/** Precede the chain. */
+	/** The interceptors that check a call's connection before the chain runs. */
 	private final List<ServerInterceptor> connectionChecks;
 
 	private final List<ServiceDefinitions> created = new CopyOnWriteArrayList<>();
@@ -62,7 +62,9 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 
 	private final Supplier<ServiceDefinitions> withoutGlobalOnes;
 
-	/** Creates the services, which only use the chain once a server binds them. */
+	/**
+	 * Creates the services. The chain is not resolved until a server binds a service.
+	 */
 	public EtcdServices(KvServer server, Supplier<InterceptorChain> chain, ProtectionCheck protection,
 			ApplicationContext context) {
 		super(PHASE);
@@ -135,7 +137,10 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 		return List.copyOf(all);
 	}
 
-	/** Returns all services, with the global interceptors of another gRPC starter. */
+	/**
+	 * Returns all services, and adds another gRPC starter's global interceptors to their
+	 * chain.
+	 */
 	List<ServerServiceDefinition> withFurther(List<ServerInterceptor> global) {
 		return create(this.chain.get().interceptors(global), false).definitions();
 	}
@@ -169,14 +174,17 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 		this.created.forEach(ServiceDefinitions::resume);
 	}
 
-	/** Ends all streams, including later ones. */
+	/** Ends all open streams, and any stream that is opened later. */
 	@Override
 	public void stop() {
 		setRunning(false);
 		this.created.forEach(ServiceDefinitions::drain);
 	}
 
-	/** Not paused between tests, just like Spring Boot's web servers. */
+	/**
+	 * The services are not paused between tests. Spring Boot's web servers behave the
+	 * same way.
+	 */
 	@Override
 	public boolean isPauseable() {
 		return false;

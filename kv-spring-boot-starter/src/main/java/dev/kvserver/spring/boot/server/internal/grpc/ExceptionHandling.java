@@ -29,9 +29,9 @@ import org.springframework.grpc.server.exception.GrpcExceptionHandlerInterceptor
 import static java.util.Objects.requireNonNull;
 
 /**
- * Turns exceptions of the application into statuses, with its
+ * Converts the application's exceptions into statuses, using its
  * {@link GrpcExceptionHandler} beans and {@code @GrpcAdvice}. etcd's services report
- * their errors as statuses without a cause, which no handler sees.
+ * their errors as statuses without a cause, so those errors never reach a handler.
  */
 final class ExceptionHandling implements KvBuiltInInterceptor {
 
@@ -45,7 +45,11 @@ final class ExceptionHandling implements KvBuiltInInterceptor {
 
 	private final ServerInterceptor handlers;
 
-	/** Spring Boot only defines its interceptor if the application has a gRPC server. */
+	/**
+	 * Uses the application's exception handler interceptor, or creates one if it is
+	 * missing. Spring Boot only defines that interceptor if the application has a gRPC
+	 * server.
+	 */
 	ExceptionHandling(ApplicationContext context, Collection<ServerInterceptor> beans) {
 		List<ServerInterceptor> defined = beans.stream().filter(GrpcLibraries::isSpringsExceptionHandling).toList();
 		this.handlers = (defined.size() == 1) ? defined.get(0)
@@ -66,7 +70,10 @@ final class ExceptionHandling implements KvBuiltInInterceptor {
 				new CompositeGrpcExceptionHandler(handlers.toArray(GrpcExceptionHandler[]::new)));
 	}
 
-	/** The application can replace the interceptor of Spring gRPC with a subclass. */
+	/**
+	 * True if the application has replaced Spring gRPC's interceptor with a subclass,
+	 * which may read the messages.
+	 */
 	@Override
 	public boolean needsMessages() {
 		return this.handlers.getClass() != GrpcExceptionHandlerInterceptor.class;

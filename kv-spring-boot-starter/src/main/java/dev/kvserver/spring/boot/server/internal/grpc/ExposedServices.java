@@ -19,9 +19,9 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationContext;
 
 /**
- * etcd's services on the gRPC servers of the application. Prepares each
- * {@link ApplicationServer} before it opens its port, and follows its start and its stop.
- * There is only such a bean if {@value EtcdServices#EXPOSE} is set.
+ * Manages etcd's services on the application's gRPC servers. Prepares each
+ * {@link ApplicationServer} before that server opens its port, and tracks when the server
+ * starts and stops. This bean only exists if {@value EtcdServices#EXPOSE} is set.
  */
 public final class ExposedServices implements SmartInitializingSingleton {
 
@@ -69,7 +69,10 @@ public final class ExposedServices implements SmartInitializingSingleton {
 		}
 	}
 
-	/** Warns if no server has the services. Called when all of them have started. */
+	/**
+	 * Warns if no gRPC server serves etcd's services. Called when all servers have
+	 * started.
+	 */
 	public void warnUnlessServed() {
 		if (!this.served) {
 			logger.warn("'" + EtcdServices.EXPOSE + "' is set, but no gRPC server of Spring Boot or of net.devh has "
@@ -79,8 +82,9 @@ public final class ExposedServices implements SmartInitializingSingleton {
 	}
 
 	/**
-	 * Notes the start of a server, unless it has none of etcd's services.
-	 * @param lifecycle the object that starts this server, and its successors
+	 * Records that a server has started, unless it has none of etcd's services.
+	 * @param lifecycle the object that starts the server. It stays the same when a
+	 * restart replaces the server
 	 */
 	void started(ApplicationServer kind, Object lifecycle, Server started) {
 		if (servesEtcd(started)) {
@@ -89,7 +93,7 @@ public final class ExposedServices implements SmartInitializingSingleton {
 		}
 	}
 
-	/** Adds the addresses of a server to those of the store. */
+	/** Records that the store is served at the given server's addresses. */
 	void listening(ApplicationServer kind, Object owner, List<? extends SocketAddress> sockets) {
 		this.served = true;
 		if (kind.listens()) {
@@ -102,7 +106,7 @@ public final class ExposedServices implements SmartInitializingSingleton {
 		}
 	}
 
-	/** Ends the streams, for which a server that stops would wait. */
+	/** Ends the open streams, which would otherwise delay the server's shutdown. */
 	void stopping(Server stopping) {
 		if (servesEtcd(stopping)) {
 			this.services.stop();

@@ -7,15 +7,16 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
 
 /**
- * The libraries around gRPC that the application has. It may exclude Spring Boot's gRPC
- * starter, and their classes must then not be loaded.
+ * Detects which gRPC-related libraries are on the class path. An application may exclude
+ * Spring Boot's gRPC starter, in which case the classes of these libraries must not be
+ * loaded.
  */
 public final class GrpcLibraries {
 
-	/** Whether it has Spring gRPC, which the starter for gRPC clients brings, too. */
+	/** Whether Spring gRPC is present. The gRPC client starter also brings it in. */
 	public static final boolean SPRING_GRPC = has("org.springframework.grpc.server.GlobalServerInterceptor");
 
-	/** Whether it has Spring Boot's gRPC server, which need not be enabled. */
+	/** Whether Spring Boot's gRPC server is present, even if it is disabled. */
 	public static final boolean BOOT_SERVER = has(
 			"org.springframework.boot.grpc.server.autoconfigure.GrpcServerProperties");
 
@@ -43,7 +44,10 @@ public final class GrpcLibraries {
 		return isInstance(bean, "org.springframework.grpc.server.exception.GrpcExceptionHandlerInterceptor");
 	}
 
-	/** Whether a bean, or the target of its proxy, has a class that may be absent. */
+	/**
+	 * Whether a bean, or the target of its proxy, is an instance of a class that may be
+	 * missing from the class path.
+	 */
 	private static boolean isInstance(Object bean, String type) {
 		return has(type) && ClassUtils.resolveClassName(type, GrpcLibraries.class.getClassLoader())
 			.isAssignableFrom(AopProxyUtils.ultimateTargetClass(bean));

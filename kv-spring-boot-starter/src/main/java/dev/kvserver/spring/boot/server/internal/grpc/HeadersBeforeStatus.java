@@ -8,8 +8,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 
 /**
- * Sends headers before the status of each call. In a servlet container, a response that
- * only has a status reaches the client as INTERNAL, which would hide etcd's errors.
+ * Ensures that each call sends headers before it sends its status. In a servlet
+ * container, a response that consists only of a status reaches the client as INTERNAL,
+ * which would hide etcd's errors.
  */
 final class HeadersBeforeStatus implements KvBuiltInInterceptor {
 

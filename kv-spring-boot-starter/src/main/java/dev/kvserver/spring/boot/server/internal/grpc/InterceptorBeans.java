@@ -21,15 +21,15 @@ import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.util.Assert;
 
 /**
- * The beans of which the {@link InterceptorChain} consists. It finds them as Spring gRPC
- * does, which creates every {@link ServerInterceptor} bean.
+ * The beans that make up the {@link InterceptorChain}. They are looked up in the same way
+ * as in Spring gRPC, so every {@link ServerInterceptor} bean is created.
  */
 public final class InterceptorBeans implements SmartInitializingSingleton {
 
-	/** The name of the interceptor of a resource server with JSON Web Tokens. */
+	/** The bean name of the interceptor for a resource server with JSON Web Tokens. */
 	public static final String JWT = "jwtAuthenticationProcessInterceptor";
 
-	/** The name of the interceptor of a resource server with opaque tokens. */
+	/** The bean name of the interceptor for a resource server with opaque tokens. */
 	public static final String OPAQUE_TOKEN = "opaqueTokenAuthenticationProcessInterceptor";
 
 	private final ApplicationContext context;
@@ -38,7 +38,7 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 
 	private final List<KvGuard> guards;
 
-	/** All interceptor beans by their names, in their {@code @Order}. */
+	/** All interceptor beans by name, sorted by {@code @Order}. */
 	private final Map<String, ServerInterceptor> all = new LinkedHashMap<>();
 
 	private final List<ServerInterceptor> global;
@@ -68,7 +68,7 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 				"interceptor", Stream.concat(BuiltInInterceptors.NAMES.stream(), selectable()).toList());
 	}
 
-	/** Returns those of the named built-in interceptors that are enabled. */
+	/** Returns the built-in interceptors with the given names, if they are enabled. */
 	Map<String, ServerInterceptor> builtIn(String... names) {
 		Map<String, ServerInterceptor> enabled = new LinkedHashMap<>();
 		for (String name : names) {
@@ -95,7 +95,10 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 				|| this.properties.getInclude().contains(name) || name.equals(JWT) || name.equals(OPAQUE_TOKEN);
 	}
 
-	/** Leaves out the beans whose task has a fixed place in the chain. */
+	/**
+	 * Returns the names of the beans that can be included or excluded. Omits the beans
+	 * that have a fixed position in the chain.
+	 */
 	private Stream<String> selectable() {
 		return this.all.entrySet()
 			.stream()
@@ -105,7 +108,10 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 			.map(Map.Entry::getKey);
 	}
 
-	/** Returns the interceptors that Spring gRPC applies, even if they are excluded. */
+	/**
+	 * Returns the global interceptors. Spring gRPC applies them even if the properties
+	 * exclude them.
+	 */
 	List<ServerInterceptor> global() {
 		return this.global;
 	}
@@ -127,7 +133,10 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 		return this.ownAuthenticator != null;
 	}
 
-	/** Until a bean exists, Spring only knows its declared type. */
+	/**
+	 * Fails if a guard was not injected. Until a bean is created, Spring only knows its
+	 * declared type, so a guard that is declared as another type is missed.
+	 */
 	@Override
 	public void afterSingletonsInstantiated() {
 		this.context.getBeansOfType(KvGuard.class, false, false)

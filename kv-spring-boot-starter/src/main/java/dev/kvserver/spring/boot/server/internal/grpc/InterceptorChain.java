@@ -14,30 +14,32 @@ import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The order of the interceptors of etcd's services. A call passes three groups:
+ * The order of the interceptors of etcd's services. A call passes through three groups:
  * <ol>
- * <li>{@code observation} and {@code audit}, which also see the calls that are refused
+ * <li>{@code observation} and {@code audit}, which also see the calls that are rejected
  * later,</li>
  * <li>the application's beans in their {@code @Order}, which may authenticate the
  * caller,</li>
  * <li>{@code deny}, {@code read-only}, {@code rate-limit} and {@code guard}.</li>
  * </ol>
- * The login limit encloses the second group. The exception handling encloses the second
- * and the third, and further guards extend the rules of Spring Security to locks and
+ * The login limit wraps the second group. The exception handling wraps the second and
+ * third groups. Additional guards extend the rules of Spring Security to locks and
  * elections.
  * <p>
  * The client port, the in-process channels and a server that the application builds from
  * {@code KvGrpcServices} use the {@linkplain #interceptors() whole chain}. The server of
  * {@code net.devh} {@linkplain #interceptors(List) adds its own interceptors} to the
- * second group. Spring's server applies the global interceptors first, the earliest of
- * which begins the login limit, and then the chain {@linkplain #withoutGlobalOnes()
- * without them}. Immutable.
+ * second group. Spring's server applies the global interceptors first, starting with the
+ * login limit, and then the chain {@linkplain #withoutGlobalOnes() without the global
+ * interceptors}. Immutable.
  */
 public final class InterceptorChain {
 
 	private final InterceptorBeans beans;
 
-	/** Limits the guessing of credentials. It is {@code null} without a rate limit. */
+	/**
+	 * Limits attempts to guess credentials, or {@code null} if there is no rate limit.
+	 */
 	private final @Nullable KvLoginLimit logins;
 
 	private final Map<String, ServerInterceptor> observers;
@@ -54,12 +56,15 @@ public final class InterceptorChain {
 		this.limits = beans.builtIn("deny", "read-only", "rate-limit", "guard");
 	}
 
-	/** Returns the whole chain, in the order in which a call passes it. */
+	/** Returns the whole chain, in the order in which a call passes through it. */
 	public List<ServerInterceptor> interceptors() {
 		return interceptors(List.of());
 	}
 
-	/** Returns the whole chain, with further interceptors before the beans. */
+	/**
+	 * Returns the whole chain, with additional interceptors before the application's
+	 * beans.
+	 */
 	List<ServerInterceptor> interceptors(List<ServerInterceptor> further) {
 		List<ServerInterceptor> all = concat(further, this.application.values()).distinct().toList();
 		return assemble(this.observers.values(), all, List.of(), false);
@@ -67,8 +72,8 @@ public final class InterceptorChain {
 
 	/**
 	 * Returns the chain for a service to which Spring gRPC applies the global
-	 * interceptors. On Spring's server, they run before this chain. For a service of the
-	 * application on the client port, they run after it.
+	 * interceptors itself. On Spring's server, the global interceptors run before this
+	 * chain. For an application service on the client port, they run after this chain.
 	 */
 	List<ServerInterceptor> withoutGlobalOnes() {
 		Map<String, ServerInterceptor> unobserved = this.beans.springObserves() ? this.beans.builtIn("audit")
@@ -86,8 +91,8 @@ public final class InterceptorChain {
 		chain.addAll(this.limits.values());
 		concat(global, second).filter(GrpcLibraries::isSpringSecurity)
 			.forEach((security) -> chain.addAll(SecurityGuards.methodRules(security)));
-		// Exception handlers may block, so they would take a chain that never blocks off
-		// the event loop.
+		// Only add the exception handling if necessary: handlers may block, so they would
+		// force an otherwise non-blocking chain off the event loop.
 		if (GrpcLibraries.SPRING_GRPC
 				&& (alwaysHandleExceptions || chain.stream().anyMatch(KvServerInterceptor::mayBlock))) {
 			chain.add(0, this.beans.exceptionHandling());
@@ -97,8 +102,8 @@ public final class InterceptorChain {
 	}
 
 	/**
-	 * Spring Security's interceptor reads no responses, so watches can keep the encoding
-	 * that they share.
+	 * Marks Spring Security's interceptor as built-in. That interceptor does not read
+	 * responses, so watchers can keep sharing one encoded response.
 	 */
 	private static ServerInterceptor markUnread(ServerInterceptor bean) {
 		return bean.getClass().getName().equals(GrpcLibraries.SECURITY_INTERCEPTOR)
@@ -110,9 +115,10 @@ public final class InterceptorChain {
 	}
 
 	/**
-	 * Whether {@link #withoutGlobalOnes()} may run on the threads of Spring's server. It
-	 * may if it can only block in exception handlers and in Spring Security, which that
-	 * server runs on its threads anyway.
+	 * Whether {@linkplain #withoutGlobalOnes() the chain without the global interceptors}
+	 * may run on the threads of Spring's server. It may if nothing in the chain can block
+	 * except exception handlers and Spring Security. Spring's server runs those two on
+	 * its own threads anyway.
 	 */
 	boolean suitsThreadsOfSpring() {
 		return Stream.of(this.observers.values(), notGlobal(), this.limits.values())
@@ -127,18 +133,27 @@ public final class InterceptorChain {
 			.toList();
 	}
 
-	/** Returns what determines the user of a call, or {@code null} for etcd's rules. */
+	/**
+	 * Returns the authenticator that determines which user is making a call, or {@code
+	 * null} if etcd's rules apply.
+	 */
 	public @Nullable KvAuthenticator authenticator() {
 		return this.beans.authenticator();
 	}
 
-	/** Whether a call passes Spring Security, in the chain or as a global interceptor. */
+	/**
+	 * Whether a call passes through Spring Security, in the chain or as a global
+	 * interceptor.
+	 */
 	public boolean hasSpringSecurity(boolean onSpringsServer) {
 		return concat(this.application.values(), onSpringsServer ? this.beans.global() : List.of())
 			.anyMatch(GrpcLibraries::isSpringSecurity);
 	}
 
-	/** Returns the names of the interceptors that are known to keep clients from data. */
+	/**
+	 * Returns the names of the interceptors that are known to restrict clients' access to
+	 * data.
+	 */
 	public List<String> restrictions() {
 		return names().stream()
 			.filter((name) -> this.application.containsKey(name)

@@ -3,13 +3,13 @@ package dev.kvserver.spring.boot.server.internal.grpc;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /**
- * Reacts to a property that names a bean which the context does not have. Without such a
- * handler among the beans, the start fails.
+ * Handles a property that refers to a missing bean. If the context has no {@code
+ * MissingBeanHandler}, such a property fails startup.
  */
 @FunctionalInterface
 public interface MissingBeanHandler {
 
-	/** Receives the failure for one name. The start continues if this returns. */
+	/** Receives the failure for one name. Startup continues if this method returns. */
 	void handle(InvalidConfigurationPropertyValueException failure);
 
 }

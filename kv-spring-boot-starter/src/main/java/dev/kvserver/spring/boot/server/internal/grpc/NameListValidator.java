@@ -23,7 +23,7 @@ final class NameListValidator {
 				context.getBeanProvider(MissingBeanHandler.class).getIfAvailable(() -> FAIL));
 	}
 
-	/** Fails with a list of the known names if a name is not among them. */
+	/** Fails if one of the names is unknown. The error message lists the known names. */
 	static void check(String property, List<String> names, String kind, Collection<String> known) {
 		check(property, names, kind, known, FAIL);
 	}

@@ -10,9 +10,10 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.util.ClassUtils;
 
 /**
- * Disables Spring Boot's gRPC server by default if the application has the starter of
- * another one. This starter brings Spring Boot's, which would otherwise serve the same
- * services on a further port, without the other starter's interceptors.
+ * Disables Spring Boot's gRPC server by default if the application has another gRPC
+ * server starter. The KV starter depends on Spring Boot's gRPC server, which would
+ * otherwise serve the same services on an additional port, without the other starter's
+ * interceptors.
  */
 final class OtherGrpcStarters implements EnvironmentPostProcessor {
 

@@ -17,8 +17,9 @@ import org.springframework.security.core.context.SecurityContext;
 import org.springframework.util.StringUtils;
 
 /**
- * Maps the principal of a call to a user of the server. The first matching entry counts.
- * A principal without an entry is no user, whatever its name. Needs Spring Security.
+ * Maps the caller's principal to one of the server's users. The first matching entry
+ * wins. A principal without an entry is not mapped, even if a user has the same name.
+ * Requires Spring Security.
  */
 final class PrincipalAuthenticator implements KvAuthenticator {
 

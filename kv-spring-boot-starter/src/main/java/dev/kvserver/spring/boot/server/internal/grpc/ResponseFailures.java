@@ -8,10 +8,11 @@ import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 
 /**
- * Brings the exceptions that interceptors throw for a response to the
- * {@link ExceptionHandling}. Spring gRPC only catches what is thrown while a request is
- * delivered, but etcd's services respond later. So this last interceptor closes the call
- * with the exception as the cause, which the handlers then see.
+ * Lets the {@link ExceptionHandling} see exceptions that interceptors throw while sending
+ * a response. Spring gRPC only catches exceptions while it delivers a request, but etcd's
+ * services respond later. This interceptor therefore comes last in the chain and catches
+ * those exceptions. It closes the call with a status whose cause is the exception, and
+ * the handlers then see that cause.
  */
 final class ResponseFailures implements KvBuiltInInterceptor {
 
@@ -53,7 +54,8 @@ final class ResponseFailures implements KvBuiltInInterceptor {
 				operation.run();
 			}
 			catch (RuntimeException ex) {
-				// If this throws, too, the call is still open and needs another close.
+				// Set the flag last: if close() throws too, the call is still open and
+				// must be closed again.
 				super.close(Status.UNKNOWN.withCause(ex), new Metadata());
 				this.failed = true;
 			}

@@ -29,8 +29,9 @@ final class SecurityGuards {
 	}
 
 	/**
-	 * Runs a guard with the caller in the {@link SecurityContextHolder}, on whichever
-	 * thread. An {@link AccessDeniedException} of method security is a refusal.
+	 * Wraps a guard so that it finds the caller in the {@link SecurityContextHolder},
+	 * whichever thread it runs on. An {@link AccessDeniedException} from method security
+	 * counts as a rejection.
 	 */
 	static KvGuard withCaller(KvGuard guard) {
 		return (effect) -> {
@@ -50,8 +51,8 @@ final class SecurityGuards {
 	}
 
 	/**
-	 * Returns interceptors that extend the rules of Spring Security's interceptor to all
-	 * services for keys, and pass the principal to the audit log.
+	 * Returns two interceptors. The first passes the principal to the audit log. The
+	 * second extends Spring Security's rules to all services that access keys.
 	 */
 	static List<ServerInterceptor> methodRules(ServerInterceptor security) {
 		return List.of((KvBuiltInInterceptor) SecurityGuards::notePrincipal, new KvMethodRules(security));
@@ -69,9 +70,10 @@ final class SecurityGuards {
 	}
 
 	/**
-	 * Locks, elections and the console reach any key, but a rule for
-	 * {@code etcdserverpb.*} does not match their methods. So their callers also need the
-	 * permission for the method of the KV service that they use.
+	 * Locks, elections and the console can access any key, but a rule for
+	 * {@code etcdserverpb.*} does not match their methods. Their callers therefore also
+	 * need permission for the equivalent method of the KV service: Range for reads, and
+	 * Txn otherwise.
 	 */
 	private static final class KvMethodRules implements KvBuiltInInterceptor {
 
@@ -96,7 +98,8 @@ final class SecurityGuards {
 					return true;
 				}
 				catch (AuthenticationException ex) {
-					// The overview omits what is refused, instead of failing.
+					// The console's overview omits what the caller may not see, instead
+					// of failing.
 					if (method.equals(InspectGrpc.getOverviewMethod().getFullMethodName())) {
 						return false;
 					}
@@ -106,7 +109,7 @@ final class SecurityGuards {
 		}
 
 		/**
-		 * Throws the exception of Spring Security if the caller may not call a method.
+		 * Throws Spring Security's exception if the caller may not call a method.
 		 */
 		private <Q, A> void authorize(ServerCall<Q, A> call, Metadata headers, MethodDescriptor<?, ?> method) {
 			ServerCall<Q, A> renamed = new SimpleForwardingServerCall<>(call) {

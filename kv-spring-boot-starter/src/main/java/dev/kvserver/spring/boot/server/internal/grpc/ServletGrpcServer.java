@@ -19,7 +19,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.unit.DataSize;
 
-/** The server of Spring Boot's gRPC starter if it runs in a servlet container. */
+/** Spring Boot's gRPC server when it runs in a servlet container. */
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 @ConditionalOnClass(WebServerInitializedEvent.class)
 public final class ServletGrpcServer implements ApplicationServer {
@@ -59,7 +59,10 @@ public final class ServletGrpcServer implements ApplicationServer {
 		return existsIn(this.context);
 	}
 
-	/** Only tells whether it uses TLS, since its check does not rely on properties. */
+	/**
+	 * Only reports whether the web server uses TLS. The other details are not needed,
+	 * since {@link #checkProtection} does not rely on properties.
+	 */
 	@Override
 	public PortProtection protection() {
 		Ssl ssl = Binder.get(this.context.getEnvironment()).bind("server.ssl", Ssl.class).orElse(null);

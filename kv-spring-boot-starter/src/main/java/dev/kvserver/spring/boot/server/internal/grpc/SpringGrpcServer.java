@@ -23,7 +23,7 @@ import org.springframework.grpc.server.lifecycle.GrpcServerShutdownEvent;
 import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 import org.springframework.util.unit.DataSize;
 
-/** The server of Spring Boot's gRPC starter, unless it runs in a servlet container. */
+/** Spring Boot's gRPC server when it does not run in a servlet container. */
 @ConditionalOnClass(GrpcServerProperties.class)
 public final class SpringGrpcServer implements ApplicationServer {
 
@@ -86,7 +86,10 @@ public final class SpringGrpcServer implements ApplicationServer {
 		return new PortProtection(true, List.of(), authorities, REMEDY);
 	}
 
-	/** Changes the properties, after which Spring Boot applies all customizers. */
+	/**
+	 * Changes the properties rather than the builder. Spring Boot applies all customizers
+	 * after the properties, so a customizer still takes precedence.
+	 */
 	@Override
 	public void permitPings(KeepaliveOptions policy) {
 		Environment environment = this.context.getEnvironment();

@@ -27,8 +27,9 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
 
 /**
- * Adds the application to the console's overview. As an interceptor, it only responds to
- * callers who have passed all checks, and also works on a replica that forwards the call.
+ * Adds information about the application to the console's overview. This class is an
+ * interceptor, so the information only reaches callers who have passed all checks. For
+ * the same reason, the information is added even if this instance forwards the call.
  */
 final class ApplicationOverview implements KvServerInterceptor, KvBuiltInInterceptor {
 
@@ -36,7 +37,10 @@ final class ApplicationOverview implements KvServerInterceptor, KvBuiltInInterce
 
 	private final SingletonBeanRegistry beans;
 
-	/** Names of beans. The port opens before they exist, and must not create them. */
+	/**
+	 * The names of the client beans. The port opens before these beans exist, and this
+	 * interceptor must not trigger their creation.
+	 */
 	private final List<String> clients;
 
 	private final List<String> imports;

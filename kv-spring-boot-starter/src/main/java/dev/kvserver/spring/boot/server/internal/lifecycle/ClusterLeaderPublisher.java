@@ -59,7 +59,7 @@ public final class ClusterLeaderPublisher implements SmartLifecycle {
 	/** The state of the publisher between a start and the next stop. */
 	private final class Running {
 
-		/** Has no thread while there is nothing to publish. */
+		/** This executor only has a thread while there is something to publish. */
 		private final ScheduledExecutorService executor = DaemonThreads.timer("kv-cluster-events");
 
 		private final Runnable forget = ClusterLeaderPublisher.this.server
@@ -76,7 +76,8 @@ public final class ClusterLeaderPublisher implements SmartLifecycle {
 		private void publish() {
 			KvClusterLeaderEvent event = event();
 			if (event.leaderId() != 0 && event.leaderName().isEmpty()) {
-				// Members add their names to a new cluster after they have joined it.
+				// The leader has no name yet, so retry: the members of a new cluster
+				// publish their names after they have joined it.
 				this.executor.schedule(this::publish, NAME_RETRY_MILLIS, TimeUnit.MILLISECONDS);
 				return;
 			}

@@ -16,11 +16,12 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
 
 /**
- * The console of a server, without types of the module {@code kv-console}, which an
- * application can exclude.
+ * The console of a server. This record does not expose types of the module
+ * {@code kv-console}, since an application can exclude that module.
  *
- * @param webUi what the server needs
- * @param announcement says where the console is, once the port is open
+ * @param webUi what the server needs to serve the console
+ * @param announcement supplies the log message with the console's address, once the port
+ * is open
  */
 public record ConsoleSetup(KvWebUi webUi, Supplier<String> announcement) {
 
@@ -30,7 +31,8 @@ public record ConsoleSetup(KvWebUi webUi, Supplier<String> announcement) {
 
 	/**
 	 * Returns the console that the properties ask for, {@code null} for none.
-	 * @param chain the names of the interceptors of the client port, which it shows
+	 * @param chain the names of the client port's interceptors, which the console
+	 * displays
 	 */
 	public static @Nullable ConsoleSetup of(KvConsoleProperties properties, KvServer server, ApplicationContext context,
 			List<String> chain) {

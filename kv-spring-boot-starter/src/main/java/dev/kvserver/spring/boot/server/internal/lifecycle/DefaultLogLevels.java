@@ -12,15 +12,17 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.core.Ordered;
 
 /**
- * Limits loggers that say nothing new to an operator to their errors. A default property
- * would replace a level in {@code logback.xml}, and would not follow a root level of
- * DEBUG or OFF. So this looks at the levels once the log is configured.
+ * Sets the level of noisy loggers to ERROR, since their less severe messages tell an
+ * operator nothing new. This listener inspects the levels after logging has been
+ * configured. Setting a default property instead would override a level in {@code
+ * logback.xml}, and would ignore a root level of DEBUG or OFF.
  */
 final class DefaultLogLevels implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
 
 	/**
-	 * The loggers of the libraries shaded into kv-server-raft, and of the messages that
-	 * etcd's start scripts expect. An application's own SOFAJRaft is not affected.
+	 * The loggers for the libraries that are shaded into kv-server-raft, and the logger
+	 * for the messages that etcd's start scripts expect. If the application uses
+	 * SOFAJRaft itself, its copy is not affected.
 	 */
 	private static final List<String> LOGGERS = List.of("dev.kvserver.shaded",
 			"dev.kvserver.raft.internal.peer.EtcdMessages");
@@ -39,7 +41,7 @@ final class DefaultLogLevels implements ApplicationListener<ApplicationEnvironme
 	}
 
 	private static boolean inheritsUsualLevel(LoggingSystem system, String name) {
-		// Only loggers that exist have a configuration.
+		// Create the logger first, since only an existing logger has a configuration.
 		LoggerFactory.getLogger(name);
 		LoggerConfiguration logger = system.getLoggerConfiguration(name);
 		return logger != null && logger.getConfiguredLevel() == null
@@ -48,7 +50,7 @@ final class DefaultLogLevels implements ApplicationListener<ApplicationEnvironme
 
 	@Override
 	public int getOrder() {
-		// After imported levels were applied.
+		// Run after imported log levels have been applied.
 		return LoggingApplicationListener.DEFAULT_ORDER + 2;
 	}
 

@@ -14,9 +14,9 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 
 /**
- * Publishes the liveness state of the application: broken when the server has been down
- * for too long, so that the platform can restart the application, and correct when the
- * server is up again.
+ * Publishes the application's liveness state. The state becomes {@code BROKEN} when the
+ * server has been down for too long, so that the platform can restart the application. It
+ * returns to {@code CORRECT} when the server is up again.
  */
 public final class KvLivenessReporter implements ApplicationListener<ApplicationReadyEvent>, DisposableBean {
 
@@ -24,7 +24,7 @@ public final class KvLivenessReporter implements ApplicationListener<Application
 
 	private final ApplicationContext context;
 
-	/** Publishes one state after the other. The thread ends when it is idle. */
+	/** Publishes the states in order. Its thread exits when idle. */
 	private final Executor publisher = DaemonThreads.pool("kv-liveness", 1);
 
 	private final Runnable unsubscribe;
@@ -36,8 +36,8 @@ public final class KvLivenessReporter implements ApplicationListener<Application
 	}
 
 	/**
-	 * Publishes on another thread, since a listener may close the application context,
-	 * which waits for the server's threads.
+	 * Publishes on another thread. A listener may close the application context, and
+	 * closing the context waits for the server's threads.
 	 */
 	private void publishLater(boolean live) {
 		this.publisher.execute(() -> publish(live));
@@ -47,7 +47,10 @@ public final class KvLivenessReporter implements ApplicationListener<Application
 		AvailabilityChangeEvent.publish(this.context, live ? LivenessState.CORRECT : LivenessState.BROKEN);
 	}
 
-	/** Spring Boot has just published that the application is live. */
+	/**
+	 * Publishes the broken state again if necessary, since Spring Boot has just published
+	 * that the application is live.
+	 */
 	@Override
 	public void onApplicationEvent(ApplicationReadyEvent event) {
 		if (!this.server.health().live()) {

@@ -10,9 +10,9 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationContext;
 
 /**
- * Drains the server while web servers shut down gracefully: clients are requested to
+ * Drains the server while web servers shut down gracefully: clients are asked to
  * reconnect to another server, open streams end, and active calls can finish. The port
- * stays open and the store usable until the beans that need them have stopped.
+ * stays open and the store remains usable until the beans that need them have stopped.
  */
 public final class KvServerDrainLifecycle extends PhasedLifecycle {
 

@@ -19,9 +19,9 @@ import org.springframework.core.env.PropertySource;
 
 /**
  * Opens the port before the first bean of the application is created, and closes it after
- * the last one has stopped. Handlers and services of the application are added when its
- * beans start, since they may need the port themselves. A context that is stopped and
- * started again has the same port and the same data. An open port keeps the JVM alive.
+ * the last bean has stopped. The application's handlers and services may need the port
+ * themselves, so they are added later, when the beans start. A context that is stopped
+ * and restarted keeps the same port and the same data. An open port keeps the JVM alive.
  */
 public final class KvServerStartStopLifecycle extends PhasedLifecycle implements DisposableBean {
 
@@ -40,9 +40,9 @@ public final class KvServerStartStopLifecycle extends PhasedLifecycle implements
 	/**
 	 * Creates the lifecycle with a closed port.
 	 * @param server the server
-	 * @param extensions provides everything that is added to the port, called when the
-	 * beans start
-	 * @param context the context that learns the port
+	 * @param extensions provides everything that is added to the port. It is called when
+	 * the beans start
+	 * @param context the context in whose environment the port number is published
 	 * @param report logs where the server listens
 	 * @param phase when to start and stop
 	 */
@@ -58,8 +58,8 @@ public final class KvServerStartStopLifecycle extends PhasedLifecycle implements
 	/**
 	 * Opens the port for etcd's services.
 	 * @param first the extensions that are available from the beginning
-	 * @throws MembershipException if this member had to leave its cluster while
-	 * configuration was imported, before its log messages were visible
+	 * @throws MembershipException if this member had to leave its cluster during the
+	 * configuration import, when its log messages were not visible yet
 	 */
 	public void open(KvServerExtensions first) {
 		ServerInternals.of(this.server).requireMember();

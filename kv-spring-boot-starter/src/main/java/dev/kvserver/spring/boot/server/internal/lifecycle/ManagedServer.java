@@ -6,8 +6,8 @@ import dev.kvserver.spring.boot.server.KvServerFactory;
 import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
 
 /**
- * Opens the server with a factory, and closes it with the same factory. Both the context
- * and the import of configuration open it here.
+ * Opens the server with a factory, and closes it with the same factory. Both the
+ * application context and the configuration import open the server through this class.
  */
 public final class ManagedServer implements AutoCloseable {
 

@@ -14,7 +14,8 @@ import org.springframework.boot.devtools.restart.Restarter;
 
 /**
  * Keeps a server with in-memory data open while the developer tools restart the
- * application. Only one context can use it at a time; others have their own server.
+ * application. Only one context can use that server at a time. Any other context opens
+ * its own server.
  */
 public final class RestartServerFactory implements KvServerFactory {
 
@@ -34,7 +35,8 @@ public final class RestartServerFactory implements KvServerFactory {
 			return KvServer.open(options);
 		}
 		if (kept.options.equals(options)) {
-			// The options are equal, but refer to the new context's SSL bundles.
+			// The options are equal, but the new ones refer to the new context's SSL
+			// bundles.
 			ServerInternals.of(kept.server).replaceOptions(options);
 			return kept.server;
 		}
@@ -44,7 +46,7 @@ public final class RestartServerFactory implements KvServerFactory {
 		return open(options);
 	}
 
-	/** Does not close a server that is kept. */
+	/** Closes the server, unless it is being kept open across restarts. */
 	@Override
 	public void close(KvServer server) {
 		Restarter restarter = restarter();

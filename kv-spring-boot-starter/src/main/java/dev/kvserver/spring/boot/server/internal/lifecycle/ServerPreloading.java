@@ -53,7 +53,7 @@ final class ServerPreloading implements ApplicationListener<ApplicationEnvironme
 
 	/**
 	 * Waits until the classes are loaded, if they are being loaded. If two threads
-	 * initialized the same classes in another order, they could block each other.
+	 * initialized the same classes in a different order, they could deadlock.
 	 */
 	static void await() {
 		Thread thread = THREAD.get();

@@ -12,8 +12,8 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.util.ClassUtils;
 
 /**
- * The v2 API of a server, without types of the module {@code kv-v2}, which an application
- * can exclude.
+ * The v2 API of a server. This class does not expose types of the module {@code kv-v2},
+ * since an application can exclude that module.
  */
 public final class V2Setup implements AutoCloseable {
 
@@ -21,7 +21,7 @@ public final class V2Setup implements AutoCloseable {
 
 	private static final String ENABLED = "kv.server.v2.enabled";
 
-	/** What the server needs; empty if the API is disabled. */
+	/** The APIs that the server should serve; empty if the v2 API is disabled. */
 	private final List<KvHttpApi> apis;
 
 	private final Runnable onClose;

@@ -21,17 +21,17 @@ import io.micrometer.core.instrument.Tags;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meters that one registry reads from one metric: one for each series that is in use.
- * Thread-safe.
+ * The meters that publish one metric to one registry. There is a meter for each series
+ * that is in use. Thread-safe.
  * <p>
- * Counters never decrease and are never NaN. Registries that publish differences would
- * otherwise send a negative one after the server was reopened.
+ * Counters never decrease and are never NaN. Registries that publish deltas would
+ * otherwise send a negative delta after the server was reopened.
  */
 final class FamilyMeters {
 
 	/**
-	 * The statuses that a method has from its first call on: success, and the failures
-	 * that the alerts count.
+	 * The statuses for which a series is created when a method is first called. These are
+	 * OK and the failure statuses that the alerts count.
 	 */
 	private static final List<String> STATUSES = List.of("OK", "Unknown", "FailedPrecondition", "ResourceExhausted",
 			"Internal", "Unavailable", "DataLoss", "DeadlineExceeded");
@@ -51,7 +51,10 @@ final class FamilyMeters {
 
 	private final Queue<Key> unregistered = new ConcurrentLinkedQueue<>();
 
-	/** When the counters of the last reading had started at 0. */
+	/**
+	 * The time at which the metric's counters last started from 0, according to the
+	 * latest reading.
+	 */
 	private Instant since = Instant.MIN;
 
 	private long readNanos;
@@ -66,13 +69,15 @@ final class FamilyMeters {
 
 	/**
 	 * Registers meters for new series, and keeps the counts in case the server is
-	 * reopened. Only logs failures: a server that has run out of memory recovers, and its
-	 * meters must then work. One thread at a time.
+	 * reopened. Failures are logged rather than thrown, since a server can recover from
+	 * running out of memory, and its meters must keep working afterward. Must be called
+	 * by one thread at a time.
 	 */
 	void poll() {
 		try {
 			updateIfNeeded();
-			// Without the lock, since a registry can read meters under its own.
+			// Register without holding this object's lock, since a registry can read
+			// meters while it holds its own lock.
 			this.unregistered.removeIf(this::tryToRegister);
 		}
 		catch (Throwable ex) {
@@ -81,7 +86,8 @@ final class FamilyMeters {
 	}
 
 	private synchronized void updateIfNeeded() {
-		// A metric without labels has no further series, and some are read from files.
+		// Skip needless reads: a metric without labels never gets another series, and
+		// some metrics are read from files.
 		if (this.meter.kind().continues() || !this.series.containsKey(Key.ONLY)) {
 			update();
 		}
@@ -126,8 +132,9 @@ final class FamilyMeters {
 	}
 
 	/**
-	 * A registry reads all meters one after the other. They share one reading, so that
-	 * their values fit together, and hundreds of series are not collected for each one.
+	 * Returns the value of a series. A registry reads all meters in sequence, so the
+	 * meters share one reading of the metric. This keeps their values consistent, and
+	 * avoids collecting hundreds of series again for each meter.
 	 */
 	private synchronized double read(Key key) {
 		Series wanted = series(key);
@@ -144,7 +151,8 @@ final class FamilyMeters {
 		MetricFamily family = this.source.get();
 		Kind kind = this.meter.kind();
 		if (kind.isGauge()) {
-			// Reset all series: a reopened server omits those of closed connections.
+			// Reset all series, since a reopened server omits the series of closed
+			// connections.
 			double absent = (family != null || kind == Kind.STATE) ? 0 : Double.NaN;
 			this.series.values().forEach((each) -> each.value = absent);
 		}
@@ -201,7 +209,7 @@ final class FamilyMeters {
 		/** The count before the server was last reopened. */
 		private double earlier;
 
-		/** Whether its meter has not used the last reading yet. */
+		/** Whether the meter of this series has yet to consume the last reading. */
 		private boolean unread;
 
 	}

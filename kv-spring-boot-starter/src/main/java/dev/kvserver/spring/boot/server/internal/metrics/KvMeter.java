@@ -11,9 +11,9 @@ import static dev.kvserver.spring.boot.server.internal.metrics.KvMeter.Kind.TIME
 import static dev.kvserver.spring.boot.server.internal.metrics.KvMeter.Kind.TOTAL;
 
 /**
- * The meters, and the metrics of {@code /metrics} that they are read from. A test fails
- * for a metric that is neither here nor among the exceptions in
- * {@code docs/reference/metrics.md}.
+ * The meters, each with the metric on {@code /metrics} that it is read from. Every metric
+ * must be listed either here or among the exceptions in {@code
+ * docs/reference/metrics.md}. A test enforces this.
  */
 enum KvMeter {
 
@@ -230,7 +230,7 @@ enum KvMeter {
 	MESSAGES_SENT(COUNTER, "kv.grpc.messages.sent", "grpc_server_msg_sent_total", "Messages to clients."),
 	STREAMS_FAILED(COUNTER, "kv.grpc.streams.failed", "etcd_network_server_stream_failures_total",
 			"Watch and keep-alive streams that an unexpected error has ended."),
-	// Counters, since summaries would double the metering overhead of a read.
+	// These are counters, since summaries would double the metering overhead of a read.
 	RECEIVED(COUNTER, "kv.grpc.received", "bytes", "etcd_network_client_grpc_received_bytes_total",
 			"Bytes received from clients."),
 	SENT(COUNTER, "kv.grpc.sent", "bytes", "etcd_network_client_grpc_sent_bytes_total", "Bytes sent to clients."),
@@ -243,7 +243,7 @@ enum KvMeter {
 	SCRAPES_ACTIVE(GAUGE, "kv.scrapes.active", "promhttp_metric_handler_requests_in_flight",
 			"Requests for /metrics that are being processed."),
 
-	// What Spring Boot does not measure of the process.
+	// Process metrics that Spring Boot does not provide.
 	RESIDENT_MEMORY(GAUGE, "kv.process.memory.resident", "bytes", "process_resident_memory_bytes",
 			"Resident memory of the process."),
 	VIRTUAL_MEMORY(GAUGE, "kv.process.memory.virtual", "bytes", "process_virtual_memory_bytes",
@@ -299,9 +299,10 @@ enum KvMeter {
 	}
 
 	/**
-	 * Whether a series that is still 0 has a meter. That holds for gauges, and for the
-	 * counters of the alerts, the dashboard and the store: a query for an increase would
-	 * miss the first value of a new series.
+	 * Whether a meter is registered for a series that is still 0. This is true for
+	 * gauges, for the store's counters, and for the counters that the alerts and the
+	 * dashboard use. Without the initial 0, a query for a counter's increase would miss
+	 * the first value of a new series.
 	 */
 	boolean existsBeforeUse() {
 		return switch (this) {
@@ -318,13 +319,16 @@ enum KvMeter {
 		/** A gauge that is NaN while the server is closed or being reopened. */
 		GAUGE,
 
-		/** A gauge that is 0 during that time, so that it raises alerts. */
+		/**
+		 * A gauge that is 0 while the server is closed or being reopened, so that it
+		 * triggers alerts.
+		 */
 		STATE,
 
-		/** A counter that continues when its metric starts at 0 again. */
+		/** A counter that keeps counting when its metric is reset to 0. */
 		COUNTER,
 
-		/** A counter of a metric that keeps its value when the server is reopened. */
+		/** A counter for a metric that is not reset when the server is reopened. */
 		TOTAL,
 
 		/** A timer that records each duration. */
@@ -334,12 +338,16 @@ enum KvMeter {
 		SUMMARY,
 
 		/**
-		 * Only the count and the sum of durations, where recording each one would cost
-		 * too much. They continue like a counter.
+		 * A timer with only the count and the sum of the durations, for cases where
+		 * recording each duration would cost too much. The count and the sum keep growing
+		 * when the metric is reset to 0.
 		 */
 		FUNCTION_TIMER;
 
-		/** Whether the meter gets single values, and is not read from its metric. */
+		/**
+		 * Whether the meter records individual values, rather than being read from its
+		 * metric.
+		 */
 		boolean isRecorded() {
 			return this == TIMER || this == SUMMARY;
 		}
@@ -348,7 +356,7 @@ enum KvMeter {
 			return this == GAUGE || this == STATE;
 		}
 
-		/** Whether the metric starts at 0 again, and the meter does not. */
+		/** Whether the meter keeps counting when its metric is reset to 0. */
 		boolean continues() {
 			return this == COUNTER || this == FUNCTION_TIMER;
 		}

@@ -23,11 +23,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the server's metrics as Micrometer meters. Gauges and counters are read from
- * the metrics of {@code /metrics}, and timers and summaries get each value that the
- * server measures for them.
+ * the metrics on {@code /metrics}. Timers and summaries record each value as the server
+ * measures it.
  * <p>
- * Series appear at any time, for example with a new member or an alarm. Registries do not
- * announce when they publish, so a thread looks for new series.
+ * A new series can appear at any time, for example when a member joins or an alarm is
+ * raised. Registries do not announce when they publish, so a background thread polls for
+ * new series.
  */
 public final class KvMeterBinder implements MeterBinder, AutoCloseable {
 
@@ -35,7 +36,10 @@ public final class KvMeterBinder implements MeterBinder, AutoCloseable {
 
 	private final KvServer server;
 
-	/** Strong references: registries keep weak ones, and publish again on close. */
+	/**
+	 * Holds strong references to the meters. Registries only keep weak references, but
+	 * still need the meters to publish one last time when they are closed.
+	 */
 	private final Map<MeterRegistry, List<FamilyMeters>> bound = new ConcurrentHashMap<>();
 
 	private final List<Runnable> listenerRemovals = new CopyOnWriteArrayList<>();
@@ -76,7 +80,10 @@ public final class KvMeterBinder implements MeterBinder, AutoCloseable {
 		this.poller.scheduleWithFixedDelay(poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
 	}
 
-	/** A replica without a member still knows the state of its cluster. */
+	/**
+	 * Reads a metric. An instance that is not a member has no metrics, but still knows
+	 * the state of its cluster, from which some gauges are derived.
+	 */
 	private @Nullable MetricFamily read(KvMeter meter) {
 		MetricFamily family = ServerInternals.of(this.server).metric(meter.family());
 		KvClusterStatus cluster = this.server.cluster();

@@ -6,7 +6,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Logs the failures of the meters with one name, and only warns once. Thread-safe. */
+/**
+ * Logs failures for the meters that share one name. The first failure is logged as a
+ * warning, and later failures at debug level. Thread-safe.
+ */
 final class MeterFailures {
 
 	private static final Logger logger = LoggerFactory.getLogger(MeterFailures.class);

@@ -14,16 +14,17 @@ import io.micrometer.core.instrument.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timers or distribution summaries of one metric in one registry. A series gets its
- * meter with its first value. Thread-safe.
+ * The timers or distribution summaries of one metric in one registry. The meter of a
+ * series is registered when its first value arrives. Thread-safe.
  * <p>
- * The threads of the server record the values, but do not register the meters. That takes
- * the lock of the registry and runs the application's filters, which may block or use the
- * store. Another thread does it, and the values are kept meanwhile.
+ * The threads of the server record the values, but do not register the meters.
+ * Registration acquires the registry's lock and runs the application's filters, which may
+ * block or use the store. Another thread therefore registers the meters, and the values
+ * are buffered until it has done so.
  */
 final class RecordedMeters {
 
-	/** The number of values that a series keeps until it has a meter. */
+	/** The maximum number of values that a series buffers until it has a meter. */
 	private static final int MAX_WAITING = 10_000;
 
 	private final KvMeter meter;
@@ -44,12 +45,15 @@ final class RecordedMeters {
 		this.failures = new MeterFailures(meter);
 	}
 
-	/** Returns the recorder of a series, which only logs its failures. */
+	/**
+	 * Returns the recorder of a series. The recorder logs failures instead of throwing
+	 * them.
+	 */
 	LongConsumer recorder(List<String> labels) {
 		return this.series.computeIfAbsent(labels, Series::new);
 	}
 
-	/** Registers the meters that are missing, also after a failure. */
+	/** Registers the missing meters, and retries registrations that have failed. */
 	void poll() {
 		for (Series each : this.series.values()) {
 			try {
@@ -128,7 +132,9 @@ final class RecordedMeters {
 			return this.waitingCount > 0;
 		}
 
-		/** Passes later values to a meter, and returns the earlier ones. */
+		/**
+		 * Sends future values to the given meter, and returns the values buffered so far.
+		 */
 		synchronized LongStream connect(LongConsumer registered) {
 			LongStream earlier = this.waiting.build();
 			this.target = registered;

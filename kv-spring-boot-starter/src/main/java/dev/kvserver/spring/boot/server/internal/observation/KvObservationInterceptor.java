@@ -23,15 +23,16 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
 /**
- * Creates an observation for each call, and for each write a second one for the time that
- * it waits for the log. Does nothing if there is no observation handler.
+ * Creates an observation for each call. A write gets a second observation, which measures
+ * how long the write waits for its log entry to become durable. Does nothing if there is
+ * no observation handler.
  */
 public final class KvObservationInterceptor
 		implements KvServerInterceptor, KvBuiltInInterceptor, SmartInitializingSingleton, AopInfrastructureBean {
 
 	private static final KvServerObservationConvention DEFAULT = new DefaultKvServerObservationConvention();
 
-	/** Methods with a response that is sent when the log is durable. */
+	/** Methods that only respond once their log entry is durable. */
 	private static final Set<String> LOGGED = Set.of(KVGrpc.getPutMethod().getFullMethodName(),
 			KVGrpc.getDeleteRangeMethod().getFullMethodName(), KVGrpc.getTxnMethod().getFullMethodName(),
 			KVGrpc.getCompactMethod().getFullMethodName(), LeaseGrpc.getLeaseGrantMethod().getFullMethodName(),
@@ -58,8 +59,9 @@ public final class KvObservationInterceptor
 	}
 
 	/**
-	 * Looks up the registry late, since it needs the application's meter filters, which
-	 * may depend on a bean that uses this interceptor, such as jetcd's client.
+	 * Looks up the registry only after all singletons exist. The registry needs the
+	 * application's meter filters. A filter may in turn depend on a bean that uses this
+	 * interceptor, such as jetcd's client.
 	 */
 	@Override
 	public void afterSingletonsInstantiated() {

@@ -25,7 +25,8 @@ final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 	private final KvServerObservationContext context;
 
 	/**
-	 * The registry for waits, which does nothing for calls that do not wait for the log.
+	 * The registry that observes how long the call waits for its log entry to become
+	 * durable. It is a no-op registry for calls that do not wait.
 	 */
 	private final ObservationRegistry waits;
 
@@ -56,7 +57,8 @@ final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 	@Override
 	public void close(Status status, Metadata trailers) {
 		endWait();
-		// Stopped first, so that it is complete when the client receives the status.
+		// Stop the observation first, so that it is complete when the client receives the
+		// status.
 		stop(status);
 		super.close(status, trailers);
 	}
@@ -108,7 +110,10 @@ final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 		}
 	}
 
-	/** If the handler throws, gRPC sends the response without closing this call. */
+	/**
+	 * Runs a handler in the observation's scope. Stops the observation if the handler
+	 * throws, since gRPC then ends the call without invoking {@link #close}.
+	 */
 	@SuppressWarnings("try")
 	private void observed(Runnable handler) {
 		try (Observation.Scope scope = this.observation.openScope()) {
@@ -142,7 +147,10 @@ final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 				observed(super::onReady);
 			}
 
-			/** Stops the observation if gRPC has closed the call, not the handler. */
+			/**
+			 * Stops the observation if gRPC, rather than the handler, has closed the
+			 * call.
+			 */
 			@Override
 			public void onComplete() {
 				endWait();

@@ -16,7 +16,10 @@ public final class Authorities {
 	private Authorities() {
 	}
 
-	/** Returns the CAs of an initialized factory, and none for {@code null}. */
+	/**
+	 * Returns the CAs that an initialized factory trusts, or an empty list if the factory
+	 * is {@code null}.
+	 */
 	public static List<X509Certificate> of(@Nullable TrustManagerFactory trust) {
 		if (trust == null) {
 			return List.of();
@@ -27,7 +30,9 @@ public final class Authorities {
 			.toList();
 	}
 
-	/** Whether the other authority is the same, or is issued by this one. */
+	/**
+	 * Whether {@code other} has the same key as {@code authority}, or was issued by it.
+	 */
 	public static boolean includes(X509Certificate authority, X509Certificate other) {
 		try {
 			other.verify(authority.getPublicKey());

@@ -20,8 +20,8 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Adds backups to the options of the server. Their modules are optional, so only the
- * nested classes use them.
+ * Adds backups to the options of the server. The backup modules are optional, so only the
+ * nested classes refer to their types.
  */
 public final class BackupOptionsMapper {
 
@@ -76,7 +76,7 @@ public final class BackupOptionsMapper {
 		}
 	}
 
-	/** Only loaded with {@code kv-backup}. */
+	/** Only loaded if {@code kv-backup} is on the class path. */
 	private static final class WithModule {
 
 		static KvBackup backup(String text, KvBackupProperties properties) {
@@ -99,7 +99,7 @@ public final class BackupOptionsMapper {
 
 	}
 
-	/** Only loaded with {@code kv-backup-s3}. */
+	/** Only loaded if {@code kv-backup-s3} is on the class path. */
 	private static final class WithS3 {
 
 		static BackupLocation logIn(BackupLocation location, KvBackupProperties.S3 properties) {

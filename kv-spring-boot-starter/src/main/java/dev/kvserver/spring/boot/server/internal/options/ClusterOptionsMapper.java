@@ -39,7 +39,7 @@ final class ClusterOptionsMapper {
 
 	private final StoreOptions store;
 
-	/** After how many entries the log is truncated, 0 for the default. */
+	/** The number of entries after which the log is truncated, 0 for the default. */
 	private final int snapshotEntries;
 
 	ClusterOptionsMapper(KvClusterProperties properties, KvServerOptions known) {
@@ -51,7 +51,8 @@ final class ClusterOptionsMapper {
 	}
 
 	/**
-	 * Creates the options of an instance with a database, which has no peers.
+	 * Creates the options for an instance that keeps its store in a database. Such an
+	 * instance has no peers.
 	 */
 	static ClusterOptions ofDatabase(KvClusterProperties properties, String storeName) {
 		Map<String, Boolean> memberSettings = new TreeMap<>(Map.of("members", !properties.getMembers().isEmpty(),
@@ -78,7 +79,7 @@ final class ClusterOptionsMapper {
 	/**
 	 * Creates the options.
 	 * @param initial the initial members
-	 * @param listen the addresses to listen on for other members, may be empty
+	 * @param listen the addresses on which to listen for other members (may be empty)
 	 * @param security the protection of the port
 	 * @return the options
 	 * @throws IllegalArgumentException if the members are invalid
@@ -126,14 +127,14 @@ final class ClusterOptionsMapper {
 			.build();
 	}
 
-	/** Returns the name of the member on which a new cluster is forced, if any. */
+	/** Returns the name of the member that should force a new cluster, if any. */
 	private @Nullable String forcedMember(Replicas replicas) {
 		String forced = this.properties.getForceNewCluster();
 		boolean shared = replicas.voters().size() + replicas.spares().size() > 1;
 		if (forced == null || (!shared && "true".equalsIgnoreCase(forced))) {
 			return (forced != null) ? this.name : null;
 		}
-		// With DNS records, the names of the others are not known.
+		// With DNS discovery, the names of the other members are not known.
 		boolean known = forced.equals(this.name) || replicas.voters().containsKey(forced)
 				|| replicas.spares().containsKey(forced) || (!"true".equalsIgnoreCase(forced)
 						&& (replicas.own() == null || this.properties.getDiscoverySrv() != null) && shared);

@@ -21,12 +21,17 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.util.StringUtils;
 
 /**
- * The replicas that should vote according to the properties, and those that should not:
- * from a list, DNS records, or the pods of a StatefulSet.
+ * The instances that the properties specify, divided into those that should be voting
+ * members and those that should not. The instances come from a list, from DNS records, or
+ * from the pods of a StatefulSet.
  */
 final class InitialMembers {
 
-	/** The pods of a Deployment end with five characters, which can all be digits. */
+	/**
+	 * Matches the name of a StatefulSet's pod. The pattern allows at most four digits so
+	 * that it does not match a Deployment's pods. Their names end with five characters,
+	 * which can all be digits.
+	 */
 	static final Pattern POD = Pattern.compile("(.+-)\\d{1,4}");
 
 	private static final int PODS = 3;
@@ -57,7 +62,7 @@ final class InitialMembers {
 		return (this.domain != null) ? "kv.cluster.discovery-srv" : "kv.cluster.members";
 	}
 
-	/** Returns the value of that property. */
+	/** Returns the value of the property that determines the members. */
 	Object value() {
 		if (this.service != null) {
 			return this.service;
@@ -65,7 +70,9 @@ final class InitialMembers {
 		return (this.domain != null) ? this.domain : this.properties.getMembers();
 	}
 
-	/** Whether there can be other replicas. DNS records are assumed to have some. */
+	/**
+	 * Whether there can be other replicas. With DNS discovery, this is always assumed.
+	 */
 	boolean hasOthers() {
 		if (this.service != null) {
 			return size(PODS) > 1 || (this.properties.isAutopilot() && ServerInternals.supportsClusters());
@@ -84,7 +91,7 @@ final class InitialMembers {
 
 	/**
 	 * Returns the replicas.
-	 * @param name the name of this one
+	 * @param name the name of this replica
 	 * @param secure whether pods use TLS between each other
 	 * @param joined whether this member already belongs to its cluster
 	 * @return the replicas, none for a single server
@@ -115,7 +122,7 @@ final class InitialMembers {
 		return new Replicas(voters, spares, all.get(name));
 	}
 
-	/** Returns the peer URLs by name, first those of the voters. */
+	/** Returns the peer URLs by name, starting with the voting members. */
 	private Map<String, List<String>> all(String name, boolean secure, boolean joined) {
 		if ((this.domain != null && this.service != null)
 				|| (!this.listed.isEmpty() && (this.domain != null || this.service != null))) {
@@ -144,8 +151,10 @@ final class InitialMembers {
 	}
 
 	/**
-	 * The name of the Service leads to any of its pods. Certificates are only for the
-	 * names of the pods, which usually start with that of the Service.
+	 * Returns the addresses through which a pod outside the StatefulSet reaches the
+	 * members. The Service name resolves to any of the Service's pods, but certificates
+	 * only cover the pod names. This method therefore also adds the likely pod names,
+	 * assuming that they start with the Service name as they usually do.
 	 */
 	private Map<String, List<String>> otherPods(String service, String url) {
 		if (!this.properties.isAutopilot()) {
@@ -188,9 +197,9 @@ final class InitialMembers {
 	/**
 	 * The replicas by their names.
 	 *
-	 * @param voters the peer URLs of those that should vote
-	 * @param spares those of the others
-	 * @param own those of this replica, {@code null} if it is in neither
+	 * @param voters the peer URLs of the replicas that should vote
+	 * @param spares the peer URLs of the other replicas
+	 * @param own the peer URLs of this replica, {@code null} if it is in neither map
 	 */
 	record Replicas(Map<String, List<String>> voters, Map<String, List<String>> spares, @Nullable List<String> own) {
 

@@ -8,13 +8,16 @@ import dev.kvserver.spring.boot.server.properties.StoreProperties;
 
 import org.springframework.beans.factory.ObjectProvider;
 
-/** Fails the start if beans with options contradict the properties, or each other. */
+/** Fails startup if options beans contradict the properties or each other. */
 public final class OptionsBeansCheck {
 
 	private OptionsBeansCheck() {
 	}
 
-	/** Fails if the bean ignores what an operator has set for a recovery. */
+	/**
+	 * Fails if the {@link StoreOptions} bean ignores the recovery properties that an
+	 * operator has set.
+	 */
 	public static void requireRecoverySettings(StoreOptions store, StoreProperties configured) {
 		if ((configured.getRestoreFrom() != null && (store.isDurable() || !configured.excludesDataDir())
 				&& store.restore() == null) || !store.discardedBranches().containsAll(configured.getDiscardHistory())) {
@@ -26,13 +29,18 @@ public final class OptionsBeansCheck {
 	/** Fails if the final options differ from one of the beans. */
 	public static void requireInForce(ObjectProvider<StoreOptions> store, ObjectProvider<KeepaliveOptions> keepalive,
 			KvServerOptions options) {
-		// The backups are added to the bean from their own properties.
+		// Compare without the backups, which come from their own properties and not from
+		// the bean.
 		store.ifAvailable((bean) -> requireInForce(bean.toBuilder().backup(null).build(),
 				options.store().toBuilder().backup(null).build()));
 		keepalive.ifAvailable((bean) -> requireInForce(bean, options.port().keepalive()));
 	}
 
-	/** Other beans, and the paths of generated files, rely on what the bean says. */
+	/**
+	 * Fails if the effective options differ from the bean. The two must match, since
+	 * other beans rely on the bean's values, and the paths of generated files are derived
+	 * from those values.
+	 */
 	private static void requireInForce(Object bean, Object inForce) {
 		if (!bean.equals(inForce)) {
 			String type = bean.getClass().getSimpleName();

@@ -16,15 +16,19 @@ import dev.kvserver.server.options.PortAddress.Encryption;
 import dev.kvserver.server.options.PortAddress.Serves;
 import io.netty.util.NetUtil;
 
-/** Where a member listens for the others if no property says so. Blocks on DNS. */
+/**
+ * Derives the addresses on which a member listens for other members. Used if no property
+ * specifies these addresses. Blocks on DNS lookups.
+ */
 final class PeerAddresses {
 
 	private PeerAddresses() {
 	}
 
 	/**
-	 * Returns the addresses of peer URLs. A name that stands for no address of this
-	 * machine results in all interfaces: it may be that of a proxy, or not be known yet.
+	 * Returns the listen addresses for this member's peer URLs. If a host name does not
+	 * resolve to an address of this machine, the member listens on all interfaces, since
+	 * the name may belong to a proxy, or may not be in DNS yet.
 	 * @param own the URLs of this member
 	 * @param all the URLs of each member
 	 * @throws IllegalArgumentException if a URL has no host or no port

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
- * How the port for other members is protected: by a secret, by certificates, or not at
- * all. Whoever is accepted there can read and change all data, so nothing is taken from
- * the settings for clients.
+ * How the peer port is protected: by a secret, by certificates, or not at all. Any caller
+ * that the peer port accepts can read and change all data, so the port inherits none of
+ * the client port's settings.
  */
 public final class PeerSecurity {
 
@@ -76,7 +76,7 @@ public final class PeerSecurity {
 	}
 
 	private static ClusterSecret read(String property, String value, Function<String, ClusterSecret> conversion) {
-		// Spring Boot binds a placeholder without a value as it is.
+		// Spring Boot leaves an unresolved placeholder in the bound value.
 		if (value.contains("${")) {
 			throw new InvalidPropertiesException("'" + property + "' contains a placeholder that has no value.",
 					"Set the property or the environment variable that it names.");
@@ -108,7 +108,10 @@ public final class PeerSecurity {
 		}
 	}
 
-	/** Returns the CAs of a bundle. Loading a self-signed source would generate it. */
+	/**
+	 * Returns the CAs of an SSL bundle. Skips a self-signed source, since loading it
+	 * would generate the certificate.
+	 */
 	private static List<X509Certificate> authorities(TlsOptions options) {
 		return (options.source() instanceof SslBundleTlsSource bundle) ? Authorities.of(bundle.load().trust())
 				: List.of();
@@ -119,7 +122,10 @@ public final class PeerSecurity {
 		return this.tls != null;
 	}
 
-	/** Whether the URLs must be {@code https} for TLS, which a secret does not need. */
+	/**
+	 * Whether TLS uses certificates and therefore requires {@code https} URLs. With a
+	 * secret, TLS also works with {@code http} URLs.
+	 */
 	boolean hasCertificates() {
 		return this.tls != null && !isSecret(this.tls);
 	}
@@ -131,7 +137,8 @@ public final class PeerSecurity {
 	/**
 	 * Creates the options of the port.
 	 * @param listen the addresses, may be empty
-	 * @throws InvalidPropertiesException if strangers on other machines would be accepted
+	 * @throws InvalidPropertiesException if unauthenticated callers on other machines
+	 * would be accepted
 	 */
 	PortOptions port(List<PortAddress> listen) {
 		List<PortAddress> addresses = isSecret(this.tls) ? listen.stream()
@@ -145,13 +152,14 @@ public final class PeerSecurity {
 		if (!port.unprotectedAddresses().isEmpty()) {
 			throw new InvalidPropertiesException(exposure(port), remedy(hasCertificates()));
 		}
-		// Whoever responds at the http URL of another member could send requests, too.
+		// Use TLS for http URLs too. Otherwise, any process that listens at another
+		// member's http URL could also send requests to this member.
 		return (this.tls != null && !port.acceptsClientsWithoutCertificate())
 				? builder.tls(this.tls.toBuilder().tlsForAllUrls(true).build()).build() : port;
 	}
 
 	/**
-	 * Fails if the options restrict clients, and the port does not.
+	 * Fails if the options restrict client access, but leave the peer port unprotected.
 	 * @param users whether users are declared
 	 */
 	public static void requireProtection(KvServerOptions options, boolean users) {
@@ -164,8 +172,9 @@ public final class PeerSecurity {
 	}
 
 	/**
-	 * Fails if the port accepts anyone, even on the loopback interface.
-	 * @param restriction what restricts clients, for the message
+	 * Fails if the peer port accepts unauthenticated callers, even if it only listens on
+	 * the loopback interface.
+	 * @param restriction the setting that restricts client access, for the error message
 	 */
 	public static void requireProtection(KvServerOptions options, String restriction) {
 		if (!options.cluster().authAllowed()) {

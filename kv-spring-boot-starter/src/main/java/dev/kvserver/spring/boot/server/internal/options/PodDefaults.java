@@ -22,19 +22,19 @@ import org.apache.commons.logging.LogFactory;
 import org.springframework.util.StringUtils;
 
 /**
- * The defaults of a server that runs in a pod of Kubernetes.
+ * The defaults of a server that runs in a Kubernetes pod.
  */
 public final class PodDefaults {
 
 	static final Path VOLUME = Path.of("/var/lib/kv");
 
-	/** The port that kubeadm uses for the probes of etcd. */
+	/** The port that kubeadm uses for etcd's health probes. */
 	private static final String PROBES = "http://*:2381";
 
 	/**
-	 * Kubernetes writes this name to /etc/hosts of the pods of a StatefulSet. The Service
-	 * is used with its whole domain, since a name like app-0.app can exist in the
-	 * internet.
+	 * Matches the host name that Kubernetes writes to /etc/hosts in the pods of a
+	 * StatefulSet. The Service name is captured with its full domain, since a short name
+	 * such as app-0.app can also exist on the internet.
 	 */
 	private static final Pattern HOST = Pattern.compile("[^.]+-\\d+\\.(?<service>[^.]+\\.[^.]+\\.svc\\..+)");
 
@@ -44,7 +44,8 @@ public final class PodDefaults {
 	private final boolean kubernetes;
 
 	/**
-	 * Returns whether the server can be a member of a cluster; searches the class path.
+	 * Tells whether the server can be a cluster member. Calling it searches the class
+	 * path.
 	 */
 	private final BooleanSupplier clusters;
 
@@ -61,7 +62,9 @@ public final class PodDefaults {
 		this.volume = volume;
 	}
 
-	/** Returns the pod of this process, which may be an ordinary machine. */
+	/**
+	 * Returns the defaults for this process, which may also run outside of Kubernetes.
+	 */
 	public static PodDefaults current() {
 		return new PodDefaults(System.getenv("KUBERNETES_SERVICE_HOST") != null, ServerInternals::supportsClusters,
 				PodDefaults::hostName, VOLUME);
@@ -78,9 +81,13 @@ public final class PodDefaults {
 		}
 	}
 
-	/** Returns the store of the properties, which is on the volume by default. */
+	/**
+	 * Returns the store options for the properties. In a pod with a volume, the data
+	 * directory defaults to that volume.
+	 */
 	public StoreOptions store(StoreProperties properties) {
-		// Also for a single server, which would otherwise ignore existing data.
+		// Use the volume even for a single server. Otherwise, the server would ignore
+		// data that is already on the volume.
 		if (this.kubernetes && !properties.excludesDataDir() && properties.getDataDir() == null
 				&& Files.isDirectory(this.volume)) {
 			properties.setDataDir(data().toString());
@@ -88,7 +95,9 @@ public final class PodDefaults {
 		return properties.options();
 	}
 
-	/** Sets the properties that have no value, to suit the store in force. May block. */
+	/**
+	 * Fills in unset properties with defaults that suit the effective store. May block.
+	 */
 	void complete(KvServerProperties server, KvClusterProperties cluster, StoreOptions store) {
 		Path directory = store.dataDirectory();
 		if (this.kubernetes && Files.isDirectory(data()) && (directory == null || !data().startsWith(directory))) {
@@ -120,7 +129,8 @@ public final class PodDefaults {
 		String name = qualified.replaceFirst("\\..*", "");
 		Matcher own = HOST.matcher(qualified);
 		server.setName(name);
-		// The Service can be named without the domains that the resolver adds.
+		// Compare prefixes, since the configured Service name may omit the search domains
+		// that the resolver adds.
 		boolean inOtherService = own.matches() && !(own.group("service") + ".").startsWith(cluster.getService() + ".");
 		if (this.kubernetes && (inOtherService || !InitialMembers.POD.matcher(name).matches())) {
 			cluster.useOtherPods();
@@ -128,12 +138,14 @@ public final class PodDefaults {
 	}
 
 	/**
-	 * Sets the Service if it has no value. May block.
-	 * @return whether it was set
+	 * Sets {@code kv.cluster.service} to the pod's Service, unless it is already set. May
+	 * block.
+	 * @return whether this method has set the property
 	 */
 	boolean locate(StoreProperties properties, KvClusterProperties cluster, StoreOptions store) {
 		Path data = store.dataDirectory();
-		// With a volume, the data is only in memory if the application has chosen that.
+		// If the pod has a volume but the store has no data directory, the application
+		// has chosen to keep the data in memory.
 		if (!this.kubernetes || (data == null && (properties.excludesDataDir() || Files.isDirectory(this.volume)))) {
 			return false;
 		}

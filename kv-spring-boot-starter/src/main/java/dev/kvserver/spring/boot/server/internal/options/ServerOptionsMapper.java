@@ -31,19 +31,19 @@ import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Creates the options of the server. Each class of properties sets its own options; this
- * class adds those that depend on the properties of both the server and the cluster.
+ * Creates the options of the server. Each properties class sets its own options; this
+ * class adds the options that depend on both the server and the cluster properties.
  */
 public final class ServerOptionsMapper {
 
-	/** Takes the place of the name of an application that has none. */
+	/** The name that is used for an application without a name. */
 	public static final String UNNAMED = "default";
 
 	private ServerOptionsMapper() {
 	}
 
 	/**
-	 * Creates the complete options, for the context and for the import of configuration.
+	 * Creates the complete options, for the context and for the configuration import.
 	 * @param binder provides the name of the application
 	 * @param customizer is applied before the backups are added
 	 */
@@ -61,12 +61,11 @@ public final class ServerOptionsMapper {
 
 	/**
 	 * Creates the options without backups.
-	 * @param defaultName the name of the member, and of a store in a database, if the
-	 * properties have none
+	 * @param defaultName the member name to use if the properties set none. It is also
+	 * the default name for a store in a database
 	 * @param bundles the application's SSL bundles, {@code null} if it has none
-	 * @param store where the data is kept, which also decides the paths of generated
-	 * files
-	 * @param keepalive the policy of the client port
+	 * @param store the store options, which also determine the paths of generated files
+	 * @param keepalive the client port's keepalive policy
 	 * @throws InvalidConfigurationPropertyValueException for the first property with an
 	 * invalid value
 	 */
@@ -107,7 +106,8 @@ public final class ServerOptionsMapper {
 	}
 
 	/**
-	 * Reports a property that does not reach the options. The server reports the others.
+	 * Warns about a property that is ignored, and therefore never reaches the options.
+	 * The server itself warns about options that have no effect.
 	 */
 	private static void reportIf(boolean dropped, String property, String reason) {
 		if (dropped) {
@@ -116,8 +116,9 @@ public final class ServerOptionsMapper {
 	}
 
 	/**
-	 * Returns complete options if their memory plan fits.
-	 * @throws InvalidConfigurationPropertyValueException if it does not
+	 * Checks that the complete options fit within {@code kv.server.memory}, and returns
+	 * them.
+	 * @throws InvalidConfigurationPropertyValueException if they need more memory
 	 */
 	public static KvServerOptions checkMemory(KvServerOptions options) {
 		return OptionsMapper.convert("kv.server.memory", DataSize.ofBytes(options.memoryBytes()), () -> {
@@ -128,9 +129,10 @@ public final class ServerOptionsMapper {
 	}
 
 	/**
-	 * Advertises the pod's DNS name, which is stable and matches its certificate. May
-	 * block.
-	 * @return the client URLs, none if the name of a pod leads to no fixed port
+	 * Returns the client URLs to advertise. They use the pod's DNS name, which is stable
+	 * and matches the pod's certificate. May block.
+	 * @return the URLs, or an empty list if the server is not in a StatefulSet or if no
+	 * fixed port is reachable under the pod's name
 	 */
 	private static List<String> urlsOfPod(KvServerOptions known, KvClusterProperties cluster, boolean tls) {
 		String host = podHost(known, cluster);

@@ -18,7 +18,7 @@ public final class StoreOptionsMapper {
 	private StoreOptionsMapper() {
 	}
 
-	/** Returns the store of an application without the starter for databases. */
+	/** Returns the store options for an application without the JDBC starter. */
 	public static StoreOptions options(StoreProperties properties) {
 		StoreType type = properties.getType();
 		if (type == StoreType.JDBC || (type == null && StringUtils.hasText(properties.getJdbc().getUrl()))) {
@@ -36,8 +36,9 @@ public final class StoreOptionsMapper {
 	}
 
 	/**
-	 * Returns the store of an application with the starter for databases.
-	 * @param database {@code null} if it is embedded, or if the type is another one
+	 * Returns the store options for an application with the JDBC starter.
+	 * @param database the database, {@code null} if it is embedded or if the store type
+	 * is not {@code jdbc}
 	 */
 	public static StoreOptions options(StoreProperties properties, @Nullable KvDatabase database) {
 		if (properties.excludesDatabase()) {
@@ -53,7 +54,8 @@ public final class StoreOptionsMapper {
 							+ "out of the heap, set 'kv.server.store.jdbc.copy-dir' to another directory.");
 		}
 		if (database == null) {
-			// Neither a volume nor a snapshot that is meant for the database applies.
+			// With an embedded database, keep the data in memory. Ignore a pod's volume,
+			// and a snapshot that is meant for the real database.
 			properties.setType(StoreType.MEMORY);
 		}
 		return properties.options(database);

@@ -28,7 +28,7 @@ import org.springframework.boot.ssl.SslBundles;
 
 /**
  * Maps {@code kv.server.tls} or {@code kv.cluster.tls} to options. Keys and certificates
- * are loaded once, so that the start fails if they are invalid.
+ * are loaded once, so that startup fails if they are invalid.
  */
 final class TlsOptionsMapper {
 
@@ -98,8 +98,8 @@ final class TlsOptionsMapper {
 		if (!properties.isAuto()) {
 			throw invalid(prefix + "enabled", true, "TLS requires '" + prefix + "bundle' or '" + prefix + "auto'");
 		}
-		// Not tried out, since that would create the certificate before all properties
-		// are validated.
+		// Do not verify the keys here, since that would generate the certificate before
+		// all properties are validated.
 		return new TlsOptionsMapper(prefix, properties, selfSigned.get(), false).options();
 	}
 

@@ -20,8 +20,8 @@ import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fails the start if a client that the TLS settings keep from the client port could reach
- * the store at another port. The port for other members has a rule of its own in
+ * Fails startup if clients could bypass the client port's TLS requirements by reaching
+ * the store through another port. The peer port is checked separately, by
  * {@link PeerSecurity}. Immutable.
  */
 public final class ProtectionCheck {
@@ -48,10 +48,12 @@ public final class ProtectionCheck {
 	}
 
 	/**
-	 * Checks another way to the store.
+	 * Checks another port that serves the store.
 	 * @param name what serves the store, for the message
-	 * @param protection is only asked if the client port demands TLS
-	 * @throws InvalidPropertiesException if it is less protected, and that is not allowed
+	 * @param protection supplies the port's protection; only called if the client port
+	 * requires TLS
+	 * @throws InvalidPropertiesException if the port is less protected than the client
+	 * port, and that is not allowed
 	 */
 	public void check(String name, Supplier<PortProtection> protection) {
 		TlsOptions demanded = demandedTls();
@@ -69,9 +71,10 @@ public final class ProtectionCheck {
 	}
 
 	/**
-	 * Checks etcd's services in a servlet container. It can have connectors that no
-	 * property shows, and gRPC does not learn how a call is protected.
-	 * @throws InvalidPropertiesException if the client port demands TLS, and less
+	 * Checks etcd's services in a servlet container. The container can have connectors
+	 * that the properties do not reveal, and it does not tell gRPC how a call is
+	 * protected.
+	 * @throws InvalidPropertiesException if the client port requires TLS, and less
 	 * protected ports are not allowed
 	 */
 	public void checkServletContainer(String name, String remedy) {
@@ -80,7 +83,11 @@ public final class ProtectionCheck {
 		}
 	}
 
-	/** Logs the settings that {@link #connectionChecks()} would otherwise apply. */
+	/**
+	 * Logs the TLS settings that are not enforced on the other port. If less protected
+	 * ports are allowed, there are no {@linkplain #connectionChecks() connection checks}
+	 * to enforce these settings.
+	 */
 	private static void logRestrictions(String name, TlsOptions demanded, PortProtection actual) {
 		if (demanded.minVersion() == TlsVersion.TLS1_3
 				&& !actual.protocols().equals(List.of(TlsVersion.TLS1_3.protocol()))) {
@@ -93,9 +100,9 @@ public final class ProtectionCheck {
 	}
 
 	/**
-	 * Returns the interceptors that apply the same rule to each call on another gRPC
-	 * server. A server that the application builds in code need not follow any
-	 * properties.
+	 * Returns the interceptors that enforce the client port's TLS requirements for each
+	 * call on another gRPC server. Checking properties is not enough, since a server that
+	 * the application builds in code may ignore them.
 	 * @return the interceptors, none if all connections are allowed
 	 */
 	public List<ServerInterceptor> connectionChecks() {
@@ -104,7 +111,11 @@ public final class ProtectionCheck {
 				: List.of(SecurityInterceptors.requireTls(demanded));
 	}
 
-	/** The settings also count while the client port is closed, and has no address. */
+	/**
+	 * Returns the TLS options that the client port requires, or {@code null} if it
+	 * accepts plaintext. The options apply even if the client port is disabled and has no
+	 * address.
+	 */
 	private @Nullable TlsOptions demandedTls() {
 		TlsOptions tls = this.clientPort.tls();
 		List<PortAddress> addresses = this.clientPort.listenAddresses(Serves.ALL);
@@ -112,7 +123,10 @@ public final class ProtectionCheck {
 		return (tls == null || tls.allowPlaintext() || allPlaintext) ? null : tls;
 	}
 
-	/** Returns what the other port lacks, or {@code null}. */
+	/**
+	 * Describes the protection that the other port lacks, or returns {@code null} if it
+	 * lacks none.
+	 */
 	private static @Nullable String gap(TlsOptions demanded, PortProtection actual) {
 		if (!actual.tls()) {
 			return "accepts connections without TLS";
@@ -132,7 +146,10 @@ public final class ProtectionCheck {
 		return null;
 	}
 
-	/** Returns a property that keeps some clients with a trusted certificate out. */
+	/**
+	 * Returns the name of a property that rejects some clients even though their
+	 * certificate is trusted, or {@code null}.
+	 */
 	private static @Nullable String restriction(TlsOptions demanded) {
 		if (demanded.clientAuth() != ClientAuthentication.REQUIRE) {
 			return null;

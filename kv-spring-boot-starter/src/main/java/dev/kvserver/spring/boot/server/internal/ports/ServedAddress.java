@@ -9,14 +9,14 @@ import io.netty.util.NetUtil;
  * An address at which clients reach the store.
  *
  * @param socket a network address with its real port number, or a unix socket
- * @param server the server that listens there, in words
+ * @param server the server that listens there, as a readable name
  * @param protocols {@code grpc}, {@code http} or {@code grpc+http}
  * @param tls whether clients can connect with TLS
  * @param plaintext whether clients can connect without TLS
  */
 public record ServedAddress(SocketAddress socket, String server, String protocols, boolean tls, boolean plaintext) {
 
-	/** The {@link #server()} of the addresses in {@code kv.server.listen}. */
+	/** The value of {@link #server()} for the addresses in {@code kv.server.listen}. */
 	public static final String CLIENT_PORT = "the client port";
 
 	/** Returns the host and the port, with {@code *} for all interfaces. */

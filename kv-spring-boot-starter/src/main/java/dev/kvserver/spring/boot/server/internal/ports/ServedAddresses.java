@@ -23,8 +23,8 @@ import io.netty.util.NetUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses at which clients reach the store: those of the client port, and those of
- * the application's gRPC servers. Thread-safe.
+ * The addresses at which clients reach the store, on the client port and on the
+ * application's gRPC servers. Thread-safe.
  */
 public final class ServedAddresses {
 
@@ -42,13 +42,14 @@ public final class ServedAddresses {
 	public ServedAddresses(KvServer server, KvServerProperties properties, KvClusterProperties cluster) {
 		this.server = server;
 		this.podHost = ServerOptionsMapper.podHost(server.options(), cluster);
-		// As in etcd, nothing is added to explicitly advertised URLs. In a pod, check the
-		// property, since the options then contain default URLs.
+		// As in etcd, nothing is added to explicitly advertised URLs. In a pod, the
+		// options may contain default URLs, so only the property shows whether URLs are
+		// explicit.
 		this.advertisesOthers = (this.podHost != null) ? properties.getListen().getAdvertise().isEmpty()
 				: server.options().advertisedUrls().isEmpty();
 	}
 
-	/** Returns all addresses, those of the client port first. */
+	/** Returns all addresses, starting with the client port's. */
 	public synchronized List<ServedAddress> all() {
 		return Stream.concat(this.clientPortAddresses.stream(), others()).toList();
 	}
@@ -85,7 +86,8 @@ public final class ServedAddresses {
 	}
 
 	/**
-	 * Sets the addresses of a server of the application, also in the list of members.
+	 * Records the addresses of one of the application's servers, and advertises them in
+	 * the member list unless URLs are advertised explicitly.
 	 * @param owner identifies that server, which may have other addresses after a restart
 	 */
 	public synchronized void serverStarted(Object owner, List<ServedAddress> addresses) {

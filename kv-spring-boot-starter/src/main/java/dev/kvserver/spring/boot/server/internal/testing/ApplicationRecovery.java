@@ -31,14 +31,15 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /**
- * Waits until the application under test has recovered: candidates lead or wait for
- * another leader, services are registered, listeners have received their events, caches
- * are in use, and imported configuration is current. As a post-processor, it finds the
- * clients without creating lazy beans or calling mocks. Thread-safe.
+ * Waits until the application under test has recovered: each election candidate is either
+ * the leader or waiting for its turn, services are registered, listeners have received
+ * their events, caches are in use, and imported configuration is current. Because this
+ * class is a post-processor, it finds the clients without creating lazy beans or calling
+ * mocks. Thread-safe.
  */
 public final class ApplicationRecovery implements BeanPostProcessor {
 
-	/** The name of this bean, which only the contexts of tests have. */
+	/** The name of this bean. The bean only exists in test contexts. */
 	public static final String BEAN_NAME = "kvApplicationRecovery";
 
 	private static final Log logger = LogFactory.getLog(ApplicationRecovery.class);
@@ -51,7 +52,11 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 
 	private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-	/** One part can cause work for another one that was already checked. */
+	/**
+	 * The number of consecutive idle polling rounds to wait for. One round is not enough,
+	 * since a {@link Recoverable} can cause work for another one that was already
+	 * checked.
+	 */
 	private static final int QUIET_ROUNDS = 2;
 
 	private final List<KvClient> clients = new CopyOnWriteArrayList<>();
@@ -59,8 +64,8 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 	private final List<Recoverable> beans = new CopyOnWriteArrayList<>();
 
 	/**
-	 * Parts that have timed out, and are only awaited again after a recovery or in a
-	 * worse state.
+	 * Each {@link Recoverable} that has timed out, with its state at that time. It is not
+	 * awaited again until it has recovered or its state gets worse.
 	 */
 	private final Map<Recoverable, Progress> stuck = Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -75,14 +80,14 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 		return bean;
 	}
 
-	/** Includes the work of a client, unless it is a mock. */
+	/** Adds a client, so that its background work is awaited. Mocks are ignored. */
 	public void add(KvClient client) {
 		if (!MockedBeans.isMock(client)) {
 			this.clients.add(client);
 		}
 	}
 
-	/** Returns the features of all clients that have locks. */
+	/** Returns the {@link Resettable} features of all clients, such as locks. */
 	public List<Resettable> resettables() {
 		return this.clients.stream()
 			.flatMap((client) -> ClientInternals.of(client).lifecycle().resettables().stream())
@@ -90,12 +95,12 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 	}
 
 	/**
-	 * Blocks until the application has recovered. Logs a warning if it does not, which
-	 * the test may intend.
+	 * Blocks until the application has recovered. If it does not recover in time, this
+	 * method only logs a warning, since the test may intend that outcome.
 	 * @param server the server or the leader of the cluster, {@code null} if the test
 	 * does not control it
-	 * @param impaired whether an injected failure may prevent the recovery, which
-	 * shortens the wait
+	 * @param impaired whether an injected failure may prevent the recovery. If so, the
+	 * wait is shorter
 	 */
 	public void await(@Nullable KvServer server, BooleanSupplier impaired) {
 		long begin = System.nanoTime();
@@ -103,14 +108,16 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 		List<CompletableFuture<?>> renewals = new ArrayList<>();
 		Recoverable leases = () -> renewals.stream().allMatch(CompletableFuture::isDone) ? Progress.DONE
 				: Progress.PENDING;
-		// Listeners get their time after the last part that needed the server.
+		// The last time that any background work was waiting for the server (PENDING).
+		// The timeout for the application's listeners (BUSY) starts at this time.
 		Duration lastPending = Duration.ZERO;
 		int quiet = 0;
 		while (quiet < QUIET_ROUNDS) {
 			if (server != null) {
 				this.clients.forEach((client) -> renewals
 					.addAll(ClientInternals.of(client).leases().renew((id) -> isMissing(id, server, checked))));
-				// Only a single server can always finish its work.
+				// Wait for the server to settle only if it is the store's only server. A
+				// server that shares its store may never finish its work.
 				if (!DefaultEmbeddedServer.hasOtherServers(server.options()) && parts().findAny().isPresent()) {
 					ServerInternals.of(server).controls().settle(PENDING_TIMEOUT);
 				}
@@ -132,7 +139,11 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 		}
 	}
 
-	/** Reports each lease once. Its client would not notice the loss before a renewal. */
+	/**
+	 * Whether the server no longer has the lease. Returns {@code true} only once per
+	 * lease. The caller then renews the lease, since a client only notices that a lease
+	 * is gone when it tries to renew the lease.
+	 */
 	private static boolean isMissing(long lease, KvServer server, Set<Long> checked) {
 		if (!checked.contains(lease)) {
 			checked.addAll(ServerInternals.of(server).controls().leases());
@@ -146,10 +157,15 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 				this.beans.stream());
 	}
 
-	/** A part that has timed out counts as done. */
+	/**
+	 * Returns the progress of the given background work. Work that has timed out counts
+	 * as done.
+	 */
 	private Progress progress(Recoverable part, Duration waited, Duration busy) {
 		Progress progress = part.recover();
-		// A watch without a server alternates between both unfinished states.
+		// Ignore work that has timed out before, unless its state gets worse. A mere
+		// change of state is not enough, since a watch without a server alternates
+		// between BUSY and PENDING.
 		if (progress != Progress.DONE && progress.compareTo(this.stuck.getOrDefault(part, Progress.DONE)) <= 0) {
 			return Progress.DONE;
 		}

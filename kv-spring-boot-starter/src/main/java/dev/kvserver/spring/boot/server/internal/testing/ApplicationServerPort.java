@@ -10,9 +10,8 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.util.ClassUtils;
 
 /**
- * Moves the application's gRPC server to a free port of the loopback interface if it
- * serves the store of a test. Properties of the test and system properties take
- * precedence.
+ * If the application's gRPC server serves a test's store, moves that server to a free
+ * port on the loopback interface. Test properties and system properties take precedence.
  */
 final class ApplicationServerPort {
 
@@ -33,7 +32,7 @@ final class ApplicationServerPort {
 		if (!hasValue(binder, "spring.grpc.server.enabled", "false")) {
 			properties.put("spring.grpc.server.address", "127.0.0.1");
 			properties.put("spring.grpc.server.port", "0");
-			// The application may have a domain socket instead of a port.
+			// Force TCP, since the application may be configured for a domain socket.
 			properties.put("spring.grpc.server.netty.transport", "tcp");
 		}
 		if (DEVH_PRESENT && !hasValue(binder, "grpc.server.port", "-1")) {
@@ -46,7 +45,8 @@ final class ApplicationServerPort {
 	}
 
 	/**
-	 * Compares text, since a value may refer to a variable that only a deployment has.
+	 * Compares the value as text. Converting it could fail, since it may refer to a
+	 * variable that is only set in a deployment.
 	 */
 	private static boolean hasValue(Binder binder, String name, String value) {
 		return value.equalsIgnoreCase(binder.bind(name, String.class).orElse(null));

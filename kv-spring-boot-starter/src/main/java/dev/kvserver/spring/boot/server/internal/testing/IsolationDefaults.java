@@ -24,15 +24,19 @@ import org.springframework.core.env.StandardEnvironment;
 import static java.util.Map.entry;
 
 /**
- * Replaces the data directory, the port and the servers in the application's
- * configuration files in tests, since contexts of other tests or the application itself
- * may be using them. Properties of the test and system properties take precedence. So do
- * environment variables, except for the directories, the backups and the cluster: in a
- * pod, they are those of the application.
+ * Default properties that isolate a test. They override the data directory, the port and
+ * the servers that the application's configuration files specify. Other test contexts, or
+ * the application itself, may be using those resources. Test properties and system
+ * properties take precedence. Environment variables also take precedence, except for the
+ * directories, the backups and the cluster: if the test runs in a pod, those variables
+ * are meant for the real application.
  */
 public final class IsolationDefaults {
 
-	/** With the value {@code none}, the application's configuration applies. */
+	/**
+	 * The property that turns these defaults off. If it is set to {@code none}, the
+	 * application's configuration applies.
+	 */
 	public static final String REPLACE = "kv.test.replace";
 
 	private static final String IN_PROCESS_NAME = "kv.server.in-process.name";
@@ -44,7 +48,7 @@ public final class IsolationDefaults {
 			"kv.server.store.wal-dir", "", "kv.server.store.restore-from", "", "kv.backup.location", "",
 			"kv.backup.restore", "never", "kv.server.store.jdbc.copy-dir", "");
 
-	/** The server listens on a free port of the loopback interface. */
+	/** The server listens on a free port on the loopback interface. */
 	private static final Map<String, Object> SERVER = Map.of("kv.server.listen.addresses", "127.0.0.1:0",
 			"kv.server.listen.http-addresses", "", "kv.server.listen.metrics-addresses", "",
 			"kv.server.listen.advertise", "", ServerMode.PROPERTY, "standalone");
@@ -57,7 +61,7 @@ public final class IsolationDefaults {
 			entry("kv.cluster.listen-addresses", ""), entry("kv.cluster.peer-urls", "http://localhost:2380"),
 			entry("kv.cluster.secret", ""), entry("kv.cluster.previous-secret", ""));
 
-	/** Clients use that server and do not log in. */
+	/** Clients use the test's server and do not log in. */
 	private static final Map<String, Object> CLIENT = Map.of("kv.client.endpoints", "", "kv.client.username", "",
 			"kv.client.tls.bundle", "", "kv.config.fail-fast", "false", "kv.registration.drain-delay", "0");
 
@@ -78,7 +82,10 @@ public final class IsolationDefaults {
 		return Map.copyOf(properties);
 	}
 
-	/** Whether the test turns the server off, and names no other one. */
+	/**
+	 * Whether the test turns the server off, without specifying endpoints of an external
+	 * server.
+	 */
 	private static boolean hasNoServer(Binder binder) {
 		return !ServerMode.of(binder).hasServer()
 				&& binder.bind("kv.client.endpoints", Bindable.listOf(String.class)).orElseGet(List::of).isEmpty();
@@ -88,8 +95,9 @@ public final class IsolationDefaults {
 	 * Adds the defaults, with a lower precedence than test properties. Called before and
 	 * after the configuration files are read.
 	 * @param environment the environment of a test
-	 * @param keepsDatabase whether a store in a database stays there. Like Spring's other
-	 * users of a database, it then follows the data source of the test
+	 * @param keepsDatabase whether a store that is configured to use a database keeps
+	 * using one. The store then uses the test's data source, like any other Spring
+	 * component that accesses the database
 	 */
 	static void add(ConfigurableEnvironment environment, boolean keepsDatabase) {
 		MutablePropertySources sources = environment.getPropertySources();
@@ -109,7 +117,8 @@ public final class IsolationDefaults {
 		}
 		keepLogin(environment, properties);
 		replaceMissingSecrets(environment, properties);
-		// Must be unique in the JVM, which can have contexts of several tests.
+		// The in-process name must be unique in the JVM, which can hold the contexts of
+		// several tests.
 		Object name = (earlier != null) ? earlier.getProperty(IN_PROCESS_NAME) : null;
 		properties.put(IN_PROCESS_NAME, (name != null) ? name : "kv-" + UUID.randomUUID());
 		sources.addAfter(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
@@ -117,16 +126,18 @@ public final class IsolationDefaults {
 		sources.addBefore(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
 				new MapPropertySource(ISOLATION, isolation));
 		if (hasNoServer(Binder.get(environment))) {
-			// The import would wait for localhost:2379, or read a developer's server.
+			// Disable the import, which would otherwise wait for localhost:2379, or read
+			// from a developer's local server.
 			properties.put("kv.config.enabled", "false");
 			sources.replace(NAME, new MapPropertySource(NAME, properties));
 		}
 	}
 
 	/**
-	 * Isolates the server of a training run. Such a run usually has the command line of
-	 * the real application, so nothing takes precedence. The mode stays as it is, since
-	 * it decides which beans exist, and therefore the endpoints of the client do, too.
+	 * Isolates the server during a training run. A training run usually has the real
+	 * application's command line, so these defaults override all other property sources.
+	 * The mode is left unchanged, since it determines which beans exist. The client's
+	 * endpoints are also left unchanged, since the mode may require them.
 	 */
 	static void addForTrainingRun(ConfigurableEnvironment environment) {
 		Map<String, Object> properties = new HashMap<>(PROPERTIES);
@@ -134,12 +145,17 @@ public final class IsolationDefaults {
 		environment.getPropertySources().addFirst(new MapPropertySource(ISOLATION, properties));
 	}
 
-	/** Whether an environment is that of a test or a training run with these defaults. */
+	/**
+	 * Whether these defaults were added to the environment, for a test or a training run.
+	 */
 	public static boolean appliesTo(ConfigurableEnvironment environment) {
 		return environment.getPropertySources().contains(ISOLATION);
 	}
 
-	/** Puts the data of a {@link StoreOptions} bean where the properties say. */
+	/**
+	 * Makes a {@link StoreOptions} bean use the storage location from the test's
+	 * properties.
+	 */
 	static void isolateStoreBeans(ConfigurableApplicationContext context) {
 		context.getBeanFactory().addBeanPostProcessor(new BeanPostProcessor() {
 
@@ -160,7 +176,10 @@ public final class IsolationDefaults {
 		return test.toBuilder().quotaBytes(bean.quotaBytes()).blockCacheBytes(bean.blockCacheBytes()).build();
 	}
 
-	/** The files may refer to variables that only a deployment has. */
+	/**
+	 * Replaces encryption secrets that have unresolved placeholders, since configuration
+	 * files may refer to variables that are only set in a deployment.
+	 */
 	private static void replaceMissingSecrets(Environment environment, Map<String, Object> defaults) {
 		for (String name : List.of("kv.encryption.secret", "kv.encryption.previous-secrets")) {
 			List<String> secrets = Binder.get(environment)
@@ -172,16 +191,20 @@ public final class IsolationDefaults {
 		}
 	}
 
-	/** Whether the server has declared users. */
+	/** Whether the properties declare users for the server. */
 	public static boolean declaresUsers(Environment environment) {
 		String name = "kv.server.auth.enabled";
 		Binder binder = Binder.get(environment);
-		// A slice without a server must not fail for a variable of the deployment.
+		// Treat an unresolved placeholder as false. It may refer to a variable that is
+		// only set in a deployment, which must not fail a test slice that has no server.
 		return !binder.bind(name, String.class).orElseGet(() -> "").contains("${")
 				&& binder.bind(name, Boolean.class).orElseGet(() -> false);
 	}
 
-	/** Clients of a server with declared users log in as the application configures. */
+	/**
+	 * Keeps the application's configured login if the properties declare users for the
+	 * server.
+	 */
 	public static void keepLogin(Environment environment, Map<String, Object> defaults) {
 		if (declaresUsers(environment)) {
 			defaults.remove("kv.client.username");
@@ -189,9 +212,9 @@ public final class IsolationDefaults {
 	}
 
 	/**
-	 * Turns off the volume, the cluster and the need for a shared store that a pod has by
-	 * default. This has the lowest precedence, and remains if the other defaults are
-	 * removed.
+	 * Turns off the defaults that apply in a pod: the volume, the cluster and the check
+	 * for a shared store. The properties that this method adds have the lowest
+	 * precedence. They stay in place even if the isolation defaults are removed.
 	 * @param environment the environment
 	 */
 	private static void ignorePod(ConfigurableEnvironment environment) {

@@ -8,7 +8,7 @@ import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
-/** Replaces the checks that assume a whole application with all its ports. */
+/** Relaxes the startup checks that assume a complete application with all its ports. */
 final class LenientChecks {
 
 	private static final Log logger = LogFactory.getLog(LenientChecks.class);
@@ -17,11 +17,12 @@ final class LenientChecks {
 	}
 
 	static void register(ConfigurableListableBeanFactory beans) {
-		// A slice lacks beans that the properties of the application name.
+		// A test slice may lack beans that the application's properties refer to.
 		MissingBeanHandler warning = (failure) -> logger
 			.warn(failure.getMessage() + " Outside a test, this fails the start");
 		beans.registerSingleton("kvMissingBeanHandler", warning);
-		// Tests close ports and leave servers out on purpose.
+		// Suppress the warning about unused settings, since tests close ports and leave
+		// out servers on purpose.
 		SmartInitializingSingleton silence = () -> {
 		};
 		beans.registerSingleton(UnusedSettings.BEAN_NAME, silence);

@@ -6,8 +6,8 @@ import org.springframework.test.context.TestContext;
 import org.springframework.test.context.support.AbstractTestExecutionListener;
 
 /**
- * Waits for the application before each test method, since its context may just have
- * started or restarted. Only Spring's test framework loads this class.
+ * Waits before each test method until the application is ready, since the context may
+ * just have started or restarted. Only Spring's test framework loads this class.
  */
 final class RecoveryListener extends AbstractTestExecutionListener {
 

@@ -12,9 +12,10 @@ import org.springframework.core.SpringProperties;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Applies the {@link IsolationDefaults} to a training run for a class archive or an AOT
- * cache, and to ahead-of-time processing. Both must leave no data in the image that is
- * being built. Runs before {@code spring.config.import=kv:} can open the store.
+ * Applies the {@link IsolationDefaults} during ahead-of-time processing, and during a
+ * training run that creates a class archive or an AOT cache. These build steps must not
+ * leave data in the image that is being built. Runs before {@code
+ * spring.config.import=kv:} can open the store.
  */
 final class TrainingRunIsolation implements EnvironmentPostProcessor, Ordered {
 
@@ -34,7 +35,8 @@ final class TrainingRunIsolation implements EnvironmentPostProcessor, Ordered {
 			IsolationDefaults.isolateStoreBeans(context);
 		}
 		else {
-			// The client may derive its secret from that of the cluster.
+			// Without a server, remove the defaults: they clear the cluster secret, from
+			// which the client may derive its own secret.
 			IsolationDefaults.remove(context.getEnvironment().getPropertySources());
 		}
 	}

@@ -41,7 +41,10 @@ public final class KvBucket4jAutoConfiguration {
 		return new KvProxyManager(client, properties);
 	}
 
-	/** Does not inject the other bean, which would count as a use of the feature. */
+	/**
+	 * Does not inject the {@code KvProxyManager} bean, since {@code SharedStoreCheck}
+	 * would conclude that the application uses rate limits.
+	 */
 	@Bean
 	@ConditionalOnBean(KvProxyManager.class)
 	@ConditionalOnMissingBean(AsyncProxyManager.class)
@@ -49,7 +52,10 @@ public final class KvBucket4jAutoConfiguration {
 		return new KvProxyManager(client, properties).asAsync();
 	}
 
-	/** For managers with other settings, such as an expiry. A builder is mutable. */
+	/**
+	 * A builder for proxy managers with other settings, such as an expiry. The bean is a
+	 * prototype, since builders are mutable.
+	 */
 	@Bean
 	@Scope(BeanDefinition.SCOPE_PROTOTYPE)
 	@ConditionalOnMissingBean(AbstractProxyManagerBuilder.class)

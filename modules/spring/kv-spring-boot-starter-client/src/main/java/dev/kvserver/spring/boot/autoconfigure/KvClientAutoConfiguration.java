@@ -44,9 +44,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for the client. It uses external
- * servers if there are endpoints, and the embedded server without a network connection
- * otherwise.
+ * {@link EnableAutoConfiguration Auto-configuration} for the client. If endpoints are
+ * configured, the client uses external servers. Otherwise, it calls the embedded server
+ * in process.
  */
 @AutoConfiguration(after = SslAutoConfiguration.class)
 @EnableConfigurationProperties({ KvClientProperties.class, KvEncryptionProperties.class })

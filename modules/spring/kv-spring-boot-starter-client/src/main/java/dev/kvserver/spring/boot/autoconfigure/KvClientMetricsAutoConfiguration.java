@@ -25,7 +25,8 @@ import org.springframework.core.annotation.Order;
  * listeners and budgets, and {@code grpc.client.*} for calls to external servers.
  * <p>
  * All beans are binders, and none depends on the registry. The registry depends on the
- * application's filters and customizers, whose classes may need locks or a client.
+ * application's filters and customizers, and the classes that declare them may need locks
+ * or a client.
  */
 @AutoConfiguration(afterName = { "org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration",
 		"org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration" })

@@ -90,7 +90,8 @@ public final class KvCoordinationAutoConfiguration {
 	}
 
 	/**
-	 * A lazy bean would only become a candidate with its first call, which is skipped.
+	 * Creates beans with leader-only methods eagerly. With a lazy bean, this instance
+	 * would not join the election until the first call, so that call would be skipped.
 	 */
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)

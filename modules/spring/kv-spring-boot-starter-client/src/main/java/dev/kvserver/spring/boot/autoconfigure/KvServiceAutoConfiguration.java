@@ -58,8 +58,8 @@ public final class KvServiceAutoConfiguration {
 	}
 
 	/**
-	 * The address of the application's gRPC server, or else of the client port if that
-	 * serves the application's services. In-process servers have no port.
+	 * Returns the address of the application's gRPC server. Falls back to the client port
+	 * if that port serves the application's services. In-process servers have no port.
 	 */
 	private static @Nullable InetSocketAddress grpcAddress(ApplicationContext context) {
 		Environment environment = context.getEnvironment();

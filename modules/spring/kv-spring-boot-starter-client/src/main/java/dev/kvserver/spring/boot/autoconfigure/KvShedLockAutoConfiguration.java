@@ -37,8 +37,9 @@ public final class KvShedLockAutoConfiguration {
 	}
 
 	/**
-	 * When the provider is closed, it waits for the interrupted jobs to release their
-	 * locks. A provider of the application may wrap one that is closed with the client.
+	 * Destroys executors before lock providers, since a closing provider waits for the
+	 * interrupted jobs to release their locks. This includes the application's own
+	 * providers, which may wrap a provider that is closed with the client.
 	 */
 	@Bean
 	@ConditionalOnMissingBean(name = "kvShedLockShutdownOrder")

@@ -20,7 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 @ConditionalOnBean(KvClient.class)
 public final class KvTemplateAutoConfiguration {
 
-	/** Without Jackson, there are only text and bytes. */
+	/** Without Jackson, the template only supports text and bytes. */
 	@Bean
 	@ConditionalOnMissingBean
 	KvTemplate kvTemplateWithoutJson(KvClient client) {

@@ -18,8 +18,8 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * Matches if registration is enabled. It is enabled by default in applications with
- * {@code kv-spring-cloud} and a single client. Spring Cloud's own properties can always
- * disable it there.
+ * {@code kv-spring-cloud} and a single client. With {@code kv-spring-cloud}, Spring
+ * Cloud's own properties can always disable registration.
  */
 class RegistrationCondition extends SpringBootCondition implements ConfigurationCondition {
 

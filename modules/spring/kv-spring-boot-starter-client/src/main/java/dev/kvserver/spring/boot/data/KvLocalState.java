@@ -1,8 +1,8 @@
 package dev.kvserver.spring.boot.data;
 
 /**
- * A bean with state in this process that belongs to the content of the store, such as a
- * cache. The test fixtures call it when they have emptied the store.
+ * A bean that holds in-process state derived from the store's content, such as a cache.
+ * The test fixtures call it when they have emptied the store.
  */
 @FunctionalInterface
 public interface KvLocalState {

@@ -122,10 +122,10 @@ public class KvMetadataStore implements ListenableMetadataStore, AutoCloseable {
 	}
 
 	/**
-	 * Adds a listener for the changes that any instance makes after this call. An entry
-	 * that expires is removed.
-	 * @param listener called in the order of the changes, on a thread of the client's
-	 * listeners; it may block, and its exceptions are logged
+	 * Adds a listener for the changes that any instance makes after this call. An expired
+	 * entry is reported as removed.
+	 * @param listener called in the order of the changes, on one of the client's listener
+	 * threads; it may block, and its exceptions are logged
 	 */
 	@Override
 	public void addListener(MetadataStoreListener listener) {

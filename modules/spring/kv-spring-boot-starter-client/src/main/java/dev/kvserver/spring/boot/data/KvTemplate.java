@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * Typed values and transactions. Values are plain JSON without names of classes, so
- * {@code etcdctl} and clients in other languages can read and write them. A
- * {@code String} is stored as its text, and {@code byte[]} and {@link ByteString} as they
- * are. Writing a type with a field that Jackson does not write or cannot read back throws
- * an {@link IllegalArgumentException}. Thread-safe.
+ * Typed values and transactions. Values are plain JSON without class names, so {@code
+ * etcdctl} and clients in other languages can read and write them. A {@code String} is
+ * stored as its text, and {@code byte[]} and {@link ByteString} as they are. Writing a
+ * type with a field that Jackson does not write or cannot read back throws an
+ * {@link IllegalArgumentException}. Thread-safe.
  */
 public final class KvTemplate {
 
@@ -42,7 +42,7 @@ public final class KvTemplate {
 	 * @param prefix the prefix, such as {@code orders/}
 	 * @param type their class
 	 * @return the view
-	 * @throws IllegalStateException if the class needs Jackson, and that is missing
+	 * @throws IllegalStateException if the class needs Jackson, which is missing
 	 */
 	public <T> KvValues<T> values(String prefix, Class<T> type) {
 		return KvValues.of(this.client, prefix, codec(type));
@@ -65,7 +65,7 @@ public final class KvTemplate {
 	 * @param <T> the type of the values
 	 * @param type their class
 	 * @return the codec
-	 * @throws IllegalStateException if the class needs Jackson, and that is missing
+	 * @throws IllegalStateException if the class needs Jackson, which is missing
 	 */
 	public <T> KvCodec<T> codec(Class<T> type) {
 		return codecOf(type);
@@ -116,7 +116,7 @@ public final class KvTemplate {
 	}
 
 	/**
-	 * Runs a function like {@link #atomically(Function)}, with another limit.
+	 * Runs a function like {@link #atomically(Function)}, with a custom timeout.
 	 * @param <R> the type of the result
 	 * @param timeout how long conflicts are retried; 0 for a single attempt
 	 * @param function reads and writes through its argument

@@ -16,7 +16,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>
  * If the leadership is lost while the method runs, the method's thread is interrupted
  * before another instance can become the leader. A method that ignores the interruption
- * can overlap with the next leader, and so can a process that was paused. Use
+ * can overlap with the next leader, and so can a method whose process was paused. Use
  * {@link KvLeadership#leadership} to fence the writes that must not overlap.
  * <p>
  * When the application is closed, a running method has {@code
@@ -24,13 +24,13 @@ import org.springframework.aot.hint.annotation.Reflective;
  * After that time, the method is interrupted.
  * <p>
  * If the method returns a publisher, the leadership is checked at each subscription, and
- * the method only runs then, on the subscribing thread. Where a method would be
- * interrupted, the subscription is cancelled instead, and fails with a
- * {@code CancellationException}.
+ * the method is not called until then. It runs on the subscribing thread. Where a method
+ * would be interrupted, the subscription is cancelled instead, and fails with a {@code
+ * CancellationException}.
  * <p>
  * An interruption can end the method with an exception. For a {@code @Scheduled} method,
- * and for an {@code @Async} method without a result, only one line is then logged, at the
- * level INFO. Other methods throw the exception to their caller.
+ * and for an {@code @Async} method without a result, the exception is replaced by a
+ * single INFO log line. Other methods throw the exception to their caller.
  * <p>
  * The annotation can also be used on methods of interfaces, and as a meta-annotation. The
  * method is called through a proxy, so the application does not start if the method is

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * The instance becomes a candidate after most other beans have started. When the
  * application is closed, it hands over the leadership before any other bean stops, so
- * that the work of the leader can still use them.
+ * that the leader's work can still use all beans.
  */
 public interface KvLeadership {
 
@@ -60,8 +60,8 @@ public interface KvLeadership {
 	CompletableFuture<Void> stepDown(String role);
 
 	/**
-	 * Hands over a leadership whose work has failed, as {@link #stepDown} does. This
-	 * instance becomes a candidate again after a delay, which grows up to
+	 * Hands over the leadership, like {@link #stepDown}, after the leader's work has
+	 * failed. This instance becomes a candidate again after a delay, which grows up to
 	 * {@code kv.leader.time-to-live} while the work keeps failing. Does not block.
 	 * @param role the role, not empty
 	 * @param failed the leadership of that role; nothing happens if it has already ended

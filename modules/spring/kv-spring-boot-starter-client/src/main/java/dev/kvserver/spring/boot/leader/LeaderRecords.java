@@ -3,8 +3,8 @@ package dev.kvserver.spring.boot.leader;
 import dev.kvserver.client.lease.KvOwnership;
 
 /**
- * The records behind the events of leaderships. They have the names of their interfaces,
- * which {@code toString()} prints.
+ * The records that implement the leadership events. They have the names of their
+ * interfaces, which {@code toString()} prints.
  */
 final class LeaderRecords {
 

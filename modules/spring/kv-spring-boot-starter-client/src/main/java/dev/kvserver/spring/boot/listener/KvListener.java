@@ -30,22 +30,23 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <li>A {@code List<KvEvent>}, to receive several events at once. If a revision or the
  * initial values take several megabytes, they can be split over several calls.</li>
  * </ul>
- * The method is called for one event after the other, on a thread of the client. It may
+ * The method is called for one event at a time, on one of the client's threads. It may
  * block, which does not delay other listeners. If it throws an exception, the exception
  * is logged, and the next event is delivered.
  * <p>
  * The method can return a {@code Future}, a {@code CompletionStage}, or a reactive type
  * such as {@code Mono} or {@code Flux}. The listener subscribes to a reactive type. The
- * method can also be a suspending function of Kotlin. In all these cases, the next event
- * is delivered when the work has completed, and a failure is logged like an exception.
+ * method can also be a Kotlin suspending function. In all these cases, the next event is
+ * delivered when the work has completed, and a failure is logged like an exception.
  * <p>
  * If the listener could not tell when the work of the method ends, the application does
  * not start. That applies to a method that is {@code @Async} and returns no future, and
  * to a method that returns a {@code Callable}, for example.
  * <p>
- * Events are delivered from the end of the context's start until the context begins to
- * stop. The stop cancels a subscription at once. It waits for other running calls, and
- * interrupts them after {@code spring.lifecycle.timeout-per-shutdown-phase}.
+ * Events are delivered from the time the context has started until it begins to stop. At
+ * shutdown, a subscription to a reactive result is cancelled at once. Other running calls
+ * are awaited, and are interrupted after {@code
+ * spring.lifecycle.timeout-per-shutdown-phase}.
  * <p>
  * After a lost connection or a restart of the server, the listener resumes where it was.
  * No event is lost or delivered twice, as long as the server still has the missed events.
@@ -64,7 +65,7 @@ public @interface KvListener {
 	String prefix() default "";
 
 	/**
-	 * The only key, within the client's namespace; placeholders are resolved.
+	 * A single key to watch, within the client's namespace; placeholders are resolved.
 	 * @return the key, instead of a {@link #prefix()}
 	 */
 	String key() default "";
@@ -78,13 +79,13 @@ public @interface KvListener {
 	 * server whose data was in memory. A listener with initial values then receives a
 	 * deletion for each key that is gone, and all existing keys again. A listener without
 	 * initial values misses those changes.
-	 * @return {@code false} to receive only changes after the start
+	 * @return {@code false} to receive only changes after the listener has started
 	 */
 	boolean initialValues() default false;
 
 	/**
 	 * The first revision to deliver.
-	 * @return the revision, 0 for changes after the start
+	 * @return the revision, 0 for changes after the listener has started
 	 */
 	long fromRevision() default 0;
 

@@ -13,9 +13,9 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.access.ClientInternals;
 
 /**
- * ShedLock's provider of locks. The starter defines one as a bean, unless the application
- * has its own provider that does not take this one as a parameter. It is closed with its
- * client at the latest. Thread-safe.
+ * ShedLock's provider of locks. The starter defines it as a bean, unless the application
+ * has its own provider. The bean is still defined if the application's provider wraps it
+ * by taking it as a parameter. Closing the client also closes the provider. Thread-safe.
  */
 public class KvLockProvider implements ExtensibleLockProvider, AutoCloseable {
 

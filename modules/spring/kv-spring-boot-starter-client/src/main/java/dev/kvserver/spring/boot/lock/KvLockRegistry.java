@@ -22,19 +22,23 @@ import org.springframework.scheduling.TaskScheduler;
 import org.springframework.util.Assert;
 
 /**
- * Spring Integration's registry of locks, which are those of {@link KvLocks#lock}. A
- * failure to acquire one is a {@link CannotAcquireLockException}. Thread-safe.
+ * A Spring Integration lock registry that provides the same locks as
+ * {@link KvLocks#lock}. A failure to acquire a lock throws a
+ * {@link CannotAcquireLockException}. Thread-safe.
  * <p>
- * A lock is renewed as long as its thread holds it. If the last call that has acquired or
- * renewed it had a time to live, it ends after that time, even if its thread ends
- * earlier. It need not be unlocked. The locks of a process that has died always end after
- * the time to live of the {@link KvLocks}.
+ * A lock is renewed as long as its thread holds it. If the lock was last acquired or
+ * renewed with a time to live, it expires after that time, even if its thread ends
+ * earlier. In that case, it need not be unlocked. The locks of a process that has died
+ * always expire after the time to live of the {@link KvLocks}.
  */
 public class KvLockRegistry implements ExpirableLockRegistry<DistributedLock>, RenewableLockRegistry<DistributedLock> {
 
 	private final KvLocks locks;
 
-	/** Each lock keeps its own entry alive through its name. Guarded by itself. */
+	/**
+	 * The keys are weak. An entry stays while its lock is in use, since the lock refers
+	 * to the key. Guarded by itself.
+	 */
 	private final Map<String, WeakReference<RegistryLock>> obtained = new WeakHashMap<>();
 
 	private volatile boolean alwaysRenewed;
@@ -105,7 +109,7 @@ public class KvLockRegistry implements ExpirableLockRegistry<DistributedLock>, R
 	}
 
 	/**
-	 * Also renews the locks that are acquired with a time to live from now on.
+	 * Enables automatic renewal for locks that are later acquired with a time to live.
 	 * @param renewalTaskScheduler not used, since the client has its own timer
 	 */
 	@Override

@@ -48,16 +48,16 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
 
 /**
- * ShedLock's provider of locks, which are the same as those of {@code KvLocks}. A lock
- * ends at a fixed time, so its lease is not renewed. To extend a lock, or to keep it for
- * its minimum time, the key is attached to another lease. Leases last for whole seconds,
- * so this instance revokes the latter at the exact time if it is still running. The end
- * is also the value of the key, since leases start again when the leader of a cluster
- * changes.
+ * A ShedLock provider that uses the same locks as {@code KvLocks}. A lock expires at a
+ * fixed time, so its lease is not renewed. To extend a lock, or to keep it for its
+ * minimum time, the key is attached to another lease. Leases last for whole seconds, so
+ * this instance, if it is still running, revokes the lease for the minimum time exactly
+ * when that time is up. The expiry time is also stored as the key's value, since lease
+ * timers restart when the cluster's leader changes.
  * <p>
  * A lock that is not unlocked can remain for hours. So no method reacts to interrupts, a
- * release that has failed is repeated in the background, and {@link #close()} waits for
- * jobs that are about to end.
+ * failed release is retried in the background, and {@link #close()} waits for jobs that
+ * are about to end.
  */
 final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 
@@ -132,14 +132,14 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 		}
 		finally {
 			if (taken.isEmpty()) {
-				// Without a response, the key may exist.
+				// Revoke the lease, since the key may exist if the response was lost.
 				repeatAfterFailure(revoke(lease), () -> revoke(lease), configuration.getLockAtMostUntil(),
 						this.scheduler.newBackoff());
 			}
 		}
 	}
 
-	/** Also forgets locks that have ended without being unlocked. */
+	/** Tracks a lock, and drops locks that have expired without being unlocked. */
 	private AcquiredLock keep(AcquiredLock lock) {
 		this.locks.values().removeIf(AcquiredLock::isOver);
 		this.locks.put(lock.key, lock);
@@ -157,7 +157,10 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 		return ByteString.copyFromUtf8(until.toString());
 	}
 
-	/** Whether the expiry time in the value has passed. Other locks store none. */
+	/**
+	 * Whether the expiry time in the value has passed. Locks that ShedLock did not create
+	 * store no expiry time.
+	 */
 	static boolean hasEnded(KeyValue key) {
 		try {
 			return Instant.parse(key.getValue().toStringUtf8()).isBefore(ClockProvider.now().minus(CLOCK_DIFFERENCE));
@@ -167,7 +170,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 		}
 	}
 
-	/** Deletes a key unless the lock was extended meanwhile. */
+	/** Deletes a key unless the lock has been extended since the key was read. */
 	private boolean delete(KeyValue key) {
 		return write(Requests.txnIf(Requests.modifiedAt(key.getKey(), key.getModRevision()),
 				Requests.deleteOp(key.getKey())))
@@ -203,7 +206,10 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 		return await(send(request), "The lock cannot be written");
 	}
 
-	/** Only its holder sets the key of a lock. */
+	/**
+	 * Sends a write at most once. Only a lock's holder sets its key, so the key's current
+	 * state shows whether the write was applied.
+	 */
 	private CompletableFuture<TxnResponse> send(TxnRequest request) {
 		return limited(this.writer.submit(Write.of(request).atMostOnce(WriteEvidence.PRESENT).usingReserve()));
 	}
@@ -218,7 +224,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 		return limited(this.leases.revoke(lease));
 	}
 
-	/** Repeats a release until it succeeds, or the lock ends by itself. */
+	/** Retries a release until it succeeds or the lock expires. */
 	private void repeatAfterFailure(CompletableFuture<?> attempt, Supplier<CompletableFuture<?>> next, Instant until,
 			Backoff backoff) {
 		Futures.onDone(attempt, (response, failure) -> {
@@ -276,7 +282,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 					+ this.lockConfiguration.getLockAtMostUntil() + ", since its job has not ended");
 		}
 
-		/** By ShedLock's contract, it is no failure to unlock after the end. */
+		/** By ShedLock's contract, unlocking an expired lock is not an error. */
 		@Override
 		protected void doUnlock() {
 			try {
@@ -294,7 +300,9 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 			}
 		}
 
-		/** Ends the lock now or after its minimum time. Returns whether it existed. */
+		/**
+		 * Releases the lock now or after its minimum time. Returns whether it existed.
+		 */
 		private CompletableFuture<Boolean> release() {
 			Instant until = this.lockConfiguration.getLockAtLeastUntil();
 			if (!ClockProvider.now().isBefore(until)) {
@@ -326,9 +334,9 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 		}
 
 		/**
-		 * Changes the end of the lock. Returns the new lease, or 0 if the lock has ended.
-		 * If the result is unknown, the key may have the new lease, which must not be
-		 * revoked then, since the lock is still held.
+		 * Changes the lock's expiry time. Returns the new lease, or 0 if the lock is no
+		 * longer held. If the outcome is unknown, the new lease must not be revoked,
+		 * since the key of the held lock may already be attached to it.
 		 */
 		private CompletableFuture<Long> move(Instant until) {
 			return grant(until)

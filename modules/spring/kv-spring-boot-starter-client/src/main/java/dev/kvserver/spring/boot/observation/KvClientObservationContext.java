@@ -14,8 +14,8 @@ import io.micrometer.observation.transport.SenderContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Context of the observation of a request of the client. Its carrier is the metadata for
- * an external server.
+ * Observation context for a client request. Its carrier is the gRPC metadata that is sent
+ * to an external server.
  */
 public final class KvClientObservationContext extends SenderContext<Metadata> {
 
@@ -59,7 +59,7 @@ public final class KvClientObservationContext extends SenderContext<Metadata> {
 	}
 
 	/**
-	 * The outcome as a status code of gRPC.
+	 * The outcome as a gRPC status code.
 	 * @return the code, {@code null} while the request is active
 	 */
 	public Status.@Nullable Code getStatusCode() {

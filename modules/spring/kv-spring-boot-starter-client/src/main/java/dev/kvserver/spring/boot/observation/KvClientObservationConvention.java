@@ -4,8 +4,8 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationConvention;
 
 /**
- * Convention for observations of the requests of a client. A bean of this type replaces
- * the default.
+ * Convention for observations of client requests. A bean of this type replaces the
+ * default.
  */
 public interface KvClientObservationConvention extends ObservationConvention<KvClientObservationContext> {
 

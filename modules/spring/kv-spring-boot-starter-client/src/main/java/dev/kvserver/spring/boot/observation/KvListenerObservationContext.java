@@ -5,7 +5,7 @@ import java.util.List;
 import dev.kvserver.client.watch.KvEvent;
 import io.micrometer.observation.Observation;
 
-/** Context of the observation of a call of a listener. */
+/** Observation context for a listener call. */
 public final class KvListenerObservationContext extends Observation.Context {
 
 	private final String listenerName;

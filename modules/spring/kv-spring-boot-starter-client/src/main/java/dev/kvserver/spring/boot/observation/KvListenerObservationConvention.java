@@ -4,7 +4,7 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationConvention;
 
 /**
- * Convention for observations of the calls of listeners. A bean of this type replaces the
+ * Convention for observations of listener calls. A bean of this type replaces the
  * default.
  */
 public interface KvListenerObservationConvention extends ObservationConvention<KvListenerObservationContext> {

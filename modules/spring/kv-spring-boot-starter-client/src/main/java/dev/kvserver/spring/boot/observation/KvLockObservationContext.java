@@ -6,7 +6,7 @@ import java.util.concurrent.TimeoutException;
 import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 
-/** Context of the observation of waiting for a lock or a leadership. */
+/** Observation context for the wait for a lock or for leadership. */
 public final class KvLockObservationContext extends Observation.Context {
 
 	/** How the waiting has ended. */

@@ -149,9 +149,9 @@ public class KvClientProperties implements KvPropertyGroup {
 
 		/**
 		 * Space that HTTP sessions may take in the store, from 1MB to three quarters of
-		 * the store. Near the limit, sessions are evicted. Defaults to what other data
-		 * leaves of three quarters of the store, but at least a tenth of the store. On
-		 * etcd, defaults to 3/8 of the store.
+		 * the store. Near the limit, sessions are evicted. Defaults to three quarters of
+		 * the store minus the space that other data uses, but to at least a tenth of the
+		 * store. On etcd, defaults to 3/8 of the store.
 		 */
 		private @Nullable DataSize sessions;
 
@@ -164,7 +164,7 @@ public class KvClientProperties implements KvPropertyGroup {
 
 		/**
 		 * Space that rate limits may take in the store, from 1MB to three quarters of the
-		 * store. At the limit, new names are refused. Defaults to 3/16 of the store.
+		 * store. At the limit, new buckets are rejected. Defaults to 3/16 of the store.
 		 */
 		private @Nullable DataSize rateLimits;
 
@@ -202,7 +202,8 @@ public class KvClientProperties implements KvPropertyGroup {
 		/**
 		 * SSL bundle name. The bundle provides the trusted certificates and, if servers
 		 * require one, the client certificate. When not set, 'https' endpoints must be
-		 * trusted by the JVM. New connections use the reloaded bundle.
+		 * trusted by the JVM. When the bundle is reloaded, new connections use its new
+		 * content.
 		 */
 		private @Nullable String bundle;
 
@@ -235,7 +236,7 @@ public class KvClientProperties implements KvPropertyGroup {
 		private Duration timeout = Duration.ofSeconds(10);
 
 		/**
-		 * Whether to ping while there are no active calls. Servers may refuse such pings.
+		 * Whether to ping while there are no active calls. Servers may reject such pings.
 		 */
 		private boolean withoutCalls;
 
@@ -272,7 +273,7 @@ public class KvClientProperties implements KvPropertyGroup {
 
 		/**
 		 * Maximum number of attempts for a read when the server is unavailable, from 1 to
-		 * 5. Writes are never retried.
+		 * 5. Does not apply to writes.
 		 */
 		private int maxAttempts = 3;
 
@@ -320,7 +321,7 @@ public class KvClientProperties implements KvPropertyGroup {
 
 		/** All endpoints in turn. */
 		ROUND_ROBIN,
-		/** The first one that can be reached. */
+		/** The first endpoint that can be reached. */
 		PICK_FIRST;
 
 		/** The name of the policy in gRPC. */

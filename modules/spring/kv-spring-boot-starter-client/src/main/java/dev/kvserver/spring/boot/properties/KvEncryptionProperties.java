@@ -14,23 +14,24 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 public class KvEncryptionProperties implements KvPropertyGroup {
 
 	/**
-	 * Secret of sessions, shared caches and encrypted values: at least 32 random
-	 * characters, for example from 'openssl rand -base64 32'. By default, the keys are
-	 * derived from 'kv.cluster.secret', and a single embedded server without backups
+	 * Secret used to encrypt sessions, shared caches and encrypted values: at least 32
+	 * random characters, for example from 'openssl rand -base64 32'. By default, the keys
+	 * are derived from 'kv.cluster.secret', and a single embedded server without backups
 	 * generates a secret.
 	 */
 	private @Nullable String secret;
 
 	/**
-	 * Secrets that are being replaced. Their values are still accepted, and instances
-	 * that only have one of them can read new values.
+	 * Secrets that are being replaced. Values that were encrypted with them can still be
+	 * read. New values are also written for these secrets, so that instances that have
+	 * only a previous secret can read them.
 	 */
 	private List<String> previousSecrets = List.of();
 
 	/**
-	 * Fingerprints of secrets that are lost or have leaked, as the refused start names
-	 * them. The secrets of this instance replace such a secret, whose values become
-	 * unreadable. Has no effect on any other secret.
+	 * Fingerprints of lost or leaked secrets, as shown in the startup failure message.
+	 * This instance's secrets replace a listed secret, and values that need the listed
+	 * secret become unreadable. Other secrets are not affected.
 	 */
 	private List<String> discardFingerprints = List.of();
 

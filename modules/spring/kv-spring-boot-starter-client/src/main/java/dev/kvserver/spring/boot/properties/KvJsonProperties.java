@@ -15,7 +15,7 @@ public class KvJsonProperties implements KvPropertyGroup {
 
 	/**
 	 * Fully qualified names of classes that are stored without the check for fields that
-	 * JSON would lose. What such a class contains is not checked either.
+	 * JSON would lose. The types that these classes contain are not checked either.
 	 */
 	private List<Class<?>> uncheckedClasses = new ArrayList<>();
 

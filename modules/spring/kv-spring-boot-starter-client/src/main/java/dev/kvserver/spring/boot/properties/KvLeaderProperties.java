@@ -17,25 +17,26 @@ import org.springframework.util.StringUtils;
 public class KvLeaderProperties implements KvPropertyGroup {
 
 	/**
-	 * Prefix of the keys of all elections. The name of the role follows.
+	 * Prefix of the keys of all elections. The role name is appended to it.
 	 */
 	private String prefix = "leaders/";
 
 	/**
 	 * Time after which another instance becomes the leader if the leader has failed. A
-	 * leader that cannot reach the server stops a tenth of this time earlier.
+	 * leader that cannot reach the server gives up the leadership after 90% of this time.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration timeToLive = Duration.ofSeconds(10);
 
 	/**
-	 * Name of this instance that other instances see, also as the holder of locks.
-	 * Defaults to the names of the application and the host, and the process ID.
+	 * Name by which other instances identify this instance as a leader or lock holder.
+	 * Defaults to a combination of the application name, the host name and the process
+	 * ID.
 	 */
 	private @Nullable String identity;
 
 	/**
-	 * Time to wait for work of the leader before it hands over the leadership, for
+	 * Time to wait for the leader's running work before handing over the leadership, for
 	 * example at shutdown. Work that takes longer is interrupted.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)

@@ -21,7 +21,7 @@ public class KvLockProperties implements KvPropertyGroup {
 
 	/**
 	 * Time after which a lock or a permit is released if its holder has failed. A holder
-	 * that cannot reach the server loses it a tenth of this time earlier.
+	 * that cannot reach the server loses the lock or permit after 90% of this time.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration timeToLive = Duration.ofSeconds(10);

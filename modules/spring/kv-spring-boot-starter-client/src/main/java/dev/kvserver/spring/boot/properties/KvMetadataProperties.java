@@ -21,8 +21,8 @@ public class KvMetadataProperties implements KvPropertyGroup {
 	private String prefix = "metadata/";
 
 	/**
-	 * Time after its last write at which an entry of the metadata store expires. By
-	 * default, entries do not expire.
+	 * Time to live of a metadata store entry, counted from its last write. By default,
+	 * entries do not expire.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private @Nullable Duration timeToLive;

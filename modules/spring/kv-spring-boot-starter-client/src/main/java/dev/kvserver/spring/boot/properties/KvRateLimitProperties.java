@@ -17,14 +17,15 @@ public class KvRateLimitProperties implements KvPropertyGroup {
 	private String prefix = "rate-limits/";
 
 	/**
-	 * Maximum number of keys for buckets. Each has room for 16 buckets. Allow one for
-	 * every four buckets that are in use at a time. A change resets the buckets.
+	 * Maximum number of keys for buckets. Each key has room for 16 buckets. Allow one key
+	 * for every four buckets that are in use at a time. Changing this value resets the
+	 * buckets.
 	 */
 	private int slots = 8192;
 
 	/**
 	 * Random text that is hashed with the name of each bucket, so that nobody can test
-	 * guessed names or choose their slots. A change resets the buckets.
+	 * guessed names or choose their slots. Changing this value resets the buckets.
 	 */
 	private @Nullable String secret;
 

@@ -25,8 +25,9 @@ public class KvRegistrationProperties implements KvPropertyGroup {
 
 	/**
 	 * Host name or address to register. Defaults to the address that the servers are
-	 * bound to, or that of this machine. With a port, it replaces the port of the web
-	 * server, for example behind a proxy or in a servlet container.
+	 * bound to, or to this machine's address. If the value includes a port, that port is
+	 * registered instead of the web server's port, for example behind a proxy or in a
+	 * servlet container.
 	 */
 	private @Nullable String address;
 
@@ -43,8 +44,8 @@ public class KvRegistrationProperties implements KvPropertyGroup {
 	private Duration timeToLive = Duration.ofSeconds(10);
 
 	/**
-	 * Time to continue serving at shutdown after the registration was removed, until
-	 * clients have noticed.
+	 * Time to continue serving at shutdown after the registration was removed, so that
+	 * clients can notice the removal.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration drainDelay = Duration.ofSeconds(1);

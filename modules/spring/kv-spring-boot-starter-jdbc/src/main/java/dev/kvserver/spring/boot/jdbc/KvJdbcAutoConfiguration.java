@@ -28,8 +28,9 @@ import org.springframework.context.annotation.Conditional;
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for a store in a database. Its
  * connections come from the {@link KvDataSource} bean, from
- * {@code kv.server.store.jdbc.url}, or else from a pool that follows the application's
- * data source. That pool is not a bean, so the application does not see it.
+ * {@code kv.server.store.jdbc.url}, or otherwise from a pool that copies the settings of
+ * the application's data source. That pool is not a bean, so the application does not see
+ * it.
  */
 @AutoConfiguration(before = KvServerAutoConfiguration.class)
 @Conditional(EmbeddedServerCondition.class)
@@ -39,7 +40,10 @@ import org.springframework.context.annotation.Conditional;
 		memberCategories = MemberCategory.INVOKE_PUBLIC_METHODS)
 public final class KvJdbcAutoConfiguration {
 
-	/** The type of the store is no condition, so it can change after AOT processing. */
+	/**
+	 * The store type is checked here rather than in a condition, so that it can change
+	 * after AOT processing.
+	 */
 	@Bean
 	@ConditionalOnMissingBean
 	StoreConnections kvStoreConnections(KvServerProperties properties,

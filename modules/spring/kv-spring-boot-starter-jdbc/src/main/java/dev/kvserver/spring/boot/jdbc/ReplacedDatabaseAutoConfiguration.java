@@ -21,7 +21,7 @@ import org.springframework.context.annotation.Lazy;
 @AutoConfiguration(before = KvJdbcAutoConfiguration.class)
 final class ReplacedDatabaseAutoConfiguration {
 
-	/** Lazy, since a slice has no server. */
+	/** Lazy, since a test slice has no server. */
 	@Bean
 	@Lazy
 	StoreConnections kvStoreConnections(KvServerProperties properties,

@@ -25,11 +25,11 @@ public @interface AutoConfigureTestKv {
 
 	/**
 	 * The number of servers. Several servers form a cluster, which requires the
-	 * dependency {@code kv-server-raft}. There is a {@link KvTestCluster} bean then
-	 * instead of {@link TestKv}. The application has no embedded server, and its clients
-	 * connect to all members. The cluster uses the clock of the system, and
-	 * {@code transport}, {@code clock} and {@code namespace} have no effect. Each test
-	 * method starts with all members running and connected, regardless of {@code reset}.
+	 * dependency {@code kv-server-raft}. With a cluster, a {@link KvTestCluster} bean
+	 * replaces {@link TestKv}. The application has no embedded server, and its clients
+	 * connect to all members. The cluster uses the system clock, and {@code transport},
+	 * {@code clock} and {@code namespace} have no effect. Each test method starts with
+	 * all members running and connected, regardless of {@code reset}.
 	 * @return the number of servers
 	 */
 	int members() default 1;
@@ -56,7 +56,7 @@ public @interface AutoConfigureTestKv {
 
 	/**
 	 * Which configuration of the application is replaced.
-	 * @return what is replaced
+	 * @return the configuration to replace
 	 */
 	Replace replace() default Replace.ANY;
 
@@ -127,10 +127,11 @@ public @interface AutoConfigureTestKv {
 		SHARED,
 
 		/**
-		 * Only the keys of the test method: what its thread writes is stored with a
-		 * prefix, which is removed when it reads. So methods can run in parallel on one
-		 * server. This includes watches, leases and futures that the thread requests from
-		 * a client. Other threads see all keys with their prefixes.
+		 * Only the keys of the test method: keys that the test's thread writes are stored
+		 * with a prefix, which is removed when the thread reads them. So methods can run
+		 * in parallel on one server. The namespace also applies to watches, leases and
+		 * futures that the thread requests from a client. Other threads see all keys with
+		 * their prefixes.
 		 */
 		PER_TEST
 

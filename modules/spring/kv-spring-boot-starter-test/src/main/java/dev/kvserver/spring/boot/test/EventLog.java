@@ -15,7 +15,7 @@ import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.mvccpb.Event;
 import org.jspecify.annotations.Nullable;
 
-/** All changes from a revision on, in order. Thread-safe. */
+/** Records all changes since a given revision, in order. Thread-safe. */
 final class EventLog implements KvStore.Watch {
 
 	private final String namespace;
@@ -73,7 +73,8 @@ final class EventLog implements KvStore.Watch {
 	 * @param keyPrefix the prefix
 	 * @param count the number of changes to wait for
 	 * @param timeout the maximum time to wait
-	 * @return all changes so far, which can be more, or fewer after the timeout
+	 * @return all changes so far, which can be more than {@code count}, or fewer if the
+	 * timeout expires
 	 */
 	List<KvChange> await(String keyPrefix, int count, Duration timeout) {
 		await(() -> matching(keyPrefix).size() >= count, timeout);

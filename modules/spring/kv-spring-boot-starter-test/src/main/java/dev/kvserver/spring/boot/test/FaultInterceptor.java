@@ -27,7 +27,10 @@ final class FaultInterceptor implements KvServerInterceptor, KvBuiltInIntercepto
 		this.script = script;
 	}
 
-	/** Calls must have the same threads and order in tests as without them. */
+	/**
+	 * Non-blocking, so that calls run on the same threads and in the same order as
+	 * without this interceptor.
+	 */
 	@Override
 	public boolean isNonBlocking() {
 		return true;
@@ -78,7 +81,10 @@ final class FaultInterceptor implements KvServerInterceptor, KvBuiltInIntercepto
 		}
 	}
 
-	/** A stream that the test can end. Calls of the service are ignored after that. */
+	/**
+	 * A stream that the test can end. After that, the service's calls on the stream are
+	 * ignored.
+	 */
 	private static final class OpenStream<Q, S> extends SimpleForwardingServerCall<Q, S> {
 
 		private volatile boolean ended;

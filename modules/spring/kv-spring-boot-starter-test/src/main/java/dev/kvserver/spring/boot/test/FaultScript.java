@@ -30,14 +30,15 @@ final class FaultScript {
 	}
 
 	/**
-	 * The same for a call whose request is known. The client measures its budgets in the
-	 * background, at times that no test controls, so those calls get no fault.
+	 * Returns the fault for a call whose request is known. The client measures its
+	 * budgets in the background, at times that no test controls, so those calls get no
+	 * fault.
 	 */
 	@Nullable Fault next(String fullMethodName, Object request) {
 		return (request instanceof RangeRequest range && range.getReportSpace()) ? null : next(fullMethodName);
 	}
 
-	/** Whether the request decides if a call of a method gets a fault. */
+	/** Whether the request is needed to decide if a call to this method gets a fault. */
 	boolean needsRequest(String fullMethodName) {
 		Queue<Fault> queue = this.faults.get(fullMethodName);
 		return queue != null && !queue.isEmpty() && fullMethodName.equals(KvMethod.RANGE.fullName());

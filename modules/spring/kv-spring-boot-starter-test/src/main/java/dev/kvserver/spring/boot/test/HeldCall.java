@@ -15,7 +15,7 @@ import io.grpc.Status;
  */
 public final class HeldCall implements AutoCloseable {
 
-	/** Clients do not repeat a call with this status. */
+	/** Clients do not retry a call with this status. */
 	static final Status ABORTED = Status.FAILED_PRECONDITION
 		.withDescription("The server was reset while the test held this call");
 
@@ -70,7 +70,10 @@ public final class HeldCall implements AutoCloseable {
 		arrive();
 	}
 
-	/** Fails the call. A watch goes on, since it may be that of a listener. */
+	/**
+	 * Fails the call. A watch is released instead, since it may belong to one of the
+	 * application's listeners.
+	 */
 	void abort() {
 		if (this.method == KvMethod.WATCH) {
 			release();

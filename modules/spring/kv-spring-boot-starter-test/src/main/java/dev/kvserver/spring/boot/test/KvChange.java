@@ -24,7 +24,8 @@ public interface KvChange {
 	}
 
 	/**
-	 * Creates a change that deletes a key, also because of its lease.
+	 * Creates a change that deletes a key, either directly or because its lease has
+	 * ended.
 	 * @param key the key
 	 * @return the change
 	 */

@@ -8,10 +8,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Loads keys from files into the server before each test method, those of the class
- * before those of the method. A file contains a JSON object with a member for each key,
- * in the order in which they are put. Strings are stored as they are, other values as
- * JSON.
+ * Loads keys from files into the server before each test method. Files declared on the
+ * class are loaded before files declared on the method. A file contains a JSON object
+ * with a member for each key, in the order in which they are put. Strings are stored as
+ * they are, other values as JSON.
  */
 @Target({ ElementType.TYPE, ElementType.METHOD })
 @Retention(RetentionPolicy.RUNTIME)

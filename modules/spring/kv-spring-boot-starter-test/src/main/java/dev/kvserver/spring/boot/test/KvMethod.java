@@ -26,12 +26,12 @@ public enum KvMethod {
 	LEASE_GRANT(LeaseGrpc.getLeaseGrantMethod()),
 	/** Revokes a lease. */
 	LEASE_REVOKE(LeaseGrpc.getLeaseRevokeMethod()),
-	/** Renews leases; over gRPC the whole stream. */
+	/** Renews leases. Over gRPC, a fault affects the whole stream. */
 	LEASE_KEEP_ALIVE(LeaseGrpc.getLeaseKeepAliveMethod()),
 	/** Reads the time to live of a lease. */
 	LEASE_TIME_TO_LIVE(LeaseGrpc.getLeaseTimeToLiveMethod()),
 
-	/** Opens a watch; over gRPC the whole stream. */
+	/** Opens a watch. Over gRPC, a fault affects the whole stream. */
 	WATCH(WatchGrpc.getWatchMethod()),
 	/** Logs in; only over gRPC. */
 	AUTHENTICATE(AuthGrpc.getAuthenticateMethod()),

@@ -22,11 +22,11 @@ import org.springframework.test.context.junit.jupiter.SpringExtension;
  * {@link dev.kvserver.client.KvClient}, imported configuration, beans with
  * {@link dev.kvserver.spring.boot.listener.KvListener @KvListener} methods, converters,
  * and customizers of the client and of the server's options. Other beans of the
- * application are not created, and auto-configuration is limited to that of the server
- * and its clients.
+ * application are not created, and auto-configuration is limited to the server and its
+ * clients.
  * <p>
- * The server is that of {@link AutoConfigureTestKv @AutoConfigureTestKv}, which can be
- * added to change its settings.
+ * The server is provided by {@link AutoConfigureTestKv @AutoConfigureTestKv}. Add that
+ * annotation to change the server's settings.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -40,11 +40,11 @@ import org.springframework.util.FileSystemUtils;
 /**
  * A cluster of several servers in this JVM, to test an application while members are
  * stopped or disconnected. Requires the dependency {@code kv-server-raft}. The data is in
- * a temporary directory, and the servers use the system clock. They divide half of the
- * heap, but each gets at least {@link MemoryPlan#SMALL_BYTES}.
+ * a temporary directory, and the servers use the system clock. The servers share half of
+ * the heap, but each gets at least {@link MemoryPlan#SMALL_BYTES}.
  * <p>
  * Members are numbered from 0. Not thread-safe. Methods that change or wait for members
- * block. Those that restore a majority also wait until the application has recovered.
+ * block. Methods that restore a majority also wait until the application has recovered.
  */
 public final class KvTestCluster implements AutoCloseable {
 
@@ -109,7 +109,7 @@ public final class KvTestCluster implements AutoCloseable {
 		return start(members, auth, MemoryPlan.inApplication(MemoryPlan.heapBytes()));
 	}
 
-	/** Starts a cluster whose members divide the given amount of the heap. */
+	/** Starts a cluster whose members share the given amount of the heap. */
 	static KvTestCluster start(int members, AuthOptions auth, long memoryBytes) {
 		try {
 			KvTestCluster cluster = new KvTestCluster(Files.createTempDirectory("kv-test-cluster"), members, auth,
@@ -137,9 +137,9 @@ public final class KvTestCluster implements AutoCloseable {
 
 	/**
 	 * Returns a free port. Servers cannot choose their ports, since the other members
-	 * must know them in advance. Operating systems assign no ports of this range, so it
-	 * is still free when its member starts again. Each process begins elsewhere, so that
-	 * tests can run at the same time.
+	 * must know them in advance. Operating systems do not assign ephemeral ports from
+	 * this range, so the port is still free when its member restarts. Each process starts
+	 * at a different offset, so that tests can run in parallel.
 	 */
 	private static int freePort() throws IOException {
 		while (true) {

@@ -54,7 +54,10 @@ final class ScopedKvStore extends ForwardingKvStore {
 		return sent;
 	}
 
-	/** Values of other tests can share a lease with a deadline. */
+	/**
+	 * Tracks a lease for cleanup, unless it is a deadline lease, which values of other
+	 * tests can share.
+	 */
 	private static <T> T trackLease(TestScope scope, T response) {
 		if (response instanceof LeaseGrantResponse granted && !scope.isShared()
 				&& DeadlineLeases.deadline(granted.getID()) == null) {

@@ -12,8 +12,8 @@ import org.springframework.test.context.TestContextAnnotationUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Names the dependency that the fixture needs in an application with only the client
- * starter. Runs before a class of the server is missed, and before the application can
+ * Reports the missing dependency if the test fixture is used with only the client
+ * starter. Runs before a server class fails to load, and before the application can
  * connect to its real server.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)

@@ -17,7 +17,9 @@ import dev.kvserver.spring.boot.server.internal.testing.ApplicationRecovery;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 
-/** The application under test, as a server or a cluster resets it. Thread-safe. */
+/**
+ * Resets the application under test on behalf of a test server or cluster. Thread-safe.
+ */
 final class TestApplication {
 
 	/** How long to wait for code of the application, which a test may block. */
@@ -42,8 +44,8 @@ final class TestApplication {
 	}
 
 	/**
-	 * Ends what the last test has left running, and empties the store. Does not wait for
-	 * the recovery from that.
+	 * Stops the work that the previous test left running, and empties the store. Does not
+	 * wait for the application to recover from the reset.
 	 */
 	void reset(KvServer leader, List<KvServer> members) {
 		List<KvTestControls> controls = members.stream()
@@ -57,12 +59,13 @@ final class TestApplication {
 		StoreReset.run(leader.store(), controls);
 		revokeOwnerships();
 		awaitRecovery(leader, impaired);
-		// Holders and listeners may have written when they were told of that.
+		// Lock holders and listeners may have written keys in response to the first
+		// reset.
 		StoreReset.run(leader.store(), controls);
 		discardLocalState();
 	}
 
-	/** Ends the requests that wait for a lock or a permit. */
+	/** Cancels the requests that wait for a lock or a permit. */
 	void cancelWaiters() {
 		awaitBriefly(this.recovery.resettables().stream().map(Resettable::cancelWaiters));
 	}
@@ -77,7 +80,7 @@ final class TestApplication {
 		this.recovery.await(leader, impaired);
 	}
 
-	/** Discards what the application has copied from the store. */
+	/** Discards the application's local copies of data from the store. */
 	void discardLocalState() {
 		this.beans.getBeanProvider(KvLocalState.class).forEach(KvLocalState::discardLocalState);
 	}

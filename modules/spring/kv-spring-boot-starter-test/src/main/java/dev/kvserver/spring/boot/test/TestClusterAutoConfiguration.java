@@ -26,8 +26,8 @@ import org.springframework.util.unit.DataSize;
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for {@link KvTestCluster}, only with
  * several {@link AutoConfigureTestKv#members() members}. Clients connect to all of them.
- * If users are declared, the application logs in as a further user with the permissions
- * that it has with an embedded server.
+ * If users are declared, the application logs in as an additional user, which has the
+ * same permissions as the application has with an embedded server.
  */
 @AutoConfiguration(before = KvClientAutoConfiguration.class)
 @ConditionalOnExpression("${" + TestKvProperties.MEMBERS + ":1} > 1")
@@ -56,7 +56,7 @@ public final class TestClusterAutoConfiguration {
 		return cluster;
 	}
 
-	/** The members divide the memory that one server would have. */
+	/** The members share the memory that one server would have. */
 	private static long memoryBytes(Environment environment) {
 		KvServerOptions.Builder builder = KvServerOptions.builder();
 		Binder.get(environment)

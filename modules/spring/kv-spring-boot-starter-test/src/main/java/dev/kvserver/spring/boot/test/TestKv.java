@@ -45,9 +45,9 @@ import org.jspecify.annotations.Nullable;
  * If a test method has its own namespace, all keys are relative to it. Time, connections,
  * compaction and the quota affect the whole server.
  * <p>
- * A reset, {@link #advance}, the expiry of a lease and the end of an outage return when
- * the application has recovered: for example, it leads again unless another candidate
- * does.
+ * Resetting, {@link #advance advancing} the clock, expiring a lease and ending an outage
+ * all block until the application has recovered. For example, the application is the
+ * leader again, unless another candidate has taken over.
  * <p>
  * Thread-safe. Methods that call the server block for at most 30 seconds.
  */
@@ -83,7 +83,10 @@ public final class TestKv implements AssertProvider<KvAssert> {
 		this.scopes.shared().setStartRevision(revision() + 1);
 	}
 
-	/** Runs outside the scope of the test, whose end would close new watches. */
+	/**
+	 * Runs outside the test's scope, since watches opened in that scope are closed when
+	 * the test ends.
+	 */
 	private void awaitRecovery() {
 		this.scopes.run(null, () -> this.application.awaitRecovery(this.server, this::isImpaired));
 	}
@@ -320,8 +323,8 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	}
 
 	/**
-	 * Expires the lease of a key. This is what a leader, the holder of a lock or a
-	 * registered service experiences if it could not reach the server for too long.
+	 * Expires the lease of a key. This simulates a leader, a lock holder or a registered
+	 * service that cannot reach the server for too long.
 	 * @param key a key with a lease
 	 * @throws IllegalArgumentException if there is no such key, or it has no lease
 	 */

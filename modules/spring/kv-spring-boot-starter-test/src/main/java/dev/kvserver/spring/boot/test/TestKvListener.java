@@ -16,7 +16,8 @@ import org.springframework.test.context.support.AbstractTestExecutionListener;
 /**
  * Empties the server or the cluster and puts fixtures into it before a test method, and
  * registers the thread that runs the method. Members that a test has stopped or isolated
- * return when it ends, since a cached context keeps running during other tests.
+ * are restored when the test ends, since a cached context keeps running during other
+ * tests.
  */
 final class TestKvListener extends AbstractTestExecutionListener {
 
@@ -81,7 +82,8 @@ final class TestKvListener extends AbstractTestExecutionListener {
 
 	/**
 	 * Waits until the application's listeners receive events, so that they do not miss
-	 * changes of the test. Rejected ones were logged.
+	 * changes of the test. Rejected watches are ignored, since they have already been
+	 * logged.
 	 */
 	private static void awaitListeners(ApplicationContext context) {
 		if (context.getEnvironment().getProperty(TestKvProperties.REPLACE, Replace.class) != Replace.ANY) {
@@ -105,17 +107,23 @@ final class TestKvListener extends AbstractTestExecutionListener {
 		cluster(context).ifAvailable(KvTestCluster::awaitRecovery);
 	}
 
-	/** There is none for a single server. */
+	/** Provides the cluster bean, which does not exist for a single server. */
 	private static ObjectProvider<KvTestCluster> cluster(TestContext context) {
 		return context.getApplicationContext().getBeanProvider(KvTestCluster.class);
 	}
 
-	/** There is none for a cluster, or if the application uses an external server. */
+	/**
+	 * Provides the {@link TestKv} bean, which does not exist for a cluster, or if the
+	 * application uses an external server.
+	 */
 	private static ObjectProvider<TestKv> kv(TestContext context) {
 		return context.getApplicationContext().getBeanProvider(TestKv.class);
 	}
 
-	/** Returns when to reset the server, or {@code null} if the test has none. */
+	/**
+	 * Returns when to reset the server, or {@code null} if the test has no
+	 * {@link AutoConfigureTestKv} annotation.
+	 */
 	private static @Nullable Reset reset(TestContext context) {
 		AutoConfigureTestKv annotation = TestContextAnnotationUtils.findMergedAnnotation(context.getTestClass(),
 				AutoConfigureTestKv.class);

@@ -57,7 +57,8 @@ final class TestKvProperties implements ApplicationContextInitializer<Configurab
 					+ " (expected: at least 1, and 1 with replace = NONE)");
 		}
 		if (environment.containsProperty(TRANSPORT) && !environment.containsProperty(RETENTION)) {
-			// Assertions on events read the history, however far a test moves the clock.
+			// Disable compaction, since assertions on events read the history, however
+			// far a test advances the clock.
 			DefaultPropertiesPropertySource.addOrMerge(Map.of(RETENTION, "0"), environment.getPropertySources());
 		}
 		if (!replace) {
@@ -86,7 +87,8 @@ final class TestKvProperties implements ApplicationContextInitializer<Configurab
 	}
 
 	/**
-	 * An application with the client starter only has a server for its tests.
+	 * Whether the application configures endpoints but no server. An application that
+	 * uses the client starter has the server on its class path only for tests.
 	 */
 	private static boolean configuresOnlyAClient(ConfigurableEnvironment environment) {
 		MutablePropertySources configured = new MutablePropertySources(environment.getPropertySources());

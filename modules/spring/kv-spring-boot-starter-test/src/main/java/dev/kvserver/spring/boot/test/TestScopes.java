@@ -84,7 +84,9 @@ final class TestScopes {
 		}
 	}
 
-	/** Runs a task unless another test is running. No test begins meanwhile. */
+	/**
+	 * Runs a task unless another test is running. No test can begin while the task runs.
+	 */
 	synchronized void runIfOnlyTest(Runnable task) {
 		if (this.active.equals(Set.of(current()))) {
 			task.run();

@@ -34,7 +34,10 @@ final class TestTimer implements KvTimer {
 		return System.nanoTime() + this.clock.nanoTime();
 	}
 
-	/** Values expire together with their leases, however long a test takes. */
+	/**
+	 * Returns the server's time, so that values expire together with their leases,
+	 * however long a test takes.
+	 */
 	@Override
 	public Instant now() {
 		return this.server.now();

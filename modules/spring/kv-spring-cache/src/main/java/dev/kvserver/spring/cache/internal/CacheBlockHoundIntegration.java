@@ -4,8 +4,9 @@ import reactor.blockhound.BlockHound;
 import reactor.blockhound.integration.BlockHoundIntegration;
 
 /**
- * Tells BlockHound that a cache reads the class file of a record that is a key. Like the
- * loading of the class, which BlockHound allows, that happens once.
+ * Tells BlockHound to allow a cache to read the class file of a record that is used as a
+ * key. Like class loading, which BlockHound also allows, this happens only once per
+ * class.
  */
 public final class CacheBlockHoundIntegration implements BlockHoundIntegration {
 

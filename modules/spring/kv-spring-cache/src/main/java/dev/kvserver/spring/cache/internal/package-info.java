@@ -1,5 +1,5 @@
 /**
- * What other libraries load as a service.
+ * Service providers that other libraries load.
  * <p>
  * Internal: may change in every release.
  */

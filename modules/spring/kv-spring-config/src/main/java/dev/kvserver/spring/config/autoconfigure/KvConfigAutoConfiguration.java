@@ -51,8 +51,9 @@ public final class KvConfigAutoConfiguration {
 	}
 
 	/**
-	 * Provides the {@link KvConfig} for an injection point, or {@code null} without one.
-	 * An {@link InjectionPoint} parameter would break code that fetches all beans.
+	 * Provides the {@link KvConfig} for an injection point, or {@code null} if the bean
+	 * is requested without an injection point. An {@link InjectionPoint} parameter would
+	 * break code that fetches all beans.
 	 */
 	@Bean
 	@ConditionalOnMissingBean(name = "kvConfigHolder")
@@ -70,7 +71,7 @@ public final class KvConfigAutoConfiguration {
 		return configs.get((Class<T>) type);
 	}
 
-	/** Also created without an import, since imports are only known at run time. */
+	/** Created even if nothing is imported, since imports are only known at run time. */
 	@Bean
 	@ConditionalOnMissingBean
 	KvConfigWatch kvConfigWatch(KvConfigProperties properties, ObjectProvider<ImportedConfig> imports,
@@ -91,7 +92,7 @@ public final class KvConfigAutoConfiguration {
 		return new KvConfigWatch(config, refresher, properties);
 	}
 
-	/** Receives the place for which Spring is resolving a dependency. */
+	/** Captures the injection point for which Spring is resolving a dependency. */
 	record Injection(InjectionPoint point) {
 
 		static ResolvableType currentType(AutowireCapableBeanFactory beans) {

@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the changes of keys that are valid. One read of the store can contain several
- * transactions. Refusing all of them would let one bad value block others, and checking
+ * transactions. Rejecting all of them would let one bad value block others, and checking
  * each key alone would split a transaction. So the keys of a transaction are one change,
- * and a list of changes that fails is halved until the bad ones are found. These are
- * tried again with each later change, since a value can depend on another one. Not
- * thread-safe.
+ * and a failing list of changes is bisected until the invalid changes are found. Invalid
+ * changes are retried with each later change, since one value's validity can depend on
+ * another value. Not thread-safe.
  */
 final class ChangeValidator {
 
@@ -40,7 +40,10 @@ final class ChangeValidator {
 		this.validator = validator;
 	}
 
-	/** Returns the current keys with all valid changes towards the wanted ones. */
+	/**
+	 * Applies each valid change between the current and the wanted entries, and returns
+	 * the resulting entries.
+	 */
 	List<KvEntry> select(List<KvEntry> current, List<KvEntry> wanted) {
 		SortedMap<ByteString, KvEntry> selected = ImportedKeys.byKey(current);
 		List<Change> left = changes(selected, ImportedKeys.byKey(wanted));

@@ -58,8 +58,8 @@ final class ConfigBinder<T> {
 
 	/**
 	 * Returns the properties of the type in each source, with their placeholders
-	 * resolved. They show whether a value has changed, since few JavaBeans can be
-	 * compared.
+	 * resolved. They are compared to detect a change, since few JavaBeans implement
+	 * {@code equals}.
 	 */
 	List<Map<ConfigurationPropertyName, @Nullable Object>> inputs() {
 		List<Map<ConfigurationPropertyName, @Nullable Object>> inputs = new ArrayList<>();
@@ -85,7 +85,8 @@ final class ConfigBinder<T> {
 		if (BindConstructorProvider.DEFAULT.getBindConstructor(Bindable.of(this.type), false) != null) {
 			return this.type.cast(ConstructorBound.from(this.beans, name, this.type));
 		}
-		// Other post-processors would take each value for a new bean, and keep it.
+		// Apply only these post-processors. Others would treat each value as a new bean,
+		// and keep a reference to it.
 		Object value = this.beans.autowire(this.type, AutowireCapableBeanFactory.AUTOWIRE_CONSTRUCTOR, false);
 		this.beans.getBean(ConfigurationPropertiesBindingPostProcessor.class)
 			.postProcessBeforeInitialization(value, name);

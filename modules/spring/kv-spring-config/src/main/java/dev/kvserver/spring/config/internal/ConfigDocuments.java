@@ -25,7 +25,8 @@ import org.springframework.core.io.support.SpringFactoriesLoader;
 
 /**
  * Converts keys and values to properties. Documents are read by Spring Boot's loaders, so
- * that they have the same meaning as files, and properties know their line.
+ * that they have the same meaning as files, and each property's origin has its line
+ * number.
  */
 final class ConfigDocuments {
 
@@ -101,13 +102,17 @@ final class ConfigDocuments {
 		catch (KvConfigException ex) {
 			throw ex;
 		}
-		// The parsers of properties and of profile expressions are recursive.
+		// The recursive parsers for properties and profile expressions can overflow the
+		// stack.
 		catch (IOException | RuntimeException | StackOverflowError ex) {
 			throw KvConfigException.unreadable(entry.keyText(), problem(ex));
 		}
 	}
 
-	/** Messages of parsers quote the document, which may contain secrets. */
+	/**
+	 * Returns only the exception type and the position, since parser messages quote the
+	 * document, which may contain secrets.
+	 */
 	private static String problem(Throwable failure) {
 		return POSITION.matcher(String.valueOf(failure.getMessage()))
 			.results()

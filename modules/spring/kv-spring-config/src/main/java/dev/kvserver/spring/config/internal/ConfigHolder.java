@@ -60,7 +60,8 @@ final class ConfigHolder<T> implements KvConfig<T> {
 
 	@Override
 	public Runnable onChange(Consumer<? super T> listener) {
-		// An object of its own, since the same listener can be added twice.
+		// Wrap the listener to give it a unique identity, since the same listener can be
+		// added twice.
 		Consumer<T> added = listener::accept;
 		this.listeners.add(added);
 		return () -> this.listeners.remove(added);

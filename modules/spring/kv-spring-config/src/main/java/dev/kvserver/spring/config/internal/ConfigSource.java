@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ConfigSource(String name, @Nullable String profile, Format format) {
 
-	/** Returns the prefix of the keys. Keys of other sources do not have it. */
+	/** Returns the prefix of the keys. No key of another source starts with it. */
 	String prefix() {
 		if (this.format == Format.FILES) {
 			return this.name + ((this.profile != null) ? "-" + this.profile : "") + ".";

@@ -17,8 +17,8 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /**
- * Limits what a document expands to, before Spring Boot reads it. Spring Boot trusts its
- * files and has no limit. But a node takes a hundred times the memory of its text, an
+ * Limits the expanded size of a document, before Spring Boot reads it. Spring Boot trusts
+ * its files and has no limit. But a node takes a hundred times the memory of its text, an
  * alias repeats any number of nodes, and each property repeats the names of its parents.
  * So a few lines can fill the heap or the stack.
  */
@@ -71,13 +71,14 @@ final class DocumentLimits {
 		}
 	}
 
-	/** A class of its own, since an application may lack SnakeYAML. */
+	/** A separate class, since an application may lack SnakeYAML. */
 	private static final class YamlNodes {
 
 		static void check(String key, ByteString value) {
 			LoaderOptions options = new LoaderOptions();
 			options.setMaxAliasesForCollections(MAX_NODES);
-			// The events take no memory, unlike the nodes that are composed of them.
+			// Count the parser events first: they are streamed, whereas composing the
+			// nodes keeps all of them in memory.
 			DocumentLimits written = new DocumentLimits(key);
 			for (Event event : new Yaml(options).parse(new UnicodeReader(value.newInput()))) {
 				written.add((event instanceof NodeEvent) ? 1 : 0, 0, 0);

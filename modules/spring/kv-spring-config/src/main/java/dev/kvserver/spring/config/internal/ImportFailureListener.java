@@ -7,8 +7,8 @@ import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Explains a failed start with imported configuration. Closes the server and the client
- * of the import if there is no context that closes them.
+ * Explains a startup failure in an application with imported configuration. Closes the
+ * server and the client of the import if there is no context that closes them.
  */
 final class ImportFailureListener implements SpringApplicationRunListener {
 

@@ -19,9 +19,9 @@ import org.springframework.util.StringUtils;
 /**
  * Decides which properties the store may set. Configuration is code: Spring evaluates
  * expressions in values, placeholders read secrets, and properties of the frameworks load
- * classes and URLs, or open ports. So whoever can write a key would control the
- * application. The store therefore only sets log levels and the names that the
- * application has allowed, and only to plain values.
+ * classes and URLs, or open ports. Without a policy, anyone who can write a key would
+ * control the application. The store therefore only sets log levels and the names that
+ * the application has allowed, and only to plain values.
  * <p>
  * The policy sees properties after their document was parsed, so escapes and aliases hide
  * nothing. Names are split by Spring Boot's parser and compared without case and
@@ -36,24 +36,31 @@ final class ImportPolicy {
 	/** Backup properties control access to all data. The store can never set them. */
 	private static final Names BACKUPS = Names.of("kv.backup");
 
-	/** These protect values from those who can access the store. */
+	/**
+	 * Secrets that protect values from clients of the store. The store can never set
+	 * them.
+	 */
 	private static final Names SECRETS = Names.of("kv.encryption", "kv.cluster.secret", "kv.cluster.previous-secret",
 			"kv.rate-limit.secret");
 
 	private static final Names LOG_LEVELS = Names.of("logging.level");
 
 	/**
-	 * The start of an expression or a placeholder. Also the parts of one that other text
-	 * can complete, as in "${a}${b}" or "#${color}": a brace at the start of the value,
-	 * and signs that meet a brace once a placeholder between them is resolved. A JSON
-	 * object may start with a brace, since '{"name":' is a syntax error in an expression.
+	 * Matches the start of an expression or a placeholder. Also matches fragments that
+	 * surrounding text could complete, as in "${a}${b}" or "#${color}": a brace at the
+	 * start of the value, and a '#' or '$' that ends up next to a brace once a
+	 * placeholder is resolved. A JSON object may start with a brace, since '{"name":' is
+	 * a syntax error in an expression.
 	 */
 	private static final Pattern CODE = Pattern
 		.compile("[#$]\\}*+\\{|#\\$\\z|\\A\\s*+\\{(?!\\s*+(\\}\\s*+\\z|\"[^\"]*+\"\\s*+:))");
 
 	private static final Pattern BRACKETS = Pattern.compile("\\[[^\\]]*\\]");
 
-	/** Spring Boot needs quadratic time and memory for the elements of a name. */
+	/**
+	 * Names are limited, since Spring Boot's time and memory use is quadratic in the
+	 * number of name elements.
+	 */
 	private static final int MAX_NAME_CHARACTERS = 1000;
 
 	private final boolean enabled;
@@ -76,7 +83,10 @@ final class ImportPolicy {
 		this.expressions = Names.configured("kv.config.allow-expressions", properties.getAllowExpressions());
 	}
 
-	/** Returns why a property is refused, without its value, or {@code null}. */
+	/**
+	 * Returns why a property is rejected, or {@code null} if it is allowed. The reason
+	 * does not quote the value.
+	 */
 	@Nullable String refusal(String name, Object value) {
 		String reason = refusalOfName(name);
 		return (reason != null) ? reason : refusalOfValue(uniform(name), value);
@@ -87,7 +97,10 @@ final class ImportPolicy {
 		return refusalOfName(name) == null;
 	}
 
-	/** Spring resolves ${a:b} to a property named 'a:b', which would stand in for 'a'. */
+	/**
+	 * Checks a name. Colons are only valid in brackets: Spring would resolve ${a:b} to a
+	 * property named 'a:b', which would then override 'a'.
+	 */
 	private static boolean isValid(String name) {
 		return name.length() <= MAX_NAME_CHARACTERS && name.chars().noneMatch(Character::isISOControl)
 				&& !CODE.matcher(name).find() && !BRACKETS.matcher(name).replaceAll("").contains(":")
@@ -119,8 +132,9 @@ final class ImportPolicy {
 	}
 
 	/**
-	 * Returns the entry that allows a property, or the whole list if it is an element of
-	 * one. Characters that could end the entry, such as commas, are left out.
+	 * Returns the 'kv.config.allow' entry that would allow a property. For a list
+	 * element, the entry names the whole list. Characters that could end the entry, such
+	 * as commas, are left out.
 	 */
 	private static String entryFor(String name) {
 		ConfigurationPropertyName parsed = ConfigurationPropertyName.adapt(name, '.');
@@ -136,7 +150,7 @@ final class ImportPolicy {
 	}
 
 	private @Nullable String refusalOfValue(String uniform, Object value) {
-		// Tags of YAML create arrays, whose text Spring would convert and evaluate.
+		// YAML tags can create arrays, whose text Spring would convert and evaluate.
 		if (!(value instanceof CharSequence || value instanceof Number || value instanceof Boolean)) {
 			return "its value is not text, a number or a boolean";
 		}
@@ -152,7 +166,7 @@ final class ImportPolicy {
 		return LOG_LEVELS.contains(uniform) && !LOG_LEVELS.prefixes().contains(uniform);
 	}
 
-	/** YAML reads 'off' as false. */
+	/** Also accepts 'false', since YAML reads 'off' as false. */
 	private static boolean isValidLevel(String text) {
 		String level = text.trim();
 		return level.equals("false") || Arrays.stream(LogLevel.values())
@@ -185,7 +199,9 @@ final class ImportPolicy {
 			return new Names(Arrays.stream(names).map(ImportPolicy::uniform).toList());
 		}
 
-		/** An entry without a name must not stand for all names. */
+		/**
+		 * Rejects an entry whose uniform name is empty, since it would match all names.
+		 */
 		static Names configured(String property, List<String> entries) {
 			String[] names = entries.stream().filter(StringUtils::hasText).toArray(String[]::new);
 			for (String name : names) {

@@ -15,7 +15,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * Sets the final {@link ImportPolicy} once all files are read. Spring Boot imports from
- * the store before it reads files of profiles, which may allow other properties.
+ * the store before it reads profile-specific files, which may allow other properties.
  */
 @Order(ConfigDataEnvironmentPostProcessor.ORDER + 1)
 final class ImportPolicyPostProcessor implements EnvironmentPostProcessor {
@@ -35,7 +35,8 @@ final class ImportPolicyPostProcessor implements EnvironmentPostProcessor {
 		if (config == null) {
 			return;
 		}
-		// The store must not reach the policy through a placeholder in a file either.
+		// Exclude the store, so that it cannot influence the policy through a placeholder
+		// in a file.
 		Binder binder = StorePropertySource.binderWithoutStore(environment);
 		config.setFinalPolicy(new ImportPolicy(binder.bindOrCreate("kv.config", KvConfigProperties.class)),
 				this.logger);

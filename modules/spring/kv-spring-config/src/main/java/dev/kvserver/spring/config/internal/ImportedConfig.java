@@ -52,8 +52,8 @@ import static java.util.Objects.requireNonNull;
  * The imported configuration, and the client to reload it. Created while the environment
  * is prepared, and registered as a bean later. Keys are read into {@link ImportedKeys},
  * converted by {@link ConfigDocuments}, and filtered by the {@link ImportPolicy} before
- * they reach the environment. Once the application runs, only {@link ChangeValidator} do.
- * Thread-safe.
+ * they reach the environment. Once the application is running, only changes that pass the
+ * {@link ChangeValidator} are applied. Thread-safe.
  */
 public final class ImportedConfig implements AutoCloseable {
 
@@ -89,13 +89,17 @@ public final class ImportedConfig implements AutoCloseable {
 	/** Guarded by this. */
 	private ImportPolicy policy;
 
-	/** Logs what the policy refuses, once it is final. Guarded by this. */
+	/**
+	 * Logs rejected properties; {@code null} until the policy is final. Guarded by this.
+	 */
 	private @Nullable Log policyLogger;
 
-	/** What the policy has refused. Guarded by this. */
+	/** The properties that the policy has rejected. Guarded by this. */
 	private Set<KvConfigRefusal> refused = Set.of();
 
-	/** Everything that is refused, for readers that must not wait for the server. */
+	/**
+	 * All rejected keys and properties, for readers that must not wait for the server.
+	 */
 	private volatile List<KvConfigRefusal> refusals = List.of();
 
 	/** The revision of the last reload, 0 before it. Guarded by this. */
@@ -125,7 +129,8 @@ public final class ImportedConfig implements AutoCloseable {
 	}
 
 	/**
-	 * Registers this as a bean, and the server if it was opened. Both are closed last.
+	 * Registers this object as a bean, and also the embedded server if it was opened.
+	 * Both are closed last.
 	 */
 	synchronized void register(BootstrapContextClosedEvent event) {
 		ConfigurableListableBeanFactory beans = event.getApplicationContext().getBeanFactory();
@@ -152,8 +157,8 @@ public final class ImportedConfig implements AutoCloseable {
 
 	/**
 	 * Waits for the cluster of the embedded server, while the application starts.
-	 * @return whether it has a majority; {@code false} if the time is over, or there is
-	 * nothing to wait for
+	 * @return whether it has a majority; {@code false} if the timeout has elapsed, or
+	 * there is nothing to wait for
 	 */
 	boolean awaitMajority() {
 		BootstrapServer server = (this.holders == null) ? bootstrap().server() : null;
@@ -166,7 +171,7 @@ public final class ImportedConfig implements AutoCloseable {
 	 * @throws MissingConfigException if the server is unavailable; nothing is changed
 	 * then
 	 * @throws KvConfigException if the server rejects the request, or a document is
-	 * invalid at the start; nothing is changed then
+	 * invalid at startup; nothing is changed then
 	 */
 	Set<String> reload() {
 		Set<String> changed = reloadEnvironment();
@@ -227,8 +232,8 @@ public final class ImportedConfig implements AutoCloseable {
 	}
 
 	/**
-	 * Fails if a changed key has a refused value for an allowed property. Leaving out
-	 * that property would discard its previous value.
+	 * Throws an exception if a changed key sets an allowed property to a value that the
+	 * policy rejects. Merely skipping that property would discard its previous value.
 	 */
 	private synchronized void requireValidValues(List<KvEntry> entries) {
 		Set<KvEntry> unchanged = new HashSet<>(this.applied);
@@ -260,7 +265,7 @@ public final class ImportedConfig implements AutoCloseable {
 
 	/**
 	 * Updates the refusals. For a key whose change was not applied, the policy checks the
-	 * stored value. The key itself is also reported, unless the policy refuses all its
+	 * stored value. The key itself is also reported, unless the policy rejects all its
 	 * properties and none of them is in the environment.
 	 */
 	private synchronized void report(Set<KvConfigRefusal> refusedNow) {
@@ -336,8 +341,9 @@ public final class ImportedConfig implements AutoCloseable {
 
 	/**
 	 * Rejects the changes since {@link #accept}. The next {@link #reload} undoes them.
-	 * Until {@link #endRevert}, it does not need the server, and sees no other changes.
-	 * @return the first of the keys that had changed
+	 * Until {@link #endRevert} is called, a reload does not read from the server, and so
+	 * sees no other changes.
+	 * @return the changed keys, up to {@link KvConfigException#MAX_NAMES}
 	 */
 	synchronized List<String> beginRevert() {
 		this.reverting = true;
@@ -354,7 +360,7 @@ public final class ImportedConfig implements AutoCloseable {
 	}
 
 	/**
-	 * Forgets refused changes, and reads the keys. After the next {@link #reload}, keys
+	 * Forgets rejected changes, and reads the keys. After the next {@link #reload}, keys
 	 * that are not valid are missing, instead of having their previous values.
 	 * @return whether a reload would change the keys of the environment
 	 */
@@ -378,7 +384,10 @@ public final class ImportedConfig implements AutoCloseable {
 		return all().stream().flatMap((source) -> source.properties().stream()).toList();
 	}
 
-	/** Returns what the store has, but the environment does not. Does not block. */
+	/**
+	 * Returns the keys and properties in the store that were not applied to the
+	 * environment. Does not block.
+	 */
 	List<KvConfigRefusal> refusals() {
 		return this.refusals;
 	}
@@ -393,8 +402,9 @@ public final class ImportedConfig implements AutoCloseable {
 	}
 
 	/**
-	 * Whether all keys are missing because the server has another history. It then does
-	 * not have a key that was read before at the same revision.
+	 * Whether all keys are missing because the server has lost its history, rather than
+	 * because they were deleted. To find out, reads a known key again at the revision of
+	 * the last reload.
 	 */
 	private synchronized boolean hasLostAll(TxnResponse response) {
 		KvEntry known = this.keys.stored().stream().findAny().orElse(null);
@@ -508,7 +518,7 @@ public final class ImportedConfig implements AutoCloseable {
 	}
 
 	/**
-	 * Watches everything that was imported, from the revision on that was read.
+	 * Watches everything that was imported, continuing from the revision that was read.
 	 * @param listener receives the changes, possibly without their values
 	 * @return the watches, none without a server
 	 */

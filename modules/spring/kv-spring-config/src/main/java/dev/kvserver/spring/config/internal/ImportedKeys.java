@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ImportedKeys {
 
-	/** What the store had at the last read. */
+	/** The entries in the store at the last read. */
 	private SortedMap<ByteString, KvEntry> stored = byKey(List.of());
 
-	/** What the application has last used without a failure. */
+	/** The latest entries that the application has used successfully. */
 	private SortedMap<ByteString, KvEntry> accepted = byKey(List.of());
 
 	/** The keys of each rejected change, {@code null} for deleted ones. */
@@ -47,7 +47,10 @@ final class ImportedKeys {
 		return keys;
 	}
 
-	/** Replaces the keys by those that were read from the store. */
+	/**
+	 * Records the entries that were read from the store, and forgets each rejected change
+	 * if one of its keys has changed again.
+	 */
 	void update(List<KvEntry> entries) {
 		this.stored = byKey(entries);
 		this.rejected.removeIf((change) -> change.entrySet()

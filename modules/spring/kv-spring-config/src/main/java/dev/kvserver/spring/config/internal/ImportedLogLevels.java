@@ -46,9 +46,9 @@ public final class ImportedLogLevels {
 	}
 
 	/**
-	 * Applies the changes of the environment. Other levels stay, such as those that were
-	 * set with the actuator. An invalid level throws an exception before anything is
-	 * applied.
+	 * Applies the levels that have changed in the environment. Other levels are kept,
+	 * such as those that were set with the Actuator. An invalid level throws an exception
+	 * before anything is applied.
 	 */
 	public synchronized void update() {
 		Map<String, LogLevel> next = read();
@@ -68,7 +68,7 @@ public final class ImportedLogLevels {
 		this.applied = next;
 	}
 
-	/** The level of a logger takes precedence over that of its group. */
+	/** Reads the levels. A logger's own level takes precedence over its group's level. */
 	private Map<String, LogLevel> read() {
 		Map<String, LogLevel> levels = new HashMap<>();
 		Binder.get(this.environment)

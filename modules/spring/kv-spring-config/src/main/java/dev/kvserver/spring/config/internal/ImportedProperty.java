@@ -6,7 +6,7 @@ import dev.kvserver.spring.boot.internal.config.KvConfigRefusal;
 import org.springframework.boot.origin.OriginTrackedValue;
 
 /**
- * A property in the store, which the {@link ImportPolicy} may still refuse.
+ * A property in the store, which the {@link ImportPolicy} may still reject.
  *
  * @param name the name of the property
  * @param value its value and origin

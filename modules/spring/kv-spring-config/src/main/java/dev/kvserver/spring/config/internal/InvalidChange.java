@@ -16,8 +16,8 @@ import org.springframework.validation.ObjectError;
 /**
  * Why a change is not valid.
  *
- * @param reason the properties and what is wrong with them. Messages of exceptions are
- * not part of it, since they quote values
+ * @param reason the properties and what is wrong with them. Exception messages are left
+ * out, since they quote values
  * @param details the exception for the log, {@code null} if the reason says enough
  */
 record InvalidChange(String reason, @Nullable Throwable details) {

@@ -16,7 +16,7 @@ import static java.util.Objects.requireNonNull;
 /**
  * Reads the configuration of a location. If the server of an optional location is
  * unavailable, the properties are loaded when it is available again. An embedded server
- * without a data directory is always empty at the start, so no warning is logged.
+ * without a data directory is always empty at startup, so no warning is logged for it.
  */
 final class KvConfigDataLoader implements ConfigDataLoader<KvConfigDataResource> {
 

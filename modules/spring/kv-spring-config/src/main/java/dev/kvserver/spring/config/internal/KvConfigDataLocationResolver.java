@@ -34,7 +34,10 @@ final class KvConfigDataLocationResolver implements ConfigDataLocationResolver<K
 		return location.hasPrefix(PREFIX);
 	}
 
-	/** Returns nothing, since the application's files may still configure the server. */
+	/**
+	 * Returns nothing, since files that are not loaded yet may still configure the
+	 * server. The location is resolved later, by {@link #resolveProfileSpecific}.
+	 */
 	@Override
 	public List<KvConfigDataResource> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
 		return List.of();
@@ -53,7 +56,8 @@ final class KvConfigDataLocationResolver implements ConfigDataLocationResolver<K
 		List<ConfigSource> sources = new ArrayList<>();
 		Set<String> names = names(location.getNonPrefixedValue(PREFIX), properties, binder);
 		names.forEach((name) -> sources.add(new ConfigSource(name, null, properties.getFormat())));
-		// Profiles come last, where Spring Boot moves them if a file has the import.
+		// Add profile-specific sources last. Spring Boot moves them there anyway if the
+		// import is declared in a file.
 		for (String name : names) {
 			for (String profile : profiles.getAccepted()) {
 				sources.add(new ConfigSource(name, profile, properties.getFormat()));

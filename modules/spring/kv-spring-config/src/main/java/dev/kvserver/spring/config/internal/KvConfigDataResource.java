@@ -22,7 +22,7 @@ final class KvConfigDataResource extends ConfigDataResource {
 	 * @param sources the sources, in ascending order of precedence; none if imports are
 	 * disabled
 	 * @param activation decides which documents apply
-	 * @param optional whether the application starts without it
+	 * @param optional whether the application may start without this resource
 	 */
 	KvConfigDataResource(List<ConfigSource> sources, DocumentActivation activation, boolean optional) {
 		this.sources = sources;

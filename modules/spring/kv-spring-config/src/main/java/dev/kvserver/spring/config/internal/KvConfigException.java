@@ -34,7 +34,7 @@ class KvConfigException extends RuntimeException {
 		return new KvConfigException("The key '" + key + "' cannot be read: " + problem, WAY_OUT, null);
 	}
 
-	/** Returns the first keys for a message. */
+	/** Returns up to {@link #MAX_NAMES} keys in printable form, for use in a message. */
 	static List<String> firstNames(Collection<ByteString> keys) {
 		return keys.stream().limit(MAX_NAMES).map(ByteString::toStringUtf8).map(KvConfigRefusal::printable).toList();
 	}

@@ -15,8 +15,8 @@ import org.springframework.core.annotation.Order;
 class KvConfigFailureAnalyzer extends AbstractFailureAnalyzer<KvConfigException> {
 
 	/**
-	 * Also finds what {@link StartupFailureExplainer} has added to a failure of the
-	 * application.
+	 * Also finds the suppressed exception that {@link StartupFailureExplainer} adds to an
+	 * application failure.
 	 */
 	@Override
 	public @Nullable FailureAnalysis analyze(Throwable failure) {

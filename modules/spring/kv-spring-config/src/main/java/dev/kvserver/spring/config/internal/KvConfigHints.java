@@ -20,7 +20,7 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Runtime hints for the types of the {@link KvConfig} objects that beans inject. Spring
- * Boot only has them for types that are beans.
+ * Boot only registers hints for types that are beans.
  */
 final class KvConfigHints implements BeanRegistrationAotProcessor {
 
@@ -29,7 +29,7 @@ final class KvConfigHints implements BeanRegistrationAotProcessor {
 		Class<?> owner = ClassUtils.getUserClass(bean.getBeanClass());
 		Set<Class<?>> types = new LinkedHashSet<>();
 		ReflectionUtils.doWithFields(owner, (field) -> collect(ResolvableType.forField(field, owner), types));
-		// The methods include those that create other beans.
+		// This includes the parameters of @Bean methods.
 		Stream
 			.<Executable>concat(Arrays.stream(owner.getDeclaredConstructors()),
 					Arrays.stream(ReflectionUtils.getAllDeclaredMethods(owner)))

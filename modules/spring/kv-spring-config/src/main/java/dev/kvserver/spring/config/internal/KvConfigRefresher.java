@@ -13,7 +13,7 @@ public interface KvConfigRefresher {
 	/**
 	 * Reloads the configuration. Called by a single thread, once for all changes within
 	 * {@code kv.config.settle-time}; may block. If it throws an exception, the change is
-	 * undone, and it is called again to apply the previous values.
+	 * undone, and the method is called again to apply the previous values.
 	 */
 	void refresh();
 

@@ -159,8 +159,8 @@ public final class KvConfigWatch extends PhasedLifecycle implements ConfigImport
 	}
 
 	/**
-	 * The watches do not repeat events, so a reload is repeated until the server
-	 * responds.
+	 * Reloads, and retries until the server responds, since the watches do not deliver an
+	 * event again.
 	 */
 	private void refresh(ImportedConfig source) {
 		this.refreshing = true;

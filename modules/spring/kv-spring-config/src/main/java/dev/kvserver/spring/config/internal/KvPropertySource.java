@@ -14,7 +14,7 @@ import org.springframework.boot.origin.OriginLookup;
 import org.springframework.core.env.EnumerablePropertySource;
 
 /**
- * The current properties of a {@link ConfigSource}. They are replaced at once, so that
+ * The current properties of a {@link ConfigSource}. They are replaced atomically, so that
  * the environment never contains a partial change.
  */
 final class KvPropertySource extends EnumerablePropertySource<ConfigSource>
@@ -61,7 +61,10 @@ final class KvPropertySource extends EnumerablePropertySource<ConfigSource>
 		this.trial = null;
 	}
 
-	/** Log levels that are not listed can still be read by their names. */
+	/**
+	 * Sets whether {@link #getPropertyNames} includes log levels. Hidden levels can still
+	 * be looked up by name.
+	 */
 	void listLogLevels(boolean listed) {
 		this.listsLogLevels = listed;
 	}

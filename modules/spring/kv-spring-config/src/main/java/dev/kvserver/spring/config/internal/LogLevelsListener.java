@@ -14,9 +14,9 @@ import org.springframework.core.annotation.Order;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Applies imported log levels right after Spring Boot has configured the log. If Spring
- * Boot applied them, the levels that they replace, such as those of {@code logback.xml},
- * would be lost.
+ * Applies imported log levels right after Spring Boot has configured logging. If Spring
+ * Boot applied them itself, the original levels, such as those from {@code logback.xml},
+ * could not be restored later.
  */
 @Order(LoggingApplicationListener.DEFAULT_ORDER + 1)
 final class LogLevelsListener implements ApplicationListener<SpringApplicationEvent> {
@@ -40,7 +40,7 @@ final class LogLevelsListener implements ApplicationListener<SpringApplicationEv
 		}
 	}
 
-	/** Returns whether there is an import. */
+	/** Shows or hides the imported log levels. Returns whether there is an import. */
 	private static boolean listLogLevels(ApplicationEnvironmentPreparedEvent event, boolean listed) {
 		boolean found = false;
 		for (PropertySource<?> source : event.getEnvironment().getPropertySources()) {
@@ -52,7 +52,7 @@ final class LogLevelsListener implements ApplicationListener<SpringApplicationEv
 		return found;
 	}
 
-	/** Hides the imported levels while Spring Boot configures the log. */
+	/** Hides the imported levels while Spring Boot configures logging. */
 	@Order(LoggingApplicationListener.DEFAULT_ORDER - 1)
 	static final class BeforeLogging implements ApplicationListener<ApplicationEnvironmentPreparedEvent> {
 

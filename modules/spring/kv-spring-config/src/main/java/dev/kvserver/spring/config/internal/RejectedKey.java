@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * A key that keeps its previous value in the environment.
  *
  * @param key the key
- * @param entry what the store has, {@code null} if the key was deleted
- * @param reason why that is not used
+ * @param entry the entry in the store, {@code null} if the key was deleted
+ * @param reason why the change was rejected
  */
 record RejectedKey(ByteString key, @Nullable KvEntry entry, String reason) {
 

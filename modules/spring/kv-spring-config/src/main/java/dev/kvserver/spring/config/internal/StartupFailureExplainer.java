@@ -22,8 +22,8 @@ import org.springframework.validation.ObjectError;
 
 /**
  * Suggests an action if imported configuration may have caused a startup failure. The
- * embedded server is often the only one that could delete the key, and it stops with the
- * application.
+ * user often cannot simply delete the bad key, since it is stored in the embedded server,
+ * which stops with the application.
  */
 final class StartupFailureExplainer {
 
@@ -70,7 +70,7 @@ final class StartupFailureExplainer {
 	}
 
 	private static Stream<Object> rejectedValues(Throwable cause) {
-		// After a validation, the property is just the last one that was bound.
+		// For a validation failure, getProperty() is merely the last bound property.
 		if (cause instanceof BindException binding && !(cause.getCause() instanceof BindValidationException)) {
 			return Stream.ofNullable(binding.getProperty()).map(ConfigurationProperty::getValue);
 		}

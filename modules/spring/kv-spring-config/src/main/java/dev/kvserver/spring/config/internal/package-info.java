@@ -3,16 +3,17 @@
  * <p>
  * The store is less trusted than the application's files. {@code ImportedConfig} reads
  * all keys at one revision, and {@code ConfigDocuments} parses them. Each property then
- * passes the {@code ImportPolicy}, the only way into the environment, at the start and in
+ * passes the {@code ImportPolicy}, the only way into the environment, at startup and in
  * each refresh.
  * <p>
- * A change is tried before it is applied: only the reloading thread sees it in the
- * environment ({@code KvPropertySource}), and binds the type of each {@code KvConfig}
- * with Spring Boot's binder ({@code ConfigBindings}, {@code ConfigBinder}).
- * {@code ChangeValidator} leaves out the transactions that fail. Listeners and Spring
- * Cloud's beans can only try a change by using it. If they fail, {@code KvConfigWatch}
- * undoes it, and {@code ImportedKeys} keeps the previous values of these keys until one
- * of them changes again.
+ * A change is validated before it is applied: only the reloading thread sees it in the
+ * environment ({@code KvPropertySource}), and that thread binds the type of each
+ * {@code KvConfig} with Spring Boot's binder ({@code ConfigBindings},
+ * {@code ConfigBinder}). {@code ChangeValidator} skips the transactions that fail to
+ * bind. Listeners and Spring Cloud's beans cannot validate a change in advance. If they
+ * fail when they use it, {@code KvConfigWatch} undoes the change, and
+ * {@code ImportedKeys} keeps the previous values of the changed keys until one of these
+ * keys changes again.
  */
 @NullMarked
 package dev.kvserver.spring.config.internal;

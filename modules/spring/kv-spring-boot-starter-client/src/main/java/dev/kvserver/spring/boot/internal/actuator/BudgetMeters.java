@@ -21,8 +21,9 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 
 /**
- * The meters of the budgets of sessions, shared caches and rate limits. A budget gets
- * them when its feature is first used. A scrape gets the last figures, and does not wait.
+ * The meters of the budgets of sessions, shared caches and rate limits. A budget's meters
+ * are registered when its feature is first used. A scrape returns the latest measurement
+ * without blocking.
  */
 public final class BudgetMeters implements MeterBinder {
 
@@ -43,7 +44,10 @@ public final class BudgetMeters implements MeterBinder {
 		this.budgets.forEach((budget) -> register(budget, registry));
 	}
 
-	/** The registry can be created before the clients. */
+	/**
+	 * Looks up the clients after the context refresh, since the registry can be created
+	 * before them.
+	 */
 	@EventListener(ContextRefreshedEvent.class)
 	public void findClients() {
 		this.clients.forEach((client) -> ClientInternals.of(client).budgets().forEach(this::add));

@@ -15,7 +15,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.grpc.MetricCollectingClientInterceptor;
 
-/** Meters for the calls to external servers that begin after a registry was bound. */
+/**
+ * Meters for calls to external servers. Only calls that begin after a registry is bound
+ * are recorded.
+ */
 public final class ClientMeters implements MeterBinder, KvChannelCustomizer {
 
 	private final List<ClientInterceptor> bound = new CopyOnWriteArrayList<>();

@@ -31,7 +31,10 @@ public final class EncryptionMeters implements MeterBinder {
 			.register(registry);
 	}
 
-	/** The registry is also read at the shutdown, when beans cannot be requested. */
+	/**
+	 * Looks up the clients in advance, since the registry is also read at shutdown, when
+	 * beans can no longer be looked up.
+	 */
 	@EventListener(ContextRefreshedEvent.class)
 	void findClients() {
 		this.encryptions = this.clients.stream().map((client) -> ClientInternals.of(client).encryption()).toList();

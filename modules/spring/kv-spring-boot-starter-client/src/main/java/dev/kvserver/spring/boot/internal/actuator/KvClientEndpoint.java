@@ -19,7 +19,7 @@ public final class KvClientEndpoint {
 
 	private final BeanFactory beans;
 
-	/** Creates the endpoint, which requests the beans for each report. */
+	/** Creates the endpoint, which looks up the beans for each report. */
 	public KvClientEndpoint(BeanFactory beans) {
 		this.beans = beans;
 	}

@@ -52,7 +52,10 @@ public final class KvRemoteHealthIndicator extends AbstractHealthIndicator {
 		addSecretCheck(builder, this.secrets);
 	}
 
-	/** Turns a health down, with the remedy, if the secrets were refused. */
+	/**
+	 * Sets the health status to DOWN if the secrets were rejected, and adds a detail that
+	 * explains the fix.
+	 */
 	public static void addSecretCheck(Health.Builder builder, ObjectProvider<SecretCheck> secrets) {
 		secrets.ifUnique((check) -> {
 			RuntimeException failure = check.failure();

@@ -13,16 +13,17 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * Masks the secrets of the cluster, of values and of backups, and the passwords of users
- * in the endpoints {@code env} and {@code configprops}, even if they show values. Other
- * values that contain a secret are masked too, such as the command line, or a variable
- * that the property refers to.
+ * Masks cluster, encryption and backup secrets and user passwords in the {@code env} and
+ * {@code configprops} endpoints, even if these endpoints are configured to show values.
+ * Other values that contain a secret are masked too, such as the command line, or a
+ * variable that the property refers to.
  */
 public final class SecretSanitizer implements SanitizingFunction {
 
 	/**
-	 * Everything of a user except its roles, and so also a misspelled password. Names
-	 * have only their letters here.
+	 * Matches the names of secret properties, reduced to their letters. Every user
+	 * property except the roles counts as secret, so that a misspelled password property
+	 * is masked too.
 	 */
 	private static final Pattern KEYS = Pattern
 		.compile("kvcluster(previous)?secret|kvclientpassword|kvserverauthusers.+(?<!roles)"

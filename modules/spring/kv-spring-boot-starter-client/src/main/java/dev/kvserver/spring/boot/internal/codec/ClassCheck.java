@@ -51,7 +51,7 @@ import tools.jackson.databind.ser.jdk.JDKKeySerializers;
 import org.springframework.util.ClassUtils;
 
 /**
- * Refuses a type with state that Jackson does not write, or cannot read back. It follows
+ * Rejects a type with state that Jackson does not write, or cannot read back. It follows
  * the declared types of properties and elements, and the subtypes that Jackson knows. It
  * never sees a value, so a type that passes in a test also passes in production. Custom
  * serializers and deserializers are trusted. Thread-safe.
@@ -62,7 +62,10 @@ final class ClassCheck {
 
 	private final ClassState state;
 
-	/** By name, since a restart by DevTools loads classes again. */
+	/**
+	 * The classes that are exempt from the check. They are kept by name, since a DevTools
+	 * restart reloads classes.
+	 */
 	private final List<String> unchecked;
 
 	private final Map<JavaType, List<String>> verdicts = new ConcurrentHashMap<>();
@@ -99,7 +102,10 @@ final class ClassCheck {
 		}
 	}
 
-	/** Whether a class such as {@code ArrayList} has the elements of a subclass. */
+	/**
+	 * Whether the type inherits its element storage from a concrete JDK class such as
+	 * {@code ArrayList}.
+	 */
 	private static boolean inheritsElements(Class<?> type) {
 		Class<?> parent = type.getSuperclass();
 		if (parent == null || parent == Object.class || isJdkClass(type)) {
@@ -112,7 +118,10 @@ final class ClassCheck {
 		return type.getModule().equals(Object.class.getModule());
 	}
 
-	/** A type, and the property that has it, whose annotations apply to it. */
+	/**
+	 * A type and the property that declares it. The property's annotations apply to the
+	 * type.
+	 */
 	private record Use(JavaType type, @Nullable AnnotatedMember holder) {
 	}
 
@@ -181,7 +190,7 @@ final class ClassCheck {
 		}
 
 		/**
-		 * Refuses keys for which Jackson falls back to {@code toString()}, unless the
+		 * Rejects keys for which Jackson falls back to {@code toString()}, unless the
 		 * application has a deserializer for that text.
 		 */
 		private void checkKey(JavaType key, @Nullable AnnotatedMember holder) {
@@ -206,7 +215,7 @@ final class ClassCheck {
 			}
 		}
 
-		/** Returns whether the JSON tells the subtype. */
+		/** Visits the known subtypes, and returns whether the JSON contains a type id. */
 		private boolean visitSubtypes(JavaType type, @Nullable AnnotatedMember holder) {
 			if (this.reading.findTypeDeserializer(type) == null
 					&& (holder == null || this.annotations.findPolymorphicTypeInfo(this.config, holder) == null)) {
@@ -256,7 +265,7 @@ final class ClassCheck {
 						+ "or annotate one with @JsonCreator. A nested class must be static");
 			}
 			else if (byProperties && isJdkClass(type.getRawClass()) && bean.getPropertyCount() == 0) {
-				// Jackson does not describe the fields of such a class.
+				// Jackson does not describe the fields of a JDK class.
 				this.problems
 					.add("Jackson reads nothing into a " + name + ". Register a serializer and a deserializer");
 			}
@@ -272,8 +281,8 @@ final class ClassCheck {
 			Map<String, JavaType> read = readTypes(reader, written.values());
 			Set<String> typeIds = typeIds(type, written.values());
 			List<BeanPropertyDefinition> missing = new ArrayList<>();
-			// A field may be named differently from its accessors, as isLocked and
-			// setLocked.
+			// A field's name may differ from its accessors, such as a field isLocked with
+			// a setter setLocked.
 			List<Class<?>> withoutField = new ArrayList<>();
 			for (PropertyWriter output : written.values()) {
 				if (output instanceof AnyGetterWriter && reader.hasAnySetter()) {
@@ -308,7 +317,7 @@ final class ClassCheck {
 			}
 		}
 
-		/** Returns the type as which each name is read. */
+		/** Maps each JSON property name to the type that it is deserialized to. */
 		private Map<String, JavaType> readTypes(BeanDeserializerBase reader, Collection<PropertyWriter> written) {
 			Map<String, JavaType> types = new HashMap<>();
 			List<SettableBeanProperty> properties = new ArrayList<>();
@@ -319,7 +328,7 @@ final class ClassCheck {
 				property.findAliases(this.reading.getConfig())
 					.forEach((alias) -> types.put(alias.getSimpleName(), property.getType()));
 			}
-			// The reader does not list what is spread over several names.
+			// The deserializer does not list properties that span several JSON names.
 			for (PropertyWriter property : written) {
 				if ((property instanceof AnyGetterWriter && reader.hasAnySetter())
 						|| (property instanceof BeanPropertyWriter output
@@ -335,7 +344,7 @@ final class ClassCheck {
 			return ids != null && ids.getTypeInclusion() == JsonTypeInfo.As.EXTERNAL_PROPERTY;
 		}
 
-		/** Returns the names of the properties that tell a subtype. */
+		/** Returns the names of the properties that hold a type id. */
 		private Set<String> typeIds(JavaType type, Collection<PropertyWriter> written) {
 			Set<String> names = new HashSet<>();
 			TypeDeserializer own = this.reading.findTypeDeserializer(type);

@@ -20,9 +20,10 @@ import tools.jackson.databind.introspect.ClassIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Tells which fields of a class have to be stored. Jackson describes the class as if all
- * its fields were public, and so links them to their accessors and their names in JSON.
- * What is transient, or left out by an annotation, does not count as state. Thread-safe.
+ * Determines which fields of a class have to be stored. Jackson describes the class as if
+ * all its fields were public, and so links them to their accessors and their names in
+ * JSON. Fields that are transient or excluded by an annotation do not count as state.
+ * Thread-safe.
  */
 final class ClassState {
 
@@ -39,8 +40,8 @@ final class ClassState {
 	}
 
 	/**
-	 * Returns the properties that no annotation leaves out, with or without a field.
-	 * @param holder the property that has the object, or {@code null} for a whole value
+	 * Returns the properties that no annotation excludes, with or without a field.
+	 * @param holder the property that holds the object, or {@code null} for a root value
 	 */
 	List<BeanPropertyDefinition> of(JavaType type, @Nullable AnnotatedMember holder) {
 		ClassIntrospector classes = this.config.classIntrospectorInstance();
@@ -55,7 +56,10 @@ final class ClassState {
 			.toList();
 	}
 
-	/** Jackson keeps such a property if its setter is annotated, as for a password. */
+	/**
+	 * Returns the properties whose getter is ignored. Jackson still lists them if the
+	 * setter is annotated, which is common for passwords.
+	 */
 	private Set<String> ignoredGetters(AnnotatedClass owner) {
 		AccessorNamingStrategy naming = this.config.getAccessorNaming().forPOJO(this.config, owner);
 		Set<String> names = new HashSet<>();

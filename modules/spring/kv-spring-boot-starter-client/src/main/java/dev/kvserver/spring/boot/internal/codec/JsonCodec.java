@@ -34,9 +34,10 @@ import tools.jackson.databind.module.SimpleModule;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Values as JSON, by Jackson. Reading is lenient, for the sake of other versions of a
- * class. That would hide what Jackson loses, so a type must pass the {@link ClassCheck}
- * before it is written. Values are not checked. Thread-safe.
+ * Encodes values as JSON with Jackson. Deserialization is lenient, so that other versions
+ * of a class can read the values. This leniency would hide state that Jackson loses, so a
+ * type must pass the {@link ClassCheck} before it is written. Values are not checked.
+ * Thread-safe.
  *
  * @param <T> the type of the values
  */
@@ -60,8 +61,8 @@ public final class JsonCodec<T> implements KvCodec<T> {
 	}
 
 	/**
-	 * Returns codecs whose format does not depend on the settings for the web, and that
-	 * accept added and removed properties.
+	 * Returns codecs whose format does not depend on the application's JSON settings for
+	 * the web layer, and that accept added and removed properties.
 	 * @param application provides the mapper whose modules, serializers and mix-ins are
 	 * used; called for the first codec
 	 * @param unchecked the classes that are exempt from the check
@@ -73,8 +74,9 @@ public final class JsonCodec<T> implements KvCodec<T> {
 	}
 
 	/**
-	 * Begins with Jackson's defaults, and only takes from the application what teaches
-	 * Jackson its types. So no setting applies, not even one of a later Jackson.
+	 * Starts from Jackson's defaults, and copies only the application's type support,
+	 * such as modules and mix-ins. None of the application's feature settings apply,
+	 * including any that a later Jackson version adds.
 	 */
 	private static Storage forStorage(JsonMapper application, List<Class<?>> unchecked) {
 		JsonMapper.Builder source = application.rebuild();
@@ -94,7 +96,7 @@ public final class JsonCodec<T> implements KvCodec<T> {
 			.filterProvider(source.filterProvider())
 			.disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
 					DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-			// The text of a constant need not be unique, and can be reworded.
+			// An enum constant's toString() need not be unique, and can change.
 			.disable(EnumFeature.WRITE_ENUMS_USING_TO_STRING, EnumFeature.READ_ENUMS_USING_TO_STRING)
 			.enable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
 			.disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE,
@@ -104,8 +106,9 @@ public final class JsonCodec<T> implements KvCodec<T> {
 	}
 
 	/**
-	 * Keeps zones without {@code WRITE_DATES_WITH_ZONE_ID}, with which Jackson ignores a
-	 * custom pattern when it writes, but still expects that pattern when it reads.
+	 * Preserves time zone ids without enabling {@code WRITE_DATES_WITH_ZONE_ID}. With
+	 * that feature, Jackson ignores a custom pattern when it writes, but still expects
+	 * the pattern when it reads.
 	 */
 	private static SimpleModule jdkTypes() {
 		return new SimpleModule(JsonCodec.class.getName() + ".jdkTypes")
@@ -127,9 +130,9 @@ public final class JsonCodec<T> implements KvCodec<T> {
 	}
 
 	/**
-	 * Writes a value as Jackson writes a property. Only the declared type says that
-	 * elements need the names of their subtypes, but {@code writerFor} with that type
-	 * would drop the properties that an implementation adds.
+	 * Writes a value as Jackson writes a property. Only the declared type shows that the
+	 * elements need type ids, but {@code writerFor} with that type would drop the
+	 * properties that an implementation adds.
 	 */
 	private record GenericValue(JavaType declared, Object value) implements JacksonSerializable {
 
@@ -156,7 +159,10 @@ public final class JsonCodec<T> implements KvCodec<T> {
 			return type.isContainerType() || type.hasRawClass(Iterable.class);
 		}
 
-		/** The class of a view such as {@code Map.values()} has no element type. */
+		/**
+		 * Uses the declared types for nested containers, since the runtime class of a
+		 * view such as {@code Map.values()} has no element type.
+		 */
 		private static JavaType withStaticContainers(JavaType type) {
 			return (type.isContainerType() && isContainer(type.getContentType()))
 					? type.withStaticTyping().withContentType(withStaticContainers(type.getContentType())) : type;
@@ -195,7 +201,8 @@ public final class JsonCodec<T> implements KvCodec<T> {
 				return locale;
 			}
 			catch (IllformedLocaleException ex) {
-				// A visitor can send such a locale, and the map must stay readable.
+				// A web request can supply an ill-formed locale, and the map must stay
+				// readable.
 				return JDKKeyDeserializer.forType(Locale.class).deserializeKey(key, context);
 			}
 		}

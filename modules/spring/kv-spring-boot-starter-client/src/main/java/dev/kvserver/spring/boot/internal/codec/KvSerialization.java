@@ -12,9 +12,9 @@ import org.springframework.core.serializer.DefaultDeserializer;
 import dev.kvserver.client.value.KvCodec;
 
 /**
- * Java's serialization. Reading it can run the code of any class, so it must only be
- * given bytes that were authenticated. Both directions fail with an
- * {@link IllegalArgumentException}. Thread-safe.
+ * A codec that uses Java serialization. Deserialization can run the code of any class, so
+ * this codec must only decode authenticated bytes. Encoding and decoding both fail with
+ * an {@link IllegalArgumentException}. Thread-safe.
  */
 public final class KvSerialization implements KvCodec<Object> {
 

@@ -3,8 +3,9 @@ package dev.kvserver.spring.boot.internal.config;
 import java.util.List;
 
 /**
- * The import of configuration, as the Actuator, the console and the support for tests see
- * it. There is such a bean if the application has {@code kv-spring-config}. Thread-safe.
+ * The view of the configuration import that the Actuator, the console and the test
+ * support use. This bean exists if the application has {@code kv-spring-config}.
+ * Thread-safe.
  */
 public interface ConfigImport {
 
@@ -16,14 +17,14 @@ public interface ConfigImport {
 
 	/**
 	 * The configuration in the store that the application does not use. Does not block.
-	 * @return the refused keys and properties, empty without an import
+	 * @return the rejected keys and properties, empty without an import
 	 */
 	List<KvConfigRefusal> refusals();
 
 	/**
-	 * Gives the environment the values that the store has now, even if the application
-	 * fails to use them, and waits until the application was refreshed. Does nothing
-	 * unless changes are watched. Must not be called by a listener of changes.
+	 * Loads the store's current values into the environment, even if the application
+	 * fails to apply them, and waits until the application has been refreshed. Does
+	 * nothing unless changes are watched. Must not be called from a change listener.
 	 */
 	void reset();
 

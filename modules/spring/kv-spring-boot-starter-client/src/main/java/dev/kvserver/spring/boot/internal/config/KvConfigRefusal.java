@@ -3,15 +3,15 @@ package dev.kvserver.spring.boot.internal.config;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Configuration in the store that the application does not use. It has no value, which
- * may be a secret. Names are shortened to 200 characters, and control characters in them
- * are replaced by question marks.
+ * Configuration in the store that the application does not use. The value is omitted,
+ * since it may be a secret. Names are shortened to 200 characters, and control characters
+ * in them are replaced by question marks.
  *
  * @param key the key
  * @param revision the revision of the key's last change, 0 if the key was deleted
- * @param property the refused property, {@code null} if the whole change of the key was
- * refused
- * @param reason why it is refused
+ * @param property the rejected property, {@code null} if the key's whole change was
+ * rejected
+ * @param reason why it was rejected
  */
 public record KvConfigRefusal(String key, long revision, @Nullable String property, String reason) {
 

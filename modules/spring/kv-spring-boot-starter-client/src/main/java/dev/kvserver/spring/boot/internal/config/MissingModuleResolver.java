@@ -12,8 +12,8 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
 /**
- * Fails the start if no resolver before it takes an import of {@code kv:}. Spring Boot
- * would look for a file of that name, and skip an optional import without a word.
+ * Fails startup if no earlier resolver handles a {@code kv:} import. Otherwise, Spring
+ * Boot would look for a file of that name, and silently skip an optional import.
  */
 @Order(Ordered.LOWEST_PRECEDENCE)
 final class MissingModuleResolver implements ConfigDataLocationResolver<ConfigDataResource> {

@@ -1,4 +1,4 @@
-/** Internal: what the starters know of the optional module {@code kv-spring-config}. */
+/** Internal: the starters' interfaces to the optional module {@code kv-spring-config}. */
 @NullMarked
 package dev.kvserver.spring.boot.internal.config;
 

@@ -66,7 +66,7 @@ public final class BootstrapClient implements AutoCloseable {
 	/**
 	 * The client.
 	 * @return the client, or {@code null} if the embedded server keeps its data in memory
-	 * and is not open yet, or if there is neither that server nor an endpoint
+	 * and is not open yet, or if there is neither an embedded server nor an endpoint
 	 */
 	public @Nullable KvClient client() {
 		return this.client;
@@ -89,7 +89,7 @@ public final class BootstrapClient implements AutoCloseable {
 	}
 
 	/**
-	 * Replaces the client by one of the application's embedded server.
+	 * Replaces the client with a client for the application's embedded server.
 	 * @param store the store
 	 */
 	public void use(KvStore store) {

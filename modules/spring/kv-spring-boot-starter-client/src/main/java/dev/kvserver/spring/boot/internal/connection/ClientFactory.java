@@ -32,7 +32,7 @@ import org.springframework.util.unit.DataSize;
  */
 public final class ClientFactory {
 
-	/** The problem of an application that has no server to use. */
+	/** The error message for an application that has no server to use. */
 	public static final String NO_ENDPOINTS = "The property 'kv.client.endpoints' is not set, "
 			+ "and this application has no embedded KV server.";
 
@@ -82,8 +82,9 @@ public final class ClientFactory {
 	}
 
 	/**
-	 * Rejects properties that have no effect with the embedded server. jetcd's client
-	 * logs in there, too.
+	 * Rejects properties that have no effect with the embedded server. A username is
+	 * allowed if jetcd is present, since jetcd's client also logs in to the embedded
+	 * server.
 	 */
 	public void checkEmbedded() {
 		reject("tls.bundle", (this.details.getSslBundle() != null) ? this.properties.getTls().getBundle() : null,

@@ -81,7 +81,10 @@ final class ClientTls {
 		return build(builder);
 	}
 
-	/** BoringSSL would refuse key usages that {@link ServerTrustManager} accepts. */
+	/**
+	 * Uses the JDK provider, since BoringSSL would reject key usages that
+	 * {@link ServerTrustManager} accepts.
+	 */
 	private static SslContextBuilder builder() {
 		return GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
 	}

@@ -19,7 +19,8 @@ import dev.kvserver.spring.boot.internal.support.ServerMode;
 
 /**
  * Creates {@link KvConnectionDetails} for an etcd service of Docker Compose, unless the
- * application has an embedded server. The service then belongs to another product.
+ * application has an embedded server. In that case, the service is assumed to be there
+ * for another product.
  */
 class KvDockerComposeConnectionDetailsFactory extends DockerComposeConnectionDetailsFactory<KvConnectionDetails> {
 
@@ -85,7 +86,10 @@ class KvDockerComposeConnectionDetailsFactory extends DockerComposeConnectionDet
 			return GeneratedSecrets.ofFile(secretFiles().get(0));
 		}
 
-		/** The applications on a developer's machine share the service. */
+		/**
+		 * The secret file is in the home directory, since the applications on a
+		 * developer's machine share the service.
+		 */
 		@Override
 		public List<Path> secretFiles() {
 			return List.of(Path.of(System.getProperty("user.home"), ".kv-encryption-secret"));

@@ -48,7 +48,7 @@ public final class PropertiesKvConnectionDetails implements KvConnectionDetails 
 		return this.password;
 	}
 
-	/** Returns the current bundle, which may have changed since the start. */
+	/** Returns the current bundle, which may have changed since startup. */
 	@Override
 	public @Nullable SslBundle getSslBundle() {
 		return ClientTls.bundle(this.bundle, this.bundles);

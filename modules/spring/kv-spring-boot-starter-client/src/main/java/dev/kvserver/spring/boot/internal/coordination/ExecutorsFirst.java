@@ -10,7 +10,7 @@ import org.springframework.scheduling.TaskScheduler;
 
 /**
  * Lets Spring destroy the executors before the beans that provide locks. An executor
- * awaits or interrupts its jobs when it is destroyed, and these may hold locks until
+ * awaits or interrupts its jobs when it is destroyed, and the jobs may hold locks until
  * then. Spring does not see that dependency.
  */
 public final class ExecutorsFirst implements SmartInitializingSingleton {
@@ -20,7 +20,7 @@ public final class ExecutorsFirst implements SmartInitializingSingleton {
 	private final Class<?> provider;
 
 	/**
-	 * Creates the order.
+	 * Creates an instance.
 	 * @param beans the beans of the context
 	 * @param provider the type of the beans that must outlast the executors
 	 */

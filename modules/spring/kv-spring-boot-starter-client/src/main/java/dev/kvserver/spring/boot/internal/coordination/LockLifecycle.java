@@ -10,12 +10,14 @@ import org.springframework.context.ConfigurableApplicationContext;
  * beans that may hold them, and before the embedded server stops.
  * <p>
  * When the context is closed, this only cancels the waiters. Some beans wait for their
- * work until they are destroyed, so the holders keep what they have until its bean is
- * destroyed, too. See {@link ExecutorsFirst}.
+ * running work as late as their destruction, so holders keep their locks until the
+ * {@link KvLocks} bean is destroyed. See {@link ExecutorsFirst}.
  */
 public final class LockLifecycle extends PhasedLifecycle {
 
-	/** Above the default phase of the server's port, which is closed later. */
+	/**
+	 * Higher than the default phase of the server's port, so that the port closes later.
+	 */
 	private static final int PHASE = Integer.MIN_VALUE + 2048;
 
 	private final ConfigurableApplicationContext context;

@@ -19,7 +19,7 @@ public interface KvRegistrar {
 	 */
 	KvRegistration register(String service, KvServiceInstance instance);
 
-	/** Registers the web server, by default in the same way. */
+	/** Registers the web server, by default with {@link #register}. */
 	default KvRegistration registerWebServer(String service, KvServiceInstance instance) {
 		return register(service, instance);
 	}

@@ -31,7 +31,7 @@ public final class LocalInstances {
 	 * Creates the instance, and validates the name.
 	 * @param environment contains the address and port of the web server
 	 * @param properties the registration properties
-	 * @param grpc the address of the gRPC services after the start, {@code null} for none
+	 * @param grpc the address of the gRPC services after startup, {@code null} for none
 	 */
 	public LocalInstances(Environment environment, KvRegistrationProperties properties,
 			Supplier<@Nullable InetSocketAddress> grpc) {

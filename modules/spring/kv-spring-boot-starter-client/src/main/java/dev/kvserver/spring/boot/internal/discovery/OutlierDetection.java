@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 /**
- * gRPC's outlier detection without two of its faults. A call that starts while the
- * addresses are updated would never end, not even at its deadline, and each closed
- * channel would remain in memory.
+ * Wraps gRPC's outlier detection to work around two bugs. Without this wrapper, a call
+ * that starts during an address update would never complete, not even at its deadline,
+ * and each closed channel would remain in memory.
  */
 final class OutlierDetection extends LoadBalancerProvider {
 
@@ -63,7 +63,10 @@ final class OutlierDetection extends LoadBalancerProvider {
 			.getConfig();
 	}
 
-	/** Ends the timer of gRPC's balancer, which refers to the channel. */
+	/**
+	 * Cancels the timer of gRPC's balancer on shutdown, since the timer retains the
+	 * channel.
+	 */
 	private static final class Balancer extends ForwardingLoadBalancer {
 
 		private final LoadBalancer delegate;
@@ -99,7 +102,7 @@ final class OutlierDetection extends LoadBalancerProvider {
 
 	}
 
-	/** Protects calls from exceptions of the code that counts them. */
+	/** Protects calls from exceptions in gRPC's call counters. */
 	private static final class Helper extends ForwardingLoadBalancerHelper {
 
 		private final LoadBalancer.Helper delegate;

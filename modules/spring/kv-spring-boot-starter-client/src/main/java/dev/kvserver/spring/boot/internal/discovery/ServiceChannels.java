@@ -20,7 +20,7 @@ import org.springframework.grpc.client.GrpcChannelBuilderCustomizer;
 /**
  * Configures Spring Boot's gRPC channels with targets such as {@code etcd:///orders}.
  * Calls are distributed over all instances by round robin, and an instance with many
- * failed calls is left out for a while. The properties of a channel take precedence.
+ * failed calls is ejected for a while. The properties of a channel take precedence.
  *
  * @param <T> the type of channel builder
  */

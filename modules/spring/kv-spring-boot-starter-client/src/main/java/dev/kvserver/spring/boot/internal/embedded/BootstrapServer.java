@@ -20,9 +20,9 @@ public interface BootstrapServer extends AutoCloseable {
 	KvStore store();
 
 	/**
-	 * Whether the data comes from a backup and is only in memory. The server of the
-	 * context can then have lower revisions, such as one that the developer tools have
-	 * kept.
+	 * Whether the data comes from a backup and is only in memory. If so, the application
+	 * context may use another server with lower revisions, such as a server that DevTools
+	 * has kept across a restart.
 	 * @return {@code true} if the revisions may not apply to another server
 	 */
 	boolean restoresIntoMemory();
@@ -34,15 +34,15 @@ public interface BootstrapServer extends AutoCloseable {
 	void requireMember();
 
 	/**
-	 * Returns why the server does not serve.
+	 * Returns why the server is not serving requests.
 	 * @return the reason, empty if there is none or the server was handed over
 	 */
 	String reason();
 
 	/**
-	 * Blocks until the cluster has a majority, at most until the start timeout has passed
-	 * since the server was opened. Reports the progress on the console, since Spring Boot
-	 * discards what is logged before it has read the configuration.
+	 * Blocks until the cluster has a majority, or until the start timeout expires,
+	 * counted from when the server was opened. Reports the progress on the console, since
+	 * Spring Boot discards messages that are logged before it has read the configuration.
 	 * @return whether there is a majority; {@code false} for a single server
 	 */
 	boolean awaitMajority();

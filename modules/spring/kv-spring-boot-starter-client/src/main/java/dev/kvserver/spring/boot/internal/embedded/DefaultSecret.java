@@ -5,19 +5,22 @@ import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
-/** A way to reach a store that needs no {@code kv.encryption.secret}. */
+/**
+ * Provides a store's default secret, which is used if {@code kv.encryption.secret} is not
+ * set.
+ */
 @FunctionalInterface
 public interface DefaultSecret {
 
 	/**
-	 * Returns a secret that all instances with this store have, or {@code null} if there
-	 * is none, as in a cluster. May block.
+	 * Returns a secret that is shared by all instances that use this store, or {@code
+	 * null} if there is none, as in a cluster. May block.
 	 */
 	@Nullable String defaultSecret();
 
 	/**
-	 * Returns the files in which this or an earlier start may have generated a secret for
-	 * the store. They need not exist.
+	 * Returns the files in which this run or an earlier run may have generated a secret
+	 * for the store. They need not exist.
 	 */
 	default List<Path> secretFiles() {
 		return List.of();

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.KvStore;
 
 /**
- * What the beans of the client need from a server in the same application. Only
- * {@code kv-spring-boot-starter} has such a bean. Thread-safe.
+ * The embedded server, as the client's beans see it. Only {@code kv-spring-boot-starter}
+ * defines this bean. Thread-safe.
  */
 public interface EmbeddedServer extends DefaultSecret {
 
@@ -25,7 +25,7 @@ public interface EmbeddedServer extends DefaultSecret {
 	/** Returns the address of the client port if it serves the application's services. */
 	@Nullable InetSocketAddress serviceAddress();
 
-	/** Whether instances on other hosts have servers with other data. */
+	/** Whether the store is private, so that instances on other hosts do not share it. */
 	boolean isPrivate();
 
 }

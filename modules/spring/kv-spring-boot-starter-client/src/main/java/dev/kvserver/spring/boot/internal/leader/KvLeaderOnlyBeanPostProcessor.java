@@ -31,7 +31,7 @@ public final class KvLeaderOnlyBeanPostProcessor extends AbstractBeanFactoryAwar
 
 	private final String defaultRole;
 
-	/** The roles by the annotated methods of the bean classes. */
+	/** The role of each annotated bean method. */
 	private final transient Map<Method, String> roles = new ConcurrentHashMap<>();
 
 	private transient @Nullable ConfigurableBeanFactory factory;
@@ -45,14 +45,14 @@ public final class KvLeaderOnlyBeanPostProcessor extends AbstractBeanFactoryAwar
 
 	/**
 	 * Creates the post-processor.
-	 * @param defaultRole the role of annotations without one, not empty
+	 * @param defaultRole the role to use if an annotation names none, not empty
 	 */
 	public KvLeaderOnlyBeanPostProcessor(String defaultRole) {
 		this.defaultRole = defaultRole;
 		setProxyTargetClass(true);
-		// Without leadership, other advisors should do nothing, for example not start a
-		// transaction. The one for @Async is still before this one, so that the
-		// leadership is checked on the thread that runs the method.
+		// Run before other advisors, so that a skipped call does not start a transaction,
+		// for example. The @Async advisor still runs first, so that the leadership is
+		// checked on the thread that runs the method.
 		setBeforeExistingAdvisors(true);
 		setOrder(HIGHEST_PRECEDENCE + 1);
 	}
@@ -79,7 +79,8 @@ public final class KvLeaderOnlyBeanPostProcessor extends AbstractBeanFactoryAwar
 
 	/**
 	 * Makes this instance a candidate for the roles of a child context, whose parent is
-	 * already running. Otherwise, the leadership adds them when it starts.
+	 * already running. If the {@link LeadershipLifecycle} is not running yet, it adds the
+	 * roles when it starts.
 	 */
 	@Override
 	public void afterSingletonsInstantiated() {
@@ -94,7 +95,10 @@ public final class KvLeaderOnlyBeanPostProcessor extends AbstractBeanFactoryAwar
 		}
 	}
 
-	/** Another instance must be able to run the methods of a closed child context. */
+	/**
+	 * Gives up the roles of a closed child context, so that another instance can run its
+	 * methods.
+	 */
 	@Override
 	public void destroy() {
 		this.onDestroy.run();

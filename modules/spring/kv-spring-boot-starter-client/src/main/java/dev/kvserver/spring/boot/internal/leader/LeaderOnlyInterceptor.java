@@ -47,7 +47,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 		LeaderRole role = this.roles.apply(method);
 		Class<?> type = method.getReturnType();
 		if (REACTIVE && LeaderPublisher.isSupported(type)) {
-			// The method may begin its work before it returns the publisher.
+			// Defer the call, since the method may begin its work before it returns.
 			ProxyMethodInvocation call = (ProxyMethodInvocation) invocation;
 			return LeaderPublisher.defer(role, type, () -> call.invocableClone().proceed());
 		}
@@ -64,7 +64,10 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 		return done ? value : emptyResult(type);
 	}
 
-	/** Spring would log the expected interruption of a job as an error. */
+	/**
+	 * Proceeds with the call, and handles a job's expected interruption, which Spring
+	 * would otherwise log as an error.
+	 */
 	private static @Nullable Object proceed(MethodInvocation invocation, Method method, LeaderRole role)
 			throws Throwable {
 		try {

@@ -14,8 +14,9 @@ import static java.util.Objects.requireNonNull;
 /**
  * A publisher that is empty if this instance is not the leader at the time of the
  * subscription, and fails when the leadership ends. Spring calls a scheduled method that
- * returns a publisher only once, and subscribes to it repeatedly. So the method itself is
- * called for each subscription of the leader.
+ * returns a publisher only once, and subscribes to it repeatedly. This publisher
+ * therefore calls the method again for each subscription while this instance is the
+ * leader.
  */
 final class LeaderPublisher implements Publisher<Object> {
 
@@ -75,8 +76,8 @@ final class LeaderPublisher implements Publisher<Object> {
 	}
 
 	/**
-	 * A subscription that is work of the leader. Running it ends that work. The
-	 * subscriber is called with the lock of this, since that can happen on any thread.
+	 * A subscription that counts as leader work. {@link #run()} cancels it. That can
+	 * happen on any thread, so calls to the subscriber are synchronized on this object.
 	 */
 	private static final class Guard<T> implements Subscriber<T>, Subscription, Runnable {
 

@@ -37,7 +37,7 @@ final class LeaderRole implements KvElectionListener {
 		this.events = events;
 	}
 
-	/** Becomes a candidate, unless it is one. */
+	/** Joins the election, unless this instance is already a candidate. */
 	void join(KvClient client) {
 		if (this.election != null) {
 			return;

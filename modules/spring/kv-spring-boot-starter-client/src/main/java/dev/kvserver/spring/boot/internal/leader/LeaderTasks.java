@@ -27,8 +27,9 @@ final class LeaderTasks {
 	/**
 	 * Adds a subscription if this instance is the leader.
 	 * @param leadership as for {@link #run}
-	 * @param cancel ends the subscription, called by {@link #interrupt}
-	 * @return whether it was added; {@link #remove} must be called at its end then
+	 * @param cancel cancels the subscription, called by {@link #interrupt}
+	 * @return whether the subscription was added; if so, {@link #remove} must be called
+	 * when it ends
 	 */
 	synchronized boolean add(Supplier<@Nullable KvOwnership> leadership, Runnable cancel) {
 		return leadership.get() != null && this.subscriptions.add(cancel);
@@ -40,11 +41,11 @@ final class LeaderTasks {
 	}
 
 	/**
-	 * Runs work on the calling thread if this instance is the leader. While it hands over
-	 * the leadership, work can only start as a part of other work.
+	 * Runs work on the calling thread if this instance is the leader. During a hand-over,
+	 * only work that is nested in running work can start.
 	 * @param leadership provides the leadership, {@code null} if there is none; called
-	 * with the lock of this, so that work is either started before {@link #interrupt} or
-	 * not at all
+	 * while holding this object's lock, so that work is either started before
+	 * {@link #interrupt} or not at all
 	 * @param work the work
 	 * @return whether the work was run
 	 */

@@ -38,7 +38,7 @@ public final class LeadershipLifecycle extends PhasedLifecycle
 	/** Guarded by this. */
 	private final Map<String, LeaderRole> roles = new TreeMap<>();
 
-	/** The number of child contexts by their roles. Guarded by this. */
+	/** The number of child contexts that use each role. Guarded by this. */
 	private final Map<String, Integer> users = new HashMap<>();
 
 	/**
@@ -134,7 +134,9 @@ public final class LeadershipLifecycle extends PhasedLifecycle
 		return role;
 	}
 
-	/** The client is requested without the lock, since this can create beans. */
+	/**
+	 * Looks up the client without holding the lock, since the lookup can create beans.
+	 */
 	private void join(List<LeaderRole> candidacies) {
 		KvClient current = this.client.get();
 		synchronized (this) {
@@ -183,7 +185,7 @@ public final class LeadershipLifecycle extends PhasedLifecycle
 	}
 
 	/**
-	 * Ends the candidacy for roles that no child context uses any more. Blocks as
+	 * Ends the candidacy for roles that no child context uses any more. Blocks like
 	 * {@link #stop}.
 	 */
 	void leave(Set<String> names) {
@@ -199,7 +201,10 @@ public final class LeadershipLifecycle extends PhasedLifecycle
 		left.forEach(KvElection::close);
 	}
 
-	/** Published before any lifecycle stops. */
+	/**
+	 * Hands over the leadership on this event, since Spring publishes it before any
+	 * lifecycle bean stops.
+	 */
 	@Override
 	public void onApplicationEvent(ContextClosedEvent event) {
 		if (event.getApplicationContext() == this.context) {

@@ -21,7 +21,10 @@ public final class ApplicationValueConverter implements KvValueConverter {
 
 	private static final TypeDescriptor TEXT = TypeDescriptor.valueOf(String.class);
 
-	/** The time to parse a number grows with the square of its length. */
+	/**
+	 * Limits simple values, since the time to parse a number grows with the square of its
+	 * length.
+	 */
 	private static final int MAX_SIMPLE_BYTES = 10_000;
 
 	private final ConversionService conversions;

@@ -54,7 +54,7 @@ public final class KvListenerBeanPostProcessor implements BeanPostProcessor, Bea
 
 	/**
 	 * Whether a type has listeners. Its beans must be created when the application
-	 * starts, since other beans may not depend on them.
+	 * starts, since there may be no other bean that depends on them.
 	 * @param type the type
 	 * @return whether it has methods with the annotation
 	 */

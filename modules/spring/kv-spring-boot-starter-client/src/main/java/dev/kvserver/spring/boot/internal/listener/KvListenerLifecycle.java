@@ -17,8 +17,8 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.util.StringUtils;
 
 /**
- * Starts the listeners after most other beans, and stops them before, in the same phase
- * as Spring's message listener containers.
+ * Starts the listeners after most other beans, and stops them before most other beans. It
+ * has the same phase as Spring's message listener containers.
  */
 public final class KvListenerLifecycle implements SmartLifecycle {
 
@@ -36,7 +36,7 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 	/**
 	 * Done while the listeners are not running. Each start has its own future, so that a
 	 * listener that is still active after a stop does not continue after the next start.
-	 * Written with the lock of this.
+	 * Written while holding this object's lock.
 	 */
 	private volatile CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
 
@@ -74,8 +74,8 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 		}
 		synchronized (this) {
 			if (isRunning()) {
-				// Each call of the method has a span, so the listener of the watch needs
-				// none.
+				// Each call of the method has a span, so the watch listener needs no span
+				// of its own.
 				KvWatchListener calls = listener.listener(this.stopped, converter, parts.tracing().tracer());
 				this.watches.add(parts.watcher()
 					.background()
@@ -105,7 +105,10 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 		}
 	}
 
-	/** If Spring stops waiting for the calls, the {@link ListenerInterrupter} follows. */
+	/**
+	 * If Spring stops waiting for the calls, the {@link ListenerInterrupter} interrupts
+	 * them.
+	 */
 	@Override
 	public void stop(Runnable callback) {
 		stop();
@@ -113,7 +116,10 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 				(nothing, never) -> callback.run());
 	}
 
-	/** Interrupts the calls that have outlasted a stop. Completes at their end. */
+	/**
+	 * Interrupts the calls that are still running after a stop. The result completes when
+	 * they have ended.
+	 */
 	CompletableFuture<Void> interrupt() {
 		return isRunning() ? CompletableFuture.completedFuture(null)
 				: this.listeners.registry().all((listener) -> listener.invoker().interrupt());

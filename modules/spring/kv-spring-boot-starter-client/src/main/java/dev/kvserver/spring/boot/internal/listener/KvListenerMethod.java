@@ -40,8 +40,8 @@ final class KvListenerMethod {
 	 * @param beanName its name
 	 * @param method the method, which can be called on the bean
 	 * @param request what to watch
-	 * @throws IllegalStateException if the parameters of the method are not supported, or
-	 * not for deletions
+	 * @throws IllegalStateException if the method's parameters are not supported, or if
+	 * it would receive deletions with a primitive value parameter
 	 */
 	KvListenerMethod(Object bean, String beanName, Method method, KvWatchRequest request, boolean encrypted) {
 		this.invoker = new ListenerInvoker(bean, beanName, method);
@@ -152,7 +152,7 @@ final class KvListenerMethod {
 		}
 
 		/**
-		 * Waits for the result, so that events are processed in order, and further ones
+		 * Waits for the result, so that events are processed in order, and later events
 		 * wait on the server.
 		 */
 		private void invoke(List<KvEvent> events, @Nullable Object... arguments) {

@@ -5,7 +5,10 @@ import java.util.concurrent.CompletableFuture;
 
 import org.jspecify.annotations.Nullable;
 
-/** A running call of a listener method. Created by its thread. Thread-safe. */
+/**
+ * A running call of a listener method. Created on the thread that makes the call.
+ * Thread-safe.
+ */
 final class ListenerCall {
 
 	private final Thread thread = Thread.currentThread();
@@ -14,7 +17,7 @@ final class ListenerCall {
 
 	private final CompletableFuture<Void> abandoned = new CompletableFuture<>();
 
-	/** Completed with the lock of this. */
+	/** Completed when the thread leaves the call, while holding this object's lock. */
 	private final CompletableFuture<Void> left = new CompletableFuture<>();
 
 	/** Guarded by this. */
@@ -23,7 +26,7 @@ final class ListenerCall {
 	/** Only used by the thread of the call. */
 	private boolean begun;
 
-	/** Notes that the method is called, and returns its {@link #work()}. */
+	/** Records that the method is called, and returns its {@link #work()}. */
 	CompletableFuture<Void> begin() {
 		this.begun = true;
 		return this.work;
@@ -44,12 +47,15 @@ final class ListenerCall {
 		return CompletableFuture.allOf(this.work.exceptionally((failure) -> null), this.left);
 	}
 
-	/** Whether the listener itself asks, for example since it closes its context. */
+	/**
+	 * Whether the current thread is inside this call, for example because the listener is
+	 * closing its own context.
+	 */
 	boolean runsHere() {
 		return this.thread == Thread.currentThread() && !this.left.isDone();
 	}
 
-	/** Asks the work to end, since the application stops. */
+	/** Interrupts the call, since the application is stopping. */
 	void interrupt() {
 		synchronized (this) {
 			if (this.interrupted || this.work.isDone() || this.left.isDone()) {

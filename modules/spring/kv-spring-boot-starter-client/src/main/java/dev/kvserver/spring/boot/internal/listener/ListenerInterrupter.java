@@ -14,21 +14,28 @@ import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**
- * Interrupts the calls that have outlasted the phase in which listeners stop, and waits
- * for their end. It has the next phase, so the beans that they use still work.
+ * Interrupts the calls that are still running after the listeners' shutdown phase, and
+ * waits for them to end. It stops in the very next phase, so the beans that the listeners
+ * use still work.
  */
 public final class ListenerInterrupter extends PhasedLifecycle {
 
 	private static final Log logger = LogFactory.getLog(ListenerInterrupter.class);
 
-	/** Not the timeout of a phase, which may be too short for a rollback. */
+	/**
+	 * A fixed wait, since Spring's timeout per shutdown phase may be too short for a
+	 * rollback.
+	 */
 	private static final int WAIT_SECONDS = 30;
 
 	private final ObjectProvider<KvListenerLifecycle> listeners;
 
 	private volatile Supplier<CompletableFuture<Void>> interrupt = () -> CompletableFuture.completedFuture(null);
 
-	/** Takes a provider, since Spring stops a bean before those that it depends on. */
+	/**
+	 * Takes a provider, since Spring stops a bean before its dependencies, regardless of
+	 * their phases.
+	 */
 	public ListenerInterrupter(ObjectProvider<KvListenerLifecycle> listeners) {
 		super(KvListenerLifecycle.PHASE - 1);
 		this.listeners = listeners;

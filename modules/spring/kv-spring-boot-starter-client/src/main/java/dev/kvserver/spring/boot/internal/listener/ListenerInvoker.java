@@ -93,7 +93,7 @@ public final class ListenerInvoker {
 		this.calls.add(call);
 		Futures.onDone(call.ended(), (nothing, never) -> this.calls.remove(call));
 		try {
-			// A stop may have missed this call.
+			// Check again, since a concurrent stop may have missed this call.
 			return cancelled.isDone() ? failureOf(cancelled) : run(call, tracer, events, cancelled, arguments);
 		}
 		finally {
@@ -119,12 +119,14 @@ public final class ListenerInvoker {
 		return (failure instanceof CompletionException && failure.getCause() != null) ? failure.getCause() : failure;
 	}
 
-	/** Completes when the calls that run now on other threads have ended. */
+	/**
+	 * Completes when the calls that are currently running on other threads have ended.
+	 */
 	CompletableFuture<Void> callsEnded() {
 		return CompletableFuture.allOf(otherCalls().map(ListenerCall::ended).toArray(CompletableFuture<?>[]::new));
 	}
 
-	/** Interrupts these calls, and completes when they have ended. */
+	/** Interrupts the calls on other threads, and completes when they have ended. */
 	CompletableFuture<Void> interrupt() {
 		otherCalls().forEach(ListenerCall::interrupt);
 		return callsEnded();
@@ -134,7 +136,7 @@ public final class ListenerInvoker {
 		return this.calls.stream().filter((call) -> !call.runsHere());
 	}
 
-	/** Calls the method. The result is done when its work is. */
+	/** Calls the method. The returned future completes when the method's work is done. */
 	private CompletableFuture<Void> start(ListenerCall call, @Nullable Object[] arguments) {
 		CompletableFuture<Void> end = call.begin();
 		try {

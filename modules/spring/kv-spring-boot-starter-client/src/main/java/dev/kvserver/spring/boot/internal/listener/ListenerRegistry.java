@@ -39,7 +39,10 @@ final class ListenerRegistry {
 		before.forEach(consumer);
 	}
 
-	/** Starts an action for each listener. Completes when all of them have. */
+	/**
+	 * Starts an action for each listener. The result completes when all actions have
+	 * completed.
+	 */
 	CompletableFuture<Void> all(Function<KvListenerMethod, CompletableFuture<?>> action) {
 		List<KvListenerMethod> current;
 		synchronized (this) {

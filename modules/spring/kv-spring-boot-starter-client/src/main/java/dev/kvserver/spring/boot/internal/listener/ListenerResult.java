@@ -20,7 +20,10 @@ import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.util.ClassUtils;
 
-/** Follows the result of a listener method, which may continue after it has returned. */
+/**
+ * Tracks the result of a listener method, whose work may continue after the method has
+ * returned.
+ */
 final class ListenerResult {
 
 	private static final boolean REACTIVE = ClassUtils.isPresent("org.reactivestreams.Publisher",
@@ -30,8 +33,8 @@ final class ListenerResult {
 			ListenerResult.class.getClassLoader());
 
 	/**
-	 * Types that stand for work that is still to come. Most of their libraries are
-	 * absent.
+	 * Types that represent unfinished work. They are listed by name, since most of their
+	 * libraries are not on the class path.
 	 */
 	private static final Set<String> UNFINISHED = Set.of("java.lang.Runnable", "java.util.concurrent.Callable",
 			"java.util.function.Supplier", "java.util.stream.BaseStream", "kotlin.Function",
@@ -45,13 +48,13 @@ final class ListenerResult {
 	private ListenerResult() {
 	}
 
-	/** Whether a type stands for work whose end can be awaited. */
+	/** Whether a type represents work whose completion can be awaited. */
 	static boolean canFollow(Class<?> type) {
 		return Stream.of(CompletionStage.class, Future.class, Flow.Publisher.class)
 			.anyMatch((known) -> known.isAssignableFrom(type)) || (REACTIVE && ReactiveTypes.supports(type));
 	}
 
-	/** Whether a type stands for work whose end cannot be awaited. */
+	/** Whether a type represents work whose completion cannot be awaited. */
 	static boolean cannotFollow(Class<?> type) {
 		return isUnfinished(type) && !canFollow(type);
 	}
@@ -61,7 +64,10 @@ final class ListenerResult {
 				|| Stream.of(type.getInterfaces()).anyMatch(ListenerResult::isUnfinished));
 	}
 
-	/** The rest of a sentence about a method with such a result. */
+	/**
+	 * Returns the error message for an unsupported return type, to be appended to the
+	 * method's name.
+	 */
 	static String refusal(String type) {
 		return "returns " + type + ", whose work cannot be awaited. Do the work in the method, or return one Future, "
 				+ "CompletionStage or Publisher"

@@ -24,8 +24,9 @@ final class ListenerSignature {
 	}
 
 	/**
-	 * Finds a method of which nobody could tell when its work ends, or that it fails.
-	 * @return the rest of a sentence about the method, {@code null} if it can be used
+	 * Checks that the completion and the failure of a method's work can be detected.
+	 * @return the error message to append to the method's name, {@code null} if the
+	 * method can be used
 	 */
 	static @Nullable String problem(Object bean, Method method) {
 		Class<?> target = AopProxyUtils.ultimateTargetClass(bean);
@@ -42,14 +43,17 @@ final class ListenerSignature {
 	}
 
 	/**
-	 * Returns the type of the first parameter, with the type arguments that the class of
-	 * the bean gives. Spring's resolver leaves those in arrays and wildcards unresolved.
+	 * Returns the type of the first parameter, resolved against the bean class. Spring's
+	 * resolver leaves type variables in arrays and wildcards unresolved.
 	 */
 	static Type valueType(Method method, Class<?> beanType) {
 		return TypeToken.of(beanType).resolveType(method.getGenericParameterTypes()[0]).getType();
 	}
 
-	/** A proxy may have another annotation, and a woven class has no proxy. */
+	/**
+	 * Checks both annotations and advisors: a proxy may use a custom async annotation,
+	 * and a class woven by AspectJ has no proxy.
+	 */
 	private static boolean isAsync(Object bean, Class<?> target, Method method) {
 		Method specific = AopUtils.getMostSpecificMethod(method, target);
 		return AnnotatedElementUtils.hasAnnotation(specific, Async.class)

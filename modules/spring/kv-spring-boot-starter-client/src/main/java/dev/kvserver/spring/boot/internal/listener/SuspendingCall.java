@@ -11,7 +11,7 @@ import kotlin.coroutines.intrinsics.IntrinsicsKt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call of a suspending function of Kotlin. It only needs Kotlin's standard library,
+ * A call of a Kotlin suspending function. It only needs Kotlin's standard library,
  * whereas Spring's {@code CoroutinesUtils} also needs Reactor and Kotlin's reflection.
  */
 final class SuspendingCall implements Continuation<Object> {
@@ -22,7 +22,10 @@ final class SuspendingCall implements Continuation<Object> {
 		this.call = call;
 	}
 
-	/** Calls the function until it first suspends. Completes the work at its end. */
+	/**
+	 * Calls the function until it first suspends. Completes the call's work when the
+	 * function finishes.
+	 */
 	static void start(Object bean, Method function, @Nullable Object[] arguments, ListenerCall call)
 			throws ReflectiveOperationException {
 		@Nullable Object[] all = Arrays.copyOf(arguments, arguments.length + 1);

@@ -16,8 +16,8 @@ import io.micrometer.core.instrument.binder.grpc.ObservationGrpcClientIntercepto
 /**
  * Handles the calls to external servers that have no span from a client: streams,
  * background work, and calls of the {@code KvStore} bean. Unary calls in a trace become
- * observations {@code grpc.client}. All others tell the server that they are not sampled,
- * since it would start a trace for each of them.
+ * observations {@code grpc.client}. All other calls are marked as not sampled, since the
+ * server would otherwise start a trace for each of them.
  */
 public final class ChannelTracing implements ClientInterceptor {
 

@@ -142,7 +142,7 @@ public final class ObservationTracer implements KvTracer, SmartInitializingSingl
 
 	}
 
-	/** Marks observations while they run, since Micrometer does not tell that. */
+	/** Marks observations while they run, since Micrometer does not expose that state. */
 	private static final class RunningObservations implements ObservationHandler<Observation.Context> {
 
 		@Override

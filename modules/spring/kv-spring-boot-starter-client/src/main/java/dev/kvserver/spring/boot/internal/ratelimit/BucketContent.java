@@ -17,19 +17,22 @@ import io.github.bucket4j.distributed.remote.commands.VerboseCommand;
 import io.github.bucket4j.distributed.versioning.Version;
 
 /**
- * What a bucket holds, and whether that would be missed. Most buckets can be forgotten
- * once they are full, since the next request creates the same one again.
+ * The state of a bucket, and the rules for when it can be discarded. Most buckets can be
+ * discarded once they are full, since the next request creates an identical bucket.
  *
  * @param state Bucket4j's state
  * @param replaced whether the application has called {@code replaceConfiguration}
  */
 record BucketContent(RemoteBucketState state, boolean replaced) {
 
-	/** Follows the state of a bucket whose configuration was replaced. */
+	/**
+	 * The marker that is appended to the state of a bucket whose configuration was
+	 * replaced.
+	 */
 	private static final ByteString REPLACED = ByteString.copyFrom(new byte[] { 1 });
 
 	/**
-	 * Whether a command stands for {@code replaceConfiguration}. Comparing states would
+	 * Whether a command represents {@code replaceConfiguration}. Comparing states would
 	 * miss a call that creates the bucket with its new configuration.
 	 */
 	static boolean replaces(RemoteCommand<?> command) {
@@ -60,9 +63,11 @@ record BucketContent(RemoteBucketState state, boolean replaced) {
 	}
 
 	/**
-	 * The time to live unless the application has chosen one; negative for no limit.
-	 * @param crowded whether space is short, so that only plans and credits are kept. A
-	 * flood of visitors with initial tokens would otherwise fill the budget for good
+	 * Returns the time to live to use if the application has not chosen one; negative for
+	 * no limit.
+	 * @param crowded whether space is short. If so, only buckets with a replaced
+	 * configuration or extra tokens are kept without a time limit. Otherwise, a flood of
+	 * visitors whose buckets have custom initial tokens would fill the budget permanently
 	 */
 	long defaultTimeToLiveMillis(long nanos, boolean crowded) {
 		boolean beginsFull = Stream.of(this.state.getConfiguration().getBandwidths())
@@ -74,8 +79,8 @@ record BucketContent(RemoteBucketState state, boolean replaced) {
 	}
 
 	/**
-	 * Whether a new bucket may take the place of this one. One that is not full would get
-	 * its tokens back.
+	 * Whether this bucket may be evicted to make room for a new one. A bucket that is not
+	 * full must stay, since it would get its tokens back when it is recreated.
 	 */
 	boolean isSpare(long nanos) {
 		RemoteBucketState refilled = this.state.copy();
@@ -83,7 +88,10 @@ record BucketContent(RemoteBucketState state, boolean replaced) {
 		return !hasPlanOrCredit() && refilled.calculateFullRefillingTime(nanos) == 0;
 	}
 
-	/** Initial tokens are no credit, since each visitor gets them. */
+	/**
+	 * Whether the configuration was replaced (a plan), or the bucket has extra tokens
+	 * (credit). Initial tokens do not count as credit, since every new bucket gets them.
+	 */
 	private boolean hasPlanOrCredit() {
 		Bandwidth[] limits = this.state.getConfiguration().getBandwidths();
 		return this.replaced || IntStream.range(0, limits.length)

@@ -13,13 +13,16 @@ import io.github.bucket4j.distributed.versioning.BackwardCompatibilityException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the state of a bucket. Bucket4j trusts these bytes: it allocates the arrays that
- * they announce, and divides by their numbers. So it gets them through a reader that
- * checks each length, and the result is checked before it is used.
+ * Reads the state of a bucket. Bucket4j trusts these bytes: it allocates arrays with the
+ * lengths that it reads, and divides by the numbers that it reads. This reader therefore
+ * checks each length, and the resulting state is validated before it is used.
  */
 final class BucketStates implements DeserializationAdapter<DataInputStream> {
 
-	/** Suits 200 limits. Bucket4j compares each limit of a bucket with all others. */
+	/**
+	 * Enough for 200 limits. The size is capped, since Bucket4j compares each limit of a
+	 * bucket with all others.
+	 */
 	static final int MAX_BYTES = 16_384;
 
 	private static final BucketStates READER = new BucketStates();
@@ -29,8 +32,9 @@ final class BucketStates implements DeserializationAdapter<DataInputStream> {
 
 	/**
 	 * Returns {@code null} if the bytes are not a state.
-	 * @throws BackwardCompatibilityException for the format of another release of
-	 * Bucket4j, which must not give a bucket its tokens back
+	 * @throws BackwardCompatibilityException if the state has the format of another
+	 * Bucket4j release. Treating that state as absent would give the bucket its tokens
+	 * back
 	 */
 	static @Nullable BucketContent decode(ByteString bytes) {
 		if (bytes.size() > MAX_BYTES) {
@@ -48,14 +52,16 @@ final class BucketStates implements DeserializationAdapter<DataInputStream> {
 
 	private static boolean isUsable(RemoteBucketState state) {
 		Bandwidth[] limits = state.getConfiguration().getBandwidths();
-		// This is the last number of the state, so it fails if any is missing.
+		// Reads the state's last number, which throws if any number is missing.
 		long unused = state.getState().getRoundingError(limits.length - 1);
 		return Stream.of(limits)
 			.allMatch((limit) -> limit.getCapacity() > 0 && limit.getRefillTokens() > 0
 					&& limit.getRefillPeriodNanos() >= limit.getRefillTokens());
 	}
 
-	/** Each of these is a version, a type or the size of a list. */
+	/**
+	 * Checks the range, since every int in the state is a version, a type or a list size.
+	 */
 	@Override
 	public int readInt(DataInputStream source) throws IOException {
 		int number = source.readInt();

@@ -58,7 +58,10 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 
 	private final FeatureRegistry features;
 
-	/** Applications that have Bucket4j and do not use it get no budget. */
+	/**
+	 * Created lazily, so that an application that has Bucket4j but does not use it gets
+	 * no budget.
+	 */
 	private final Supplier<Budget> budget;
 
 	private final String prefix;
@@ -67,7 +70,9 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 
 	private final String secret;
 
-	/** Limits a whole command; {@code null} if only its requests have a timeout. */
+	/**
+	 * The timeout for a whole command; {@code null} if only its requests have a timeout.
+	 */
 	private final @Nullable RequestTimeout timeout;
 
 	private final Throttle warnings = new Throttle(Duration.ofSeconds(10));
@@ -167,7 +172,10 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 		return (millis > 0) ? Math.min(millis, Slot.MAX_LIFE_MILLIS) : Slot.MAX_LIFE_MILLIS;
 	}
 
-	/** Whatever the expiry is, the names of a past flood must not keep new ones out. */
+	/**
+	 * Evicts spare buckets regardless of their expiry, so that the buckets of a past
+	 * flood of requests do not keep new buckets out.
+	 */
 	private void makeRoom(Slot slot, ByteString id, long nanos) {
 		if (slot.isOverfull() || !this.budget.get().wouldAdmit(slot.cost(true))) {
 			slot.removeOthers(id, (state) -> isSpare(state, nanos));
@@ -198,12 +206,12 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 		CompletableFuture<R> result = (this.timeout != null) ? this.timeout.withTimeout(update) : update;
 		Futures.onDone(result, (value, failure) -> {
 			if (failure != null && !result.isCancelled()) {
-				// The reactive gateway hides the failures of its limiter.
+				// Log here, since the reactive gateway hides its limiter's failures.
 				RuntimeException cause = Futures.unwrap(failure);
 				warn(cause.getClass(), "A rate limit cannot be checked, so its request is not admitted. "
 						+ Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
 			}
-			// Nobody waits for it any more, so it should take no tokens.
+			// Nobody waits for the update anymore, so it should not consume tokens.
 			update.cancel(false);
 		});
 		return result;
@@ -233,7 +241,10 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 		}
 	}
 
-	/** Applications know this by the type of Bucket4j that it extends. */
+	/**
+	 * The builder, which applications inject as Bucket4j's {@code
+	 * AbstractProxyManagerBuilder}.
+	 */
 	public static final class Builder extends AbstractProxyManagerBuilder<String, KvProxyManager, Builder> {
 
 		private final KvClient client;

@@ -15,10 +15,10 @@ import dev.kvserver.client.internal.update.Change;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The buckets that share a key of the store. The value has its format level, the deadline
- * of its lease, the buckets, and a checksum. The level and the checksum keep their places
- * in all formats, which tells an unknown format from a foreign value. Times are
- * milliseconds since 1970. Not thread-safe.
+ * The buckets that share a key of the store. The value consists of its format level, the
+ * deadline of its lease, the buckets, and a checksum. The level and the checksum have the
+ * same positions in all formats, so an unknown format can be distinguished from a value
+ * that is not a slot. Times are milliseconds since 1970. Not thread-safe.
  */
 final class Slot {
 
@@ -32,21 +32,23 @@ final class Slot {
 	private static final int HEADER_BYTES = 1 + Long.BYTES;
 
 	/**
-	 * How long a bucket is usually kept after it is full again. The value has the time of
-	 * its expiry minus this.
+	 * How long a bucket is usually kept after it is full again. The encoded value stores
+	 * a bucket's expiry time minus this duration.
 	 */
 	static final long IDLE_MILLIS = 10_000;
 
 	/** The id, two times and the length of the state. */
 	private static final int BUCKET_HEADER_BYTES = ID_BYTES + 2 * Long.BYTES + Integer.BYTES;
 
-	/** Stands for no expiry, and keeps deadlines within the range of leases. */
+	/** Represents "no expiry", and keeps deadlines within the maximum lease duration. */
 	static final long MAX_LIFE_MILLIS = TimeUnit.DAYS.toMillis(50 * 365);
 
-	/** No clock of an instance is further ahead. */
+	/** The furthest that another instance's clock is assumed to be ahead. */
 	private static final long MAX_AHEAD_MILLIS = TimeUnit.DAYS.toMillis(10 * 365);
 
-	/** By how much a lease may always outlast the buckets. */
+	/**
+	 * An existing lease is reused if it outlasts the buckets by no more than this time.
+	 */
 	private static final long SURPLUS_MILLIS = TimeUnit.DAYS.toMillis(1);
 
 	private final Map<ByteString, StoredBucket> buckets = new LinkedHashMap<>();
@@ -94,8 +96,8 @@ final class Slot {
 	}
 
 	/**
-	 * Returns what writing this slot takes of the budget. A bucket that is in use may
-	 * always change, even if it grows.
+	 * Returns the budget cost of writing this slot. A bucket that is in use may always
+	 * change, even if it grows.
 	 */
 	WriteCost cost(boolean hasNewBucket) {
 		return new WriteCost((this.storedBytes == 0) ? 1 : 0, size(), hasNewBucket ? this.storedBytes : size());
@@ -142,7 +144,9 @@ final class Slot {
 		return this.buckets.size() > MAX_BUCKETS;
 	}
 
-	/** Removes the buckets whose states match, except for one. */
+	/**
+	 * Removes the buckets whose state matches, except for the bucket with the given id.
+	 */
 	void removeOthers(ByteString id, Predicate<ByteString> states) {
 		this.buckets.entrySet()
 			.removeIf((other) -> !other.getKey().equals(id) && states.test(other.getValue().state()));
@@ -154,11 +158,13 @@ final class Slot {
 			return Change.delete(result);
 		}
 		long needed = this.buckets.values().stream().mapToLong(StoredBucket::expiresAt).max().orElseThrow();
-		// A lease that was meant for a bucket without an expiry must not keep the others.
+		// Reuse the lease unless it is far too long: a lease for a bucket without an
+		// expiry must not keep the other buckets in the store.
 		if (needed <= this.deadline && this.deadline - needed <= Math.max(SURPLUS_MILLIS, needed - now)) {
 			return Change.replace(encode(), result);
 		}
-		// Few deadlines need few leases. The steps grow with the distance.
+		// Round the deadline up, so that many slots share a lease. The further away the
+		// deadline is, the coarser the rounding.
 		long step = 1_000 * Long.highestOneBit((needed - now) / 2_000 + 1);
 		this.deadline = (needed / step + 1) * step;
 		return Change.put(encode(), Duration.ofMillis(this.deadline - now), result);

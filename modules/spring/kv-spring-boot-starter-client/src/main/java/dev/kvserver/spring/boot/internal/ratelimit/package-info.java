@@ -1,10 +1,11 @@
 /**
  * Internal: rate limits that instances share, for Bucket4j.
  * <p>
- * {@code KvProxyManager} runs Bucket4j's commands through {@code KeyUpdates}. A key for
- * each bucket would need a count that all instances agree on. So buckets are hashed into
- * a fixed number of keys ({@code Slot}), and one comparison protects both the tokens and
- * the bound on their number. Their size is within a {@code Budget}.
+ * {@code KvProxyManager} runs Bucket4j's commands through {@code KeyUpdates}. With one
+ * key per bucket, limiting the number of buckets would require a count that all instances
+ * agree on. So buckets are hashed into a fixed number of keys ({@code Slot}), and a
+ * single compare-and-set protects both the tokens and the limit on the number of buckets.
+ * A {@code Budget} limits their total size.
  */
 @NullMarked
 package dev.kvserver.spring.boot.internal.ratelimit;

@@ -22,7 +22,7 @@ import org.springframework.util.StringUtils;
 
 /**
  * Determines the secrets of the client. Properties from the store are ignored, also in
- * placeholders, since its readers know them and its writers choose them.
+ * placeholders, since anyone with access to the store could read or choose them.
  */
 public final class EncryptionSecrets {
 
@@ -39,12 +39,13 @@ public final class EncryptionSecrets {
 
 	/**
 	 * Returns the current secret, followed by the previous ones. A secret that was
-	 * generated earlier is one of those for as long as its file exists. With backups,
-	 * each secret must be configured.
+	 * generated earlier counts as a previous secret for as long as its file exists. With
+	 * backups, each secret must be configured.
 	 * @param environment the properties
 	 * @param generated provides the secret to use if none is configured
-	 * @param leftovers receives the fingerprint of a previous secret that only a file has
-	 * @throws InvalidPropertiesException if there is none, or one is not safe
+	 * @param leftovers receives the fingerprint of a previous secret that exists only in
+	 * a file
+	 * @throws InvalidPropertiesException if there is no secret, or a secret is not safe
 	 */
 	public static List<String> resolve(ConfigurableEnvironment environment, DefaultSecret generated,
 			Consumer<String> leftovers) {
@@ -79,9 +80,10 @@ public final class EncryptionSecrets {
 	}
 
 	/**
-	 * Whether the start records the secrets even if nothing uses them. Otherwise, an
-	 * instance without the secret could be the first, or the store could miss a rotation.
-	 * With backups, a generated secret has to fail the start, and not its first use.
+	 * Whether the secrets' fingerprints must be recorded at startup, even if nothing uses
+	 * encryption yet. Otherwise, an instance that lacks the secret could record its
+	 * fingerprints first, or the store could miss a rotation. With backups, a generated
+	 * secret must fail at startup rather than at first use.
 	 */
 	public static boolean mustBeRecorded(ConfigurableEnvironment environment, DefaultSecret generated) {
 		KvEncryptionProperties properties = properties(environment);
@@ -92,7 +94,7 @@ public final class EncryptionSecrets {
 				|| StringUtils.hasText(binder.bind("kv.cluster.previous-secret", String.class).orElseGet(() -> ""));
 	}
 
-	/** Returns the properties as they are without those from the store. */
+	/** Binds the encryption properties, ignoring properties from the store. */
 	static KvEncryptionProperties properties(ConfigurableEnvironment environment) {
 		return StorePropertySource.binderWithoutStore(environment)
 			.bindOrCreate("kv.encryption", KvEncryptionProperties.class);
@@ -134,7 +136,8 @@ public final class EncryptionSecrets {
 			}
 		}
 		catch (IOException | IllegalArgumentException ex) {
-			// Configuring a secret is the remedy for a file that cannot be used.
+			// Only warn, since configuring a secret is the way to recover from an
+			// unusable file.
 			logger.warn("The generated secret in " + file + " is ignored: " + ex);
 		}
 	}
@@ -143,7 +146,7 @@ public final class EncryptionSecrets {
 		if (secret == null || secret.isBlank()) {
 			return;
 		}
-		// Spring Boot binds a placeholder without a value as it is.
+		// Spring Boot binds an unresolved placeholder as literal text.
 		if (secret.contains("${")) {
 			throw new InvalidPropertiesException("'" + property + "' contains a placeholder that has no value.",
 					"Set the property or the environment variable that it names, outside of the store.");

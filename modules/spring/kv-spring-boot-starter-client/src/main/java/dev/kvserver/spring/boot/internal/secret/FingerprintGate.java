@@ -34,10 +34,12 @@ import org.apache.commons.logging.LogFactory;
 
 /**
  * Compares the secrets of a client with the fingerprints in the store. An instance stores
- * its own if it has the current secret, which is the first, or if the store has none. One
- * that has nothing but previous secrets is admitted without a write, since old instances
- * restart during a rollout. Any other is refused. A generated secret that is left over in
- * its file is not stored, since every start with that file has it, however wrong it is.
+ * its own fingerprints if it has the current secret (the first stored fingerprint), or if
+ * the store has no fingerprints. An instance that has only previous secrets is admitted
+ * without a write, since old instances can restart during a rollout. Any other instance
+ * is rejected. The fingerprint of a leftover generated secret is not stored, since every
+ * instance that starts with that secret's file has the secret, even if its configured
+ * secret is wrong.
  *
  * <pre>
  * stored     instance   stored afterwards
@@ -49,9 +51,9 @@ import org.apache.commons.logging.LogFactory;
  * new        old        (refused)
  * </pre>
  *
- * The write is conditional, so of two instances that start at once, one is judged by the
- * fingerprints of the other. The requests are made in the background, and are repeated
- * until the store answers.
+ * The write is conditional, so if two instances start at the same time, one is checked
+ * against the other's fingerprints. The requests run in the background, and are retried
+ * until the store responds.
  */
 final class FingerprintGate implements SecretGate {
 
@@ -59,7 +61,7 @@ final class FingerprintGate implements SecretGate {
 
 	private static final Pattern FINGERPRINT = Pattern.compile("[0-9a-f]{32}");
 
-	/** Short, so that calls work soon after the store has returned. */
+	/** Short, so that calls work soon after the store is available again. */
 	private static final long OUTAGE_PAUSE_MILLIS = 100;
 
 	private static final long REFUSAL_PAUSE_MILLIS = 1000;
@@ -84,7 +86,10 @@ final class FingerprintGate implements SecretGate {
 
 	private final CompletableFuture<Boolean> attempted = new CompletableFuture<>();
 
-	/** Done after the first attempt or a few seconds, however many features wait. */
+	/**
+	 * Completes after the first attempt or after a few seconds. All features share this
+	 * timeout, so their waits do not add up.
+	 */
 	private final CompletableFuture<Boolean> prepared = this.attempted.copy();
 
 	FingerprintGate(StoreReader reader, StoreWriter writer, ClientScheduler scheduler, ValueEncryption encryption,
@@ -114,7 +119,11 @@ final class FingerprintGate implements SecretGate {
 		waitFor(this.prepared.completeOnTimeout(true, RequestTimeout.DEFAULT.toMillis(), TimeUnit.MILLISECONDS));
 	}
 
-	/** Also waits for a slow response, but not for minutes until there is a majority. */
+	/**
+	 * Waits for the first attempt, even if the response is slow. While the cluster is
+	 * still waiting for a majority, which can take minutes, this only waits a few
+	 * seconds.
+	 */
 	void awaitFirstAttempt() {
 		prepare();
 		if (this.scheduler.started().isDone()) {
@@ -147,7 +156,7 @@ final class FingerprintGate implements SecretGate {
 				logger.error("This instance refuses traffic. " + ex.getMessage());
 				this.onRefusal.accept(ex);
 			}
-			// An instance that a full store has admitted loses that admission.
+			// Overrides an earlier admission that was granted because the store was full.
 			this.verdict.obtrudeException(ex);
 		}
 		finally {
@@ -173,7 +182,7 @@ final class FingerprintGate implements SecretGate {
 	}
 
 	private void compareAndRecord(List<String> own) {
-		// No later start could have a secret that ends with this process.
+		// Do not record a per-process secret, since no later run could have it.
 		boolean temporary = own.get(0).equals(ValueEncryption.fingerprint(GeneratedSecrets.ofProcess()));
 		List<String> recorded = this.encryption.fingerprintsToRecord();
 		while (true) {
@@ -213,7 +222,7 @@ final class FingerprintGate implements SecretGate {
 		}
 		catch (KvException ex) {
 			if (!CallFailures.isUnavailable(ex)) {
-				// A store that refuses writes, such as a full one, must stay readable.
+				// A store that rejects writes, such as a full one, must stay readable.
 				this.verdict.complete(true);
 			}
 			throw ex;

@@ -24,14 +24,17 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Gives each client bean a {@link FingerprintGate} before other beans can use it. A
- * refusal fails the start. If it comes later, the application is unhealthy and refuses
- * traffic.
+ * Gives each client bean a {@link FingerprintGate} before other beans can use it. If the
+ * secrets are rejected during startup, startup fails. If they are rejected later, the
+ * application becomes unhealthy and refuses traffic.
  */
 public final class SecretCheck extends PhasedLifecycle
 		implements BeanPostProcessor, ApplicationListener<ApplicationReadyEvent> {
 
-	/** After the embedded server listens, and before requests and jobs are taken. */
+	/**
+	 * Starts after the embedded server is listening, and before requests and jobs are
+	 * accepted.
+	 */
 	private static final int PHASE = 0;
 
 	private static final Executor AFTER_A_SECOND = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS,
@@ -57,7 +60,9 @@ public final class SecretCheck extends PhasedLifecycle
 		return bean;
 	}
 
-	/** Further clients can have other secrets, so each has a key of its own. */
+	/**
+	 * Each client has its own fingerprint key, since clients can have different secrets.
+	 */
 	private FingerprintGate install(KvClient client, String bean) {
 		ClientParts parts = ClientInternals.of(client);
 		ConfigurableEnvironment environment = this.application.getEnvironment();
@@ -82,13 +87,17 @@ public final class SecretCheck extends PhasedLifecycle
 	}
 
 	/**
-	 * Returns why secrets were refused, with the remedy, or {@code null} if none were.
+	 * Returns the exception that explains why the secrets were rejected and how to fix
+	 * that, or {@code null} if they were not rejected.
 	 */
 	public @Nullable RuntimeException failure() {
 		return this.failure;
 	}
 
-	/** Fails the start after all, since Spring Boot is about to accept traffic. */
+	/**
+	 * Fails startup if the secrets have been rejected by now, since Spring Boot is about
+	 * to accept traffic.
+	 */
 	@Override
 	public void onApplicationEvent(ApplicationReadyEvent event) {
 		RuntimeException refusal = this.failure;
@@ -102,7 +111,7 @@ public final class SecretCheck extends PhasedLifecycle
 		DaemonThreads.ASYNC.execute(this::refuseTraffic);
 	}
 
-	/** Repeats itself, since any bean can declare the application ready. */
+	/** Runs every second, since any bean can mark the application as ready again. */
 	private void refuseTraffic() {
 		if (!this.application.isActive()) {
 			return;

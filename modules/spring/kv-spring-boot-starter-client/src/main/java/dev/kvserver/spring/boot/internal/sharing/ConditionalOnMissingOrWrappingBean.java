@@ -8,9 +8,10 @@ import java.lang.annotation.Target;
 import org.springframework.context.annotation.Conditional;
 
 /**
- * Matches if there is no bean of a type, or if each one takes that type or a subtype as a
- * parameter, and so needs another one to wrap. The annotated bean should be a
- * {@code @Fallback}, so that the wrapper is injected elsewhere.
+ * Matches if there is no bean of a type, or if every bean of that type is a wrapper. A
+ * wrapper takes the type or a subtype as a parameter, so it needs another bean to wrap.
+ * The annotated bean should be a {@code @Fallback}, so that the wrapper is injected
+ * elsewhere.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -42,7 +42,10 @@ public final class DeclaredBeans {
 					.anyMatch(type::isAssignableFrom);
 	}
 
-	/** Whether each bean of a type, if there is any, takes another as a parameter. */
+	/**
+	 * Whether every bean of a type takes another bean of that type as a parameter. Also
+	 * true if there are no beans of the type.
+	 */
 	boolean hasOnlyWrappers(Class<?> type) {
 		return names(type)
 			.allMatch((name) -> creators(name).flatMap((creator) -> Stream.of(creator.getParameterTypes()))
@@ -68,8 +71,9 @@ public final class DeclaredBeans {
 	}
 
 	/**
-	 * Spring's own classes are most of the beans, and searching them delays the start.
-	 * Applications such as PetClinic have the same prefix.
+	 * Whether a class belongs to Spring. Most beans do, and scanning them would slow down
+	 * startup. The application's packages are exempt, since applications such as
+	 * PetClinic also use Spring's package prefix.
 	 */
 	private boolean isSpringClass(String type) {
 		return type.startsWith("org.springframework.") && !(AutoConfigurationPackages.has(this.beans)

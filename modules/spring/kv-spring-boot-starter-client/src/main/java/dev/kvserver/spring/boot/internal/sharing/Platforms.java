@@ -15,8 +15,8 @@ final class Platforms {
 	}
 
 	/**
-	 * Returns the platform of the application, or {@code null}. Training runs have none,
-	 * though builds often run in a pod.
+	 * Returns the platform of the application, or {@code null}. Returns {@code null} for
+	 * a training run, since it is part of a build, which often runs in a pod.
 	 */
 	static @Nullable String current(Environment environment) {
 		return isTrainingRun() ? null : detect(environment);

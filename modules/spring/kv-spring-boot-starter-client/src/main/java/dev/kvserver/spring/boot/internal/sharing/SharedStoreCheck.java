@@ -23,14 +23,14 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
- * Checks that features which instances must share do not use a private store. On a
- * platform, a declared {@link SharedFeature} fails the start. Everything else causes one
- * warning, when the client reports the first use of such a feature.
+ * Checks that features that need a shared store are not used with a private store. On a
+ * cloud platform, declaring a {@link SharedFeature} causes startup to fail. In all other
+ * cases, one warning is logged when the client reports the first use of a shared feature.
  * <p>
- * The check runs when all beans exist, which is before requests and jobs. By then, a
- * single server has written its data directory, and the replicas could no longer simply
- * form a cluster. So the server also asks before it opens, and is refused if the bean
- * definitions already show the result.
+ * The check runs when all beans exist, but before requests and jobs are accepted. By
+ * then, a single server has written its data directory, and the replicas could no longer
+ * simply form a cluster. The server therefore also runs the check before it opens, and
+ * fails early if the bean definitions alone reveal the problem.
  */
 public final class SharedStoreCheck implements SmartInitializingSingleton {
 
@@ -53,7 +53,10 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 			4. Only one instance at a time, also during updates: set 'kv.server.mode=standalone'."""
 		.formatted(RAFT_PRESENT ? "" : "add 'dev.kvserver:kv-server-raft' and ");
 
-	/** Takes the place of the choices in a warning, mostly on a developer's machine. */
+	/**
+	 * Replaces {@link #CHOICES} in the warning, which mostly appears on a developer's
+	 * machine.
+	 */
 	private static final String HINT = "See docs/operate/deployment.md to share it, "
 			+ "or set 'kv.server.mode=standalone' for a single instance";
 
@@ -75,7 +78,7 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 	}
 
 	/**
-	 * Called before a server opens that other hosts do not share.
+	 * Called before opening a server that is not shared with other hosts.
 	 * @throws InvalidPropertiesException if the application must not start
 	 */
 	public void beforePrivateServerOpens() {
@@ -84,8 +87,8 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 				|| !this.beans.isAutoConfigured(KvConnectionDetails.class)) {
 			return;
 		}
-		// The bean of the properties must be bound later: they can contain the server's
-		// port.
+		// Bind only the endpoints. The properties bean must be bound later, since its
+		// values can refer to the server's port.
 		if (areLocal(Binder.get(this.environment)
 			.bind("kv.client.endpoints", Bindable.listOf(String.class))
 			.orElseGet(List::of))) {
@@ -115,7 +118,7 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 		if (!declared.isEmpty()) {
 			parts.features().use(declared);
 		}
-		// In a hierarchy, the context of the client warns for all.
+		// In a context hierarchy, only the context that defines the client warns.
 		if (this.beans.has(KvClient.class)) {
 			parts.features().onFirstUse((used) -> warn(sharing, declared.isEmpty() ? used : declared));
 		}

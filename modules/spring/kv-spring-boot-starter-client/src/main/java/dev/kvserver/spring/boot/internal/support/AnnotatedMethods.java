@@ -13,8 +13,8 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Finds methods with an annotation, which may be inherited or on another annotation. Each
- * bean of an application is searched, and nearly none has such a method. So overridden
- * methods, which are slow to resolve, are only resolved for the types that have one.
+ * bean of an application is searched, and nearly none has such a method. Resolving
+ * overridden methods is slow, so it is only done for types that have an annotated method.
  */
 public final class AnnotatedMethods {
 

@@ -16,7 +16,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 
 /**
- * Fails the start of an application that was processed ahead of time if a property that
+ * Fails startup if the application was processed ahead of time, and a property that
  * decides which beans exist has changed since then. Conditions are not evaluated again,
  * so the new value would be ignored.
  */
@@ -24,7 +24,7 @@ public final class AotPropertiesCheck implements BeanFactoryInitializationAotPro
 
 	private static final String EXPOSE = "kv.server.grpc.expose-on-application-server";
 
-	/** Takes the place of a default that depends on other beans. */
+	/** The placeholder for a default that depends on other beans. */
 	private static final String NOT_SET = "not set";
 
 	@Override

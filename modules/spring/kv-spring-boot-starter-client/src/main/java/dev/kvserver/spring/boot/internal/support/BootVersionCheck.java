@@ -11,9 +11,9 @@ import org.springframework.core.annotation.Order;
 import org.springframework.util.ClassUtils;
 
 /**
- * Fails the start on a Spring Boot or a library that is too old, before a class of it is
- * missed. It only uses what those versions have. Newer ones than the tested ones are
- * accepted.
+ * Fails startup if Spring Boot or a library is too old, before a missing class causes an
+ * obscure error. This check only uses APIs that the old versions have. Versions newer
+ * than the tested ones are accepted.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class BootVersionCheck implements ApplicationListener<ApplicationStartingEvent> {

@@ -12,10 +12,10 @@ import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What gauges have last read from the store. A thread reads it periodically and after a
- * scrape, so that a scrape never waits. Thread-safe.
+ * The latest sample that gauges have read from the store. A background thread refreshes
+ * it periodically and after each scrape, so that a scrape never waits. Thread-safe.
  *
- * @param <T> the type of what is read
+ * @param <T> the type of the sample
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the task handles its failures
 public final class GaugeSample<T> {
@@ -47,7 +47,10 @@ public final class GaugeSample<T> {
 		reader.scheduleWithFixedDelay(this::read, PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
 	}
 
-	/** Returns a figure of the last read, or NaN if there was none or it has failed. */
+	/**
+	 * Returns a value from the latest sample, or NaN if there is no sample yet or the
+	 * last read failed.
+	 */
 	public double get(ToDoubleFunction<T> figure) {
 		if (this.requested.compareAndSet(false, true)) {
 			this.reader.schedule(this::read, this.delay.toMillis(), TimeUnit.MILLISECONDS);

@@ -24,24 +24,29 @@ public final class GeneratedSecrets {
 	private GeneratedSecrets() {
 	}
 
-	/** For data that ends with the process. Restarts by the developer tools keep it. */
+	/**
+	 * Returns the secret for data that does not outlive the process. The secret survives
+	 * DevTools restarts.
+	 */
 	public static String ofProcess() {
 		return PROCESS_SECRET;
 	}
 
 	/**
-	 * Reads the secret in a file, which is created for its owner only if it is missing.
+	 * Reads the secret from a file. A missing file is created with a new secret and
+	 * owner-only permissions.
 	 */
 	public static synchronized String ofFile(Path file) {
 		try {
 			if (!Files.exists(file) || Files.size(file) == 0) {
 				try (FileChannel channel = FileChannel.open(file,
 						Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), OwnerOnly.FILE.attributes(file))) {
-					// Another process may be doing the same. On Windows, it could not
-					// read locked bytes, so the lock lies beyond the secret.
+					// Another process may be creating the file too. On Windows, it could
+					// not read locked bytes, so lock a region beyond the secret.
 					channel.lock(Integer.MAX_VALUE, 1, false);
 					if (channel.size() == 0) {
-						// Nobody must read a secret whose file can still vanish.
+						// Sync the directory first, so that nobody uses a secret whose
+						// file could be lost in a crash.
 						DirectorySync.sync(requireNonNull(file.toAbsolutePath().getParent()));
 						channel.write(StandardCharsets.UTF_8.encode(generate() + "\n"));
 						channel.force(true);

@@ -34,7 +34,7 @@ public final class KnownProperties {
 	private static final List<String> CONDITION_PROPERTIES = List.of("kv.registration.enabled",
 			"kv.server.devtools.keep-store", ServerMode.PROPERTY, "kv.server.grpc.expose-on-application-server");
 
-	/** Former names whose replacements are not similar. */
+	/** Renamed properties whose new names are too different to be found by similarity. */
 	private static final Map<String, String> RENAMED = Map.of("kvserverloggingaudit", "kv.server.interceptors.audit",
 			"kvserverobservationenabled", "kv.server.interceptors.observation", "kvserverenabled", ServerMode.PROPERTY);
 
@@ -110,8 +110,8 @@ public final class KnownProperties {
 	}
 
 	/**
-	 * Returns the object of a map or list that a name is in, such as
-	 * {@code kv.server.auth.users.app}, or {@code null}.
+	 * Returns the map entry or list element that contains a property, such as {@code
+	 * kv.server.auth.users.app}, or {@code null}.
 	 */
 	@Nullable ConfigurationPropertyName object(ConfigurationPropertyName name) {
 		return this.containers.keySet()
@@ -132,8 +132,8 @@ public final class KnownProperties {
 
 	/**
 	 * Whether an environment variable corresponds to one of the properties.
-	 * @param objects the objects in other sources. Only their names can have several
-	 * words
+	 * @param objects the map entries that other property sources define. A variable can
+	 * only refer to a multi-word map key if the key is among them
 	 */
 	boolean containsVariable(String name, Collection<ConfigurationPropertyName> objects) {
 		boolean ofObject = Stream

@@ -10,8 +10,8 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 
 /**
  * Sets options of the server from properties. Options check their values, but do not know
- * the names of the properties. So they are checked after each property: if that fails,
- * this property is invalid. Not thread-safe.
+ * the names of the properties. The options are therefore validated after each property is
+ * set, so that a failure can be attributed to that property. Not thread-safe.
  *
  * @param <B> the builder of the options
  */

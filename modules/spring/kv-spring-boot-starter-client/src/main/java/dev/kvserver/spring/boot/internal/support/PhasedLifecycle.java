@@ -3,8 +3,8 @@ package dev.kvserver.spring.boot.internal.support;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * A lifecycle with a fixed phase. A subclass decides at which step of its start and of
- * its stop it counts as running.
+ * A lifecycle with a fixed phase. A subclass decides at which point in {@code start()}
+ * and {@code stop()} the running state changes.
  */
 public abstract class PhasedLifecycle implements SmartLifecycle {
 

@@ -98,7 +98,10 @@ public final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 		});
 	}
 
-	/** Returns the objects of maps and lists, except those of environment variables. */
+	/**
+	 * Checks the sources, and returns the map entries and list elements that they define.
+	 * Environment variables are skipped.
+	 */
 	private static Collection<ConfigurationPropertyName> check(Iterable<ConfigurationPropertySource> sources,
 			KnownProperties known) {
 		List<ConfigurationPropertyName> objects = new ArrayList<>();
@@ -121,7 +124,10 @@ public final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 		return objects;
 	}
 
-	/** Rejects names that relaxed binding would give the same password or roles. */
+	/**
+	 * Rejects map keys that relaxed binding treats as equal. Two users with such names
+	 * would get the same password or roles.
+	 */
 	private static void requireDistinct(List<ConfigurationPropertyName> objects) {
 		Map<String, String> spellings = new HashMap<>();
 		for (ConfigurationPropertyName object : objects) {

@@ -12,7 +12,7 @@ import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /**
- * Lets a context start in which a test has mocked beans of this starter. A mock is
+ * Allows a context to start when a test has mocked beans of this starter. A mock is
  * created without a constructor, so its fields are not set.
  */
 public final class MockedBeans implements BeanPostProcessor {
@@ -23,12 +23,15 @@ public final class MockedBeans implements BeanPostProcessor {
 		this.beans = beans;
 	}
 
-	/** Whether a client is a mock. A spy is none. */
+	/** Whether a client is a mock. A spy does not count as a mock. */
 	public static boolean isMock(KvClient client) {
 		return ReflectionTestUtils.getField(client, "store") == null;
 	}
 
-	/** A {@code @MockitoBean} is a singleton by now, and is not post-processed. */
+	/**
+	 * Completes mocks that are already registered as singletons, since a
+	 * {@code @MockitoBean} is not post-processed.
+	 */
 	void completeSingletons() {
 		for (String name : this.beans.getSingletonNames()) {
 			completeMockedClient(this.beans.getSingleton(name), name);
@@ -41,7 +44,10 @@ public final class MockedBeans implements BeanPostProcessor {
 		return bean;
 	}
 
-	/** Other beans are built on the parts of a client, not on its methods. */
+	/**
+	 * Gives a mocked client its internal parts, since other beans use these parts rather
+	 * than the client's methods.
+	 */
 	private void completeMockedClient(@Nullable Object bean, String name) {
 		if (bean instanceof KvClient client && isMock(client)) {
 			KvClient rejecting = KvClient.builder(new RejectingStore())

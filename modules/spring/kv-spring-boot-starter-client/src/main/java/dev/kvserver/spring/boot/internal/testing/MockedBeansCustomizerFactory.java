@@ -24,9 +24,11 @@ final class MockedBeansCustomizerFactory implements ContextCustomizerFactory {
 		@Override
 		public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
 			MockedBeans mocks = new MockedBeans(context.getBeanFactory());
-			// This precedes the post-processors that are beans, which may use the client.
+			// Added directly, so that it runs before post-processor beans, which may use
+			// the client.
 			context.getBeanFactory().addBeanPostProcessor(mocks);
-			// As a bean, this follows the one that creates the mocks.
+			// Registered as a bean, so that it runs after the post-processor that creates
+			// the mocks.
 			BeanFactoryPostProcessor overrides = (beans) -> mocks.completeSingletons();
 			context.getBeanFactory().registerSingleton("kvMockedBeans", overrides);
 		}

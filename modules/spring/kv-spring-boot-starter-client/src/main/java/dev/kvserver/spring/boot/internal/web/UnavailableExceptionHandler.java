@@ -13,17 +13,17 @@ import org.springframework.web.server.ServerWebExchange;
 import org.springframework.web.server.WebExceptionHandler;
 
 /**
- * Gives WebFlux the status 503 for an unavailable or full store. The response has no
- * body: a session is saved while its response is committed, and after a failure of that,
- * a servlet container accepts no second body.
+ * Responds with 503 in WebFlux if the store is unavailable or full. The response has no
+ * body: the session is saved while the response is being committed, and if that save
+ * fails, a servlet container does not accept a second body.
  */
 public final class UnavailableExceptionHandler implements WebExceptionHandler, Ordered {
 
 	private final UnavailableRequests requests = new UnavailableRequests();
 
 	/**
-	 * The order of Spring Boot's handler. This bean is registered before that one, and
-	 * after those of the application.
+	 * Returns the same order as Spring Boot's error handler. This bean is registered
+	 * before Spring Boot's handler, and after the application's handlers.
 	 */
 	@Override
 	public int getOrder() {
@@ -40,7 +40,8 @@ public final class UnavailableExceptionHandler implements WebExceptionHandler, O
 		response.getHeaders().clearContentHeaders();
 		response.getHeaders().remove(HttpHeaders.LOCATION);
 		UnavailableRequests.HEADERS.forEach(response.getHeaders()::set);
-		// This commit may be the one that saves the session. The next one does not.
+		// This commit may try to save the session and fail. A second commit does not save
+		// the session again.
 		return response.setComplete().onErrorResume(this.requests::report, (again) -> response.setComplete());
 	}
 

@@ -12,9 +12,9 @@ import org.springframework.core.Ordered;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Responds with 503 if the store is unavailable, and the application has not handled
- * that. The body is its error page, or plain text if that page needs the store or a
- * login.
+ * Responds with 503 if the store is unavailable, and the application has not handled the
+ * failure. The body is the application's error page, or plain text if that page needs the
+ * store or a login.
  */
 public final class UnavailableFilter extends OncePerRequestFilter implements Ordered {
 
@@ -22,7 +22,7 @@ public final class UnavailableFilter extends OncePerRequestFilter implements Ord
 
 	private final UnavailableRequests requests = new UnavailableRequests();
 
-	/** Inside the filter for observations, and around those of sessions and security. */
+	/** Runs after the observation filter, and before the session and security filters. */
 	@Override
 	public int getOrder() {
 		return Ordered.HIGHEST_PRECEDENCE + 2;
@@ -87,7 +87,10 @@ public final class UnavailableFilter extends OncePerRequestFilter implements Ord
 		response.getWriter().write(UnavailableRequests.MESSAGE);
 	}
 
-	/** Is not committed when Spring Security denies access to the error page. */
+	/**
+	 * A response wrapper that stays uncommitted when Spring Security denies access to the
+	 * error page.
+	 */
 	private static final class ErrorPageResponse extends HttpServletResponseWrapper {
 
 		ErrorPageResponse(HttpServletResponse response) {

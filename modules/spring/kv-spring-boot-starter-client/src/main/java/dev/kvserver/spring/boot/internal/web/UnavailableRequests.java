@@ -9,17 +9,22 @@ import org.apache.commons.logging.LogFactory;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.Throttle;
 
-/** What servlet and reactive applications share for a response with 503. Thread-safe. */
+/**
+ * Support for 503 responses, shared by servlet and reactive applications. Thread-safe.
+ */
 final class UnavailableRequests {
 
-	/** The reason names the addresses of members, so it is only logged. */
+	/**
+	 * A generic message. The actual cause is only logged, since it contains member
+	 * addresses.
+	 */
 	static final String MESSAGE = "The service is temporarily unavailable";
 
 	static final Map<String, String> HEADERS = Map.of("Retry-After", "5", "Cache-Control", "no-store");
 
 	private static final Log logger = LogFactory.getLog(UnavailableRequests.class);
 
-	/** The causes of an exception can form a cycle. */
+	/** Limits the search, since an exception's causes can form a cycle. */
 	private static final int MAX_CAUSES = 20;
 
 	private final Throttle warnings = new Throttle(Duration.ofSeconds(10));
@@ -42,7 +47,7 @@ final class UnavailableRequests {
 
 	private void log(Throwable cause) {
 		if (this.warnings.tryAcquire()) {
-			// Further lines are a stack trace of gRPC.
+			// Log only the first line, since the rest is a gRPC stack trace.
 			logger.warn("Web requests that need the store get 503. "
 					+ String.valueOf(cause.getMessage()).lines().findFirst().orElse(""));
 		}

@@ -27,25 +27,32 @@ import org.springframework.util.StringUtils;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Looks behind the wrappers of a data source, without asking it for a connection. Spring
- * Boot's {@code DataSourceUnwrapper} would pass through a router, to whichever database
- * is current.
+ * Unwraps a data source without asking it for a connection. Spring Boot's {@code
+ * DataSourceUnwrapper} would unwrap a routing data source to whichever database is its
+ * current target.
  */
 public final class DataSourceBeans {
 
-	/** These databases also have URLs for their servers, which are not embedded. */
+	/**
+	 * Matches the URLs of embedded H2, HSQLDB and Derby databases, but not their server
+	 * URLs.
+	 */
 	private static final Pattern EMBEDDED = Pattern
 		.compile("(?i)jdbc:([\\w-]+:)*(h2|hsqldb|derby):(?!(tcp|ssl|hsqls?|https?):|//).*");
 
 	/**
-	 * The last one is that of p6spy's starter. Other subclasses exist to change the
-	 * login, the schema or the role.
+	 * Wrappers that do not change their connections. The last entry belongs to the p6spy
+	 * starter. Other {@code DelegatingDataSource} subclasses usually change the login,
+	 * the schema or the role.
 	 */
 	private static final Set<String> NEUTRAL = Set.of(DelegatingDataSource.class.getName(),
 			LazyConnectionDataSourceProxy.class.getName(), TransactionAwareDataSourceProxy.class.getName(),
 			"com.github.gavlyukovskiy.boot.jdbc.decorator.DecoratedDataSource");
 
-	/** What a proxy of another library can be asked for, from the outside inwards. */
+	/**
+	 * The types to try when unwrapping another library's proxy, from outermost to
+	 * innermost.
+	 */
 	private static final List<Class<? extends DataSource>> WRAPPED = List.of(AbstractRoutingDataSource.class,
 			DelegatingDataSource.class, HikariDataSource.class, EmbeddedDatabase.class,
 			AbstractDriverBasedDataSource.class);
@@ -54,8 +61,8 @@ public final class DataSourceBeans {
 	}
 
 	/**
-	 * Returns where a bean now gets its connections: a pool of HikariCP, or a data source
-	 * that opens a new one for each call.
+	 * Returns the data source from which a bean currently gets its connections: a
+	 * HikariCP pool, or a data source that opens a new connection for each call.
 	 * @throws InvalidPropertiesException if it is neither
 	 */
 	static DataSource origin(DataSource source) {
@@ -106,7 +113,8 @@ public final class DataSourceBeans {
 		DataSource pool = unwrap(source, HikariDataSource.class);
 		for (Class<? extends DataSource> type : WRAPPED) {
 			DataSource inner = type.isInstance(source) ? null : unwrap(source, type);
-			// A running pool also gives out what it wraps itself.
+			// Do not unwrap past the pool: a running pool also exposes the data source
+			// that it wraps.
 			if (inner != null && (pool == null || unwrap(inner, HikariDataSource.class) != null)) {
 				return inner;
 			}
@@ -139,7 +147,8 @@ public final class DataSourceBeans {
 			return source.isWrapperFor(type) ? source.unwrap(type) : null;
 		}
 		catch (SQLException | RuntimeException ex) {
-			// It does not tell what it wraps, or is a router without a current target.
+			// The data source cannot be unwrapped, or is a router without a current
+			// target.
 			return null;
 		}
 	}

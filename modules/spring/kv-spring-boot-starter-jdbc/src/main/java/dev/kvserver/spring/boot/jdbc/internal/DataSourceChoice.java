@@ -39,7 +39,8 @@ public final class DataSourceChoice {
 	}
 
 	/**
-	 * Creates the bean that it needs, but does not connect.
+	 * Chooses the data source. This may create the {@code DataSource} bean, but does not
+	 * open a connection.
 	 * @throws InvalidPropertiesException if the database is not known
 	 */
 	public StoreConnections choose(ObjectProvider<DataSource> qualified,
@@ -60,7 +61,8 @@ public final class DataSourceChoice {
 		if (!StringUtils.hasText(this.properties.getUrl())) {
 			DataSource bean = applicationSources.getIfUnique();
 			if (bean != null) {
-				// A router is refused even if its current target is embedded.
+				// A routing data source is rejected even if its current target is
+				// embedded.
 				return DataSourceBeans.isEmbedded(DataSourceBeans.origin(bean)) ? null
 						: new FollowingPool(bean, this.properties);
 			}
@@ -71,7 +73,10 @@ public final class DataSourceChoice {
 		return DeclaredDataSource.pool(declared(), this.properties);
 	}
 
-	/** An application that runs no SQL, or only with R2DBC, has no bean to follow. */
+	/**
+	 * Builds the data source from properties, since an application that runs no SQL, or
+	 * only uses R2DBC, has no {@code DataSource} bean.
+	 */
 	private HikariDataSource declared() {
 		HikariDataSource declared = DeclaredDataSource.bind(this.properties, Binder.get(this.context.getEnvironment()));
 		if (!StringUtils.hasText(this.properties.getUrl())

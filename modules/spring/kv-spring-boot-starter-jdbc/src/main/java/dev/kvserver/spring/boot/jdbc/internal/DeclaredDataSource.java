@@ -16,7 +16,10 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.util.StringUtils;
 
-/** The data source that properties describe, where there is no bean to follow. */
+/**
+ * The data source that the properties describe, used when the store does not follow a
+ * {@code DataSource} bean.
+ */
 final class DeclaredDataSource {
 
 	private static final Log logger = LogFactory.getLog(DeclaredDataSource.class);
@@ -25,8 +28,9 @@ final class DeclaredDataSource {
 	}
 
 	/**
-	 * Returns a pool that is never started, and may have no URL. It has the store's own
-	 * URL, or else it is bound as Spring Boot binds the application's.
+	 * Returns a pool that is never started, and may have no URL. The pool gets the
+	 * store's own URL if that is set. Otherwise, it is bound from {@code
+	 * spring.datasource}, as in Spring Boot.
 	 */
 	static HikariDataSource bind(JdbcStoreProperties properties, Binder binder) {
 		HikariDataSource declared = new HikariDataSource();
@@ -65,15 +69,16 @@ final class DeclaredDataSource {
 	}
 
 	/**
-	 * A driver registers itself when it is loaded. The JDK only looks for drivers once,
-	 * which in a servlet container is before the application is deployed.
+	 * Loads the JDBC drivers, so that they register themselves. The JDK only looks for
+	 * drivers once, which in a servlet container is before the application is deployed.
 	 */
 	private static void registerDrivers() {
 		try {
 			ServiceLoader.load(Driver.class).forEach((driver) -> logger.debug("Found " + driver.getClass()));
 		}
 		catch (ServiceConfigurationError ex) {
-			// It may be that of another database. Otherwise the pool reports it.
+			// The driver may be for another database. If the store needs it, the pool
+			// reports the error.
 			logger.debug("A JDBC driver cannot be loaded", ex);
 		}
 	}

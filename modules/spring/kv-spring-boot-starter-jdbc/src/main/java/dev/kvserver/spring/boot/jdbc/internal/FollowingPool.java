@@ -21,26 +21,30 @@ import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.util.StringUtils;
 
 /**
- * The pool of the store, which connects as another data source does. It never borrows
- * from that one: if all its connections were held by threads that wait for the store,
- * nothing would go on. If the pool behind the data source is replaced, as in the refresh
- * scope, so is this one. Thread-safe.
+ * The store's connection pool, which follows another data source by copying its
+ * connection settings. It never borrows connections from that data source: if they were
+ * all held by threads that wait for the store, the application would deadlock. If the
+ * pool behind the followed data source is replaced, as in the refresh scope, the store's
+ * pool is replaced too. Thread-safe.
  */
 final class FollowingPool extends AbstractDataSource implements DedicatedPool {
 
-	/** With it, HikariCP calls the getters, which a subclass can override. */
+	/**
+	 * If this system property is set, HikariCP calls the username and password getters,
+	 * which a subclass can override.
+	 */
 	private static final String LEGACY_LOGIN = "com.zaxxer.hikari.legacy.supportUserPassDataSourceOverride";
 
 	private final DataSource followed;
 
 	private final JdbcStoreProperties properties;
 
-	/** What the pool was made from. Guarded by this. */
+	/** The data source that the pool was copied from. Guarded by this. */
 	private Origin origin;
 
 	private volatile StorePool pool;
 
-	/** Does not connect, and needs no closing before its first use. */
+	/** Does not connect, so a pool that was never used need not be closed. */
 	FollowingPool(DataSource followed, JdbcStoreProperties properties) {
 		this.followed = followed;
 		this.properties = properties;
@@ -80,7 +84,10 @@ final class FollowingPool extends AbstractDataSource implements DedicatedPool {
 				: other.getCredentials();
 	}
 
-	/** The failure must not be one that shows the URL, which can contain a password. */
+	/**
+	 * Creates an exception that Spring Boot reports without the property value, since the
+	 * URL can contain a password.
+	 */
 	static InvalidPropertiesException unusable(IllegalArgumentException cause) {
 		return new InvalidPropertiesException("The database cannot keep the KV store. " + cause.getMessage() + ".",
 				"Correct that, or set 'url', 'username' and 'password' in 'kv.server.store.jdbc' to another "
@@ -104,7 +111,8 @@ final class FollowingPool extends AbstractDataSource implements DedicatedPool {
 
 	private StorePool current() throws SQLException {
 		try {
-			// This can create a bean, so it must not hold the lock that closing needs.
+			// Origin.of can create a bean, so call it without the lock that close()
+			// needs.
 			return follow(Origin.of(this.followed));
 		}
 		catch (RuntimeException ex) {
@@ -144,7 +152,10 @@ final class FollowingPool extends AbstractDataSource implements DedicatedPool {
 		this.pool.close();
 	}
 
-	/** The catalog, which is the database in MySQL, can change while a pool runs. */
+	/**
+	 * Includes the catalog (the database in MySQL), since it can change while a pool is
+	 * running.
+	 */
 	private record Origin(DataSource source, @Nullable String catalog) {
 
 		static Origin of(DataSource bean) {

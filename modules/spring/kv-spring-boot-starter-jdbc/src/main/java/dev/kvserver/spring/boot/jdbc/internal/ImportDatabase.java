@@ -17,7 +17,10 @@ import dev.kvserver.spring.boot.server.properties.JdbcStoreProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.util.StringUtils;
 
-/** The database of the properties that are known during an import of configuration. */
+/**
+ * The database described by the properties that are available while configuration is
+ * imported.
+ */
 final class ImportDatabase implements BootstrapDatabase {
 
 	private static final int TIMEOUT_SECONDS = 10;
@@ -56,7 +59,10 @@ final class ImportDatabase implements BootstrapDatabase {
 		}
 	}
 
-	/** Only a connection knows the schema, which initial SQL or a role can choose. */
+	/**
+	 * Returns the location of the tables. This needs a connection, since initialization
+	 * SQL or the user's role can select the schema.
+	 */
 	private static String place(JdbcDatabase database) {
 		try (Connection connection = database.dataSource().getConnection()) {
 			String schema = connection.getSchema();
@@ -76,7 +82,7 @@ final class ImportDatabase implements BootstrapDatabase {
 		this.pool.close();
 	}
 
-	/** Is listed in {@code META-INF/spring.factories}. */
+	/** Listed in {@code META-INF/spring.factories}. */
 	static final class OfProperties implements BootstrapDatabase.Provider {
 
 		@Override

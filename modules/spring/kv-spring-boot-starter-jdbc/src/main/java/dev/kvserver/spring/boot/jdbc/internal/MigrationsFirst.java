@@ -12,8 +12,8 @@ import org.springframework.core.env.Environment;
 
 /**
  * Opens the server after Flyway, Liquibase and the application's scripts have run. They
- * may create its tables, and Flyway refuses a schema that has tables before its first
- * run.
+ * may create the store's tables, and Flyway rejects a schema that has tables before its
+ * first run.
  */
 final class MigrationsFirst implements DependsOnDatabaseInitializationDetector {
 
@@ -26,8 +26,8 @@ final class MigrationsFirst implements DependsOnDatabaseInitializationDetector {
 	@Override
 	public Set<String> detect(ConfigurableListableBeanFactory beans) {
 		Binder binder = Binder.get(this.environment);
-		// Deferred scripts wait for JPA, which waits for the cache manager and its
-		// server.
+		// Deferred scripts wait for JPA, which waits for the cache manager and thus for
+		// the server. Waiting for them would be a circular dependency.
 		boolean deferred = binder.bind("spring.jpa.defer-datasource-initialization", Boolean.class)
 			.orElseGet(() -> false);
 		boolean used = binder.bind("kv.server.store.type", StoreType.class)

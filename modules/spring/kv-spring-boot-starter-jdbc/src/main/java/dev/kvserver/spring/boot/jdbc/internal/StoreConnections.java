@@ -9,7 +9,10 @@ import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import dev.kvserver.spring.boot.server.properties.JdbcStoreProperties;
 import dev.kvserver.spring.boot.server.properties.JdbcStoreProperties.InitializeSchema;
 
-/** The data source of the store. Closing it only closes a pool that is our own. */
+/**
+ * The data source of the store. Closing this object only closes the pool if the starter
+ * created it.
+ */
 public final class StoreConnections implements AutoCloseable {
 
 	/** The store is not in a database. */
