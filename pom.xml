@@ -35,6 +35,10 @@
 		<module>proto</module>
 		<module>kv-server-core</module>
 		<module>kv-spring-boot-starter</module>
+		<!--
+		The sample has Spring Boot's parent, so the properties that also apply to it are in .mvn/maven.config. One of them
+		keeps its jar plain, since the cluster sample depends on it.
+		-->
 		<module>sample-app</module>
 		<module>modules</module>
 		<module>tests</module>
@@ -50,7 +54,6 @@
 		<maven.deploy.skip>false</maven.deploy.skip>
 		<!-- The usual build only runs tests without a tag. See docs/contribute/tests.md -->
 		<groups>none()</groups>
-		<maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 		<!-- The class archive of the command takes half a minute. -->
 		<class-archive.skip>true</class-archive.skip>
 		<!--
@@ -611,7 +614,7 @@
 			</properties>
 		</profile>
 		<profile>
-			<!-- A test that is named with -Dtest runs whatever its tag is. The modules that it needs have no such test. -->
+			<!-- A test that is named with -Dtest runs whatever its tag is. -->
 			<id>named-tests</id>
 			<activation>
 				<property>
@@ -621,7 +624,6 @@
 			<properties>
 				<groups/>
 				<skipITs>true</skipITs>
-				<surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
 			</properties>
 		</profile>
 		<profile>

@@ -15,10 +15,8 @@
 
 	<properties>
 		<java.version>17</java.version>
-		<!-- A copy of this project does not need these three, which are for the build of KV Server. -->
+		<!-- An application is not published to a Maven repository. -->
 		<maven.deploy.skip>true</maven.deploy.skip>
-		<maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-		<surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
 	</properties>
 
 	<dependencies>
@@ -64,12 +62,9 @@
 			<plugin>
 				<groupId>org.springframework.boot</groupId>
 				<artifactId>spring-boot-maven-plugin</artifactId>
-				<configuration>
-					<!-- Keeps the plain jar beside the executable one, since the cluster sample depends on it. -->
-					<classifier>exec</classifier>
-				</configuration>
 			</plugin>
 			<plugin>
+				<!-- Only runs on request: 'mvn spring-javaformat:apply' formats the sources in Spring's style. -->
 				<groupId>io.spring.javaformat</groupId>
 				<artifactId>spring-javaformat-maven-plugin</artifactId>
 				<version>0.0.48</version>

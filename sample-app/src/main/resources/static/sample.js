@@ -252,8 +252,9 @@ function setting(id, ...texts) {
 	byId(id).querySelectorAll('dd').forEach((line, i) => line.replaceChildren(texts[i]));
 }
 
-// Turns 'PT1M30S' into '1 min 30 s'.
-const duration = (iso) => iso.slice(2).replace('H', ' h ').replace('M', ' min ').replace('S', ' s').trim();
+// Turns 'PT1M30S' into '1 min 30 s', with a no-break space between each number and its unit.
+const UNITS = { H: 'h', M: 'min', S: 's' };
+const duration = (iso) => iso.slice(2).replace(/[HMS]/g, (unit) => `\u00a0${UNITS[unit]} `).trim();
 
 // The Actuator reports what is in force, whether it comes from a property or from a bean.
 async function showSettings() {

@@ -2,6 +2,7 @@ package dev.kvserver.sample;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
@@ -16,11 +17,11 @@ import dev.kvserver.client.data.KvEntry;
  */
 record Contest(String self, boolean joined, List<Entrant> entrants) {
 
-	static Contest read(KvClient client, String name, String self, boolean joined) {
+	static Contest read(KvClient client, String name, Function<KvEntry, String> identity, String self, boolean joined) {
 		List<Entrant> entrants = client.getAll(name + "/")
 			.stream()
 			.sorted(Comparator.comparingLong(KvEntry::createRevision))
-			.map((key) -> new Entrant(key.text().replaceFirst("^holder=", ""), key.createRevision()))
+			.map((key) -> new Entrant(identity.apply(key), key.createRevision()))
 			.toList();
 		return new Contest(self, joined, entrants);
 	}

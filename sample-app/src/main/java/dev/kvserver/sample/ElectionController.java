@@ -2,6 +2,7 @@ package dev.kvserver.sample;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvElection;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,7 +38,7 @@ class ElectionController {
 
 	@GetMapping
 	Contest show() {
-		return Contest.read(this.client, "leaders/" + NAME, this.identity, this.candidate != null);
+		return Contest.read(this.client, "leaders/" + NAME, KvEntry::text, this.identity, this.candidate != null);
 	}
 
 	@PutMapping

@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,12 @@ class LockController {
 
 	@GetMapping
 	Contest show() {
-		return Contest.read(this.client, "locks/" + NAME, this.identity, waitsOrHolds());
+		return Contest.read(this.client, "locks/" + NAME, LockController::holder, this.identity, waitsOrHolds());
+	}
+
+	/** The reference page "Key layout" specifies the value of a lock's key. */
+	private static String holder(KvEntry key) {
+		return key.text().replaceFirst("^holder=", "");
 	}
 
 	@PutMapping

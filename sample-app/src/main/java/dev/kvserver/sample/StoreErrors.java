@@ -3,7 +3,6 @@ package dev.kvserver.sample;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
-import io.grpc.StatusRuntimeException;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ProblemDetail;
 import org.springframework.http.ResponseEntity;
@@ -11,7 +10,7 @@ import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
 
 /**
- * Maps errors of the store and of gRPC calls to HTTP responses.
+ * Maps errors of the store to HTTP responses.
  */
 @RestControllerAdvice
 class StoreErrors {
@@ -25,7 +24,7 @@ class StoreErrors {
 		return ProblemDetail.forStatusAndDetail(status, ex.getMessage());
 	}
 
-	@ExceptionHandler({ KvTimeoutException.class, KvException.class, StatusRuntimeException.class })
+	@ExceptionHandler({ KvTimeoutException.class, KvException.class })
 	ResponseEntity<ProblemDetail> unavailable() {
 		return ResponseEntity
 			.of(ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE, "no server is available"))

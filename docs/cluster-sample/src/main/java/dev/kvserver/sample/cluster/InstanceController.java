@@ -8,10 +8,15 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import dev.kvserver.spring.boot.server.KvClusterLeaderEvent;
+import io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.event.EventListener;
 import org.springframework.grpc.client.GrpcChannelFactory;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.ProblemDetail;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -67,6 +72,14 @@ class InstanceController {
 	@GetMapping("/next")
 	String next() {
 		return this.anyInstance.get(Empty.getDefaultInstance()).getValue();
+	}
+
+	@ExceptionHandler(StatusRuntimeException.class)
+	ResponseEntity<ProblemDetail> callFailed() {
+		return ResponseEntity
+			.of(ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE, "no instance is available"))
+			.header("Retry-After", "5")
+			.build();
 	}
 
 	/**

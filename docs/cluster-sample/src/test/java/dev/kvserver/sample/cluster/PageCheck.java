@@ -87,7 +87,7 @@ final class PageCheck implements WebSocket.Listener {
 		checkStarter(tab);
 		showsText(tab, "#store dd", "^Memory$");
 		showsText(tab, "#interceptors dd", "^audit . callCounter$");
-		showsText(tab, "#keepalive", "every 10 s.*after 1 min of silence, and waits 20 s");
+		showsText(tab, "#keepalive", "every 10\\xa0s.*after 1\\xa0min of silence, and waits 20\\xa0s");
 		showsText(tab, "#calls", "\\d+ KV.Put");
 		showsText(tab, "#ports li:last-child", "^grpc (localhost|127.0.0.1):\\d+ Spring Boot");
 		showsText(tab, "#ports code",
@@ -102,7 +102,7 @@ final class PageCheck implements WebSocket.Listener {
 		showsText(tab, "#status", "^live$");
 		showsText(tab, "#store", "RocksDB.+data");
 		showsText(tab, "#interceptors dd", "^audit$");
-		showsText(tab, "#keepalive", "every 5 s.*after 2 h of silence, and waits 20 s");
+		showsText(tab, "#keepalive", "every 5\\xa0s.*after 2\\xa0h of silence, and waits 20\\xa0s");
 		evaluate(tab, "location.pathname = '/cluster.html'");
 		showsText(tab, "#instance-list", "leads cluster-sample@\\S+ serves this page");
 		showsText(tab, "#cluster-leader", "^cluster-sample$");
