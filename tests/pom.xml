@@ -26,6 +26,7 @@
 		<module>performance/kv-benchmarks</module>
 		<module>system/kv-conformance</module>
 		<module>system/kv-flood</module>
+		<module>system/kv-samples</module>
 		<module>../docs/cluster-sample</module>
 	</modules>
 

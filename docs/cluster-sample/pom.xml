@@ -68,39 +68,6 @@
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-starter-grpc-client</artifactId>
 		</dependency>
-		<dependency>
-			<groupId>dev.kvserver</groupId>
-			<artifactId>kv-spring-boot-starter-test</artifactId>
-			<scope>test</scope>
-			<exclusions>
-				<exclusion>
-					<!-- No test has mocks, and Spring would take seconds to attach Mockito's agent. -->
-					<groupId>org.mockito</groupId>
-					<artifactId>*</artifactId>
-				</exclusion>
-			</exclusions>
-		</dependency>
-		<dependency>
-			<groupId>dev.kvserver</groupId>
-			<artifactId>kv-test-support</artifactId>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
-			<groupId>io.micrometer</groupId>
-			<artifactId>micrometer-registry-otlp</artifactId>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
-			<groupId>io.opentelemetry.proto</groupId>
-			<artifactId>opentelemetry-proto</artifactId>
-			<version>${opentelemetry-proto.version}</version>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
-			<groupId>org.springframework.boot</groupId>
-			<artifactId>spring-boot-webmvc-test</artifactId>
-			<scope>test</scope>
-		</dependency>
 	</dependencies>
 
 	<build>
@@ -113,21 +80,14 @@
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-jar-plugin</artifactId>
 				<configuration>
-					<!-- Otherwise, the executable jar would not contain changes of the server alone. -->
-					<forceCreation>true</forceCreation>
+					<!-- tests/system/kv-samples depends on the plain jar. -->
+					<outputDirectory>${project.build.directory}/plain</outputDirectory>
 					<archive>
 						<manifestEntries>
 							<!-- RocksDB and Netty load native libraries; newer JDKs warn without this. -->
 							<Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
 						</manifestEntries>
 					</archive>
-				</configuration>
-			</plugin>
-			<plugin>
-				<groupId>org.apache.maven.plugins</groupId>
-				<artifactId>maven-surefire-plugin</artifactId>
-				<configuration>
-					<forkCount>2</forkCount>
 				</configuration>
 			</plugin>
 			<plugin>
@@ -139,6 +99,8 @@
 						<configuration>
 							<!-- Overrides .mvn/maven.config. -->
 							<skip>false</skip>
+							<!-- The plain jar remains the module's artifact. -->
+							<attach>false</attach>
 						</configuration>
 					</execution>
 				</executions>
@@ -222,33 +184,6 @@
 											<arg line="--server.port=0" />
 										</exec>
 									</target>
-								</configuration>
-							</execution>
-						</executions>
-					</plugin>
-				</plugins>
-			</build>
-		</profile>
-		<profile>
-			<!-- Also checks the sources of sample-app, whose POM has Spring Boot's parent and not ours. -->
-			<id>error-prone</id>
-			<build>
-				<plugins>
-					<plugin>
-						<groupId>org.apache.maven.plugins</groupId>
-						<artifactId>maven-compiler-plugin</artifactId>
-						<executions>
-							<execution>
-								<id>sample-app</id>
-								<goals>
-									<goal>testCompile</goal>
-								</goals>
-								<configuration>
-									<compileSourceRoots>
-										<root>${project.basedir}/../../sample-app/src/main/java</root>
-										<root>${project.basedir}/../../sample-app/src/test/java</root>
-									</compileSourceRoots>
-									<outputDirectory>${project.build.directory}/checked-classes</outputDirectory>
 								</configuration>
 							</execution>
 						</executions>

@@ -1,5 +1,5 @@
 # Cases for 'promtool test rules'. In each one, alerts fire for the job 'bad', and none for similar values of other jobs.
-rule_files: [../../../../monitoring/alerts.yml]
+rule_files: [../../../../../../docs/monitoring/alerts.yml]
 evaluation_interval: 1m
 tests:
   - name: no leader, not during an election

@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** The alert rules and the dashboard of the documentation, and their tools. */
 final class MonitoringFiles {
 
-	static final Path ALERTS = Path.of("..", "monitoring", "alerts.yml").toAbsolutePath();
+	static final Path ALERTS = Path.of("../../../docs/monitoring/alerts.yml").toAbsolutePath();
 
 	private MonitoringFiles() {
 	}
