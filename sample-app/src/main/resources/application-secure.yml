@@ -1,4 +1,4 @@
-# Start with --spring.profiles.active=secure, and the two passwords in the environment.
+# Start with --spring.profiles.active=secure, and set the two passwords as environment variables.
 kv:
   server:
     interceptors:

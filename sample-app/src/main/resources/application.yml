@@ -2,9 +2,9 @@ kv:
   server:                             # etcd clients connect to localhost:2379
     store:
       type: auto                      # in memory, or on disk as soon as you add 'data-dir: data'
-      quota: 100MB                    # above this size, writes are refused
+      quota: 100MB                    # above this size, writes are rejected
     interceptors:
-      audit: true                     # logs the writes of etcd clients. The bean CallCounter follows it
+      audit: true                     # logs the writes of etcd clients. The CallCounter bean runs next
     grpc:
       keepalive:
         time: 1m                      # pings silent clients, and closes dead connections
@@ -17,13 +17,13 @@ spring:
     address: localhost
     port: 9090
   mvc.problemdetails.enabled: true    # returns the details of errors as JSON
-  task.execution.pool.queue-capacity: 0   # no browser waits for its events behind a slow one
+  task.execution.pool.queue-capacity: 0   # a slow browser does not delay the events of other browsers
 
 server.address: localhost             # the page has no login
 
 management.endpoints.web.exposure.include: [health, kv, metrics]
 
 ---
-# On your machine, one instance may have its locks to itself. Remove this part before you run several.
+# On your machine, a single instance need not share its locks. Remove this section before you run several instances.
 spring.config.activate.on-cloud-platform: none
 kv.server.mode: standalone

@@ -1,4 +1,4 @@
-# This file takes the place of the application.yml of sample-app.
+# This file replaces sample-app's application.yml.
 spring:
   application:
     name: cluster-sample              # also the name of the service, and of the member in 'etcdctl member list'
@@ -9,16 +9,16 @@ spring:
       address: localhost
       port: 0                         # any free port, since the instances find each other in the store
   lifecycle:
-    timeout-per-shutdown-phase: 10s   # for web requests; the server has its own limit
+    timeout-per-shutdown-phase: 10s   # for web requests; KV Server has its own timeout
   task:
     execution:
       pool:
-        queue-capacity: 0             # sends to each browser on a thread of its own, so that none waits for a slow one
+        queue-capacity: 0             # a slow browser does not delay the events of other browsers
   mvc:
     problemdetails:
       enabled: true                   # returns error details as JSON
   netty:
-    leak-detection: disabled          # Netty tracks one buffer in 128, which takes 5% of the server's CPU time
+    leak-detection: disabled          # by default, Netty tracks one buffer in 128, which takes 5% of the server's CPU time
 
 server:
   address: localhost                  # '0.0.0.0' allows access from other machines. There is no authentication
@@ -53,20 +53,20 @@ kv:
       type: auto                      # in memory, or on disk with --kv.server.store.data-dir=data
     interceptors:
       audit: true                     # logs the writes of etcd clients. The profile 'secure' adds more interceptors
-      exclude: callCounter            # Prometheus has these numbers, and watches are cheaper without this bean
+      exclude: callCounter            # Prometheus already counts calls, and watches are cheaper without this bean
     grpc:
       services: identityService       # the client port also serves this @GrpcService bean
   config:
     allow: sample.read-only           # the only property that the store may set, apart from log levels
   leader:
-    # The name of this instance on the pages. Unlike the default with the process ID, it is the same after a restart.
+    # The name of this instance on the pages. Unlike the default, which has the process ID, it survives a restart.
     identity: ${spring.application.name}@${kv.server.name:${HOSTNAME:localhost}}:${server.port:8080}
   registration:
     enabled: ${sample.coordination.enabled}   # registers the web and the gRPC server in the store
 
 ---
-# On your machine, one instance may have its locks and sessions to itself. Remove this part before you deploy several
-# instances, so that the starter checks that they share a store. See docs/operate/deployment.md.
+# On your machine, a single instance need not share its locks and sessions. Remove this section before you deploy
+# several instances, so that the starter checks that they share a store. See docs/operate/deployment.md.
 spring.config.activate.on-cloud-platform: none
 kv.server.mode: standalone
 
@@ -85,4 +85,4 @@ spring:
 kv:
   server:
     store:
-      type: jdbc                      # the default with kv-spring-boot-starter-jdbc, which this file has turned off
+      type: jdbc                      # the default with kv-spring-boot-starter-jdbc, but 'auto' above overrides it

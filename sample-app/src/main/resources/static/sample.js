@@ -39,7 +39,7 @@ function button(text, label, action) {
 	return made;
 }
 
-// Flags that are 'on' or 'off' get a switch, which stays the same element while it is used.
+// Flags that are 'on' or 'off' get a switch, whose element is reused so that it keeps the focus.
 function showValue(cell, { name, value }) {
 	const isSwitch = value === 'on' || value === 'off';
 	let control = cell.querySelector('button');
@@ -89,7 +89,7 @@ function connect() {
 	stream = new EventSource('api/flags');
 	stream.onopen = () => {
 		received();
-		showSettings(); // the application may have restarted with others
+		showSettings(); // the application may have restarted with different settings
 	};
 	stream.onerror = lost;
 	stream.onmessage = ({ data }) => {
@@ -109,7 +109,7 @@ function received() {
 	timer = setTimeout(lost, TIMEOUT_MILLIS);
 }
 
-// The browser does not reconnect after every failure, and not if the server sends nothing.
+// EventSource does not reconnect after every kind of failure, and does not detect a silent server.
 function lost() {
 	connected = false;
 	showState();
@@ -118,7 +118,7 @@ function lost() {
 	timer = setTimeout(connect, RETRY_MILLIS);
 }
 
-// Without the store, the stream stays open, but repeats flags that may be old.
+// While the store is unavailable, the stream stays open, but its flags may be stale.
 function showState() {
 	if (connected === false) {
 		state('lost', 'connection lost, trying again');
@@ -196,7 +196,7 @@ function contest(id, words) {
 	const control = byId(id).querySelector('header button');
 	const join = control.textContent;
 	let joined = false;
-	let latest; // a response that a later request has overtaken is not shown
+	let latest; // only the response to the latest request is shown
 
 	async function refresh() {
 		const request = latest = read(`api/${id}`);
@@ -235,7 +235,7 @@ async function showPorts(addresses) {
 	byId('ports').hidden = addresses.length === 0;
 	byId('ports').querySelector('ol').replaceChildren(
 		...addresses.map(({ protocols, address, server }) => item(protocols, '', address, server)));
-	// Spring Boot's gRPC server follows the client port.
+	// Spring Boot's gRPC server is listed after the client port.
 	const last = addresses.at(-1)?.address.replace('*', location.hostname);
 	byId('ports').querySelector('code').textContent = etcdctl(tls ? `https://${last}` : last, 'get --prefix flags/');
 }
@@ -256,7 +256,7 @@ function setting(id, ...texts) {
 const UNITS = { H: 'h', M: 'min', S: 's' };
 const duration = (iso) => iso.slice(2).replace(/[HMS]/g, (unit) => `\u00a0${UNITS[unit]} `).trim();
 
-// The Actuator reports what is in force, whether it comes from a property or from a bean.
+// The Actuator reports the effective settings, whether they come from a property or from a bean.
 async function showSettings() {
 	const { store, interceptors, keepalive, addresses = [] } = await read('actuator/kv') || {};
 	await showPorts(addresses);
@@ -266,9 +266,9 @@ async function showSettings() {
 		const { permitTime, permitWithoutCalls, time, timeout } = keepalive;
 		setting('store', { memory: 'Memory', rocksdb: 'RocksDB', jdbc: 'Database' }[store.type],
 			store.dataDirectory ?? store.database
-				?? 'The data ends with this process. A data directory or a database would keep it.');
-		setting('interceptors', interceptors.join(' → ') || 'None', 'Each call of an etcd client passes this chain.'
-			+ (interceptors.includes('audit') ? " Look for its writes in the application's log." : ''));
+				?? 'The data is lost on shutdown. A data directory or a database would keep it.');
+		setting('interceptors', interceptors.join(' → ') || 'None', 'Calls from etcd clients pass through this chain.'
+			+ (interceptors.includes('audit') ? " The application logs their writes." : ''));
 		setting('keepalive',
 			`Clients may ping ${permitTime === 'PT0S' ? 'at any rate' : `every ${duration(permitTime)}`}`,
 			(permitWithoutCalls ? '' : 'They must have an active call. ')

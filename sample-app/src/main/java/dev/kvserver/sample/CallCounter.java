@@ -12,7 +12,7 @@ import org.springframework.stereotype.Component;
 
 /**
  * An interceptor that counts the calls of etcd clients. The starter finds the bean, and
- * applies it on both ports. The application's own calls pass no interceptor.
+ * applies it on both ports. The application's own calls bypass all interceptors.
  */
 @Component
 class CallCounter implements KvServerInterceptor {
@@ -26,7 +26,7 @@ class CallCounter implements KvServerInterceptor {
 		return next.startCall(call, headers);
 	}
 
-	/** Lets the server's own threads run this interceptor, since it never waits. */
+	/** Lets the server's own threads run this interceptor, since it never blocks. */
 	@Override
 	public boolean isNonBlocking() {
 		return true;

@@ -13,7 +13,7 @@ import dev.kvserver.client.data.KvEntry;
  *
  * @param self the name of this instance
  * @param joined whether this instance competes
- * @param entrants the holder or the leader, followed by those that wait
+ * @param entrants the holder or the leader, followed by the waiting clients
  */
 record Contest(String self, boolean joined, List<Entrant> entrants) {
 
@@ -29,7 +29,7 @@ record Contest(String self, boolean joined, List<Entrant> entrants) {
 	/**
 	 * One client.
 	 *
-	 * @param identity its name; empty for {@code etcdctl lock}, which gives none
+	 * @param identity its name; empty for {@code etcdctl lock}, which sends no name
 	 * @param token its fencing token
 	 */
 	record Entrant(String identity, long token) {

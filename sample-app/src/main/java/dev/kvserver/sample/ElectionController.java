@@ -14,7 +14,7 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Joins and leaves an election when a visitor says so. For a task that only one instance
+ * Joins and leaves an election at a visitor's request. For a task that only one instance
  * may run, annotate its method with {@code @KvLeaderOnly} instead.
  */
 @RestController

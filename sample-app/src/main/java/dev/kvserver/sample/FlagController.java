@@ -39,7 +39,7 @@ class FlagController {
 		return ResponseEntity.ofNullable(this.flags.find(flag(name)));
 	}
 
-	/** The body is the value of the flag, which is empty without a body. */
+	/** The request body is the flag's value. Without a body, the value is empty. */
 	@PutMapping(path = "/{*name}", consumes = MediaType.TEXT_PLAIN_VALUE)
 	Flag set(@PathVariable String name, @RequestBody(required = false) @Nullable String body) {
 		String value = (body != null) ? body : "";

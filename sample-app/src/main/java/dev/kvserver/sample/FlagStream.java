@@ -28,7 +28,7 @@ class FlagStream {
 		this.flags = KvMirror.open(client, Flags.PREFIX, (events) -> send());
 	}
 
-	/** A browser that is too slow for all changes receives the latest one. */
+	/** A browser that cannot keep up skips changes, and receives the latest flags. */
 	@GetMapping(path = "/api/flags", produces = MediaType.TEXT_EVENT_STREAM_VALUE)
 	Flux<List<Flag>> stream() {
 		return this.changes.asFlux()
@@ -36,13 +36,13 @@ class FlagStream {
 			.map((change) -> this.flags.getAll().stream().map(Flag::of).toList());
 	}
 
-	/** Also called without changes, so that both sides detect a lost connection. */
+	/** Also runs as a heartbeat, so that both sides detect a lost connection. */
 	@Scheduled(fixedRate = 10, timeUnit = TimeUnit.SECONDS)
 	synchronized void send() {
 		this.changes.tryEmitNext(true);
 	}
 
-	/** Ends the streams, since the web server waits for active requests. */
+	/** Completes the streams, since a graceful shutdown waits for active requests. */
 	@EventListener(ContextClosedEvent.class)
 	synchronized void close() {
 		this.changes.tryEmitComplete();

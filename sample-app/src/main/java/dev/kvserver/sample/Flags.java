@@ -94,7 +94,7 @@ class Flags {
 		}
 	}
 
-	/** Logs the changes of all clients. */
+	/** Logs each change of a flag, no matter which client made it. */
 	@KvListener(prefix = PREFIX)
 	void changed(KvEvent event) {
 		logger.info("{} was {}", event.keyText(), event.isDelete() ? "deleted" : "set");

@@ -12,7 +12,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 import org.springframework.stereotype.Component;
 
-/** Ends the log of the start with the addresses, and with the place of the data. */
+/** Logs the addresses and the store's location after startup. */
 @Component
 class Greeting {
 

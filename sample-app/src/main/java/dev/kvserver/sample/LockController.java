@@ -55,7 +55,7 @@ class LockController {
 		}
 	}
 
-	/** Cancels a request that still waits, or closes the lock that it has acquired. */
+	/** Cancels a pending request, or releases the lock if it was acquired. */
 	@DeleteMapping
 	synchronized void release() {
 		if (this.request != null && !this.request.cancel(false) && waitsOrHolds()) {

@@ -35,7 +35,7 @@ class InstanceController {
 
 	private volatile String clusterLeader = "";
 
-	/** Without a majority, the last known leader may not lead any more. */
+	/** Without a majority, the last known leader may no longer be the leader. */
 	private volatile boolean majority = true;
 
 	InstanceController(KvLeadership leadership, GrpcChannelFactory channels, ObjectProvider<KvServer> server) {
@@ -88,11 +88,11 @@ class InstanceController {
 	 * @param self the instance that sends the response
 	 * @param leader the leader, {@code null} if there is none or the cluster has no
 	 * majority
-	 * @param all instances
+	 * @param all the names of all instances
 	 * @param clusterLeader the member that leads the cluster of servers, empty if there
 	 * is none
 	 * @param majority whether that cluster can process requests
-	 * @param members its members, none for a single server
+	 * @param members the cluster's members, empty for a single server
 	 */
 	record Instances(String self, @Nullable String leader, List<String> all, String clusterLeader, boolean majority,
 			List<ClusterMember> members) {
@@ -102,7 +102,7 @@ class InstanceController {
 	/**
 	 * A member of the cluster of servers.
 	 *
-	 * @param name its name, or its URL until it has run
+	 * @param name its name, or its peer URLs until its first startup
 	 * @param learner whether it does not vote yet
 	 * @param healthy whether it responds, and has caught up with a leader
 	 */

@@ -13,7 +13,9 @@ import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
-/** Rejects changes of flags over HTTP while the configuration in the store says so. */
+/**
+ * Rejects changes of flags over HTTP while {@code sample.read-only} is {@code true}.
+ */
 @Component
 class ReadOnlyFlags implements HandlerInterceptor, WebMvcConfigurer {
 

@@ -24,7 +24,7 @@ class RetiredFlags {
 		this.flags = kv.values("flags/", String.class);
 	}
 
-	/** The update spares a flag that was changed after it was listed. */
+	/** The update checks the value again, since it may have changed after the listing. */
 	@KvLeaderOnly(ROLE)
 	@Scheduled(fixedDelay = 10, timeUnit = TimeUnit.SECONDS)
 	void delete() {

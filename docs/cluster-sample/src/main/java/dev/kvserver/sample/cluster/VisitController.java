@@ -6,7 +6,8 @@ import org.springframework.web.bind.annotation.RestController;
 
 /**
  * Counts the requests of a visitor in the HTTP session. The dependency on
- * {@code kv-spring-session} keeps it in the store, so any instance continues the count.
+ * {@code kv-spring-session} keeps sessions in the store, so all instances share the
+ * count.
  */
 @RestController
 class VisitController {

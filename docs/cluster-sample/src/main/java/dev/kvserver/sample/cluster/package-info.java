@@ -1,5 +1,5 @@
 /**
- * What the sample gains with several instances: shared sessions and configuration, a
+ * Extends the sample for several instances, with shared sessions and configuration, a
  * leader, and discovery.
  */
 @NullMarked
