@@ -1,8 +1,5 @@
 package dev.kvserver.server.report;
 
-import dev.kvserver.server.internal.shared.report.Reports;
-import dev.kvserver.server.options.FailurePolicy;
-
 /**
  * The health of a server.
  */
@@ -22,7 +19,7 @@ public interface KvServerHealth {
 
 	/**
 	 * Whether the server is live. This is {@code false} if the server has been down for
-	 * longer than its {@link FailurePolicy} allows. The application should then be
+	 * longer than its {@code FailurePolicy} allows. The application should then be
 	 * restarted.
 	 */
 	boolean live();
@@ -40,7 +37,7 @@ public interface KvServerHealth {
 	 * @return the health
 	 */
 	static KvServerHealth running(String reason) {
-		return new Reports.KvServerHealth(true, true, true, reason);
+		return new Health(true, true, true, reason);
 	}
 
 	/**
@@ -50,7 +47,7 @@ public interface KvServerHealth {
 	 * @return the health
 	 */
 	static KvServerHealth readOnly(boolean live, String reason) {
-		return new Reports.KvServerHealth(false, true, live, reason);
+		return new Health(false, true, live, reason);
 	}
 
 	/**
@@ -60,7 +57,7 @@ public interface KvServerHealth {
 	 * @return the health
 	 */
 	static KvServerHealth down(boolean live, String reason) {
-		return new Reports.KvServerHealth(false, false, live, reason);
+		return new Health(false, false, live, reason);
 	}
 
 }

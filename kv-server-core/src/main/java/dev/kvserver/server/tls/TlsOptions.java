@@ -1,23 +1,12 @@
 package dev.kvserver.server.tls;
 
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.List;
 
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-
 import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.internal.Checks;
-import dev.kvserver.api.internal.tls.ServerTrustManager;
-import dev.kvserver.server.failure.TlsException;
-import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import dev.kvserver.server.internal.support.crypto.CipherSuites;
-import dev.kvserver.server.internal.support.crypto.MemberTrustManager;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -157,34 +146,6 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 			return List.of(url);
 		}
 		return tls.allowPlaintext() ? List.of(secure, url) : List.of(secure);
-	}
-
-	/**
-	 * Creates the context for connections to other members of the cluster. Self-signed
-	 * certificates that members generate automatically are not verified, as in etcd.
-	 * Blocks to load the keys and certificates.
-	 * @param tls the options of the peer port; with {@code null}, the member has no
-	 * certificate and trusts the JVM's default certificate authorities
-	 * @return the context
-	 * @throws TlsException if the keys or certificates cannot be loaded
-	 */
-	public static SSLContext contextForMembers(@Nullable TlsOptions tls) {
-		KeyManager @Nullable [] keys = null;
-		TrustManagerFactory trust = null;
-		if (tls != null) {
-			TlsMaterial material = tls.source().load();
-			keys = material.clientKeys().getKeyManagers();
-			trust = (tls.source() instanceof SelfSigned) ? InsecureTrustManagerFactory.INSTANCE : material.trust();
-		}
-		try {
-			SSLContext context = SSLContext.getInstance("TLS");
-			TrustManager[] servers = ServerTrustManager.of((trust != null) ? trust.getTrustManagers() : null);
-			context.init(keys, MemberTrustManager.of(servers), null);
-			return context;
-		}
-		catch (GeneralSecurityException ex) {
-			throw new IllegalStateException("Each JDK supports TLS", ex);
-		}
 	}
 
 	@Override

@@ -14,7 +14,12 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.DirectorySync;
 import dev.kvserver.api.internal.OwnerOnly;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.support.proto.UnknownFields;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.StoreOptions;
 import io.grpc.BindableService;
 import io.grpc.ClientInterceptor;
 import io.grpc.ServerInterceptor;
@@ -24,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Rules for the handwritten classes of all published modules. */
@@ -40,6 +46,22 @@ class PublishedModulesTests {
 	private static final List<Class<?>> SERVICES = List.of(AutoCloseable.class, Runnable.class, Executor.class,
 			KvStore.class, BindableService.class, ServerInterceptor.class, ClientInterceptor.class,
 			StreamObserver.class);
+
+	/**
+	 * Two cycles remain, since only another type would remove them: a factory of the API
+	 * creates the request that the routes use, and the defaults of the options come from
+	 * the plan, which alone divides the heap.
+	 */
+	@Test
+	void packagesFormNoCycle() {
+		slices().matching("dev.kvserver.(**)")
+			.should()
+			.beFreeOfCycles()
+			.ignoreDependency(KvHttpRequest.class, ReceivedRequest.class)
+			.ignoreDependency(KvServerOptions.Builder.class, MemoryPlan.class)
+			.ignoreDependency(StoreOptions.Builder.class, MemoryPlan.class)
+			.check(CLASSES);
+	}
 
 	@Test
 	void noRecordIsAService() {

@@ -2,8 +2,6 @@ package dev.kvserver.backup;
 
 import java.util.ServiceLoader;
 
-import dev.kvserver.backup.internal.DirectoryLocation;
-
 /**
  * The place where backups are stored. Implementations are immutable and compare by value.
  * {@code toString()} returns the location for messages, without secrets.

@@ -6,7 +6,6 @@ import java.util.function.Function;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
-import dev.kvserver.server.internal.service.interceptor.ExtensionThreads;
 import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.store.auth.AuthState;
 import dev.kvserver.server.internal.store.auth.AuthStore;
@@ -57,7 +56,7 @@ public final class AuthInterceptor implements ServerInterceptor {
 	 * Returns an interceptor that calls a function to identify callers before it uses
 	 * tokens and certificates.
 	 * @param known returns the name of a call's user, or {@code null} to use the token or
-	 * certificate; may block if the call is on {@link ExtensionThreads}; if it throws,
+	 * certificate; may block if the call is on {@code ExtensionThreads}; if it throws,
 	 * the call is rejected as if its token were invalid
 	 * @return a new interceptor
 	 */

@@ -48,12 +48,6 @@ public final class Reports {
 
 	}
 
-	/** The health of a server. */
-	public record KvServerHealth(boolean up, boolean readable, boolean live,
-			String reason) implements dev.kvserver.server.report.KvServerHealth {
-
-	}
-
 	/** The size of the data. */
 	public record Space(long size, long inUse, long quota) implements dev.kvserver.server.report.KvServerStatus.Space {
 

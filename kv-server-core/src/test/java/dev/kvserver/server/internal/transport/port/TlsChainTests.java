@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 import dev.kvserver.server.internal.shared.tls.PemFiles;
+import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import dev.kvserver.server.tls.CapturedLog;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsOptions;
@@ -194,7 +195,7 @@ class TlsChainTests {
 			.provider((side == Checked.CLIENT_OF_OPENSSL) ? TlsProvider.OPENSSL : TlsProvider.JDK)
 			.clientAuth(ClientAuthentication.REQUIRE)
 			.build();
-		SSLContext client = TlsOptions
+		SSLContext client = SelfSigned
 			.contextForMembers(TlsOptions.builder((side == Checked.SERVER) ? checking : checked).build());
 		CapturedLog unread = CapturedLog.ofRejections();
 		try (unread; OpenPort port = new OpenPort((options) -> options.tls(server))) {

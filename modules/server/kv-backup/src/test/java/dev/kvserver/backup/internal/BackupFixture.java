@@ -219,7 +219,9 @@ abstract class BackupFixture {
 	}
 
 	List<BackupObject> objects() {
-		return new DirectoryStore(bucket()).list("")
+		return BackupLocation.of(bucket().toUri().toString())
+			.open()
+			.list("")
 			.keySet()
 			.stream()
 			.map(BackupObject::parse)

@@ -22,6 +22,7 @@ import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.backup.BackupException;
 import dev.kvserver.backup.BackupKeys;
+import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.proto.etcdserverpb.AuthRoleAddRequest;
 import dev.kvserver.server.KvServer;
@@ -155,7 +156,7 @@ class BackupFormatTests extends BackupFixture {
 
 	private Map<String, String> contentOfLocation() throws IOException {
 		Map<String, String> content = new TreeMap<>();
-		for (String name : new DirectoryStore(bucket()).list("").keySet()) {
+		for (String name : BackupLocation.of(bucket().toUri().toString()).open().list("").keySet()) {
 			content.put(name, Files.readString(bucket().resolve(name), StandardCharsets.ISO_8859_1));
 		}
 		return content;

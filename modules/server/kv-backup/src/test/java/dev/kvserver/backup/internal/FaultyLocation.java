@@ -66,7 +66,7 @@ final class FaultyLocation implements BackupLocation {
 
 	@Override
 	public BackupStore open() {
-		BackupStore real = new DirectoryStore(this.directory);
+		BackupStore real = BackupLocation.of(this.directory.toUri().toString()).open();
 		return new BackupStore() {
 
 			@Override

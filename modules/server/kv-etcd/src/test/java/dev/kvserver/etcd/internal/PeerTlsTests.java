@@ -89,7 +89,7 @@ class PeerTlsTests {
 	void memberWithoutACertificateVerifiesOthersWithItsAuthorities() throws Exception {
 		FlagValues plain = new FlagValues();
 		plain.set(EtcdFlag.PEER_TRUSTED_CA_FILE, certificate("server", "localhost", "cert.pem"));
-		SSLContext tls = TlsOptions.contextForMembers(TlsFlags.ofPeers(plain, this.directory));
+		SSLContext tls = SelfSigned.contextForMembers(TlsFlags.ofPeers(plain, this.directory));
 
 		try (KvServer other = new ServerProcess(this.flags, Map.of()).start()) {
 			int port = ((InetSocketAddress) other.peerAddresses().get(0)).getPort();

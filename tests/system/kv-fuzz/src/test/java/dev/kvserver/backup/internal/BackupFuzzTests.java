@@ -12,6 +12,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.hash.Hashing;
 import dev.kvserver.backup.BackupException;
 import dev.kvserver.backup.BackupKeys;
+import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.fuzz.FuzzTarget;
 import dev.kvserver.fuzz.Parts;
@@ -32,7 +33,7 @@ class BackupFuzzTests extends FuzzTarget {
 	/** Stands for the name of the snapshot, which is different in each run. */
 	private static final String SNAPSHOT = "$S";
 
-	private final DirectoryLocation location = new DirectoryLocation(this.directory.resolve("location"));
+	private final BackupLocation location = BackupLocation.of(this.directory.resolve("location").toUri().toString());
 
 	private final Repository repository = new Repository(this.location, BackupKeys.NONE);
 
@@ -110,7 +111,7 @@ class BackupFuzzTests extends FuzzTarget {
 	}
 
 	private Path file(String object) {
-		return this.location.directory().resolve(object);
+		return this.directory.resolve("location").resolve(object);
 	}
 
 	@Override

@@ -18,6 +18,7 @@ import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
 import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.internal.shared.flags.HostNames;
+import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
@@ -71,7 +72,7 @@ public final class ClusterBootstrap {
 		this.name = server.name();
 		this.options = server.cluster();
 		this.timeout = TIMEOUT.plus(this.options.electionTimeout());
-		this.sockets = TlsOptions.contextForMembers(this.options.port().tls()).getSocketFactory();
+		this.sockets = SelfSigned.contextForMembers(this.options.port().tls()).getSocketFactory();
 	}
 
 	/**

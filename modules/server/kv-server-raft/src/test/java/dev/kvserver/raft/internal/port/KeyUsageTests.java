@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
@@ -138,7 +139,7 @@ class KeyUsageTests {
 
 	private boolean memberConnects(KvServer server, X509Bundle own) throws Exception {
 		int port = ((InetSocketAddress) server.peerAddresses().get(0)).getPort();
-		SSLContext context = TlsOptions.contextForMembers(tls(own).build());
+		SSLContext context = SelfSigned.contextForMembers(tls(own).build());
 		try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket("localhost", port)) {
 			SSLParameters parameters = socket.getSSLParameters();
 			parameters.setEndpointIdentificationAlgorithm("HTTPS");

@@ -1,21 +1,18 @@
-package dev.kvserver.backup.internal;
+package dev.kvserver.backup;
 
 import java.io.File;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-import dev.kvserver.backup.BackupLocation;
-import dev.kvserver.backup.BackupStore;
-
 /**
  * Backups in a directory. In a cluster, all members must share the same directory.
  *
  * @param directory the directory
  */
-public record DirectoryLocation(Path directory) implements BackupLocation {
+record DirectoryLocation(Path directory) implements BackupLocation {
 
-	public static DirectoryLocation parse(String path) {
+	static DirectoryLocation parse(String path) {
 		if (path.isBlank() || (path.startsWith("//") && !path.startsWith("///"))) {
 			throw new IllegalArgumentException("expected a path after 'file:', such as file:/backups");
 		}

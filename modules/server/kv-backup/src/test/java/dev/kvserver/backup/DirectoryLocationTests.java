@@ -1,8 +1,7 @@
-package dev.kvserver.backup.internal;
+package dev.kvserver.backup;
 
 import java.nio.file.Path;
 
-import dev.kvserver.backup.BackupLocation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

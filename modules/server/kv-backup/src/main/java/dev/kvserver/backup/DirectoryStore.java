@@ -1,4 +1,4 @@
-package dev.kvserver.backup.internal;
+package dev.kvserver.backup;
 
 import java.io.File;
 import java.io.IOException;
@@ -23,8 +23,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import dev.kvserver.api.internal.DirectorySync;
-import dev.kvserver.backup.BackupException;
-import dev.kvserver.backup.BackupStore;
 import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
@@ -52,7 +50,7 @@ final class DirectoryStore implements BackupStore {
 
 	DirectoryStore(Path root) {
 		this.root = root;
-		this.manifests = root.resolve(Manifest.FOLDER);
+		this.manifests = root.resolve("timelines");
 	}
 
 	@Override
