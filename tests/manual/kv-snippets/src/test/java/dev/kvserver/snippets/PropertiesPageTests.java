@@ -69,6 +69,53 @@ class PropertiesPageTests {
 			kv.client.endpoints
 			""";
 
+	/**
+	 * Properties whose default depends on the store, the heap or other settings. No value
+	 * in the metadata would always be true, so the description says what applies.
+	 */
+	private static final List<String> COMPUTED = """
+			kv.backup.s3.access-key
+			kv.backup.s3.secret-key
+			kv.cache.copy-values
+			kv.client.budgets.caches
+			kv.client.budgets.rate-limits
+			kv.client.budgets.sessions
+			kv.client.endpoints
+			kv.cluster.listen-addresses
+			kv.cluster.service
+			kv.cluster.size
+			kv.cluster.tls.ciphers
+			kv.cluster.tls.max-version
+			kv.console.enabled
+			kv.console.read-only
+			kv.encryption.secret
+			kv.leader.identity
+			kv.registration.address
+			kv.registration.enabled
+			kv.registration.service
+			kv.server.compaction.retention
+			kv.server.interceptors.observation
+			kv.server.interceptors.rate-limit.burst
+			kv.server.listen.advertise
+			kv.server.listen.max-connections
+			kv.server.memory
+			kv.server.name
+			kv.server.store.block-cache-size
+			kv.server.store.data-dir
+			kv.server.store.jdbc.key-quota
+			kv.server.store.jdbc.password
+			kv.server.store.jdbc.url
+			kv.server.store.jdbc.username
+			kv.server.store.name
+			kv.server.store.quota
+			kv.server.store.type
+			kv.server.store.wal-dir
+			kv.server.tls.ciphers
+			kv.server.tls.enabled
+			kv.server.tls.max-version
+			kv.session.prefix
+			""".lines().toList();
+
 	private static final String GROUPS = """
 
 			The following sections list all properties. The groups `kv.server`, `kv.cluster`, `kv.backup` and
@@ -87,6 +134,11 @@ class PropertiesPageTests {
 			Files.writeString(PAGE, page);
 		}
 		assertThat(Files.readString(PAGE)).as("run this test with -Ddocs.update=true").isEqualTo(page);
+	}
+
+	@Test
+	void propertiesWithAComputedDefaultExist() throws IOException {
+		assertThat(COMPUTED).isSubsetOf(properties().keySet());
 	}
 
 	@Test
@@ -129,7 +181,9 @@ class PropertiesPageTests {
 
 	private static String row(Map<String, @Nullable Object> property) {
 		Object value = property.get("defaultValue");
-		return "| `%s` |%s| %s |\n".formatted(property.get("name"), (value != null) ? " `" + value + "` " : " ",
+		String name = String.valueOf(property.get("name"));
+		String fixed = (value != null) ? " `" + value + "` " : " ";
+		return "| `%s` |%s| %s |\n".formatted(name, COMPUTED.contains(name) ? " see description " : fixed,
 				property.get("description"));
 	}
 

@@ -13,7 +13,8 @@ public class JdbcStoreProperties {
 	 * JDBC URL of the PostgreSQL, MySQL or MariaDB database, with any driver properties
 	 * as URL parameters. When set, the settings of the application's data source are
 	 * ignored. A @KvDataSource bean takes precedence. If the database is an embedded one,
-	 * such as H2, the store is kept in memory instead.
+	 * such as H2, the store is kept in memory instead. Defaults to the URL of the
+	 * application's data source.
 	 */
 	private @Nullable String url;
 
