@@ -208,7 +208,7 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 	/**
 	 * Whether TLS is available at an address.
 	 * @param address one of the addresses
-	 * @return {@code true} even if the address accepts both TLS and plaintext
+	 * @return {@code true} if the address accepts TLS, with or without plaintext
 	 */
 	public boolean acceptsTls(PortAddress address) {
 		return tls() != null && address.encryption() != Encryption.NONE;
@@ -217,7 +217,7 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 	/**
 	 * Whether clients without TLS are served at an address.
 	 * @param address one of the addresses
-	 * @return {@code true} even if the address accepts both TLS and plaintext
+	 * @return {@code true} if the address accepts plaintext, with or without TLS
 	 */
 	public boolean acceptsPlaintext(PortAddress address) {
 		return tls() == null || tls().allowPlaintext() || address.encryption() != Encryption.DEFAULT;

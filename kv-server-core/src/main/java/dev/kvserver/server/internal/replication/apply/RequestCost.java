@@ -18,9 +18,9 @@ import dev.kvserver.server.internal.store.mvcc.view.TxnRead;
  * @param responseKeys the number of keys that are read for the response; 0 only if
  * nothing is read
  * @param responseBytes the minimum memory needed for the response and its encoded form
- * @param steps the work that compares and ranges cause. One step is a visit to one key in
- * the index. Even a small request can visit all keys many times. Deletions are not
- * counted, since each key is only deleted once
+ * @param steps the work caused by the compare and range operations. One step is a visit
+ * to one key in the index. Even a small request can visit all keys many times. Deletions
+ * are not counted, since each key is only deleted once
  */
 public record RequestCost(long storedBytes, long copies, long copiedBytes, long responseKeys, long responseBytes,
 		long steps) {

@@ -19,7 +19,8 @@ public interface WatchSink {
 	 * Whether the client has received nearly everything. If so, a small event may be sent
 	 * even though the sink is not ready, since the sink is only waiting for memory that
 	 * other clients use.
-	 * @return {@code false} if that is unknown
+	 * @return {@code true} if the sink knows that the client has received nearly
+	 * everything
 	 */
 	default boolean isDrained() {
 		return false;

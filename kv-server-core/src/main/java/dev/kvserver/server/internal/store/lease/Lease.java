@@ -111,7 +111,7 @@ public final class Lease {
 
 	/**
 	 * The granted TTL. Each renewal resets the remaining time to this value.
-	 * @return seconds, from the minimum to 9,000,000,000
+	 * @return seconds, from the server's minimum TTL to 9,000,000,000
 	 */
 	public long ttlSeconds() {
 		return this.ttlSeconds;
@@ -262,8 +262,8 @@ public final class Lease {
 	}
 
 	/**
-	 * Completes a checkpoint. A failed checkpoint may still be applied later. That
-	 * possibility only ends when a subsequent proposal has been applied.
+	 * Completes a checkpoint. A failed checkpoint may still be applied, until a later
+	 * proposal has been applied.
 	 */
 	void endCheckpoint(boolean applied) {
 		if (!applied) {

@@ -515,7 +515,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 	/**
 	 * Accounts for the memory of a request that is about to be delivered. If the call can
 	 * wait for other clients, as a lock does, its request counts toward the eviction
-	 * limit. Holding memory from the request budget during that wait could cause a
+	 * limit instead of the request budget. Holding budget during that wait could cause a
 	 * deadlock. Streamed requests are counted by the code that retains them.
 	 * @return the reservation to release after the delivery, or {@code null} for none
 	 */

@@ -26,9 +26,10 @@ public class KvServerProperties implements KvPropertyGroup {
 	private static final String PREFIX = "kv.server";
 
 	/**
-	 * Name of this server in the list of members (etcd: --name). In a pod, defaults to
-	 * the pod name if 'kv.cluster.service' is set or the store is in a database.
-	 * Otherwise, defaults to 'spring.application.name', or 'default' if that is not set.
+	 * Name of this server in the list of members (etcd: --name). Defaults to the pod name
+	 * (the short host name) if 'kv.cluster.service' is set, or if the application runs in
+	 * a pod and the store is in a database. Otherwise, defaults to
+	 * 'spring.application.name', or 'default' if that is not set.
 	 */
 	private @Nullable String name;
 

@@ -124,8 +124,8 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 
 	/**
 	 * The condition that a live counter is still live, or that an expired counter is
-	 * still expired. The given first key determines which case applies. Moving a live
-	 * counter's deadline does not break the condition.
+	 * still expired. The counter's first cell, {@code first}, determines which case
+	 * applies. Moving a live counter's deadline does not break the condition.
 	 */
 	static Compare sameLifetime(Clock clock, KvEntry first) {
 		if (!hasDeadline(first) || Expiry.isExpired(clock, first)) {

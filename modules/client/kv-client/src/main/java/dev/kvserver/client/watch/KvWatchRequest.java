@@ -128,7 +128,7 @@ public final class KvWatchRequest {
 	 * each key that is gone, and a put for each existing key.
 	 * <p>
 	 * Prefer this method to {@link #fromRevision} after a read. A watch that only knows
-	 * the revision misses changes if the server loses its data, and then reaches the same
+	 * the revision misses changes if the server loses its data and later reaches the same
 	 * revision again.
 	 * @param values all entries that the read returned for the watched keys
 	 * @param revision the revision of the response, above 0

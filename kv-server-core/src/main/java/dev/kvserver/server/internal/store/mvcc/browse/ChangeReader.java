@@ -39,7 +39,7 @@ public final class ChangeReader {
 	/**
 	 * Reads one page of the revisions in which the requested keys changed.
 	 * @param request the request
-	 * @param times returns when a revision was applied
+	 * @param times returns the time at which a revision was applied
 	 * @return the page
 	 */
 	public HistoryResponse history(HistoryRequest request, LongFunction<Period> times) {

@@ -84,9 +84,9 @@ public final class ProtectionCheck {
 	}
 
 	/**
-	 * Logs the TLS settings that are not enforced on the other port. If less protected
-	 * ports are allowed, there are no {@linkplain #connectionChecks() connection checks}
-	 * to enforce these settings.
+	 * Logs the TLS settings that are not enforced on the other port. If that port may
+	 * have weaker protection than the client port, there are no
+	 * {@linkplain #connectionChecks() connection checks} to enforce these settings.
 	 */
 	private static void logRestrictions(String name, TlsOptions demanded, PortProtection actual) {
 		if (demanded.minVersion() == TlsVersion.TLS1_3
