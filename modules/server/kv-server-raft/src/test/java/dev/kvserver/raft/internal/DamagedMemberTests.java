@@ -80,8 +80,9 @@ class DamagedMemberTests {
 		try (ServerCluster cluster = new ServerCluster(this.directory, 3).startAll()) {
 			int behind = stopFollower(cluster);
 			int damaged = cluster.leader();
-			// More than the leader can have in its buffers.
-			put(cluster, damaged, 300, VALUE);
+			// Up to 16 MB can wait for the follower in messages that were read before the
+			// damage. The leader has to read the rest from its log.
+			put(cluster, damaged, 2_000, VALUE);
 			changeValues(cluster.directory(damaged).resolve("log"));
 			cluster.launch(behind);
 			await("a failed attempt to return")
