@@ -18,6 +18,10 @@
 
 	<dependencies>
 		<dependency>
+			<groupId>org.jspecify</groupId>
+			<artifactId>jspecify</artifactId>
+		</dependency>
+		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>cluster-sample</artifactId>
 			<version>${project.version}</version>
