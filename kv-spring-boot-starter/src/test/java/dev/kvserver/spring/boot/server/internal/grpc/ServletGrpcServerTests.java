@@ -1,8 +1,12 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
+import java.util.concurrent.FutureTask;
+
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
 import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
 import dev.kvserver.testing.Certificates;
+import io.grpc.Status;
 import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,6 +19,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
@@ -45,10 +50,36 @@ class ServletGrpcServerTests {
 				GrpcClient.OpenWatch watch = client.watch("a");
 				client.put("a", "1");
 				assertThat(watch.eventValues(1)).containsExactly("1");
+				FutureTask<Status> end = new FutureTask<>(watch::end);
+				runAfterGracefulShutdown(context, end);
 				context.stop();
-				assertThat(watch.end().getDescription()).isEqualTo("etcdserver: server stopped");
+				assertThat(end.get().getDescription()).isEqualTo("etcdserver: server stopped");
 			}
 		}
+	}
+
+	/**
+	 * Runs a task before the container closes its connections. Tomcat considers a request
+	 * complete before it has sent the trailers, so its graceful shutdown alone does not
+	 * ensure that a client receives the status of a call.
+	 */
+	private static void runAfterGracefulShutdown(ConfigurableApplicationContext context, Runnable task) {
+		PhasedLifecycle lifecycle = new PhasedLifecycle(WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE - 1) {
+
+			@Override
+			public void start() {
+				setRunning(true);
+			}
+
+			@Override
+			public void stop() {
+				setRunning(false);
+				task.run();
+			}
+
+		};
+		lifecycle.start();
+		context.getBeanFactory().registerSingleton("afterGracefulShutdown", lifecycle);
 	}
 
 	@Test
