@@ -102,7 +102,10 @@ class ChangedAddressesTests {
 			assertThat(cluster.get(cluster.leader()).store().get("key", TIMEOUT)).isNotNull();
 			cluster.running().forEach((member) -> followAdvice(cluster, member, log));
 			assertThat(log.count("have changed from [" + before + "] to [" + cluster.url(0) + "]")).isOne();
-			assertThat(cluster.get(cluster.leader()).status().members()).flatMap(Member::getPeerURLsList)
+			int leader = cluster.leader();
+			// A follower can apply its update before the leader does.
+			assertThat(cluster.has(leader, "key")).isTrue();
+			assertThat(cluster.get(leader).status().members()).flatMap(Member::getPeerURLsList)
 				.containsExactlyInAnyOrder(cluster.url(0), cluster.url(1), cluster.url(2));
 		}
 	}
