@@ -345,8 +345,21 @@ public final class MvccStore implements AutoCloseable {
 	 * @throws dev.kvserver.api.EtcdException {@code COMPACTED} or {@code FUTURE_REV}
 	 */
 	public KvHash hash(long atRevision) {
+		KvHash known = this.hashes.find(atRevision);
+		if (known != null) {
+			return new KvHash(known.hash(), known.revision(), known.compactRevision(), this.view.revision());
+		}
+		return computeHash(atRevision);
+	}
+
+	/**
+	 * Like {@link #hash}, but always reads the history. Use this method to compare two
+	 * stores: as in etcd, the hash that a compaction has recorded can differ from the
+	 * hash that is computed for the same history.
+	 */
+	public KvHash computeHash(long atRevision) {
 		long begin = Histogram.begin();
-		KvHash hash = HashQuery.compute(atRevision, this.hashes, this::view);
+		KvHash hash = HashQuery.compute(atRevision, this::view);
 		this.metrics.revisionHashes().end(begin);
 		return hash;
 	}

@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The hashes of the latest compactions. The members of a cluster compare them to detect
- * differences in their histories. Each hash includes the revisions that the compaction
- * removes.
+ * The hashes of the latest compactions. Clients request them with HashKV to detect
+ * differences between the members' histories. Each hash includes the revisions that the
+ * compaction removes.
  * <p>
  * etcd computes the hash during the removal. Here a background thread computes it before
  * the removal, since reading the whole history would block the apply thread. Corresponds

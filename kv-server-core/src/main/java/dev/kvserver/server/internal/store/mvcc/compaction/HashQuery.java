@@ -5,23 +5,18 @@ import java.util.function.Supplier;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 
-/** Computes the hash of the history up to a revision, or returns a known one. */
+/** Computes the hash of the history up to a revision. */
 public final class HashQuery {
 
 	private HashQuery() {
 	}
 
 	/**
-	 * Returns the hash; see {@code MvccStore.hash}.
+	 * Returns the hash; see {@code MvccStore.computeHash}.
 	 * @param atRevision the last revision to hash, 0 for the current one
-	 * @param hashes the known hashes
 	 * @param newest returns the latest view
 	 */
-	public static KvHash compute(long atRevision, CompactionHashes hashes, Supplier<StoreView> newest) {
-		KvHash known = hashes.find(atRevision);
-		if (known != null) {
-			return new KvHash(known.hash(), known.revision(), known.compactRevision(), newest.get().revision());
-		}
+	public static KvHash compute(long atRevision, Supplier<StoreView> newest) {
 		while (true) {
 			StoreView now = newest.get();
 			if (atRevision > 0 && atRevision < now.compactRevision()) {

@@ -57,7 +57,7 @@ public final class CorruptionCheck implements Agent {
 		this.initial = false;
 		this.lastNanos = this.clock.nanoTime();
 		if (!this.consensus.leadership().isLeading()) {
-			KvHash hash = this.store.hash(0);
+			KvHash hash = this.store.computeHash(0);
 			this.consensus.callLeader(LeaderCall.COMPARE_HASH,
 					HashKVResponse.newBuilder()
 						.setHeader(ResponseHeader.newBuilder().setMemberId(this.memberId))

@@ -70,7 +70,7 @@ public final class HashComparison {
 		String member = Long.toHexString(other.getHeader().getMemberId());
 		KvHash own;
 		try {
-			own = this.store.hash(other.getHashRevision());
+			own = this.store.computeHash(other.getHashRevision());
 		}
 		catch (EtcdException ex) {
 			if (ex.error() != EtcdError.FUTURE_REV) {
