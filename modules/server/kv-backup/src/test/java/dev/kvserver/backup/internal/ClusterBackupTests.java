@@ -105,6 +105,8 @@ class ClusterBackupTests extends BackupFixture {
 		stopped.set(true);
 		load.join();
 		KvServer leader = member(awaitLeader());
+		// A follower may have acknowledged the last write before the leader applied it.
+		await("the last write").until(() -> leader.status().revision() >= model.revision());
 		awaitArchived(leader);
 		assertThat(backups().list()).as("timelines with seed %d", seed).hasSize(1);
 		random.longs(100, 1, model.revision() + 1)

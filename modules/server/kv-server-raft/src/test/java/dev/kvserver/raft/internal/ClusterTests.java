@@ -82,7 +82,8 @@ class ClusterTests {
 
 	@Test
 	void membersKnowEachOther() {
-		assertThat(members(0)).hasSize(3).isEqualTo(members(1)).isEqualTo(members(2));
+		await("the same members")
+			.untilAsserted(() -> assertThat(members(0)).hasSize(3).isEqualTo(members(1)).isEqualTo(members(2)));
 	}
 
 	@Test

@@ -47,7 +47,8 @@ class CorruptionCheckTests {
 			change(cluster.directory(corrupt).resolve("db"));
 			int healthy = cluster.follower();
 			cluster.stop(healthy);
-			cluster.launch(healthy, (options) -> check(options, initial));
+			// The corrupt member must not win the election, or its data would count.
+			cluster.start(healthy, (options) -> check(options, initial));
 			cluster.launch(corrupt, (options) -> check(options, initial));
 			int leader = cluster.leader();
 			await("an alarm")

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -54,7 +55,7 @@ class LeaderChangeTests {
 		long committed = member.consensus().committedIndex();
 		member.stop();
 		// Nothing was proposed, so a further entry is the first one of a new leader.
-		assertThat(successor.consensus().committedIndex()).isGreaterThan(committed);
+		await("the first entry of the successor").until(() -> successor.consensus().committedIndex() > committed);
 	}
 
 	@Test
