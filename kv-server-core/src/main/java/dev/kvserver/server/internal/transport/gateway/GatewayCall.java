@@ -4,6 +4,8 @@ import java.net.SocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -83,6 +85,9 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	/** The size of the body so far, if the method has a single request. */
 	private long requestBytes;
 
+	/** The job that processes the latest part of the body. */
+	private volatile @Nullable Future<?> partJob;
+
 	/** The request of a unary or server-streaming method, until it is delivered. */
 	private @Nullable Message one;
 
@@ -150,9 +155,23 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		if (this.requestBytes < LARGE_BYTES) {
 			task.run();
 		}
-		else if (!this.method.jobs().tryLarge(this.requestBytes, () -> run(task))) {
+		else if (!this.method.jobs().tryLarge(this.requestBytes, newPartJob(task))) {
 			complete(GatewayReplies.error(overloaded()));
 		}
+	}
+
+	/**
+	 * Creates a job that is canceled with the call. A canceled job stays in its queue,
+	 * but no longer references its part of the body. This is necessary because no limit
+	 * applies to that part once the client has disconnected.
+	 */
+	private Runnable newPartJob(Runnable task) {
+		FutureTask<@Nullable Void> job = new FutureTask<>(() -> run(task), null);
+		this.partJob = job;
+		if (isCancelled()) {
+			job.cancel(false);
+		}
+		return job;
 	}
 
 	private void begin() {
@@ -332,7 +351,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 			target.onHalfClose();
 		}
 		else if (this.wanted > 0 && !this.halfClosed) {
-			this.requests.read((bytes, task) -> execute(task), this::deliver);
+			this.requests.read((bytes, task) -> execute(newPartJob(task)), this::deliver);
 		}
 
 	}
@@ -361,6 +380,10 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	/** Cancels the call, unless it is already canceled. Any thread. */
 	final void cancel(Status why) {
 		if (this.cancelled.compareAndSet(false, true)) {
+			Future<?> job = this.partJob;
+			if (job != null) {
+				job.cancel(false);
+			}
 			this.ended.complete(null);
 			end(why);
 			endListener(ServerCall.Listener::onCancel);

@@ -1,8 +1,10 @@
 package dev.kvserver.server.internal.transport.gateway;
 
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -81,6 +83,36 @@ class GatewayCallTests {
 				.contains("too many requests"));
 		waiting.forEach(StreamObserver::onCompleted);
 		assertThat(put.handle(query).toCompletableFuture().join().status()).isEqualTo(504);
+	}
+
+	/** No limit applies to the body of such a request, since its connection is gone. */
+	@Test
+	void aLargeRequestThatWaitsToBeParsedIsDroppedWhenItsClientDisconnects() {
+		Queue<Runnable> jobs = new ConcurrentLinkedQueue<>();
+		MemoryBudget memory = new MemoryBudget(1 << 30);
+		HttpHandler put = new GatewayRoutes(List.of(new FailingKv().bindService()), List.of(), 1 << 20,
+				new GatewayJobs(jobs::add, memory, 1 << 30, 1 << 20))
+			.find("POST", "/v3/kv/put")
+			.handler();
+		WeakReference<ByteString> body = sendAndDisconnect((GatewayMethod<?, ?>) put);
+		assertThat(jobs).hasSize(1);
+
+		Waiting.await("the collection of the body").until(() -> {
+			System.gc();
+			return body.refersTo(null);
+		});
+		jobs.forEach(Runnable::run);
+		assertThat(memory.bytes()).isZero();
+	}
+
+	private static WeakReference<ByteString> sendAndDisconnect(GatewayMethod<?, ?> method) {
+		ByteString body = ByteString.copyFromUtf8("{\"key\":\"" + "YWFh".repeat(20_000) + "\"}");
+		GatewayCall<?, ?> call = new GatewayUnary<>(method,
+				new ReceivedRequest("POST", "/v3/kv/put", Map.of(), Map.of(), body), null);
+		CompletionStage<KvHttpResponse> reply = call.respond();
+		call.disconnect();
+		assertThat(reply).isDone();
+		return new WeakReference<>(body);
 	}
 
 	/** Otherwise, a watch or an entry in the queue of a lock would remain. */

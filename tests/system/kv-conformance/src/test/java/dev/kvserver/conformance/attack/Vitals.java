@@ -41,7 +41,7 @@ record Vitals(long heapBytes, Set<String> threads) {
 	 * trace.
 	 */
 	static boolean isFailure(String line) {
-		return line.contains(" ERROR ") || line.startsWith("\tat ");
+		return line.contains(" ERROR ") || line.contains("OutOfMemoryError") || line.startsWith("\tat ");
 	}
 
 	private static String page(int port, String name) {
