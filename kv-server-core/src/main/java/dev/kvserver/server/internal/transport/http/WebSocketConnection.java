@@ -62,6 +62,9 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 
 	private final int maxBytes;
 
+	/** Whether the lines are a stream of requests, instead of parts of one request. */
+	private final boolean streaming;
+
 	private final long idleNanos;
 
 	private final MemoryAccount account;
@@ -85,6 +88,13 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	/** The memory counted for the received data and for an incomplete frame. */
 	private long takenBytes;
 
+	/**
+	 * The memory counted for lines that were passed to the handler. As with HTTP, a
+	 * single request counts until the call ends. The handler of a stream counts a line
+	 * itself by the time it requests the next one.
+	 */
+	private long passedBytes;
+
 	/** When memory was first counted, or when the last line was passed to the handler. */
 	private long heldNanos;
 
@@ -104,12 +114,13 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	/** Whether the client has not sent a message yet. */
 	private boolean silent = true;
 
-	private WebSocketConnection(Channel channel, int maxBytes, long idleNanos, MemoryAccount account) {
+	private WebSocketConnection(Channel channel, HttpRoute route, long idleNanos, MemoryAccount account) {
 		this.channel = channel;
-		this.maxBytes = maxBytes;
+		this.maxBytes = Math.max(1, route.maxBodyBytes());
+		this.streaming = route.readsBody();
 		this.idleNanos = idleNanos;
 		this.account = account;
-		this.frames = new Frames(maxBytes);
+		this.frames = new Frames(this.maxBytes);
 		this.body = new StreamedBody(channel, this::giveLines);
 	}
 
@@ -122,13 +133,12 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	 * @param target the target of the request
 	 * @param idleNanos how long the client may take to send its first message, and to
 	 * complete a message
-	 * @param account counts messages that the handler has not read yet
+	 * @param account counts the messages of the client
 	 */
 	static void takeOver(ChannelHandlerContext http, WebSocketUpgrade upgrade, HttpRoute route, RequestTarget target,
 			long idleNanos, MemoryAccount account) {
 		http.writeAndFlush(upgrade.response());
-		WebSocketConnection connection = new WebSocketConnection(http.channel(), Math.max(1, route.maxBodyBytes()),
-				idleNanos, account);
+		WebSocketConnection connection = new WebSocketConnection(http.channel(), route, idleNanos, account);
 		ChannelPipeline pipeline = http.pipeline();
 		pipeline.addLast(new WebSocket13FrameEncoder(false), connection.frames, connection);
 		pipeline.remove(http.handler());
@@ -148,8 +158,9 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 
 	@Override
 	public void handlerRemoved(ChannelHandlerContext context) {
-		this.account.keep(-this.takenBytes);
+		this.account.keep(-this.takenBytes - this.passedBytes);
 		this.takenBytes = 0;
+		this.passedBytes = 0;
 		if (this.idleCheck != null) {
 			this.idleCheck.cancel(false);
 		}
@@ -261,6 +272,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	}
 
 	private void giveLines() {
+		releaseProcessedLines();
 		if (this.received.isEmpty()) {
 			return;
 		}
@@ -268,10 +280,21 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 			ByteString next = this.received.remove();
 			this.receivedBytes -= next.size() - NEWLINE.size();
 			this.heldNanos = now();
+			long bytes = MemoryAccount.arrayBytes(next.size());
+			this.account.keep(bytes);
+			this.passedBytes += bytes;
 			this.body.deliver(next, false);
+			releaseProcessedLines();
 		}
 		count();
 		readMore();
+	}
+
+	private void releaseProcessedLines() {
+		if (this.streaming && this.body.isWanted()) {
+			this.account.keep(-this.passedBytes);
+			this.passedBytes = 0;
+		}
 	}
 
 	@Override

@@ -1,10 +1,14 @@
 package dev.kvserver.conformance.attack;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,6 +61,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 class GatewayMemoryTests {
 
 	private static final int STREAMS = 300;
+
+	/** The first byte of a WebSocket's pong frame. */
+	private static final int PONG = 0x8a;
 
 	private final OursProcess server = new OursProcess(true, Duration.ofMinutes(10), "simple").withHeap("160m")
 		.withTls();
@@ -144,6 +151,47 @@ class GatewayMemoryTests {
 		assertThat(responses).allSatisfy((response) -> assertThat(response.join().statusCode()).isGreaterThan(399));
 		try (Connection other = new Connection(this.server.port())) {
 			assertThat(SmallHeapTests.count(other)).isNotNegative();
+		}
+	}
+
+	/** Each WebSocket sends a complete message that contains only part of a request. */
+	@Test
+	void incompleteRequestsOverWebSocketsNeverFillTheHeap() throws IOException {
+		byte[] upgrade = Http1Attacks.bytes(Http1Attacks.UPGRADE.replace("/v3/watch", "/v3/kv/put"));
+		byte[] text = Http1Attacks.bytes("{\"key\":\"" + "A".repeat(3_000_000));
+		byte[] messageAndPing = ByteBuffer.allocate(14 + text.length + 6)
+			.put(new byte[] { (byte) 0x81, (byte) (0x80 | 127) })
+			.putLong(text.length)
+			.putInt(0)
+			.put(text)
+			.put(new byte[] { (byte) 0x89, (byte) 0x80 })
+			.array();
+		Target target = new Target(this.server.port());
+		try (Connection other = new Connection(this.server.port())) {
+			for (int i = 0; i < 80; i++) {
+				sendAndAwaitPong(target.connect(), upgrade, messageAndPing);
+				assertThat(SmallHeapTests.count(other)).isNotNegative();
+			}
+		}
+		finally {
+			target.off();
+		}
+	}
+
+	private static void sendAndAwaitPong(Socket socket, byte[] upgrade, byte[] frames) {
+		try {
+			socket.getOutputStream().write(upgrade);
+			InputStream input = socket.getInputStream();
+			assertThat(input.readNBytes(12)).asString(StandardCharsets.US_ASCII).isEqualTo("HTTP/1.1 101");
+			socket.getOutputStream().write(frames);
+			int next;
+			do {
+				next = input.read();
+			}
+			while (next != PONG && next != -1);
+		}
+		catch (IOException ex) {
+			// The server may evict the connection.
 		}
 	}
 
