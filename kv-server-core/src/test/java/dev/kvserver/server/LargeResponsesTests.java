@@ -80,7 +80,8 @@ class LargeResponsesTests {
 		assertThatThrownBy(() -> KVGrpc.newBlockingStub(channel).range(ALL))
 			.isInstanceOfSatisfying(StatusRuntimeException.class,
 					(ex) -> assertThat(ex.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED))
-			.hasMessageContaining("the request would take 6.0 MB of memory, more than the 4.0 MB");
+			.hasMessageContaining("the request would take 6.0 MB of memory, more than the 4.0 MB")
+			.hasMessageContaining("raise 'kv.server.memory'");
 		channel.shutdownNow();
 	}
 

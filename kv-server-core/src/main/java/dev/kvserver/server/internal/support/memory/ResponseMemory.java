@@ -66,7 +66,8 @@ public final class ResponseMemory {
 	public static EtcdException tooLarge(long bytes, long maxBytes) {
 		return EtcdError.RESPONSE_TOO_LARGE.exception(String.format(Locale.ROOT,
 				"kvserver: the request would take %.1f MB of memory, more than the %.1f MB for all requests; "
-						+ "read less at a time with a limit, or use RangeStream; delete smaller ranges",
+						+ "read less at a time with a limit, or use RangeStream; delete smaller ranges; "
+						+ "or raise 'kv.server.memory' (the command: --memory-bytes)",
 				megabytes(bytes), megabytes(maxBytes)));
 	}
 
