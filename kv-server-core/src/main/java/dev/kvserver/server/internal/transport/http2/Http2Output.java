@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * socket at the end of the connection's turn.
  * <p>
  * Bodies are only encoded when the client's flow-control windows and the socket have room
- * for them. Streams with more data wait in a queue, and send one frame each in turn.
- * Confined to the connection's event loop.
+ * for them. Streams with more data wait in a queue, and take turns. Payloads never share
+ * a frame, since some gRPC clients read only one message from each DATA frame. Confined
+ * to the connection's event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
 final class Http2Output {
@@ -249,8 +250,7 @@ final class Http2Output {
 	}
 
 	/**
-	 * Sends as much data as the windows and the socket allow. The streams take turns, and
-	 * each sends one frame at a time.
+	 * Sends as much data as the windows and the socket allow. The streams take turns.
 	 */
 	void pump() {
 		if (this.pumping) {
@@ -270,7 +270,7 @@ final class Http2Output {
 
 	private void sendNext(Http2Stream stream) {
 		try {
-			int bytes = sendFrame(stream);
+			int bytes = sendTurn(stream);
 			queue(stream);
 			stream.onSent(bytes);
 			if (stream.firstPayload == null && stream.finishing) {
@@ -282,35 +282,21 @@ final class Http2Output {
 		}
 	}
 
-	private int sendFrame(Http2Stream stream) {
+	/**
+	 * Sends as many bytes as one full frame has. With only one frame per turn, a stream
+	 * of small messages would fall behind a stream of large ones.
+	 */
+	private int sendTurn(Http2Stream stream) {
 		int max = Math.min(Frames.MAX_PAYLOAD_BYTES, Math.min(this.window, stream.sendWindow));
-		int bytes = 0;
-		for (Payload each = stream.firstPayload; each != null && bytes < max; each = each.next) {
-			bytes = (int) Math.min(max, (long) bytes + each.remaining());
-		}
-		int at = data(stream, bytes);
-		try {
-			writeWaiting(stream, at, bytes);
-		}
-		catch (Throwable ex) {
-			// Clear the frame, since the buffer may still contain other clients' data.
-			Arrays.fill(buffer(), at, at + bytes, (byte) 0);
-			throw ex;
-		}
-		return bytes;
-	}
-
-	private void writeWaiting(Http2Stream stream, int from, int bytes) {
-		int at = from;
-		int written = 0;
+		int sent = 0;
+		int released = 0;
 		Payload payload = stream.firstPayload;
-		for (int left = bytes; left > 0 && payload != null;) {
-			int part = Math.min(left, payload.remaining());
-			payload.write(buffer(), at, part);
-			at += part;
-			left -= part;
+		while (payload != null && sent < max) {
+			int bytes = Math.min(max - sent, payload.maxFrameBytes());
+			sendFrame(stream, payload, bytes);
+			sent += bytes;
 			if (payload.remaining() == 0) {
-				written += payload.heldBytes;
+				released += payload.heldBytes;
 				payload = payload.next;
 			}
 		}
@@ -319,7 +305,20 @@ final class Http2Output {
 			stream.lastPayload = null;
 			this.waitingStreams--;
 		}
-		stream.holdResponse(-written);
+		stream.holdResponse(-released);
+		return sent;
+	}
+
+	private void sendFrame(Http2Stream stream, Payload payload, int bytes) {
+		int at = data(stream, bytes);
+		try {
+			payload.write(buffer(), at, bytes);
+		}
+		catch (Throwable ex) {
+			// Clear the frame, since the buffer may still contain other clients' data.
+			Arrays.fill(buffer(), at, at + bytes, (byte) 0);
+			throw ex;
+		}
 	}
 
 	/** Discards a stream's unsent data. */

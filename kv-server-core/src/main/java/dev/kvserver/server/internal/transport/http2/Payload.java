@@ -20,6 +20,11 @@ public abstract class Payload {
 	/** The number of bytes that were not written yet. */
 	protected abstract int remaining();
 
+	/** The number of remaining bytes that may share the next frame. */
+	protected int maxFrameBytes() {
+		return remaining();
+	}
+
 	/**
 	 * Returns the heap usage of a byte array.
 	 * @param bytes the length of the array
@@ -43,7 +48,7 @@ public abstract class Payload {
 	 * Writes the next bytes.
 	 * @param target the buffer
 	 * @param offset the index for the first byte
-	 * @param length the number of bytes, from 1 to {@link #remaining()}
+	 * @param length the number of bytes, from 1 to {@link #maxFrameBytes()}
 	 */
 	protected abstract void write(byte[] target, int offset, int length);
 

@@ -9,7 +9,9 @@ public enum RepeatedField {
 	/** The content type of gRPC. */
 	GRPC("content-type", "application/grpc"),
 	/** The status of a successful call. */
-	OK("grpc-status", "0");
+	OK("grpc-status", "0"),
+	/** The text of a status that has no description. */
+	NO_MESSAGE("grpc-message", "");
 
 	private final String name;
 

@@ -12,6 +12,7 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.server.internal.service.rpc.EncodedMessages;
 import dev.kvserver.server.internal.transport.http2.HpackEncoder;
 import dev.kvserver.server.internal.transport.http2.Http2Connection;
 import dev.kvserver.server.internal.transport.http2.Http2Stream;
@@ -83,6 +84,10 @@ abstract class GrpcStream extends Http2Stream {
 	 * @param encoded the result of {@link MessageEncoder#encode}
 	 */
 	final void sendMessage(Object encoded) {
+		if (encoded instanceof EncodedMessages many) {
+			sendEach(new MessagesPayload(many.bytes()));
+			return;
+		}
 		int size = MessageEncoder.size(encoded);
 		int at = beginData(size);
 		if (at < 0) {
@@ -97,6 +102,25 @@ abstract class GrpcStream extends Http2Stream {
 			System.arraycopy((byte[]) encoded, 0, buffer(), at, size);
 		}
 		onSent(size);
+	}
+
+	/** Sends each message in its own frame, and queues those that have to wait. */
+	private void sendEach(MessagesPayload messages) {
+		int sent = 0;
+		while (messages.remaining() > 0) {
+			int size = messages.maxFrameBytes();
+			int at = beginData(size);
+			if (at < 0) {
+				send(messages);
+				break;
+			}
+			messages.write(buffer(), at, size);
+			sent += size;
+		}
+		// This comes last, since the service may react by sending further messages.
+		if (sent > 0) {
+			onSent(sent);
+		}
 	}
 
 	/** Creates the payload for a message that has to wait. */
@@ -167,6 +191,10 @@ abstract class GrpcStream extends Http2Stream {
 		String text = status.getDescription();
 		if (text != null && !text.isEmpty()) {
 			fields.add("grpc-message", escaped(text));
+		}
+		else {
+			// grpc-go always sends this field, and some clients wait for it.
+			fields.add(RepeatedField.NO_MESSAGE);
 		}
 	}
 

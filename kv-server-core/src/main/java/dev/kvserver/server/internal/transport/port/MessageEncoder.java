@@ -57,8 +57,8 @@ final class MessageEncoder {
 
 	/**
 	 * Encodes a response.
-	 * @return the bytes with prefixes, or the message itself if the event loop can encode
-	 * it
+	 * @return the bytes of one message or of a part of it, {@link EncodedMessages}, or
+	 * the message itself if the event loop can encode it
 	 */
 	<S> Object encode(MethodDescriptor<?, S> method, S message) {
 		Compressor current = this.enabled ? this.compressor : null;
@@ -66,7 +66,7 @@ final class MessageEncoder {
 			return known;
 		}
 		if (message instanceof EncodedMessages many) {
-			return (current != null) ? compressed(many, current) : many.bytes();
+			return (current != null) ? new EncodedMessages(compressed(many, current), many.count()) : many;
 		}
 		if (message instanceof ResponsePart part) {
 			return part.isFirst() ? withPrefix(part) : part.bytes();
@@ -92,6 +92,9 @@ final class MessageEncoder {
 	 * prefixes.
 	 */
 	static int size(Object encoded) {
+		if (encoded instanceof EncodedMessages many) {
+			return many.bytes().length;
+		}
 		return (encoded instanceof MessageLite message) ? MessageReader.PREFIX_BYTES + message.getSerializedSize()
 				: ((byte[]) encoded).length;
 	}

@@ -367,6 +367,18 @@ class GrpcProtocolTests {
 		}
 	}
 
+	/** The second call gets the field from the header table. */
+	@Test
+	void trailersOfSuccessfulCallsHaveAnEmptyMessage() throws IOException {
+		try (RawHttp2 client = connect()) {
+			for (int stream : new int[] { 1, 3 }) {
+				assertThat(client.call(stream, ECHO).message(stream, EMPTY, true).outcome(stream).headers())
+					.containsEntry("grpc-status", "0")
+					.containsEntry("grpc-message", "");
+			}
+		}
+	}
+
 	@Test
 	void invalidUtf8IsAnInternalError() throws IOException {
 		byte[] service = { 0x0a, 1, -1 };

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
@@ -31,12 +33,17 @@ class WatchFramesTests {
 
 	private static final int WINDOW = 65_536;
 
+	private static final WatchRequest CREATE = WatchRequest.newBuilder()
+		.setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")))
+		.build();
+
 	private final KvServer server = KvServer.open(KvServerOptions.builder().port(Loopback.PORT).build());
 
 	/** The content of all data frames so far. */
 	private final ByteArrayOutputStream data = new ByteArrayOutputStream();
 
-	private int dataFrames;
+	/** The positions in {@link #data} at which a frame begins. */
+	private final Set<Integer> frameStarts = new HashSet<>();
 
 	@SuppressWarnings("NullAway.Init")
 	private RawHttp2 client;
@@ -45,11 +52,8 @@ class WatchFramesTests {
 	void open() throws IOException {
 		this.server.listen();
 		this.client = new RawHttp2(this.server.port()).call(1, "/etcdserverpb.Watch/Watch");
-		WatchRequest create = WatchRequest.newBuilder()
-			.setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")))
-			.build();
 		for (int i = 0; i < WATCHERS; i++) {
-			this.client.message(1, create.toByteArray(), false);
+			this.client.message(1, CREATE.toByteArray(), false);
 		}
 		while (responses().size() < WATCHERS) {
 			read();
@@ -63,7 +67,7 @@ class WatchFramesTests {
 	}
 
 	@Test
-	void responsesAreSeparateMessagesInSharedFrames() throws IOException {
+	void eachResponseHasItsOwnFrame() throws IOException {
 		put(100);
 		List<WatchResponse> responses = readEvents(WATCHERS);
 		assertThat(responses).hasSize(2 * WATCHERS);
@@ -72,7 +76,49 @@ class WatchFramesTests {
 			assertThat(response.getWatchId()).isEqualTo(i);
 			assertThat(response.getEvents(0).getKv().getValue().size()).isEqualTo(100);
 		}
-		assertThat(this.dataFrames).isLessThan(2 * WATCHERS);
+		assertThat(this.frameStarts).hasSize(2 * WATCHERS);
+	}
+
+	@Test
+	void responsesThatHaveWaitedForTheWindowHaveTheirOwnFrames() throws IOException {
+		setWindow(this.data.size());
+		put(100);
+		// A window of three bytes ends within the prefix of the first response.
+		int bytes = this.data.size() + 3;
+		setWindow(bytes);
+		readAllOf(bytes);
+		setWindow(Integer.MAX_VALUE);
+		readEvents(WATCHERS);
+		assertThat(this.frameStarts).hasSize(2 * WATCHERS + 1);
+	}
+
+	@Test
+	void responsesFromTheHistoryBeginInNewFrames() throws IOException {
+		put(10_000);
+		put(10_000);
+		readEvents(2 * WATCHERS);
+		WatchRequest create = WatchRequest.newBuilder()
+			.setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).setStartRevision(1))
+			.build();
+		byte[] frame = RawHttp2.bytes(RawHttp2.DATA, 0, 1, RawHttp2.delimited(create.toByteArray()));
+		this.client.frames(frame, frame, frame);
+		assertThat(revisions(readEvents(2 * WATCHERS + 6), WATCHERS + 2)).containsExactly(2L, 3L);
+	}
+
+	@Test
+	void compressedResponsesHaveTheirOwnFrames() throws IOException {
+		try (RawHttp2 zipped = new RawHttp2(this.server.port())) {
+			zipped.call(1, "/etcdserverpb.Watch/Watch", "grpc-encoding", "gzip");
+			for (int i = 0; i < WATCHERS; i++) {
+				zipped.message(1, CREATE.toByteArray(), false).await(RawHttp2.DATA);
+			}
+			put(100);
+			for (int i = 0; i < WATCHERS; i++) {
+				ByteBuffer frame = zipped.await(RawHttp2.DATA).payload().asReadOnlyByteBuffer();
+				assertThat(frame.get()).isOne();
+				assertThat(frame.getInt()).isEqualTo(frame.remaining());
+			}
+		}
 	}
 
 	@Test
@@ -124,8 +170,8 @@ class WatchFramesTests {
 		RawHttp2.Frame frame = requireNonNull(this.client.read());
 		if (frame.type() == RawHttp2.DATA) {
 			assertThat(frame.payload().size()).isLessThanOrEqualTo(16_384);
+			this.frameStarts.add(this.data.size());
 			frame.payload().writeTo(this.data);
-			this.dataFrames++;
 		}
 		return frame;
 	}
@@ -145,11 +191,12 @@ class WatchFramesTests {
 			.toList();
 	}
 
-	/** All complete responses so far. */
+	/** All complete responses so far. Checks that each of them begins in a new frame. */
 	private List<WatchResponse> responses() throws IOException {
 		List<WatchResponse> responses = new ArrayList<>();
 		ByteBuffer rest = ByteBuffer.wrap(this.data.toByteArray());
 		while (rest.remaining() >= 5 && rest.remaining() >= 5 + rest.getInt(rest.position() + 1)) {
+			assertThat(this.frameStarts.contains(rest.position())).as("a response begins in a new frame").isTrue();
 			assertThat(rest.get()).isZero();
 			int length = rest.getInt();
 			responses.add(WatchResponse.parseFrom(rest.slice(rest.position(), length)));

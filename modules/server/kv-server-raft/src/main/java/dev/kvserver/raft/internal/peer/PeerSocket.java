@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
+import com.google.common.base.Strings;
 import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -209,7 +210,8 @@ final class PeerSocket implements PeerCall {
 
 	private static Status status(Metadata trailers) {
 		String code = trailers.get(Metadata.Key.of("grpc-status", Metadata.ASCII_STRING_MARSHALLER));
-		String message = trailers.get(Metadata.Key.of("grpc-message", Metadata.ASCII_STRING_MARSHALLER));
+		String message = Strings
+			.emptyToNull(trailers.get(Metadata.Key.of("grpc-message", Metadata.ASCII_STRING_MARSHALLER)));
 		Status status = Status.fromCodeValue((code != null) ? Integer.parseInt(code) : Status.Code.UNKNOWN.value())
 			.withDescription(message);
 		return (status.getCode() == Status.Code.FAILED_PRECONDITION)
