@@ -42,7 +42,6 @@ public final class MemoryBudget {
 	 */
 	private long overtakenBytes;
 
-	/** Whether a client has stalled since the queue was last empty. */
 	private volatile boolean stallDetected;
 
 	/** The size of the queue, so that the lock is not needed while it is empty. */
@@ -97,11 +96,21 @@ public final class MemoryBudget {
 	public boolean givesUpAfter(int stalledSeconds) {
 		boolean due = this.waiting > 0 && stalledSeconds > (this.stallDetected ? 1 : STALL_TIMEOUT_SECONDS);
 		if (due) {
-			synchronized (this.waiters) {
-				this.stallDetected = this.waiting > 0;
-			}
+			noteStall();
 		}
 		return due;
+	}
+
+	/** Notes that a client holds memory without making progress. */
+	public void noteStall() {
+		synchronized (this.waiters) {
+			this.stallDetected = this.waiting > 0;
+		}
+	}
+
+	/** Whether a client has stalled since the queue was last empty. */
+	public boolean hasStalled() {
+		return this.stallDetected;
 	}
 
 	/**

@@ -67,8 +67,9 @@ final class JsonSplitter {
 	}
 
 	private void find() {
-		for (int i = 0; i < this.rest.size() && !this.failed; i++) {
-			if (ends(this.rest.byteAt(i))) {
+		ByteString.ByteIterator bytes = this.rest.iterator();
+		for (int i = 0; bytes.hasNext() && !this.failed; i++) {
+			if (ends(bytes.nextByte())) {
 				this.object = this.begun.concat(this.rest.substring(0, i + 1));
 				this.begun = ByteString.EMPTY;
 				this.rest = shrink(this.rest.substring(i + 1));

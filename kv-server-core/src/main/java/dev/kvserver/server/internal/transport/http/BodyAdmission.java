@@ -18,11 +18,17 @@ import dev.kvserver.server.internal.support.memory.RequestMemory;
  */
 final class BodyAdmission {
 
-	/** After this wait, the body is read without a reservation to avoid starvation. */
+	/**
+	 * After this wait, the body is read without a reservation if stalled or slow clients
+	 * hold up the queue. Behind healthy clients, it waits for its turn.
+	 */
 	private static final int MAX_WAIT_SECONDS = 20;
 
 	/** A client that sends fewer bytes per second counts as stalled. */
 	private static final int MIN_PROGRESS_BYTES = 64 << 10;
+
+	/** A client that needs this long for a body counts as slow. */
+	private static final int SLOW_SECONDS = 5;
 
 	private final ScheduledExecutorService loop;
 
@@ -47,14 +53,21 @@ final class BodyAdmission {
 	/** Reserves the memory. The callback is only used if the body has to wait. */
 	void begin(Runnable later) {
 		if (this.reservation.reserve(() -> this.account.afterSubmitted(this::admit))) {
-			schedule(this::checkProgress, 1);
+			checkLater(1);
 			return;
 		}
 		this.onAdmitted = later;
-		schedule(() -> {
+		schedule(this::checkWait, MAX_WAIT_SECONDS);
+	}
+
+	private void checkWait() {
+		if (this.reservation.budget().hasStalled()) {
 			this.reservation.release();
 			admit();
-		}, MAX_WAIT_SECONDS);
+		}
+		else {
+			schedule(this::checkWait, 1);
+		}
 	}
 
 	boolean isWaiting() {
@@ -76,18 +89,26 @@ final class BodyAdmission {
 		Runnable callback = this.onAdmitted;
 		if (callback != null) {
 			this.onAdmitted = null;
-			schedule(this::checkProgress, 1);
+			checkLater(1);
 			callback.run();
 		}
 	}
 
-	private void checkProgress() {
-		if (this.progressBytes < MIN_PROGRESS_BYTES) {
+	private void checkLater(int seconds) {
+		schedule(() -> checkProgress(seconds), 1);
+	}
+
+	private void checkProgress(int seconds) {
+		boolean stalled = this.progressBytes < MIN_PROGRESS_BYTES;
+		if (stalled || seconds >= SLOW_SECONDS) {
+			this.reservation.budget().noteStall();
+		}
+		if (stalled) {
 			release();
 		}
 		else {
 			this.progressBytes = 0;
-			schedule(this::checkProgress, 1);
+			checkLater(seconds + 1);
 		}
 	}
 

@@ -503,10 +503,16 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 	/**
 	 * Whether enough memory is reserved for the next request. A large request may have to
 	 * wait until other requests release their memory.
+	 * <p>
+	 * A reservation that was made before the message arrived does not cover the parsed
+	 * objects. It is kept and enlarged, unless the budget is overdrawn already. Waiting
+	 * again would leave the whole message in the account, where it could be evicted.
 	 */
 	private boolean hasMemory() {
 		long bytes = this.reader.nextHeapBytes(this.method.shape());
-		if (bytes > ((this.nextMemory != null) ? this.nextMemory.requestBytes() : RequestMemory.SMALL_BYTES)) {
+		RequestMemory held = this.nextMemory;
+		if ((held != null) ? bytes > held.requestBytes() && held.budget().isOverdrawn()
+				: bytes > RequestMemory.SMALL_BYTES) {
 			reserve(bytes);
 		}
 		return !this.waitsForMemory;

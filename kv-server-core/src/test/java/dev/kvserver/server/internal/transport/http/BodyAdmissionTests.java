@@ -42,9 +42,31 @@ class BodyAdmissionTests {
 	}
 
 	@Test
-	void theWaitIsLimited() {
+	void behindHealthyClientsTheWaitGoesOn() {
 		this.budget.take(this.budget.maxBytes());
 		assertThat(post("/put", BYTES, BYTES)).isEmpty();
+		this.connection.advance(Duration.ofSeconds(25));
+		assertThat(this.connection.responses()).isEmpty();
+		this.budget.release(this.budget.maxBytes());
+		assertThat(this.connection.responses()).contains("done");
+	}
+
+	@Test
+	void aStalledSenderIsNotedWhileOthersWait() {
+		post("/put", BYTES, 1);
+		this.budget.whenFree(this.budget.maxBytes(), () -> {
+		});
+		this.budget.take(1);
+		assertThat(this.budget.hasStalled()).isFalse();
+		this.connection.advance(Duration.ofSeconds(1));
+		assertThat(this.budget.hasStalled()).isTrue();
+	}
+
+	@Test
+	void behindStalledClientsTheWaitIsLimited() {
+		this.budget.take(this.budget.maxBytes());
+		assertThat(post("/put", BYTES, BYTES)).isEmpty();
+		this.budget.noteStall();
 
 		this.connection.advance(Duration.ofSeconds(20));
 
