@@ -8,9 +8,13 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Tracks the memory that the server retains for one connection, or for one stream of a
+ * Tracks the memory that the server retains for one connection, or for one request of a
  * connection. The account counts toward the {@link ClientMemoryLimiter} until it is
  * closed, and its owner can be evicted if clients retain too much memory.
+ * <p>
+ * On every protocol, a request has one account, which is closed when its response has
+ * been written or dropped. Memory that lives as long as the request therefore needs no
+ * release.
  * <p>
  * Confined to the connection's event loop, unless stated otherwise. Counting only changes
  * fields that belong to this loop. Other loops read a connection's counters without
@@ -92,15 +96,34 @@ public final class MemoryAccount {
 
 	/**
 	 * Registers this stream with its connection, which makes it eligible for eviction.
+	 * Input can still be processed after its connection has been closed. The account of
+	 * such a stream is closed at once, since nothing else would close it.
 	 */
 	public void open() {
 		MemoryAccount connection = requireNonNull(this.parent);
+		if (connection.closed) {
+			close();
+			return;
+		}
 		this.activeNanos = connection.activeNanos;
 		this.next = connection.first;
 		if (this.next != null) {
 			this.next.previous = this;
 		}
 		connection.first = this;
+	}
+
+	/**
+	 * Opens the account of the next request of a connection that has one request at a
+	 * time. The request inherits the login of the connection, and its eviction closes the
+	 * connection.
+	 * @return the account
+	 */
+	public MemoryAccount openRequest() {
+		MemoryAccount request = newStream(0, this::evict);
+		request.loggedIn = this.loggedIn;
+		request.open();
+		return request;
 	}
 
 	/**

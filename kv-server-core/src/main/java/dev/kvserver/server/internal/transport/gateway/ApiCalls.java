@@ -71,8 +71,6 @@ final class ApiCalls implements ServiceCalls {
 	/** The request headers, which each call converts to its metadata. */
 	private final Map<String, List<String>> headers;
 
-	private final int requestBytes;
-
 	/**
 	 * The bytes taken from the budget for the last response and for the data derived from
 	 * it.
@@ -91,7 +89,6 @@ final class ApiCalls implements ServiceCalls {
 
 	ApiCalls(Map<String, GatewayMethod<?, ?>> methods, ReceivedRequest query, MemoryBudget memory, Executor threads) {
 		this.threads = threads;
-		this.requestBytes = query.body().size();
 		this.methods = methods;
 		this.account = ((AccountedBody) query.content()).account();
 		this.memory = memory;
@@ -135,7 +132,6 @@ final class ApiCalls implements ServiceCalls {
 		if (!rest.hasNext()) {
 			return new KvHttpResponse(head.status(), head.headers(), ByteString.copyFromUtf8(first));
 		}
-		keep(this.keptBytes + MemoryAccount.arrayBytes(this.requestBytes));
 		BackpressuredBody backpressured = new BackpressuredBody(MoreExecutors.newSequentialExecutor(this.threads),
 				this.memory, this.account);
 		backpressured.add(Iterators.concat(List.of(first).iterator(), rest), handOverMemory());
@@ -155,7 +151,8 @@ final class ApiCalls implements ServiceCalls {
 	private KvHttpResponse await(GatewayCall<?, ?> call, Message request, Runnable end) {
 		disconnect();
 		if (this.responseBytes > Math.max(this.keptBytes, GatewayCall.LARGE_BYTES)) {
-			keep(this.responseBytes);
+			this.account.keep(this.responseBytes - this.keptBytes);
+			this.keptBytes = this.responseBytes;
 		}
 		this.memory.release(this.responseBytes);
 		this.responseBytes = 0;
@@ -165,11 +162,6 @@ final class ApiCalls implements ServiceCalls {
 		CompletionStage<KvHttpResponse> reply = call.respond(request);
 		track(end);
 		return reply.toCompletableFuture().join();
-	}
-
-	private void keep(long bytes) {
-		this.account.keep(bytes - this.keptBytes);
-		this.keptBytes = bytes;
 	}
 
 	private void track(Runnable end) {

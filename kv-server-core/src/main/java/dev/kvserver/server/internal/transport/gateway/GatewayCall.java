@@ -210,9 +210,6 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		if (this.requests.isStream()) {
 			ended().whenComplete((nothing, failure) -> execute(this.requests::close));
 		}
-		else {
-			ended().whenComplete((nothing, failure) -> this.requests.release());
-		}
 		if (!begun) {
 			this.ended.complete(null);
 			complete(GatewayReplies.error(overloaded()));
@@ -458,9 +455,6 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	}
 
 	final void complete(KvHttpResponse with) {
-		if (!this.requests.isStream() && with.stream() == null) {
-			this.requests.release();
-		}
 		PendingReply pending = this.reply;
 		this.reply = null;
 		if (pending != null) {

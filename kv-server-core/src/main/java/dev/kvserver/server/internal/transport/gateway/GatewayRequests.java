@@ -1,7 +1,5 @@
 package dev.kvserver.server.internal.transport.gateway;
 
-import java.util.concurrent.atomic.AtomicLong;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
@@ -40,10 +38,10 @@ final class GatewayRequests {
 
 	/**
 	 * The memory that is counted here. For a stream, this is the incomplete request. For
-	 * a single request, it is only the parsed objects, since the connection counts the
+	 * a single request, it is only the parsed objects, since the exchange counts the
 	 * body.
 	 */
-	private final AtomicLong keptBytes = new AtomicLong();
+	private long keptBytes;
 
 	private boolean closed;
 
@@ -108,26 +106,26 @@ final class GatewayRequests {
 
 	private void count() {
 		if (this.stream) {
-			keep(this.closed ? 0 : this.splitter.heapBytes());
+			keep(this.splitter.heapBytes());
 		}
 	}
 
 	private void keep(long bytes) {
-		long more = bytes - this.keptBytes.getAndSet(bytes);
+		long more = bytes - this.keptBytes;
+		this.keptBytes = bytes;
 		if (this.account != null && more != 0) {
 			this.account.keep(more);
 		}
 	}
 
-	/** Releases the memory, and ignores the rest of the body. */
+	/** Ignores the rest of the body. */
 	void close() {
 		this.closed = true;
 		this.splitter.clear();
-		release();
 	}
 
 	long keptBytes() {
-		return this.keptBytes.get();
+		return this.keptBytes;
 	}
 
 	/** The memory of the request that was parsed last. Any thread. */
@@ -142,11 +140,6 @@ final class GatewayRequests {
 			this.lastBytes = objectBytes + object.size();
 		}
 		return object;
-	}
-
-	/** Releases the memory. Any thread. */
-	void release() {
-		keep(0);
 	}
 
 	/** Runs tasks that process a part of a body. */

@@ -11,10 +11,7 @@ public final class AccountedBody implements HttpBody {
 
 	private final HttpBody body;
 
-	/**
-	 * Counts memory until the stream or the connection ends; handlers release what they
-	 * add.
-	 */
+	/** Closed when the response has been written or dropped. */
 	private final MemoryAccount account;
 
 	public AccountedBody(HttpBody body, MemoryAccount account) {

@@ -78,7 +78,8 @@ public final class Exchange {
 	 * @param channel the connection
 	 * @param head the head, in the form of HTTP/1
 	 * @param filter decides which requests of the connection are served
-	 * @param account counts the body
+	 * @param account counts the request; the transport closes it when the response has
+	 * been written or dropped
 	 * @param transport sends the response
 	 */
 	public Exchange(Channel channel, HttpRequest head, RequestFilter filter, MemoryAccount account,
@@ -88,6 +89,10 @@ public final class Exchange {
 		this.filter = filter;
 		this.account = account;
 		this.transport = transport;
+	}
+
+	MemoryAccount account() {
+		return this.account;
 	}
 
 	/** Starts to process the request. The response may be sent before this returns. */
@@ -101,6 +106,7 @@ public final class Exchange {
 	 * @param router finds the route of a request that the filter accepts
 	 */
 	void begin(boolean first, BiFunction<HttpRequest, RequestTarget, HttpRoute> router) {
+		this.account.keep(heapBytes(this.head));
 		HeadCheck.Refusal malformed = HeadCheck.check(this.head, first);
 		RequestTarget target = (malformed == null) ? RequestTarget.of(this.head) : null;
 		if (target == null) {
@@ -130,7 +136,7 @@ public final class Exchange {
 	 * @param head the head
 	 * @return the number of bytes
 	 */
-	public static long heapBytes(HttpRequest head) {
+	static long heapBytes(HttpRequest head) {
 		long bytes = REQUEST_BYTES + 3L * head.uri().length()
 				+ FIELD_BYTES * head.uri().chars().filter((next) -> next == '&').count();
 		for (var fields = head.headers().iteratorCharSequence(); fields.hasNext();) {
@@ -226,7 +232,7 @@ public final class Exchange {
 
 	private void send(Routed request, KvHttpResponse given) {
 		KvHttpResponse reply = this.filter.complete(request.target(), given);
-		request.body().release();
+		request.body().endReservation();
 		this.onAbandoned = null;
 		HttpStream streamed = reply.stream();
 		if (streamed == null || this.head.method().equals(HttpMethod.HEAD)) {
@@ -271,11 +277,11 @@ public final class Exchange {
 		}
 	}
 
-	/** Ends the exchange when nothing can be sent any more, and releases its memory. */
+	/** Ends the exchange when nothing can be sent any more. */
 	public void close() {
 		this.phase = Phase.DONE;
 		if (this.routed != null) {
-			this.routed.body().release();
+			this.routed.body().endReservation();
 		}
 		abandon();
 	}

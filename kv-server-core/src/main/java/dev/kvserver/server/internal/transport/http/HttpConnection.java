@@ -77,9 +77,6 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 
 	private final RequestDecoder decoder;
 
-	/** The memory of the current request, without its body. */
-	private long requestBytes;
-
 	/** The memory of the messages in the queue. */
 	private long queuedBytes;
 
@@ -173,7 +170,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	}
 
 	private void count() {
-		long bytes = this.requestBytes + this.queuedBytes + this.decoder.heapBytes();
+		long bytes = this.queuedBytes + this.decoder.heapBytes();
 		this.account.keep(bytes - this.keptBytes);
 		this.keptBytes = bytes;
 	}
@@ -244,11 +241,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 		this.processing = true;
 		while (wantsInput() && !this.queue.isEmpty()) {
 			HttpObject message = this.queue.remove();
-			long bytes = heapBytes(message);
-			this.queuedBytes -= bytes;
-			if (message instanceof HttpRequest) {
-				this.requestBytes = bytes;
-			}
+			this.queuedBytes -= heapBytes(message);
 			try {
 				process(context, message);
 			}
@@ -301,8 +294,8 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 		boolean isFirst = this.first;
 		this.first = false;
 		this.upgrade = null;
-		Exchange current = new Exchange(context.channel(), head, requireNonNull(this.filter), this.account,
-				new Response(context, HttpUtil.isKeepAlive(head)));
+		Exchange current = new Exchange(context.channel(), head, requireNonNull(this.filter),
+				this.account.openRequest(), new Response(context, HttpUtil.isKeepAlive(head)));
 		this.exchange = current;
 		if (this.inputEnded) {
 			current.abandon();
@@ -323,7 +316,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 		KvHttpResponse refused = request.refusal();
 		if (refused == null) {
 			this.upgrade = () -> WebSocketConnection.takeOver(context, request, webSocketRoute, target, this.idleNanos,
-					this.account);
+					requireNonNull(this.exchange).account());
 		}
 		return HttpRoute.always((refused != null) ? refused : WebSocketUpgrade.TOO_EARLY);
 	}
@@ -349,8 +342,8 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 
 	private void onWritten(ChannelHandlerContext context, boolean keepAlive, boolean success) {
 		boolean unread = !requireNonNull(this.exchange).isBodyComplete();
+		this.exchange.account().close();
 		this.exchange = null;
-		this.requestBytes = 0;
 		if (!success || !keepAlive || this.draining) {
 			end(context, success && unread);
 		}

@@ -19,7 +19,10 @@ final class RequestBody {
 	/** How much of a body is read and discarded if the route does not need it. */
 	static final int MAX_UNWANTED_BYTES = 256 * 1024;
 
-	/** A body and the request that is parsed from it are kept until the response. */
+	/**
+	 * A body and the request that is parsed from it are kept until the response is
+	 * written.
+	 */
 	private static final int COPIES = 2;
 
 	/** A body that is declared to be larger waits for memory before it is collected. */
@@ -50,9 +53,6 @@ final class RequestBody {
 	private ByteString collected = ByteString.EMPTY;
 
 	private final MemoryAccount account;
-
-	/** Memory taken for the body. */
-	private long takenBytes;
 
 	private long receivedBytes;
 
@@ -150,19 +150,15 @@ final class RequestBody {
 		return new AccountedBody((this.streamed != null) ? this.streamed : HttpBody.of(collected), this.account);
 	}
 
-	/** Releases the memory of the body. Has no effect if called again. */
-	void release() {
-		this.account.keep(-this.takenBytes);
-		this.takenBytes = 0;
+	/** Lets the next large body in. This one stays counted in the account. */
+	void endReservation() {
 		if (this.admission != null) {
 			this.admission.release();
 		}
 	}
 
 	private void copy(ByteBuf part) {
-		long bytes = (long) COPIES * part.readableBytes();
-		this.account.keep(bytes);
-		this.takenBytes += bytes;
+		this.account.keep((long) COPIES * part.readableBytes());
 		if (this.admission != null) {
 			this.admission.onReceived(part.readableBytes());
 		}

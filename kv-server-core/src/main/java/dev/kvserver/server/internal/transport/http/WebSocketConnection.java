@@ -58,6 +58,9 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	/** The memory for a line, in addition to its content. */
 	private static final int LINE_BYTES = 128;
 
+	/** A larger message waits for memory before the rest of it is read. */
+	private static final int SMALL_BYTES = 16 << 10;
+
 	private final Channel channel;
 
 	private final int maxBytes;
@@ -98,6 +101,9 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	/** When memory was first counted, or when the last line was passed to the handler. */
 	private long heldNanos;
 
+	/** {@code null} unless a large message is being received or processed. */
+	private @Nullable BodyAdmission admission;
+
 	private @Nullable Future<?> idleCheck;
 
 	/** Whether a message to the client lacks its final frame. */
@@ -133,7 +139,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	 * @param target the target of the request
 	 * @param idleNanos how long the client may take to send its first message, and to
 	 * complete a message
-	 * @param account counts the messages of the client
+	 * @param account the account of the request, which is closed with the connection
 	 */
 	static void takeOver(ChannelHandlerContext http, WebSocketUpgrade upgrade, HttpRoute route, RequestTarget target,
 			long idleNanos, MemoryAccount account) {
@@ -158,9 +164,8 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 
 	@Override
 	public void handlerRemoved(ChannelHandlerContext context) {
-		this.account.keep(-this.takenBytes - this.passedBytes);
-		this.takenBytes = 0;
-		this.passedBytes = 0;
+		this.received.clear();
+		endReservation();
 		if (this.idleCheck != null) {
 			this.idleCheck.cancel(false);
 		}
@@ -177,6 +182,8 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 				this.channel.eventLoop().execute(() -> onReply(reply, failure));
 			}
 		});
+		// A connection that was closed before the upgrade reports no further events.
+		this.channel.closeFuture().addListener((closed) -> disconnected());
 		this.channel.read();
 	}
 
@@ -247,8 +254,21 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 		context.flush();
 		this.account.touch(System.nanoTime());
 		count();
+		if (this.admission == null && !this.disconnected
+				&& this.receivedBytes + this.frames.readableBytes() > SMALL_BYTES) {
+			this.admission = new BodyAdmission(context.executor(), this.account,
+					MemoryAccount.arrayBytes(this.maxBytes));
+			this.admission.begin(this::readMore);
+		}
 		readMore();
 		this.account.evictIfNeeded();
+	}
+
+	private void endReservation() {
+		if (this.admission != null) {
+			this.admission.release();
+			this.admission = null;
+		}
 	}
 
 	/** Counts what has arrived and was not passed to the handler. */
@@ -266,7 +286,8 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	 * Stops reading from a client that does not read, even if it would only get pongs.
 	 */
 	private void readMore() {
-		if (this.received.isEmpty() && this.channel.isWritable()) {
+		boolean waitsForMemory = this.admission != null && this.admission.isWaiting();
+		if (this.received.isEmpty() && this.channel.isWritable() && !waitsForMemory) {
 			this.channel.read();
 		}
 	}
@@ -291,9 +312,11 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	}
 
 	private void releaseProcessedLines() {
-		if (this.streaming && this.body.isWanted()) {
+		if (this.streaming && this.body.isWanted() && this.passedBytes > 0) {
 			this.account.keep(-this.passedBytes);
 			this.passedBytes = 0;
+			endReservation();
+			readMore();
 		}
 	}
 
@@ -337,12 +360,6 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 		else if (event == HttpConnection.DRAIN && this.silent) {
 			close(WebSocketCloseStatus.ENDPOINT_UNAVAILABLE);
 		}
-	}
-
-	@Override
-	public void channelInactive(ChannelHandlerContext context) {
-		this.received.clear();
-		disconnected();
 	}
 
 	private void disconnected() {
@@ -413,10 +430,29 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	}
 
 	/** Splits what the client sends into frames. */
-	private static final class Frames extends WebSocket13FrameDecoder {
+	private final class Frames extends WebSocket13FrameDecoder {
 
 		Frames(int maxBytes) {
 			super(WebSocketDecoderConfig.newBuilder().allowExtensions(false).maxFramePayloadLength(maxBytes).build());
+		}
+
+		@Override
+		public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
+			if (WebSocketConnection.this.admission != null) {
+				WebSocketConnection.this.admission.onReceived(((ByteBuf) bytes).readableBytes());
+			}
+			super.channelRead(context, bytes);
+		}
+
+		/** Unlike Netty's decoders, leaves it to the connection whether to read on. */
+		@Override
+		public void channelReadComplete(ChannelHandlerContext context) {
+			discardSomeReadBytes();
+			context.fireChannelReadComplete();
+		}
+
+		int readableBytes() {
+			return actualReadableBytes();
 		}
 
 		/** The memory of an incomplete frame. */

@@ -49,8 +49,6 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 
 	private final Exchange exchange;
 
-	private final long headBytes;
-
 	/** Whether the response must not have a body. */
 	private final boolean headOnly;
 
@@ -72,10 +70,8 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 		super(connection, id);
 		this.headOnly = head.method().equals(HttpMethod.HEAD.name());
 		Channel channel = connection.channel();
-		HttpRequest request = head(head);
-		this.headBytes = Exchange.heapBytes(request);
-		this.exchange = new Exchange(channel, request, new RequestFilter(channel, routes, options.access()), account(),
-				this);
+		this.exchange = new Exchange(channel, head(head), new RequestFilter(channel, routes, options.access()),
+				account(), this);
 	}
 
 	private static HttpRequest head(Http2Head head) {
@@ -100,7 +96,6 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 
 	@Override
 	protected void onOpen() {
-		account().keep(this.headBytes);
 		this.exchange.begin();
 	}
 

@@ -45,6 +45,7 @@ final class TestHttp1Connection implements AutoCloseable {
 		this.channel.freezeTime();
 		this.account = Objects.requireNonNull(
 				this.memoryLimiter.newLoop(this.channel.eventLoop(), () -> true).connect("client", this::evict));
+		var unused = this.channel.closeFuture().addListener((closed) -> this.account.close());
 		HttpConnection.addTo(this.channel.pipeline(), routes,
 				new HttpOptions(8192, IDLE_TIMEOUT, access, new MemoryBudget(1 << 30)), this.account);
 	}

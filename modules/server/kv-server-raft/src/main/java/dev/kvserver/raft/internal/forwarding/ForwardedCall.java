@@ -285,8 +285,6 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 	private void end() {
 		this.ended = true;
 		this.request = null;
-		// Release explicitly, since HTTP/1 accounts for memory per connection.
-		keep(0);
 		this.onEnd.accept(this);
 
 		if (this.routing != null) {
