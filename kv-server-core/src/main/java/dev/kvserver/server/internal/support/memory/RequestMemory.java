@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.support.memory;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 import org.jspecify.annotations.Nullable;
@@ -16,10 +15,6 @@ public final class RequestMemory {
 	/** Smaller requests are counted with their streams, which needs no shared counter. */
 	public static final int SMALL_BYTES = 4 << 10;
 
-	/** Delays the fallback release for responses that an interceptor has dropped. */
-	private static final Executor AFTER_LONGEST_REQUEST = CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES,
-			Runnable::run);
-
 	private final MemoryBudget budget;
 
 	private final long requestBytes;
@@ -32,6 +27,9 @@ public final class RequestMemory {
 	private boolean released;
 
 	private MemoryBudget.@Nullable Waiter waiter;
+
+	/** Completed by the release, or else by its timer. See {@link #releaseLater()}. */
+	private @Nullable CompletableFuture<@Nullable Void> fallback;
 
 	/** Creates an instance without taking memory. */
 	public RequestMemory(MemoryBudget budget, long requestBytes) {
@@ -109,8 +107,10 @@ public final class RequestMemory {
 	public void release() {
 		long bytes;
 		MemoryBudget.Waiter waiting;
+		CompletableFuture<@Nullable Void> timer;
 		synchronized (this) {
 			this.released = true;
+			timer = this.fallback;
 			bytes = this.takenBytes;
 			waiting = this.waiter;
 			this.takenBytes = 0;
@@ -119,12 +119,22 @@ public final class RequestMemory {
 		if (waiting != null) {
 			waiting.cancel();
 		}
+		if (timer != null) {
+			timer.complete(null);
+		}
 		this.budget.release(bytes);
 	}
 
-	/** Makes sure that the memory is released, even if the service never responds. */
-	public void releaseLater() {
-		AFTER_LONGEST_REQUEST.execute(this::release);
+	/**
+	 * Releases the memory after a minute, in case an interceptor drops the response. An
+	 * earlier release removes the timer.
+	 */
+	@SuppressWarnings("FutureReturnValueIgnored") // a release does not fail
+	public synchronized void releaseLater() {
+		if (!this.released) {
+			this.fallback = new CompletableFuture<>();
+			this.fallback.completeOnTimeout(null, 1, TimeUnit.MINUTES).thenRun(this::release);
+		}
 	}
 
 }

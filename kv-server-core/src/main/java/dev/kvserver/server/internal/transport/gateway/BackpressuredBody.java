@@ -51,7 +51,8 @@ final class BackpressuredBody implements HttpStream {
 
 	private boolean truncated;
 
-	private boolean checking;
+	/** Completed when the next check of the client's progress is due. */
+	private @Nullable CompletableFuture<@Nullable Void> check;
 
 	private long sentBytes;
 
@@ -126,7 +127,7 @@ final class BackpressuredBody implements HttpStream {
 					this.sink.write(chunk);
 				}
 				else {
-					if (!this.checking) {
+					if (this.check == null) {
 						checkLater(0);
 					}
 					return;
@@ -140,22 +141,25 @@ final class BackpressuredBody implements HttpStream {
 		}
 	}
 
+	@SuppressWarnings("FutureReturnValueIgnored") // the executor reports failures
 	private void checkLater(int stalledSeconds) {
-		this.checking = true;
 		long expected = this.sentBytes + MIN_PROGRESS_BYTES;
-		CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, this.executor).execute(() -> {
-			int stalled = (this.sentBytes < expected) ? stalledSeconds + 1 : 0;
-			if (this.sources.isEmpty()) {
-				this.checking = false;
-			}
-			else if (this.memory.givesUpAfter(stalled)) {
-				logger.warn("A response is aborted: it is hardly read, and others need the memory");
-				discard();
-			}
-			else {
-				checkLater(stalled);
-			}
-		});
+		this.check = new CompletableFuture<>();
+		this.check.completeOnTimeout(null, 1, TimeUnit.SECONDS)
+			.thenRun(() -> this.executor.execute(() -> check((this.sentBytes < expected) ? stalledSeconds + 1 : 0)));
+	}
+
+	private void check(int stalledSeconds) {
+		if (this.sources.isEmpty()) {
+			this.check = null;
+		}
+		else if (this.memory.givesUpAfter(stalledSeconds)) {
+			logger.warn("A response is aborted: it is hardly read, and others need the memory");
+			discard();
+		}
+		else {
+			checkLater(stalledSeconds);
+		}
 	}
 
 	@Override
@@ -186,6 +190,10 @@ final class BackpressuredBody implements HttpStream {
 				this.sink.end();
 			}
 			this.sink = null;
+			if (this.check != null) {
+				// Removes the timer, which refers to the call.
+				this.check.complete(null);
+			}
 		}
 	}
 

@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.transport.http;
 
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
@@ -10,6 +11,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -45,7 +47,8 @@ final class UnreadResponses extends ChannelOutboundHandlerAdapter {
 	/** Counted, but not written yet. */
 	private long countedBytes;
 
-	private boolean checking;
+	/** The next check of the client's progress, {@code null} for none. */
+	private @Nullable Future<?> timer;
 
 	private long offeredBytes;
 
@@ -63,8 +66,7 @@ final class UnreadResponses extends ChannelOutboundHandlerAdapter {
 		int kept = PIECE_BYTES + ((counted == 0 || this.memory.isOverdrawn()) ? Math.min(bytes, MAX_EXCESS_BYTES) : 0);
 		count(counted, kept);
 		context.write(message, promise.unvoid().addListener((written) -> count(-counted, -kept)));
-		if (counted > 0 && !this.checking) {
-			this.checking = true;
+		if (counted > 0 && this.timer == null) {
 			checkLater(context, 0, 0);
 		}
 	}
@@ -82,13 +84,13 @@ final class UnreadResponses extends ChannelOutboundHandlerAdapter {
 	}
 
 	private void checkLater(ChannelHandlerContext context, long readBytes, int stalledSeconds) {
-		context.executor().schedule(() -> check(context, readBytes, stalledSeconds), 1, TimeUnit.SECONDS);
+		this.timer = context.executor().schedule(() -> check(context, readBytes, stalledSeconds), 1, TimeUnit.SECONDS);
 	}
 
 	private void check(ChannelHandlerContext context, long readBytes, int stalledSeconds) {
 		ChannelOutboundBuffer queue = context.channel().unsafe().outboundBuffer();
 		if (this.countedBytes == 0 || queue == null) {
-			this.checking = false;
+			this.timer = null;
 			return;
 		}
 		long now = this.offeredBytes - queue.totalPendingWriteBytes() + queue.currentProgress();
@@ -100,6 +102,13 @@ final class UnreadResponses extends ChannelOutboundHandlerAdapter {
 			return;
 		}
 		checkLater(context, now, stalled);
+	}
+
+	@Override
+	public void handlerRemoved(ChannelHandlerContext context) {
+		if (this.timer != null) {
+			this.timer.cancel(false);
+		}
 	}
 
 }

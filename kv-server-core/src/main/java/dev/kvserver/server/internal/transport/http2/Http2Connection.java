@@ -55,7 +55,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	 */
 	private static final int MAX_REST_BYTES = 512 << 10;
 
-	private static final int LINGER_MILLIS = 500;
+	private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
 	private static final byte[] NONE = {};
 
@@ -330,8 +330,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		// Resume with a timer instead of a task, because the event loop runs all tasks,
 		// including new ones, before it serves its other connections.
 		boolean penalized = usedNanos > LONG_TURN_NANOS && this.account.isUnauthenticated();
-		context().executor()
-			.schedule(this::resume, penalized ? this.worker.pauseAfter(usedNanos) : 1, TimeUnit.NANOSECONDS);
+		this.watchdog.resumeLater(this::resume, penalized ? this.worker.pauseAfter(usedNanos) : 1);
 		return true;
 	}
 
@@ -465,7 +464,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 			this.draining = true;
 			goAway(Integer.MAX_VALUE, Http2Error.NO_ERROR, "");
 			writePing(DRAIN_PING);
-			context().executor().schedule(this::stop, this.limits.keepAliveTimeoutNanos(), TimeUnit.NANOSECONDS);
+			this.watchdog.endLater(this::stop, this.limits.keepAliveTimeoutNanos());
 		}
 	}
 
@@ -515,7 +514,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		this.streams.cancelAll();
 		ChannelHandlerContext ending = context();
 		ending.channel().config().setAutoRead(false);
-		ending.executor().schedule(() -> ending.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
+		this.watchdog.endLater(ending::close, LINGER_NANOS);
 		ending.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener((written) -> LingeringClose.begin(ending));
 	}
 

@@ -456,7 +456,10 @@ final class Http2Streams {
 	/** Cancels all streams when the connection ends. */
 	void cancelAll() {
 		for (Http2Stream stream : this.open.all()) {
-			if (!stream.isOver()) {
+			if (stream.isOver()) {
+				forget(stream);
+			}
+			else {
 				close(stream);
 				stream.account().close();
 				stream.fire(Http2Stream.Event.CANCELLED);

@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 /**
  * Closes a connection if the client does not send its settings, or does not respond to a
  * ping. Also resets a stalled stream if its memory is needed elsewhere; the connection's
- * other streams continue. Confined to the connection's event loop.
+ * other streams continue. Owns the timers of the connection, and cancels them when it is
+ * closed. Confined to the connection's event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // closing is asynchronous
 final class Watchdog {
@@ -54,6 +55,10 @@ final class Watchdog {
 
 	private @Nullable Future<?> progress;
 
+	private @Nullable Future<?> turn;
+
+	private @Nullable Future<?> end;
+
 	private long receivedNanos;
 
 	private boolean pinged;
@@ -81,6 +86,19 @@ final class Watchdog {
 
 	private Future<?> later(Runnable check, long nanos) {
 		return context().executor().schedule(check, nanos, TimeUnit.NANOSECONDS);
+	}
+
+	/** Schedules the next turn of the connection. */
+	void resumeLater(Runnable resume, long nanos) {
+		this.turn = later(resume, nanos);
+	}
+
+	/**
+	 * Schedules the next step of the connection's shutdown, in place of the previous one.
+	 */
+	void endLater(Runnable step, long nanos) {
+		cancel(this.end);
+		this.end = later(step, nanos);
 	}
 
 	/** Called when data has arrived from the client. */
@@ -202,6 +220,8 @@ final class Watchdog {
 		cancel(this.handshake);
 		cancel(this.keepAlive);
 		cancel(this.progress);
+		cancel(this.turn);
+		cancel(this.end);
 	}
 
 	private static void cancel(@Nullable Future<?> check) {
