@@ -63,22 +63,16 @@ final class SnapshotStream {
 
 	void start() {
 		execute(this::sendFirst);
-		checkLater();
 	}
 
 	/**
-	 * Checks regularly whether the client still reads. A stream that is sending, or
-	 * waiting for the executor, is not stalled.
+	 * Aborts the call if the client has read nothing since the last check. A stream that
+	 * is sending, or waiting for the executor, is not stalled.
 	 */
-	private void checkLater() {
-		this.snapshots.afterTimeout().execute(() -> {
-			if (!this.ended && this.sending.compareAndSet(false, true)) {
-				execute(this::check);
-			}
-			if (!this.ended) {
-				checkLater();
-			}
-		});
+	void checkProgress() {
+		if (!this.ended && this.sending.compareAndSet(false, true)) {
+			execute(this::check);
+		}
 	}
 
 	private void check() {
@@ -198,7 +192,7 @@ final class SnapshotStream {
 			}
 		}
 		finally {
-			this.snapshots.ended();
+			this.snapshots.ended(this);
 		}
 	}
 

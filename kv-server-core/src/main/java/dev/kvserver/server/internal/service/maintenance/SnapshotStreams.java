@@ -1,8 +1,10 @@
 package dev.kvserver.server.internal.service.maintenance;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -13,8 +15,11 @@ import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.store.snapshot.SnapshotFile;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.MaintenanceMetrics;
 import io.grpc.stub.ServerCallStreamObserver;
+
+import static java.util.Objects.requireNonNull;
 
 /**
  * Starts the Snapshot calls (etcd-contract section 2.12). Their number is limited, since
@@ -41,17 +46,26 @@ public final class SnapshotStreams {
 	/** Counts the calls. */
 	private final MaintenanceMetrics metrics;
 
-	private final Semaphore calls = new Semaphore(MAX_CALLS);
+	/** The budget for responses, of which the open files may take half. */
+	private final MemoryBudget memory;
 
-	public SnapshotStreams(Storage storage, Supplier<SnapshotMember> member, Executor executor,
+	/** The open calls, with the bytes that their files have taken. Guarded by this. */
+	private final Map<SnapshotStream, Long> calls = new HashMap<>();
+
+	/** Whether the next check of all calls is scheduled. Guarded by this. */
+	private boolean scheduled;
+
+	public SnapshotStreams(Storage storage, Supplier<SnapshotMember> member, Executor executor, MemoryBudget memory,
 			MaintenanceMetrics metrics) {
 		this(storage, member, executor,
-				CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS, DaemonThreads.ASYNC), metrics);
+				CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS, DaemonThreads.ASYNC), memory,
+				metrics);
 	}
 
 	/** The second executor runs tasks after a delay. */
 	SnapshotStreams(Storage storage, Supplier<SnapshotMember> member, Executor executor, Executor afterTimeout,
-			MaintenanceMetrics metrics) {
+			MemoryBudget memory, MaintenanceMetrics metrics) {
+		this.memory = memory;
 		this.metrics = metrics;
 		this.storage = storage;
 		this.member = member;
@@ -60,19 +74,66 @@ public final class SnapshotStreams {
 	}
 
 	void start(ServerCallStreamObserver<SnapshotResponse> observer) {
-		if (!this.calls.tryAcquire()) {
+		SnapshotStream stream = new SnapshotStream(this, observer);
+		if (!admit(stream)) {
 			observer.onError(Statuses.of(EtcdError.TOO_MANY_REQUESTS.exception()));
 			return;
 		}
-		SnapshotStream stream = new SnapshotStream(this, observer);
 		observer.setOnReadyThreshold(SnapshotStream.READY_BYTES);
 		observer.setOnReadyHandler(stream::onReady);
 		observer.setOnCancelHandler(stream::onCancel);
 		stream.start();
 	}
 
+	private synchronized boolean admit(SnapshotStream stream) {
+		if (this.calls.size() == MAX_CALLS) {
+			return false;
+		}
+		this.calls.put(stream, 0L);
+		checkLater();
+		return true;
+	}
+
+	/** All calls share one timer, so that no timer refers to a call that has ended. */
+	private synchronized void checkLater() {
+		if (!this.scheduled && !this.calls.isEmpty()) {
+			this.scheduled = true;
+			this.afterTimeout.execute(this::check);
+		}
+	}
+
+	private void check() {
+		List<SnapshotStream> open;
+		synchronized (this) {
+			open = List.copyOf(this.calls.keySet());
+			this.scheduled = false;
+			checkLater();
+		}
+		open.forEach(SnapshotStream::checkProgress);
+	}
+
 	SnapshotFile open(SnapshotMember saved, SnapshotStream stream) {
-		return SnapshotFile.open(this.storage, saved, stream::isEnded);
+		SnapshotFile file = SnapshotFile.open(this.storage, saved, stream::isEnded);
+		if (!reserve(stream, file.heapBytes())) {
+			file.close();
+			throw EtcdError.TOO_MANY_REQUESTS.exception();
+		}
+		return file;
+	}
+
+	/**
+	 * The first file always gets its memory. No call waits, since others can take
+	 * minutes.
+	 */
+	private synchronized boolean reserve(SnapshotStream stream, long fileBytes) {
+		long maxBytes = this.memory.maxBytes() / 2;
+		long bytes = Math.min(fileBytes, maxBytes);
+		if (bytes + this.calls.values().stream().mapToLong(Long::longValue).sum() > maxBytes) {
+			return false;
+		}
+		this.calls.put(stream, bytes);
+		this.memory.take(bytes);
+		return true;
 	}
 
 	MaintenanceMetrics metrics() {
@@ -87,12 +148,12 @@ public final class SnapshotStreams {
 		return this.executor;
 	}
 
-	Executor afterTimeout() {
-		return this.afterTimeout;
-	}
-
-	void ended() {
-		this.calls.release();
+	void ended(SnapshotStream stream) {
+		long bytes;
+		synchronized (this) {
+			bytes = requireNonNull(this.calls.remove(stream));
+		}
+		this.memory.release(bytes);
 	}
 
 }

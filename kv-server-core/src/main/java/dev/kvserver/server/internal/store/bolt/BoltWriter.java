@@ -36,6 +36,8 @@ public final class BoltWriter {
 
 	private long nextPage;
 
+	private int largestPages;
+
 	private @Nullable BoltTree bucket;
 
 	private BoltWriter(PageSink sink, @Nullable BoltLayout layout) {
@@ -143,10 +145,16 @@ public final class BoltWriter {
 		return written;
 	}
 
+	/** The size of the largest node that has been written or counted. */
+	public long largestNodeBytes() {
+		return (long) this.largestPages * BoltFormat.PAGE_BYTES;
+	}
+
 	/** Writes and clears a node, and returns its page. */
 	long write(BoltNode node) {
 		int pages = node.pages();
 		long id = this.nextPage;
+		this.largestPages = Math.max(this.largestPages, pages);
 		if (this.layout != null) {
 			ByteBuffer target = cleared(pages);
 			node.write(target, id);

@@ -27,6 +27,8 @@ public final class SnapshotFile implements AutoCloseable {
 
 	private final BoltLayout layout;
 
+	private final long heapBytes;
+
 	private final BoltWriter writer;
 
 	private final DatabaseWalk walk;
@@ -39,7 +41,10 @@ public final class SnapshotFile implements AutoCloseable {
 
 	private SnapshotFile(Storage.Pinned pin, SnapshotMember member, BooleanSupplier stopped) {
 		this.pin = pin;
-		this.layout = count(pin, member, stopped);
+		BoltWriter counting = BoltWriter.counting();
+		this.layout = count(pin, member, counting, stopped);
+		// A node is in memory while it is built, as pages, and as parts.
+		this.heapBytes = 3 * counting.largestNodeBytes();
 		this.writer = BoltWriter.writing(this::add, this.layout);
 		this.walk = new DatabaseWalk(pin, member, this.writer);
 	}
@@ -70,8 +75,8 @@ public final class SnapshotFile implements AutoCloseable {
 		}
 	}
 
-	private static BoltLayout count(Storage.Pinned pin, SnapshotMember member, BooleanSupplier stopped) {
-		BoltWriter counting = BoltWriter.counting();
+	private static BoltLayout count(Storage.Pinned pin, SnapshotMember member, BoltWriter counting,
+			BooleanSupplier stopped) {
 		try (DatabaseWalk walk = new DatabaseWalk(pin, member, counting)) {
 			while (walk.next()) {
 				if (stopped.getAsBoolean()) {
@@ -100,6 +105,14 @@ public final class SnapshotFile implements AutoCloseable {
 	 */
 	public long sizeBytes() {
 		return this.layout.sizeBytes();
+	}
+
+	/**
+	 * The memory that the file needs while it is read, which depends on the largest
+	 * value.
+	 */
+	public long heapBytes() {
+		return this.heapBytes;
 	}
 
 	/**

@@ -25,6 +25,7 @@ import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.StoreMetrics;
 import io.grpc.CallOptions;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The resources of Snapshot calls, and when they are released. */
@@ -62,6 +64,8 @@ class SnapshotStreamTests {
 
 	/** The delayed checks for stalled clients. */
 	private final BlockingQueue<Runnable> checks = new LinkedBlockingQueue<>();
+
+	private MemoryBudget memory = new MemoryBudget(1 << 30);
 
 	@AfterEach
 	void end() {
@@ -143,6 +147,22 @@ class SnapshotStreamTests {
 	}
 
 	@Test
+	void openFilesAreCountedAndTakeAtMostHalfOfTheBudget() throws Exception {
+		this.memory = new MemoryBudget(4 * VALUE_BYTES);
+		try (LocalServer server = open()) {
+			Call first = new Call(server);
+			first.read(1);
+			assertThat(first.next()).isNotNull();
+			assertThat(this.memory.bytes()).isEqualTo(2 * VALUE_BYTES);
+			Call second = new Call(server);
+			second.read(1);
+			assertThat(second.end()).isEqualTo(Status.Code.UNKNOWN);
+			first.cancel();
+			await("the memory of the file").until(() -> this.memory.bytes() == 0);
+		}
+	}
+
+	@Test
 	@Tag("integration")
 	void callsOfClientsThatDoNotReadAreAborted() throws Exception {
 		try (LocalServer server = open()) {
@@ -197,7 +217,7 @@ class SnapshotStreamTests {
 		}
 		SnapshotMember member = new SnapshotMember(1, "m", List.of(), List.of(), "3.7.0", Build.CURRENT);
 		SnapshotStreams snapshots = new SnapshotStreams(this.storage, () -> member, this.executor, this.checks::add,
-				new StoreMetrics().maintenance());
+				this.memory, new StoreMetrics().maintenance());
 		MaintenanceGrpc.MaintenanceImplBase service = new MaintenanceGrpc.MaintenanceImplBase() {
 
 			@Override
