@@ -51,7 +51,7 @@ final class PortServer {
 
 	private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
 
-	/** The heap usage of a TLS engine, its session, and an incomplete record. */
+	/** The heap usage of a TLS engine and its session. */
 	private static final int TLS_BYTES = 24 << 10;
 
 	/** The additional memory of a handshake, mainly for an incomplete message. */

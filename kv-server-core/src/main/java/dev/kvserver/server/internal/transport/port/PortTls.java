@@ -88,7 +88,8 @@ final class PortTls implements AutoCloseable {
 	void addAfter(ChannelHandlerContext before, TlsContext.Protocols protocols, TlsHandshakeHandler.Secured next) {
 		TlsContext current = this.context;
 		Executor tasks = untilClosed(before.channel(), this.handshakes);
-		SslHandler handler = current.netty(protocols).newHandler(before.alloc(), tasks);
+		SslHandler handler = new CountedSslHandler(current.netty(protocols).newEngine(before.alloc()), tasks,
+				Connections.account(before.channel()));
 		handler.setHandshakeTimeout(this.handshakeNanos, TimeUnit.NANOSECONDS);
 		TlsHandshakeHandler stage = new TlsHandshakeHandler(handler, current, this.rejected, next, tasks,
 				this.handshakeNanos);

@@ -41,13 +41,13 @@ final class SocketBuffers extends ChannelDuplexHandler {
 			() -> Unpooled.unreleasableBuffer(Unpooled.wrappedBuffer(ByteBuffer.allocateDirect(DIRECT_BYTES))));
 
 	/**
-	 * With Netty's default allocator, each thread would permanently retain 4 MB of heap.
-	 * This allocator uses smaller chunks of 32 pages of 8 KB. Only OpenSSL asks for
-	 * direct buffers.
+	 * Heap buffers are not pooled. A small buffer would keep a whole chunk of a pool
+	 * alive, and the pool would keep megabytes after its clients have gone. Only OpenSSL
+	 * asks for direct buffers, which are pooled in chunks of 32 pages of 8 KB.
 	 */
-	private static final ByteBufAllocator HEAP = new PooledByteBufAllocator(false,
-			PooledByteBufAllocator.defaultNumHeapArena(), PooledByteBufAllocator.defaultNumDirectArena(), 8 << 10, 5,
-			PooledByteBufAllocator.defaultSmallCacheSize(), PooledByteBufAllocator.defaultNormalCacheSize(), false);
+	private static final ByteBufAllocator HEAP = new PooledByteBufAllocator(false, 0,
+			PooledByteBufAllocator.defaultNumDirectArena(), 8 << 10, 5, PooledByteBufAllocator.defaultSmallCacheSize(),
+			PooledByteBufAllocator.defaultNormalCacheSize(), false);
 
 	/** The writes since the last flush, which are passed to the socket together. */
 	private final CoalescingBufferQueue unflushed;
