@@ -83,6 +83,7 @@
 		<jqwik.version>1.9.3</jqwik.version>
 		<jraft.version>1.4.1</jraft.version>
 		<net-devh.version>3.1.0.RELEASE</net-devh.version>
+		<netbeans-profiler.version>RELEASE250</netbeans-profiler.version>
 		<nullaway.version>0.14.4</nullaway.version>
 		<opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
 		<prometheus-scraper.version>0.23.0.Final</prometheus-scraper.version>
@@ -286,6 +287,11 @@
 				<groupId>com.tngtech.archunit</groupId>
 				<artifactId>archunit</artifactId>
 				<version>${archunit.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>org.netbeans.modules</groupId>
+				<artifactId>org-netbeans-lib-profiler</artifactId>
+				<version>${netbeans-profiler.version}</version>
 			</dependency>
 			<dependency>
 				<groupId>org.openjdk.jmh</groupId>

@@ -142,6 +142,11 @@
 			<artifactId>kv-test-support</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<dependency>
+			<groupId>org.netbeans.modules</groupId>
+			<artifactId>org-netbeans-lib-profiler</artifactId>
+			<scope>test</scope>
+		</dependency>
 	</dependencies>
 
 	<build>

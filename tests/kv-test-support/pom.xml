@@ -43,5 +43,10 @@
 			<groupId>org.junit.jupiter</groupId>
 			<artifactId>junit-jupiter-api</artifactId>
 		</dependency>
+		<dependency>
+			<groupId>org.netbeans.modules</groupId>
+			<artifactId>org-netbeans-lib-profiler</artifactId>
+			<optional>true</optional>
+		</dependency>
 	</dependencies>
 </project>

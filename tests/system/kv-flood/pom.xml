@@ -80,5 +80,10 @@
 			<artifactId>spring-boot-starter-webmvc</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<dependency>
+			<groupId>org.netbeans.modules</groupId>
+			<artifactId>org-netbeans-lib-profiler</artifactId>
+			<scope>test</scope>
+		</dependency>
 	</dependencies>
 </project>

@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
+import dev.kvserver.testing.LeakCheck;
 import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Postgres;
 import dev.kvserver.testing.Waiting;
@@ -145,6 +146,7 @@ class FloodTests {
 			this.serving.add(instance);
 		}
 		Instance first = this.serving.get(0);
+		LeakCheck leaks = first.leakCheck();
 		if (SHORT) {
 			// The application's data takes the share that the rate limits of a long flood
 			// would fill.
@@ -179,6 +181,11 @@ class FloodTests {
 		this.users.checkLogins(restarted);
 		this.serving.forEach(FloodTests::checkBudgets);
 		this.started.forEach(FloodTests::checkLog);
+		// The other instances are the clients of the first one's ports.
+		for (Instance other : this.serving.subList(1, this.serving.size())) {
+			other.kill();
+		}
+		leaks.assertNothingIsLeft();
 	}
 
 	private boolean leads(Instance instance) {

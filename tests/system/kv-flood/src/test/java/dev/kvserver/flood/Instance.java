@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.kvserver.testing.LeakCheck;
 import tools.jackson.databind.json.JsonMapper;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -70,6 +71,10 @@ final class Instance {
 	double budget(String name, String feature) {
 		String json = new Visitor().get(this, "/actuator/metrics/kv.budget." + name + "?tag=feature:" + feature).body();
 		return JsonMapper.shared().readTree(json).at("/measurements/0/value").asDouble(Double.NaN);
+	}
+
+	LeakCheck leakCheck() {
+		return LeakCheck.of(this.process.pid());
 	}
 
 	boolean isStopped() {

@@ -17,6 +17,8 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.Loopback;
+import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.internal.transport.PortLeakCheck;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
@@ -82,7 +84,11 @@ final class GatewayServer implements AutoCloseable {
 
 	/** Sends a request. The caller can read the response while it arrives. */
 	Open open(String path, String body) throws IOException {
-		Socket socket = new Socket(InetAddress.getLoopbackAddress(), this.server.port());
+		return open(this.server.port(), path, body);
+	}
+
+	static Open open(int port, String path, String body) throws IOException {
+		Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
 		socket.setSoTimeout(60_000);
 		byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
 		String head = "POST " + path + " HTTP/1.1\r\nHost: x\r\nContent-Length: " + bytes.length + "\r\n\r\n";
@@ -123,9 +129,11 @@ final class GatewayServer implements AutoCloseable {
 		return this.server;
 	}
 
+	/** Disconnects all clients. The server is closed after the {@link PortLeakCheck}. */
 	@Override
 	public void close() {
-		this.server.close();
+		ServerInternals.of(this.server).controls().cutConnections();
+		PortLeakCheck.closeAfterCheck(this.server::close);
 	}
 
 	/** A response that is read line by line. */

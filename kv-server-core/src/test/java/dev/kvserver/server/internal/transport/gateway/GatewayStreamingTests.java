@@ -17,6 +17,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.Loopback;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.transport.PortLeakCheck;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -24,11 +25,13 @@ import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Calls with streaming of requests: section 4.2 of the contract, Streams. */
 @Timeout(300)
+@ExtendWith(PortLeakCheck.class)
 class GatewayStreamingTests {
 
 	private final GatewayServer server = new GatewayServer(true);

@@ -16,11 +16,13 @@ import com.google.protobuf.Descriptors.ServiceDescriptor;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.v3electionpb.CampaignRequest;
 import dev.kvserver.proto.v3lockpb.LockRequest;
+import dev.kvserver.server.internal.transport.PortLeakCheck;
 import dev.kvserver.server.options.PortTransport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -32,6 +34,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Section 4.2 of the contract, over real connections. */
 @Timeout(300)
+@ExtendWith(PortLeakCheck.class)
 class GatewayTests {
 
 	/** These ignore invalid requests. */

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.transport.port;
 import java.util.function.UnaryOperator;
 
 import dev.kvserver.server.TestCall;
+import dev.kvserver.server.internal.transport.PortLeakCheck;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
@@ -10,6 +11,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /**
  * The health service, with real calls.
  */
+@ExtendWith(PortLeakCheck.class)
 class GrpcHealthTests {
 
 	private final OpenPort server = new OpenPort(UnaryOperator.identity());

@@ -10,12 +10,14 @@ import java.util.function.UnaryOperator;
 
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
+import dev.kvserver.server.internal.transport.PortLeakCheck;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.PortOptions;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,6 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Unusual HTTP/2, compared with etcd.
  */
+@ExtendWith(PortLeakCheck.class)
 class GrpcProtocolTests {
 
 	private static final String ECHO = "/test.Service/Echo";

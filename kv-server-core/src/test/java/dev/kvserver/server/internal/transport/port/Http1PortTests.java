@@ -8,8 +8,10 @@ import java.net.http.HttpResponse;
 import java.util.function.UnaryOperator;
 
 import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.transport.PortLeakCheck;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * HTTP/1 over real sockets.
  */
+@ExtendWith(PortLeakCheck.class)
 class Http1PortTests {
 
 	private static final String GET_VERSION = "GET /version HTTP/1.1\r\nHost: x\r\n\r\n";

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
+import dev.kvserver.server.internal.transport.PortLeakCheck;
 import io.grpc.CallOptions;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
@@ -13,12 +14,14 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.ClientCalls;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * gRPC and HTTP/1 on one port.
  */
+@ExtendWith(PortLeakCheck.class)
 class KvPortTests {
 
 	private static final String GET_VERSION = "GET /version HTTP/1.1\r\nHost: x\r\n\r\n";

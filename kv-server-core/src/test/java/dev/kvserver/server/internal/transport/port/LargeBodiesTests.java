@@ -11,11 +11,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.transport.PortLeakCheck;
 import dev.kvserver.server.tls.TestCertificates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Large bodies with and without a declared length, and 12 MB for open calls. */
 @Timeout(120)
+@ExtendWith(PortLeakCheck.class)
 class LargeBodiesTests {
 
 	private static final TestCertificates CERTIFICATES = new TestCertificates();
@@ -56,10 +60,11 @@ class LargeBodiesTests {
 	@ValueSource(booleans = { true, false })
 	@Tag("integration")
 	void aBodyOverHttp2WaitsForMemory(boolean declared) throws Exception {
-		MemoryBudget budget = requireNonNull(
+		MemoryAccount other = requireNonNull(
 				this.server.memoryLimiter.newLoop(Runnable::run, () -> true).connect("other", () -> {
-				}))
-			.bodyBudget();
+				}));
+		MemoryBudget budget = other.bodyBudget();
+		other.close();
 		budget.take(budget.maxBytes());
 		CompletableFuture<HttpResponse<String>> response = post("https", declared);
 		await("it waits").until(() -> budget.waiting() == 1);

@@ -21,6 +21,7 @@ import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLSocket;
 
 import dev.kvserver.server.failure.PortException;
+import dev.kvserver.server.internal.transport.PortLeakCheck;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Encryption;
 import dev.kvserver.server.options.PortAddress.Serves;
@@ -46,6 +47,7 @@ import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -57,6 +59,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /**
  * Several sockets of a port: for HTTP only, for metrics only, and unix sockets.
  */
+@ExtendWith(PortLeakCheck.class)
 class ListenersTests {
 
 	private static final TestCertificates CERTIFICATES = new TestCertificates();
@@ -265,6 +268,7 @@ class ListenersTests {
 					.close())
 				.withMessageContaining("Address already in use");
 			assertThat(overUnix(file)).isEqualTo(ServingStatus.SERVING);
+			server.port.close();
 		}
 		assertThat(file).doesNotExist();
 	}

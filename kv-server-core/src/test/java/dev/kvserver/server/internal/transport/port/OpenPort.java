@@ -30,6 +30,7 @@ import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.support.metrics.HealthMetrics;
+import dev.kvserver.server.internal.transport.PortLeakCheck;
 import dev.kvserver.server.internal.transport.http.HealthRoute;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
@@ -156,11 +157,16 @@ final class OpenPort implements AutoCloseable {
 		return this.later;
 	}
 
+	/** Disconnects all clients. The port is closed after the {@link PortLeakCheck}. */
 	@Override
 	public void close() {
 		this.channels.forEach(ManagedChannel::shutdownNow);
 		this.channels.forEach(OpenPort::await);
-		this.port.close();
+		this.port.cutConnections();
+		this.deletes.clear();
+		this.services.forgetCalls();
+		this.later.cancel(false);
+		PortLeakCheck.closeAfterCheck(this.port::close);
 	}
 
 	private static void await(ManagedChannel channel) {

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
+import dev.kvserver.server.internal.transport.PortLeakCheck;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.PortOptions;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -18,6 +19,7 @@ import io.grpc.health.v1.HealthGrpc;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -28,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Malicious and broken clients must cause little work, and must not affect others.
  */
 @Tag("integration")
+@ExtendWith(PortLeakCheck.class)
 class PortAbuseTests {
 
 	private static final String GET_VERSION = "GET /version HTTP/1.1\r\nHost: x\r\n\r\n";

@@ -18,6 +18,7 @@ import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.TestCall;
 import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.failure.PortException;
+import dev.kvserver.server.internal.transport.PortLeakCheck;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.PortTransport;
@@ -26,6 +27,7 @@ import dev.kvserver.testing.Ports;
 import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -37,6 +39,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 /**
  * Opening, draining and closing a port.
  */
+@ExtendWith(PortLeakCheck.class)
 class PortLifecycleTests {
 
 	private static final String GET_VERSION = "GET /version HTTP/1.1\r\nHost: x\r\n\r\n";
@@ -281,7 +284,7 @@ class PortLifecycleTests {
 		InetSocketAddress address = (InetSocketAddress) this.server.port.addresses().get(0);
 		try (RawConnection client = this.server.connect()) {
 			assertThat(client.send(GET_VERSION).readResponse().status()).isEqualTo(200);
-			this.server.close();
+			this.server.port.close();
 		}
 		this.server = new OpenPort((options) -> options.addresses(List.of(address)));
 		assertThat(this.server.port.port()).isEqualTo(address.getPort());

@@ -18,6 +18,7 @@ import io.grpc.SecurityLevel;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 
@@ -78,6 +79,14 @@ final class TestServices {
 			.addMethod(PAUSE, this::pause)
 			.addMethod(WATCH, remembering(ServerCalls.asyncBidiStreamingCall(this::watch)))
 			.build();
+	}
+
+	/** Drops the calls that a test has not taken. */
+	void forgetCalls() {
+		this.watches.clear();
+		this.paused.clear();
+		this.waiting.forEach((call) -> call.responses().onError(Status.ABORTED.asException()));
+		this.waiting.clear();
 	}
 
 	/**

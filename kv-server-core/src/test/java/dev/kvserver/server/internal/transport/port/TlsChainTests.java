@@ -16,6 +16,7 @@ import javax.net.ssl.SSLContext;
 
 import dev.kvserver.server.internal.shared.tls.PemFiles;
 import dev.kvserver.server.internal.shared.tls.SelfSigned;
+import dev.kvserver.server.internal.transport.PortLeakCheck;
 import dev.kvserver.server.tls.CapturedLog;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsOptions;
@@ -30,6 +31,7 @@ import org.bouncycastle.asn1.x509.NameConstraints;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -37,6 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Which chains are accepted from a client, and from a member that is connected to. */
+@ExtendWith(PortLeakCheck.class)
 class TlsChainTests {
 
 	@TempDir

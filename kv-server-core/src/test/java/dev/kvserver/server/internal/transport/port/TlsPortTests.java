@@ -20,6 +20,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
 import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.transport.PortLeakCheck;
 import dev.kvserver.server.options.HttpAccess;
 import dev.kvserver.server.tls.CapturedLog;
 import dev.kvserver.server.tls.TestCertificates;
@@ -37,6 +38,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.ClientCalls;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,6 +52,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /**
  * gRPC and HTTP/1 on one port with TLS, with the provider of the JDK and with BoringSSL.
  */
+@ExtendWith(PortLeakCheck.class)
 class TlsPortTests {
 
 	private static final String GET_VERSION = "GET /version HTTP/1.1\r\nHost: x\r\n\r\n";

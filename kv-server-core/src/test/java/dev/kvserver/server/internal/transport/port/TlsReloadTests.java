@@ -15,6 +15,7 @@ import javax.net.ssl.SSLSocket;
 
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.shared.tls.PemFiles;
+import dev.kvserver.server.internal.transport.PortLeakCheck;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TestCertificates;
 import dev.kvserver.server.tls.TlsMaterial;
@@ -27,6 +28,7 @@ import io.grpc.stub.StreamObserver;
 import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -37,6 +39,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /**
  * Keys and certificates that change while the port is open.
  */
+@ExtendWith(PortLeakCheck.class)
 class TlsReloadTests {
 
 	private final TestCertificates certificates = new TestCertificates();

@@ -9,17 +9,20 @@ import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
+import dev.kvserver.server.internal.transport.PortLeakCheck;
 import dev.kvserver.server.internal.transport.port.TestServices.WaitingCall;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Unary calls, with a service that responds on the thread of the test. */
+@ExtendWith(PortLeakCheck.class)
 class UnaryCallTests {
 
 	private static final String LATER = "/test.Service/Later";
@@ -58,7 +61,7 @@ class UnaryCallTests {
 			client.ping(1).await(RawHttp2.PING);
 			assertThat(small.deletes).isEmpty();
 			first.onCompleted();
-			assertThat(small.deletes.poll(30, TimeUnit.SECONDS)).isNotNull();
+			requireNonNull(small.deletes.poll(30, TimeUnit.SECONDS)).onCompleted();
 		}
 	}
 

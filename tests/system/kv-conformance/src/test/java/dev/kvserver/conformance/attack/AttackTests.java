@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 
 import dev.kvserver.conformance.process.OursProcess;
+import dev.kvserver.testing.LeakCheck;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -57,20 +58,25 @@ class AttackTests {
 	private final OursProcess server = new OursProcess(false, Duration.ofMinutes(10), "simple").withHeap("160m")
 		.withOneProcessor();
 
+	@SuppressWarnings("NullAway.Init")
+	private LeakCheck leaks;
+
 	@BeforeAll
 	void start() {
 		this.server.start();
 		try (Bystander client = new Bystander(this.server.port())) {
 			client.putLarge(LARGE, LARGE_BYTES);
 		}
+		this.leaks = this.server.leakCheck();
 	}
 
 	/** Checks that no failure was logged. Their stack traces could fill the disk. */
 	@AfterAll
 	void closeWithoutFailures() {
-		List<String> log = this.server.output();
-		this.server.close();
-		assertThat(log).noneMatch(Vitals::isFailure);
+		try (this.server) {
+			assertThat(this.server.output()).noneMatch(Vitals::isFailure);
+			this.leaks.assertNothingIsLeft();
+		}
 	}
 
 	private static Map<String, Attack> attacksOfAllKinds() {

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.kvserver.conformance.grpc.Connection;
 import dev.kvserver.conformance.process.OursProcess;
+import dev.kvserver.testing.LeakCheck;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -71,14 +72,20 @@ class GatewayMemoryTests {
 	/** The number of streams that could not send everything yet, and were not reset. */
 	private final AtomicInteger unsent = new AtomicInteger(STREAMS);
 
+	@SuppressWarnings("NullAway.Init")
+	private LeakCheck leaks;
+
 	@BeforeAll
 	void start() {
 		this.server.start();
+		this.leaks = this.server.leakCheck();
 	}
 
 	@AfterAll
 	void close() {
-		this.server.close();
+		try (this.server) {
+			this.leaks.assertNothingIsLeft();
+		}
 	}
 
 	/**

@@ -207,7 +207,7 @@ final class HeldCalls {
 		return new HeldState(name, Ports.CLIENT, Layer.CALL, true, script);
 	}
 
-	private static Script script(Variant variant, String path, List<String> more, byte[] body, boolean ends) {
+	static Script script(Variant variant, String path, List<String> more, byte[] body, boolean ends) {
 		List<String> fields = new ArrayList<>(more);
 		if (variant.gzip()) {
 			fields.addAll(List.of("grpc-encoding", "gzip"));
@@ -227,7 +227,7 @@ final class HeldCalls {
 		});
 	}
 
-	private static byte[] message(Variant variant, Message message) {
+	static byte[] message(Variant variant, Message message) {
 		if (!variant.gzip()) {
 			return Frames.delimited(message.toByteArray());
 		}
@@ -236,7 +236,7 @@ final class HeldCalls {
 		return delimited;
 	}
 
-	private static byte[] repeated(Variant variant, Message message) {
+	static byte[] repeated(Variant variant, Message message) {
 		return repeated(variant, message(variant, message));
 	}
 

@@ -157,8 +157,12 @@ final class HeldConnections {
 		return Http1Attacks.UPGRADE.stripTrailing() + "\r\n" + authorization(variant) + "\r\n\r\n";
 	}
 
-	/** The upgrade and one text frame, whose mask is 0. */
 	private static byte[] webSocket(Variant variant, boolean last, String text) {
+		return webSocket(upgrade(variant), last, text);
+	}
+
+	/** The upgrade and one text frame, whose mask is 0. */
+	static byte[] webSocket(String upgrade, boolean last, String text) {
 		ByteBuffer frame = ByteBuffer.allocate(14 + text.length()).put((byte) (last ? 0x81 : 0x01));
 		if (text.length() < 126) {
 			frame.put((byte) (0x80 | text.length()));
@@ -170,11 +174,11 @@ final class HeldConnections {
 			frame.put((byte) (0x80 | 127)).putLong(text.length());
 		}
 		frame.putInt(0).put(Http1Attacks.bytes(text));
-		return join(Http1Attacks.bytes(upgrade(variant)), Arrays.copyOf(frame.array(), frame.position()));
+		return join(Http1Attacks.bytes(upgrade), Arrays.copyOf(frame.array(), frame.position()));
 	}
 
 	/** The object with a large field that no request has. */
-	private static String padded(String json, Variant variant) {
+	static String padded(String json, Variant variant) {
 		return "{\"x\":\"" + "x".repeat(variant.bytes()) + (json.equals("{}") ? "\"" : "\",") + json.substring(1);
 	}
 
@@ -188,7 +192,7 @@ final class HeldConnections {
 		return "{\"create_request\":{\"key\":\"%s\",\"start_revision\":1}}".formatted(base64(AttackTests.LARGE));
 	}
 
-	private static String base64(String text) {
+	static String base64(String text) {
 		return Base64.getEncoder().encodeToString(Http1Attacks.bytes(text));
 	}
 

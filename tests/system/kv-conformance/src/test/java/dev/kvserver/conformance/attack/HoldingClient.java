@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 import javax.net.ssl.SSLException;
 
@@ -22,6 +23,8 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
@@ -49,11 +52,18 @@ final class HoldingClient implements AutoCloseable {
 
 	private static final Duration QUIET = Duration.ofMillis(300);
 
+	private static final String DEPARTURE = "departure";
+
 	private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+
+	/** The open connections, including those that have stopped in their handshake. */
+	private final ChannelGroup open = new DefaultChannelGroup(this.loop.next());
 
 	private final HeldState state;
 
 	private final Variant variant;
+
+	private final Departure departure;
 
 	private final int port;
 
@@ -61,7 +71,7 @@ final class HoldingClient implements AutoCloseable {
 
 	private final @Nullable SslContext tls;
 
-	/** The open connections. Confined to the event loop. */
+	/** The connections that are ready. Confined to the event loop. */
 	private final Map<Channel, Holder> holders = new HashMap<>();
 
 	/** The connections that remain to be opened. */
@@ -70,6 +80,11 @@ final class HoldingClient implements AutoCloseable {
 	private final AtomicLong progress = new AtomicLong();
 
 	HoldingClient(HeldState state, Variant variant, int port) throws SSLException {
+		this(state, variant, Departure.NONE, port);
+	}
+
+	HoldingClient(HeldState state, Variant variant, Departure departure, int port) throws SSLException {
+		this.departure = departure;
 		this.state = state;
 		this.variant = variant;
 		this.port = port;
@@ -103,7 +118,7 @@ final class HoldingClient implements AutoCloseable {
 		}
 		this.progress.incrementAndGet();
 		Holder holder = this.state.layer().hasStreams()
-				? new Http2Holder(this.script, this.state.reads(), this.progress, this.variant)
+				? new Http2Holder(this.script, this.state.reads(), this.progress, this.variant, this.departure)
 				: new Holder(this.script, this.state.reads(), this.progress);
 		ChannelFuture connecting = new Bootstrap().group(this.loop)
 			.channel(NioSocketChannel.class)
@@ -116,12 +131,16 @@ final class HoldingClient implements AutoCloseable {
 			.connect(InetAddress.getLoopbackAddress(), this.port);
 		connecting.addListener((connected) -> {
 			Channel channel = connecting.channel();
+			if (connected.isSuccess()) {
+				this.open.add(channel);
+				channel.pipeline().addFirst(DEPARTURE, this.departure.newHandler());
+			}
 			if (!connected.isSuccess() || this.tls == null) {
 				begin(channel, holder);
 				return;
 			}
 			SslHandler handler = this.tls.newHandler(channel.alloc(), "localhost", this.port);
-			channel.pipeline().addFirst(handler);
+			channel.pipeline().addAfter(DEPARTURE, null, handler);
 			handler.handshakeFuture().addListener((secured) -> begin(channel, holder));
 		});
 	}
@@ -148,15 +167,21 @@ final class HoldingClient implements AutoCloseable {
 	 * weaker.
 	 */
 	void awaitHeld(Duration maxTime, Runnable check) {
+		awaitHeld(List.of(this), maxTime, check);
+	}
+
+	static void awaitHeld(List<HoldingClient> clients, Duration maxTime, Runnable check) {
 		long end = System.nanoTime() + maxTime.toNanos();
+		LongSupplier progress = () -> clients.stream().mapToLong((each) -> each.progress.get()).sum();
 		long before;
 		do {
-			before = this.progress.get();
+			before = progress.getAsLong();
 			Waiting.pause(QUIET);
 			check.run();
 		}
-		while ((this.progress.get() != before || this.missing.get() > 0) && System.nanoTime() - end < 0);
-		this.missing.set(0);
+		while ((progress.getAsLong() != before || clients.stream().anyMatch((each) -> each.missing.get() > 0))
+				&& System.nanoTime() - end < 0);
+		clients.forEach((each) -> each.missing.set(0));
 	}
 
 	/** The number of connections that were asked for. */
@@ -181,14 +206,14 @@ final class HoldingClient implements AutoCloseable {
 		}
 		this.missing.set(0);
 		// Abruptly, since TLS would wait for a server that does not read.
-		this.loop.execute(() -> List.copyOf(this.holders.keySet())
-			.forEach((channel) -> channel.pipeline().firstContext().close()));
+		this.loop.execute(() -> List.copyOf(this.open).forEach((channel) -> channel.pipeline().firstContext().close()));
 		this.loop.shutdownGracefully(0, 1, TimeUnit.MINUTES).syncUninterruptibly();
 	}
 
 	@Override
 	public String toString() {
-		return this.state.name() + " on port " + this.port + ", " + this.variant;
+		return this.state.name() + (this.state.reads() ? "" : ", unread,") + " on port " + this.port + ", "
+				+ this.variant + (this.departure.equals(Departure.NONE) ? "" : ", " + this.departure);
 	}
 
 }

@@ -30,6 +30,9 @@ final class Http2Holder extends Holder {
 
 	private final Variant variant;
 
+	/** The bytes of a body after which its stream is reset. */
+	private final long cancelBytes;
+
 	/** The streams that the server has not ended, by their ids. */
 	private final Map<Integer, Outgoing> open = new HashMap<>();
 
@@ -44,8 +47,9 @@ final class Http2Holder extends Holder {
 
 	private int streamWindow = FIRST_WINDOW;
 
-	Http2Holder(Script script, boolean reads, AtomicLong progress, Variant variant) {
+	Http2Holder(Script script, boolean reads, AtomicLong progress, Variant variant, Departure departure) {
 		super(script, reads, progress);
+		this.cancelBytes = (departure.kind() == Departure.Kind.CANCEL) ? departure.afterBytes() : Long.MAX_VALUE;
 		this.variant = variant;
 	}
 
@@ -65,6 +69,9 @@ final class Http2Holder extends Holder {
 	byte[] next() {
 		while (this.window > 0 && !this.ready.isEmpty()) {
 			Outgoing stream = this.ready.remove();
+			if (stream.sent >= this.cancelBytes && this.open.remove(stream.id) != null) {
+				return new Frames().add(Frames.RST_STREAM, 0, stream.id, Frames.CANCEL).toBytes();
+			}
 			int room = (int) Math.min(this.window, this.streamWindow + stream.granted - stream.sent);
 			if (room > 0 && stream.sent < this.script.length() && this.open.containsKey(stream.id)) {
 				this.ready.addFirst(stream);
@@ -77,7 +84,9 @@ final class Http2Holder extends Holder {
 		Outgoing stream = new Outgoing(2 * this.opened++ + 1);
 		this.open.put(stream.id, stream);
 		this.ready.add(stream);
-		return new Frames().headers(stream.id, this.script.head(stream.id), true).toBytes();
+		Frames head = new Frames().headers(stream.id, this.script.head(stream.id), true);
+		boolean empty = this.script.ends() && this.script.length() == 0;
+		return (empty ? head.add(Frames.DATA, Frames.END_STREAM, stream.id) : head).toBytes();
 	}
 
 	private byte[] data(Outgoing stream, int maxBytes) {

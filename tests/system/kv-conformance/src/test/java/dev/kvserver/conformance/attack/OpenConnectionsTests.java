@@ -1,7 +1,6 @@
 package dev.kvserver.conformance.attack;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -21,6 +20,17 @@ import javax.net.ssl.SSLException;
 
 import com.google.common.io.Closer;
 import com.google.protobuf.ByteString;
+import dev.kvserver.conformance.attack.HeldState.Ports;
+import dev.kvserver.conformance.attack.HeldState.Stall;
+import dev.kvserver.conformance.attack.HeldState.Variant;
+import dev.kvserver.conformance.grpc.Call;
+import dev.kvserver.conformance.grpc.Connection;
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.proto.etcdserverpb.WatchRequest;
+import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,25 +40,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import dev.kvserver.conformance.attack.HeldState.Ports;
-import dev.kvserver.conformance.attack.HeldState.Stall;
-import dev.kvserver.conformance.attack.HeldState.Variant;
-import dev.kvserver.conformance.grpc.Call;
-import dev.kvserver.conformance.grpc.Connection;
-import dev.kvserver.conformance.process.OursProcess;
-import dev.kvserver.proto.etcdserverpb.AuthEnableRequest;
-import dev.kvserver.proto.etcdserverpb.AuthGrpc;
-import dev.kvserver.proto.etcdserverpb.AuthUserAddRequest;
-import dev.kvserver.proto.etcdserverpb.AuthUserGrantRoleRequest;
-import dev.kvserver.proto.etcdserverpb.AuthenticateRequest;
-import dev.kvserver.proto.etcdserverpb.KVGrpc;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.proto.etcdserverpb.ResponseHeader;
-import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
-import dev.kvserver.proto.etcdserverpb.WatchRequest;
-import dev.kvserver.testing.Waiting;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -104,21 +95,18 @@ class OpenConnectionsTests {
 			(Long.getLong("kv.hold.seconds", 0) > 60) ? System.nanoTime() : 1);
 
 	/** Started when they are first needed. */
-	private final Map<Holders, Attacked> servers = new EnumMap<>(Holders.class);
+	private final Map<Holders, AttackedServer> servers = new EnumMap<>(Holders.class);
 
 	@AfterAll
 	void close() {
-		this.servers.values().forEach((server) -> server.process.close());
+		this.servers.values().forEach(AttackedServer::close);
 	}
 
-	private Attacked server(Holders holders) {
-		Attacked server = this.servers.get(holders);
-		if (server == null) {
-			server = new Attacked(ServerSetup.choose(this.seed - 1 + List.of(Holders.values()).indexOf(holders)));
-			this.servers.put(holders, server);
-			server.start(holders != Holders.ANYONE);
-		}
-		return server;
+	private AttackedServer server(Holders holders) {
+		return this.servers.computeIfAbsent(holders,
+				(absent) -> new AttackedServer(
+						ServerSetup.choose(this.seed - 1 + List.of(Holders.values()).indexOf(holders)),
+						holders != Holders.ANYONE));
 	}
 
 	@ParameterizedTest
@@ -163,7 +151,7 @@ class OpenConnectionsTests {
 		});
 	}
 
-	private static SocketChannel connectHttp2(Attacked server) throws IOException {
+	private static SocketChannel connectHttp2(AttackedServer server) throws IOException {
 		SocketChannel socket = SocketChannel
 			.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.process.port()));
 		socket.write(ByteBuffer.wrap(Frames.preface().add(Frames.SETTINGS, Frames.ACK, 0).toBytes()));
@@ -172,7 +160,8 @@ class OpenConnectionsTests {
 		return socket;
 	}
 
-	private static void sendAtOnce(Attacked server, List<SocketChannel> sockets, byte[] bytes) throws IOException {
+	private static void sendAtOnce(AttackedServer server, List<SocketChannel> sockets, byte[] bytes)
+			throws IOException {
 		server.process.suspend();
 		try {
 			for (SocketChannel socket : sockets) {
@@ -222,7 +211,7 @@ class OpenConnectionsTests {
 			List<HeldState> left = new ArrayList<>();
 			do {
 				if (left.isEmpty()) {
-					left.addAll(server.states);
+					server.states.stream().filter((state) -> state.name().matches(ONLY)).forEach(left::add);
 				}
 				HeldState state = left.remove(random.nextInt(left.size()));
 				Variant variant = variant(state, random, (holders == Holders.USERS) ? server.token : "");
@@ -230,9 +219,8 @@ class OpenConnectionsTests {
 						+ variant.connections() > MAX_CONNECTIONS) {
 					held.remove().close();
 				}
-				boolean peer = state.ports() == Ports.PEER
-						|| (state.ports() == Ports.BOTH && random.nextBoolean() && server.process.peerPort() != 0);
-				held.add(new HoldingClient(state, variant, peer ? server.process.peerPort() : server.process.port()));
+				held.add(new HoldingClient(state, variant,
+						server.port(state, state.ports() == Ports.BOTH && random.nextBoolean())));
 				hold(held.getLast(), bystander);
 				checkNewUser(holders, random.nextBoolean());
 			}
@@ -268,7 +256,7 @@ class OpenConnectionsTests {
 		}
 	}
 
-	private static void checkNewClient(Attacked server, boolean tls) throws SSLException {
+	private static void checkNewClient(AttackedServer server, boolean tls) throws SSLException {
 		Connection connection = (tls ? Connection.overTls(server.process.port())
 				: new Connection(server.process.port()))
 			.with(server.token);
@@ -286,7 +274,7 @@ class OpenConnectionsTests {
 	 * Runs an attack beside a client. Afterwards, the server must have its memory back.
 	 */
 	private void beside(Holders holders, Holding attack) throws Exception {
-		Attacked server = server(holders);
+		AttackedServer server = server(holders);
 		Deque<HoldingClient> held = new ArrayDeque<>();
 		try {
 
@@ -294,14 +282,9 @@ class OpenConnectionsTests {
 					new Connection(server.process.port()).with(server.token))) {
 				attack.run(server, bystander, held);
 				held.forEach(HoldingClient::close);
-				await("the memory of the holders").ignoreException(UncheckedIOException.class)
-					.pollInterval(Duration.ofSeconds(1))
-					.untilAsserted(() -> {
-						bystander.check();
-						assertThat(Vitals.of(server.process.port()).heapBytes())
-							.isLessThan(server.heapBytes + MAX_MORE_HEAP_BYTES);
-					});
+				bystander.check();
 			}
+			assertThat(server.leaks.assertNothingIsLeft()).isLessThan(MAX_MORE_HEAP_BYTES);
 			checkNewClient(server, false);
 			assertThat(server.process.output()).noneMatch(Vitals::isFailure);
 		}
@@ -313,51 +296,6 @@ class OpenConnectionsTests {
 		finally {
 			held.forEach(HoldingClient::close);
 		}
-	}
-
-	/** The server of one kind of holders. */
-	private static final class Attacked {
-
-		private final ServerSetup setup;
-
-		private final OursProcess process;
-
-		private final List<HeldState> states = new ArrayList<>(HeldConnections.all());
-
-		private long heapBytes;
-
-		/** The token of root if authentication is enabled, otherwise empty. */
-		private String token = "";
-
-		Attacked(ServerSetup setup) {
-			this.setup = setup;
-			OursProcess created = setup.create().withTls();
-			this.process = setup.isDurable() ? created.withPeerPort() : created;
-		}
-
-		void start(boolean authentication) {
-			this.process.start();
-			try (Connection connection = new Connection(this.process.port())) {
-				HeldCalls.prepare(connection);
-				AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(connection.channel());
-				auth.userAdd(AuthUserAddRequest.newBuilder().setName("root").setPassword("secret").build());
-				ResponseHeader ids = auth
-					.userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build())
-					.getHeader();
-				this.states.addAll(HeldCalls.all());
-				this.states.addAll(HeldCalls.ofPeers(ids));
-				if (authentication) {
-					auth.authEnable(AuthEnableRequest.getDefaultInstance());
-					this.token = auth
-						.authenticate(AuthenticateRequest.newBuilder().setName("root").setPassword("secret").build())
-						.getToken();
-				}
-			}
-			this.states.removeIf((state) -> !state.name().matches(ONLY)
-					|| (state.ports() == Ports.PEER && this.process.peerPort() == 0));
-			this.heapBytes = Vitals.of(this.process.port()).heapBytes();
-		}
-
 	}
 
 	/** The client that holds the states. */
@@ -378,7 +316,7 @@ class OpenConnectionsTests {
 	private interface Holding {
 
 		/** Adds the clients that it starts to those that the caller closes. */
-		void run(Attacked server, WatchingBystander bystander, Deque<HoldingClient> held) throws IOException;
+		void run(AttackedServer server, WatchingBystander bystander, Deque<HoldingClient> held) throws IOException;
 
 	}
 

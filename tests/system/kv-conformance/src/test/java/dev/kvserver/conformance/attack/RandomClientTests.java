@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.conformance.process.OursProcess;
+import dev.kvserver.testing.LeakCheck;
 import io.grpc.StatusRuntimeException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,13 +52,14 @@ class RandomClientTests {
 			server.start();
 			try (Bystander bystander = new Bystander(server.port())) {
 				bystander.writeAndRead(100);
+				LeakCheck leaks = server.leakCheck();
 				Vitals before = Vitals.of(server.port());
 				long requests = attack(server.port(), bystander);
+				long moreBytes = leaks.assertNothingIsLeft();
 				Vitals after = Vitals.of(server.port());
-				LOGGER.info("{} requests, {} bytes of heap before, {} after", requests, before.heapBytes(),
-						after.heapBytes());
+				LOGGER.info("{} requests, {} more bytes of heap", requests, moreBytes);
 				assertThat(after.threads()).containsAll(before.threads());
-				assertThat(after.heapBytes()).isLessThan(before.heapBytes() + MAX_MORE_HEAP_BYTES);
+				assertThat(moreBytes).isLessThan(MAX_MORE_HEAP_BYTES);
 				assertThat(server.output()).noneMatch(Vitals::isFailure);
 				int hash = bystander.verifyAll();
 				if (this.setup.isDurable()) {

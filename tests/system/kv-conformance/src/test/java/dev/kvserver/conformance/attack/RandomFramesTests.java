@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.conformance.process.OursProcess;
+import dev.kvserver.testing.LeakCheck;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -49,6 +50,7 @@ class RandomFramesTests {
 		LOGGER.info("Seed {} (-Dkv.seed={})", first, first);
 		try (OursProcess server = new OursProcess(false, Duration.ofMinutes(10), "simple").withHeap("128m")) {
 			server.start();
+			LeakCheck leaks = server.leakCheck();
 			try (Bystander bystander = new Bystander(server.port())) {
 				long end = System.nanoTime() + TIME.toNanos();
 				CompletableFuture<Long> attack = CompletableFuture.supplyAsync(() -> attack(server.port(), first, end));
@@ -58,6 +60,7 @@ class RandomFramesTests {
 				LOGGER.info("{} connections", attack.get() - first);
 				bystander.writeAndRead(50);
 			}
+			leaks.assertNothingIsLeft();
 			assertThat(server.output()).noneMatch((line) -> line.contains("ERROR"));
 		}
 	}

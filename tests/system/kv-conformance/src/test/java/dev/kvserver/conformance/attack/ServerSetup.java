@@ -7,16 +7,23 @@ import dev.kvserver.conformance.process.OursProcess;
 /** The configurations of a server with a small heap, among which an attack chooses. */
 enum ServerSetup {
 
-	DISK, FORWARDER_WITH_INTERCEPTORS, MEMORY_WITH_INTERCEPTORS, FORWARDER, DISK_WITH_INTERCEPTORS, MEMORY;
+	DISK, FORWARDER_WITH_INTERCEPTORS, MEMORY_WITH_INTERCEPTORS, FORWARDER, DISK_WITH_INTERCEPTORS, MEMORY,
+
+	/** Needs PostgreSQL, and is therefore never chosen by a number. */
+	DATABASE;
 
 	/** Chooses by any number, unless {@code -Dkv.setup} has a name. */
 	static ServerSetup choose(long number) {
-		return valueOf(System.getProperty("kv.setup", values()[Math.floorMod(number, values().length)].name()));
+		return valueOf(System.getProperty("kv.setup", values()[Math.floorMod(number, DATABASE.ordinal())].name()));
 	}
 
 	/** Whether the data survives a kill. */
 	boolean isDurable() {
 		return this != MEMORY && this != MEMORY_WITH_INTERCEPTORS;
+	}
+
+	boolean hasDirectory() {
+		return isDurable() && this != DATABASE;
 	}
 
 	boolean forwards() {
@@ -25,10 +32,11 @@ enum ServerSetup {
 
 	/** Creates the server without starting it. */
 	OursProcess create() {
-		OursProcess server = new OursProcess(isDurable(), Duration.ofMinutes(10), "simple").withHeap("128m");
+		OursProcess server = new OursProcess(hasDirectory(), Duration.ofMinutes(10), "simple").withHeap("128m");
 		return switch (this) {
 			case DISK, MEMORY -> server;
 			case DISK_WITH_INTERCEPTORS, MEMORY_WITH_INTERCEPTORS -> server.withInterceptors();
+			case DATABASE -> server.onPostgres();
 			case FORWARDER -> server.forwarding();
 			case FORWARDER_WITH_INTERCEPTORS -> server.forwarding().withInterceptors();
 		};

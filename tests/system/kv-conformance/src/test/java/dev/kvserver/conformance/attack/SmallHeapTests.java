@@ -11,16 +11,6 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import dev.kvserver.conformance.grpc.Call;
 import dev.kvserver.conformance.grpc.Connection;
 import dev.kvserver.conformance.grpc.Outcome;
@@ -48,6 +38,16 @@ import dev.kvserver.proto.etcdserverpb.StatusResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.testing.LeakCheck;
+import io.grpc.Status;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -74,14 +74,20 @@ class SmallHeapTests {
 
 	private final OursProcess server = server("128m");
 
+	@SuppressWarnings("NullAway.Init")
+	private LeakCheck leaks;
+
 	@BeforeAll
 	void start() {
 		this.server.start();
+		this.leaks = this.server.leakCheck();
 	}
 
 	@AfterAll
 	void close() {
-		this.server.close();
+		try (this.server) {
+			this.leaks.assertNothingIsLeft();
+		}
 	}
 
 	@Test

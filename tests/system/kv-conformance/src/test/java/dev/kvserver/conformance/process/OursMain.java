@@ -11,9 +11,14 @@ import java.util.Set;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import com.google.protobuf.Message;
+import com.zaxxer.hikari.HikariDataSource;
+import dev.kvserver.console.internal.KvConsole;
+import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.internal.shared.extension.HttpModules;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.shared.tls.ClusterSecret;
 import dev.kvserver.server.internal.shared.tls.SelfSigned;
@@ -25,8 +30,11 @@ import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.testing.Postgres;
 import dev.kvserver.testing.Waiting;
+import dev.kvserver.v2.internal.KvV2Api;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -36,11 +44,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This server as a process. Arguments: the data directory, or {@code memory}; the
- * interval of progress notifications in milliseconds; the type of token; whether
- * connections can also have TLS; whether it is the only member of a cluster, which also
- * offers reflection; whether it has interceptors; and its address as a replica, or
- * nothing.
+ * This server as a process. Arguments: the data directory, the URL of a PostgreSQL
+ * database, or {@code memory}; the interval of progress notifications in milliseconds;
+ * the type of token; whether connections can also have TLS; whether it is the only member
+ * of a cluster, which also offers reflection; whether it has interceptors; its address as
+ * a replica, or nothing; and whether it serves the console and the v2 API.
  */
 final class OursMain {
 
@@ -68,7 +76,10 @@ final class OursMain {
 				.bcryptCost(BCRYPT_COST)
 				.build());
 		options.endpoints(HttpEndpoints.builder().pprof(true).build());
-		if (!args[0].equals("memory")) {
+		if (args[0].startsWith("jdbc:")) {
+			options.store(StoreOptions.builder().database(database(args[0])).build());
+		}
+		else if (!args[0].equals("memory")) {
 			options.dataDirectory(Path.of(args[0]));
 		}
 		if (!args[6].isEmpty()) {
@@ -78,6 +89,11 @@ final class OursMain {
 			options.name("only").cluster(cluster(port(tls).build()));
 		}
 		KvServer server = KvServer.open(options.build());
+		if (Boolean.parseBoolean(args[7])) {
+			ServerInternals.of(server)
+				.setHttpModules(new HttpModules(KvConsole.of(false).webUi(),
+						List.of(KvV2Api.start(server, KvV2Api.DEFAULT_PREFIX))));
+		}
 		server.listen(KvServerExtensions.builder()
 			.interceptors(Boolean.parseBoolean(args[5]) ? interceptors() : List.of())
 			.build());
@@ -86,6 +102,14 @@ final class OursMain {
 		}
 		LOGGER.info("Ready on port {}, for members on {}", server.port(), member ? server.peerAddresses() : List.of());
 		Thread.currentThread().join();
+	}
+
+	private static JdbcDatabase database(String url) {
+		HikariDataSource pool = new HikariDataSource();
+		pool.setJdbcUrl(url);
+		pool.setUsername(Postgres.USER);
+		pool.setPassword(Postgres.PASSWORD);
+		return JdbcDatabase.builder(pool).initializeSchema(true).build();
 	}
 
 	private static PortOptions.Builder port(boolean tls) {

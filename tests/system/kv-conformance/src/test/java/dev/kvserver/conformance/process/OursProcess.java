@@ -8,7 +8,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import dev.kvserver.testing.LeakCheck;
 import dev.kvserver.testing.Ports;
+import dev.kvserver.testing.Postgres;
 import org.jspecify.annotations.Nullable;
 
 /** This server, without Spring, in its own JVM. */
@@ -37,6 +39,13 @@ public final class OursProcess extends RestartableProcess {
 	private int peerPort;
 
 	private boolean interceptors;
+
+	private boolean consoleAndV2;
+
+	private @Nullable Postgres postgres;
+
+	/** The URL of the database that has the store, if there is one. */
+	private @Nullable String database;
 
 	/**
 	 * The address of its peer port if it is a replica with autopilot, otherwise empty.
@@ -107,6 +116,25 @@ public final class OursProcess extends RestartableProcess {
 	}
 
 	/**
+	 * Also serves the console and the v2 API.
+	 * @return this
+	 */
+	public OursProcess withConsoleAndV2() {
+		this.consoleAndV2 = true;
+		return this;
+	}
+
+	/**
+	 * Keeps the store in PostgreSQL, which runs until this server is closed.
+	 * @return this
+	 */
+	public OursProcess onPostgres() {
+		this.postgres = Postgres.create("fsync=off");
+		this.database = this.postgres.url(this.postgres.createDatabase());
+		return this;
+	}
+
+	/**
 	 * Makes a durable server a replica that forwards calls to a member in another
 	 * process, which has the same heap and runs until this one is closed.
 	 * @return this
@@ -144,7 +172,7 @@ public final class OursProcess extends RestartableProcess {
 			this.upstream.withHeap(this.heap).start();
 		}
 
-		Path data = directory().resolve("data");
+		String data = this.durable ? directory().resolve("data").toString() : "memory";
 		List<String> command = new ArrayList<>();
 		if (this.maxFiles > 0) {
 			command.addAll(List.of("sh", "-c", "ulimit -n " + this.maxFiles + "; exec \"$0\" \"$@\""));
@@ -155,12 +183,22 @@ public final class OursProcess extends RestartableProcess {
 			command.add("-XX:ActiveProcessorCount=1");
 		}
 		command.addAll(MemberClasses.OPTIONS);
-		command.addAll(List.of(OursMain.class.getName(), this.durable ? data.toString() : "memory",
+		command.addAll(List.of(OursMain.class.getName(), (this.database != null) ? this.database : data,
 				Long.toString(this.progressNotifyInterval.toMillis()), this.authToken, Boolean.toString(this.tls),
-				Boolean.toString(this.member), Boolean.toString(this.interceptors), this.replica));
+				Boolean.toString(this.member), Boolean.toString(this.interceptors), this.replica,
+				Boolean.toString(this.consoleAndV2)));
 		Matcher ready = run(command, READY, START_TIMEOUT);
 		servesOn(Integer.parseInt(ready.group(1)));
 		this.peerPort = (this.member && this.replica.isEmpty()) ? Integer.parseInt(ready.group(2)) : 0;
+	}
+
+	/**
+	 * Notes the state of the running server, and of the member to which it forwards.
+	 * @return the check that they return to this state
+	 */
+	public LeakCheck leakCheck() {
+		return (this.upstream != null) ? LeakCheck.of(process().pid(), this.upstream.process().pid())
+				: LeakCheck.of(process().pid());
 	}
 
 	@Override
@@ -174,6 +212,9 @@ public final class OursProcess extends RestartableProcess {
 		super.close();
 		if (this.upstream != null) {
 			this.upstream.close();
+		}
+		if (this.postgres != null) {
+			this.postgres.close();
 		}
 	}
 
