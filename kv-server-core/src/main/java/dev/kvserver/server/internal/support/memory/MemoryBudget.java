@@ -42,7 +42,10 @@ public final class MemoryBudget {
 	 */
 	private long overtakenBytes;
 
+	/** Whether a client has stalled since the queue was last empty. */
 	private volatile boolean stallDetected;
+
+	private final AtomicLong lostSeconds = new AtomicLong();
 
 	/** The size of the queue, so that the lock is not needed while it is empty. */
 	private volatile int waiting;
@@ -96,21 +99,21 @@ public final class MemoryBudget {
 	public boolean givesUpAfter(int stalledSeconds) {
 		boolean due = this.waiting > 0 && stalledSeconds > (this.stallDetected ? 1 : STALL_TIMEOUT_SECONDS);
 		if (due) {
-			noteStall();
+			synchronized (this.waiters) {
+				this.stallDetected = this.waiting > 0;
+			}
 		}
 		return due;
 	}
 
-	/** Notes that a client holds memory without making progress. */
-	public void noteStall() {
-		synchronized (this.waiters) {
-			this.stallDetected = this.waiting > 0;
-		}
+	/** Notes that a client has held memory for a second with little or no progress. */
+	public void noteLostSecond() {
+		this.lostSeconds.incrementAndGet();
 	}
 
-	/** Whether a client has stalled since the queue was last empty. */
-	public boolean hasStalled() {
-		return this.stallDetected;
+	/** How often {@link #noteLostSecond()} has been called. */
+	public long lostSeconds() {
+		return this.lostSeconds.get();
 	}
 
 	/**

@@ -20,7 +20,7 @@ final class BodyAdmission {
 
 	/**
 	 * After this wait, the body is read without a reservation if stalled or slow clients
-	 * hold up the queue. Behind healthy clients, it waits for its turn.
+	 * have caused half of the wait. Behind healthy clients, it waits for its turn.
 	 */
 	private static final int MAX_WAIT_SECONDS = 20;
 
@@ -57,16 +57,17 @@ final class BodyAdmission {
 			return;
 		}
 		this.onAdmitted = later;
-		schedule(this::checkWait, MAX_WAIT_SECONDS);
+		long lostBefore = this.reservation.budget().lostSeconds();
+		schedule(() -> checkWait(lostBefore), MAX_WAIT_SECONDS);
 	}
 
-	private void checkWait() {
-		if (this.reservation.budget().hasStalled()) {
+	private void checkWait(long lostBefore) {
+		if (this.reservation.budget().lostSeconds() - lostBefore >= MAX_WAIT_SECONDS / 2) {
 			this.reservation.release();
 			admit();
 		}
 		else {
-			schedule(this::checkWait, 1);
+			schedule(() -> checkWait(lostBefore), 1);
 		}
 	}
 
@@ -101,7 +102,7 @@ final class BodyAdmission {
 	private void checkProgress(int seconds) {
 		boolean stalled = this.progressBytes < MIN_PROGRESS_BYTES;
 		if (stalled || seconds >= SLOW_SECONDS) {
-			this.reservation.budget().noteStall();
+			this.reservation.budget().noteLostSecond();
 		}
 		if (stalled) {
 			release();

@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.transport.http;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
@@ -42,9 +43,10 @@ class BodyAdmissionTests {
 	}
 
 	@Test
-	void behindHealthyClientsTheWaitGoesOn() {
+	void behindMostlyHealthyClientsTheWaitGoesOn() {
 		this.budget.take(this.budget.maxBytes());
 		assertThat(post("/put", BYTES, BYTES)).isEmpty();
+		this.budget.noteLostSecond();
 		this.connection.advance(Duration.ofSeconds(25));
 		assertThat(this.connection.responses()).isEmpty();
 		this.budget.release(this.budget.maxBytes());
@@ -52,21 +54,17 @@ class BodyAdmissionTests {
 	}
 
 	@Test
-	void aStalledSenderIsNotedWhileOthersWait() {
+	void theTimeOfAStalledSenderIsLost() {
 		post("/put", BYTES, 1);
-		this.budget.whenFree(this.budget.maxBytes(), () -> {
-		});
-		this.budget.take(1);
-		assertThat(this.budget.hasStalled()).isFalse();
 		this.connection.advance(Duration.ofSeconds(1));
-		assertThat(this.budget.hasStalled()).isTrue();
+		assertThat(this.budget.lostSeconds()).isOne();
 	}
 
 	@Test
 	void behindStalledClientsTheWaitIsLimited() {
 		this.budget.take(this.budget.maxBytes());
 		assertThat(post("/put", BYTES, BYTES)).isEmpty();
-		this.budget.noteStall();
+		IntStream.range(0, 10).forEach((second) -> this.budget.noteLostSecond());
 
 		this.connection.advance(Duration.ofSeconds(20));
 
