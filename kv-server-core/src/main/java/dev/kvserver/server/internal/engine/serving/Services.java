@@ -209,7 +209,7 @@ public final class Services {
 		return new MaintenanceService(this.options.version(), this.engine.maintenanceParts(), this.engine.proposer(),
 				this.engine.headers(), this.engine.workers().maintenance(),
 				new SnapshotStreams(this.engine.data().storage(), this::member, this.engine.workers().snapshots(),
-						this.engine.memory(), this.engine.store().metrics().maintenance()));
+						this.engine.memory().maxBytes() / 2, this.engine.store().metrics().maintenance()));
 	}
 
 	private SnapshotMember member() {

@@ -46,7 +46,10 @@ public final class SnapshotStreams {
 	/** Counts the calls. */
 	private final MaintenanceMetrics metrics;
 
-	/** The budget for responses, of which the open files may take half. */
+	/**
+	 * Counts the open files. A file can stay open for minutes, so it must not take memory
+	 * for which other responses wait.
+	 */
 	private final MemoryBudget memory;
 
 	/** The open calls, with the bytes that their files have taken. Guarded by this. */
@@ -55,11 +58,12 @@ public final class SnapshotStreams {
 	/** Whether the next check of all calls is scheduled. Guarded by this. */
 	private boolean scheduled;
 
-	public SnapshotStreams(Storage storage, Supplier<SnapshotMember> member, Executor executor, MemoryBudget memory,
+	/** Creates an instance whose open files may use {@code memoryBytes} together. */
+	public SnapshotStreams(Storage storage, Supplier<SnapshotMember> member, Executor executor, long memoryBytes,
 			MaintenanceMetrics metrics) {
 		this(storage, member, executor,
-				CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS, DaemonThreads.ASYNC), memory,
-				metrics);
+				CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS, DaemonThreads.ASYNC),
+				new MemoryBudget(memoryBytes), metrics);
 	}
 
 	/** The second executor runs tasks after a delay. */
@@ -126,14 +130,10 @@ public final class SnapshotStreams {
 	 * minutes.
 	 */
 	private synchronized boolean reserve(SnapshotStream stream, long fileBytes) {
-		long maxBytes = this.memory.maxBytes() / 2;
-		long bytes = Math.min(fileBytes, maxBytes);
-		if (bytes + this.calls.values().stream().mapToLong(Long::longValue).sum() > maxBytes) {
-			return false;
-		}
-		this.calls.put(stream, bytes);
-		this.memory.take(bytes);
-		return true;
+		long bytes = Math.min(fileBytes, this.memory.maxBytes());
+		boolean taken = this.memory.tryTake(bytes);
+		this.calls.put(stream, taken ? bytes : 0);
+		return taken;
 	}
 
 	MaintenanceMetrics metrics() {
@@ -148,12 +148,8 @@ public final class SnapshotStreams {
 		return this.executor;
 	}
 
-	void ended(SnapshotStream stream) {
-		long bytes;
-		synchronized (this) {
-			bytes = requireNonNull(this.calls.remove(stream));
-		}
-		this.memory.release(bytes);
+	synchronized void ended(SnapshotStream stream) {
+		this.memory.release(requireNonNull(this.calls.remove(stream)));
 	}
 
 }

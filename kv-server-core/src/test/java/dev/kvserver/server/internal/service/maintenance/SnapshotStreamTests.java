@@ -147,8 +147,8 @@ class SnapshotStreamTests {
 	}
 
 	@Test
-	void openFilesAreCountedAndTakeAtMostHalfOfTheBudget() throws Exception {
-		this.memory = new MemoryBudget(4 * VALUE_BYTES);
+	void aCallIsRejectedIfOtherFilesHaveTheMemory() throws Exception {
+		this.memory = new MemoryBudget(2 * VALUE_BYTES);
 		try (LocalServer server = open()) {
 			Call first = new Call(server);
 			first.read(1);
