@@ -47,6 +47,8 @@ public final class LeakCheck {
 
 	private static final Duration PAUSE = Duration.ofMillis(250);
 
+	private static final int MAX_DUMPS = 3;
+
 	private final List<Jvm> jvms;
 
 	private LeakCheck(List<Jvm> jvms) {
@@ -138,16 +140,24 @@ public final class LeakCheck {
 			}
 		}
 
+		/**
+		 * Only an excess that stays is a fault. A dump can contain garbage, since the JVM
+		 * skips its collection while native code holds an array.
+		 */
 		String assertHeapIsCounted(int factor, long slackBytes) {
-			try (HeapDump dump = HeapDump.of(this.pid)) {
-				long counted = sum(dump, BUDGET, "bytes", "value") + openBytes(dump);
-				long growth = dump.liveBytes() - this.idleBytes;
-				String figures = "The heap has grown by %d KB, and %d KB are counted".formatted(growth >> 10,
-						counted >> 10);
-				if (growth > factor * counted + slackBytes) {
-					throw new AssertionError(figures + ". " + dump.largestClasses());
+			for (int dumps = 1;; dumps++) {
+				try (HeapDump dump = HeapDump.of(this.pid)) {
+					long counted = sum(dump, BUDGET, "bytes", "value") + openBytes(dump);
+					long growth = dump.liveBytes() - this.idleBytes;
+					String figures = "The heap has grown by %d KB, and %d KB are counted".formatted(growth >> 10,
+							counted >> 10);
+					if (growth <= factor * counted + slackBytes) {
+						return figures;
+					}
+					if (dumps == MAX_DUMPS) {
+						throw new AssertionError(figures + ". " + dump.largestClasses());
+					}
 				}
-				return figures;
 			}
 		}
 

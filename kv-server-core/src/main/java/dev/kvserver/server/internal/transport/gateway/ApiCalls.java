@@ -93,8 +93,17 @@ final class ApiCalls implements ServiceCalls {
 		this.account = ((AccountedBody) query.content()).account();
 		this.memory = memory;
 		this.headers = new LinkedHashMap<>(query.headers());
-		this.query = new ReceivedRequest(query.method(), query.path(), Map.of(), this.headers, ByteString.EMPTY,
+		this.query = new ReceivedRequest(query.method(), query.path(), Map.of(), Map.of(), ByteString.EMPTY,
 				HttpBody.of(ByteString.EMPTY), query.remoteAddress(), query.target());
+	}
+
+	/**
+	 * Each call has its own headers, since it may still read them when the next one
+	 * begins.
+	 */
+	private ReceivedRequest nextQuery() {
+		return new ReceivedRequest(this.query.method(), this.query.path(), Map.of(), new LinkedHashMap<>(this.headers),
+				ByteString.EMPTY, HttpBody.of(ByteString.EMPTY), this.query.remoteAddress(), this.query.target());
 	}
 
 	@Override
@@ -231,7 +240,7 @@ final class ApiCalls implements ServiceCalls {
 		private @Nullable Status status;
 
 		Unary(GatewayMethod<Q, S> method) {
-			super(method, ApiCalls.this.query, ApiCalls.this.account);
+			super(method, ApiCalls.this.nextQuery(), ApiCalls.this.account);
 		}
 
 		@Override
@@ -274,7 +283,7 @@ final class ApiCalls implements ServiceCalls {
 		private volatile Status status = overloaded();
 
 		Streaming(GatewayMethod<Q, S> method, MethodDescriptor<?, A> typed, Function<A, @Nullable Part> encoder) {
-			super(method, ApiCalls.this.query, ApiCalls.this.account);
+			super(method, ApiCalls.this.nextQuery(), ApiCalls.this.account);
 			this.typed = typed;
 			this.encoder = encoder;
 		}

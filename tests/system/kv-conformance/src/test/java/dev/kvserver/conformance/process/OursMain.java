@@ -77,7 +77,7 @@ final class OursMain {
 				.build());
 		options.endpoints(HttpEndpoints.builder().pprof(true).build());
 		if (args[0].startsWith("jdbc:")) {
-			options.store(StoreOptions.builder().database(database(args[0])).build());
+			options.store(StoreOptions.builder().database(database(args[0])).quotaBytes(32 << 20).build());
 		}
 		else if (!args[0].equals("memory")) {
 			options.dataDirectory(Path.of(args[0]));
