@@ -101,6 +101,7 @@ public final class ClientPort implements AutoCloseable {
 			.map((api) -> apiRoutes(api, interceptors, plan.bytes(MemoryShare.HTTP_APIS) / modules.apis().size()))
 			.toList();
 		this.routes = routes(services, interceptors, modules.webUi());
+		this.routes.checkTokensWith(this.backend::noteLogin);
 		this.port = new KvPort(portOptions, this.routes, KvPort.intercept(services, interceptors), calls,
 				Http2Memory.ofClients(plan, this.backend.memory()), new ClientMemoryLimiter(
 						plan.bytes(MemoryShare.OPEN), portOptions.maxConnections(), this.backend::requiresLogin));

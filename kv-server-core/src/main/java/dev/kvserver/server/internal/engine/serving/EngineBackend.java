@@ -8,6 +8,8 @@ import java.util.stream.Stream;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.Workers;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
@@ -92,6 +94,11 @@ public class EngineBackend implements PortBackend {
 	@Override
 	public boolean requiresLogin() {
 		return this.engine.auth().store().state().enabled();
+	}
+
+	@Override
+	public void noteLogin(String token, MemoryAccount account) {
+		this.engine.auth().interceptor(null).noteLogin(Credentials.of(token, null), account);
 	}
 
 	@Override

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 import dev.kvserver.server.internal.engine.Workers;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.support.metrics.MetricRegistry;
@@ -48,6 +49,11 @@ public interface PortBackend extends AutoCloseable {
 	Workers workers();
 
 	boolean requiresLogin();
+
+	/**
+	 * Marks an account as authenticated if a token is valid, now or soon. Does not block.
+	 */
+	void noteLogin(String token, MemoryAccount account);
 
 	/** Whether gRPC's health check has to fail for now. */
 	boolean isStalled();

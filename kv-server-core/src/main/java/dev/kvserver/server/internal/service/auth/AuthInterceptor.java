@@ -10,6 +10,7 @@ import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.store.auth.AuthState;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -103,12 +104,16 @@ public final class AuthInterceptor implements ServerInterceptor {
 	/** Marks the call as authenticated, which allows it to use more memory. */
 	private void noteLogin(Credentials credentials) {
 		CallMemoryTracker tracker = this.auth.state().enabled() ? CallMemoryTracker.CURRENT.get() : null;
-		if (tracker == null || tracker.account().isLoggedIn()) {
-			return;
+		if (tracker != null) {
+			noteLogin(credentials, tracker.account());
 		}
+	}
+
+	/** Marks an account as authenticated if the credentials are valid. */
+	public void noteLogin(Credentials credentials, MemoryAccount account) {
 		try {
-			if (!this.authorizer.identify(credentials).isAnonymous()) {
-				tracker.account().logIn();
+			if (!account.isLoggedIn() && !this.authorizer.identify(credentials).isAnonymous()) {
+				account.logIn();
 			}
 		}
 		catch (EtcdException ex) {

@@ -213,6 +213,9 @@ public final class MemoryAccount {
 	 */
 	public void touch(long nanos) {
 		this.activeNanos = nanos;
+		if (this.parent != null) {
+			this.parent.activeNanos = nanos;
+		}
 	}
 
 	/**

@@ -113,6 +113,7 @@ public final class Exchange {
 			refuse((malformed != null) ? malformed : HeadCheck.BAD_REQUEST);
 			return;
 		}
+		this.filter.noteLogin(this.head, this.account);
 		KvHttpResponse refusal = this.filter.refusal(this.head, target);
 		HttpRoute route = (refusal != null) ? HttpRoute.always(refusal) : router.apply(this.head, target);
 		RequestBody body = new RequestBody(this.channel, this.head, route, this.account, this.transport::onPartWanted);

@@ -6,12 +6,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.options.HttpAccess;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,9 @@ public final class HttpRoutes {
 	private volatile Table table;
 
 	private final BooleanSupplier authEnabled;
+
+	private volatile BiConsumer<String, MemoryAccount> tokens = (token, account) -> {
+	};
 
 	private final boolean forBrowsers;
 
@@ -84,6 +89,23 @@ public final class HttpRoutes {
 			allTrees.addAll(List.of(pages.files(), pages.api()));
 		}
 		this.table = Table.of(routes, allTrees);
+	}
+
+	/** Sets the check that marks an account as authenticated if a token is valid. */
+	public void checkTokensWith(BiConsumer<String, MemoryAccount> check) {
+		this.tokens = check;
+	}
+
+	/**
+	 * Checks the token of a request before its body is read. The interceptors only run
+	 * afterwards, so the body would otherwise count toward the small share of
+	 * unauthenticated callers. A password takes too long to check here.
+	 * @param authorization the value of the header {@code Authorization}, if there is one
+	 */
+	void noteLogin(@Nullable String authorization, MemoryAccount account) {
+		if (authorization != null && !authorization.startsWith("Basic ") && account.isUnauthenticated()) {
+			this.tokens.accept(authorization.replaceFirst("^Bearer ", ""), account);
+		}
 	}
 
 	/**

@@ -3,9 +3,11 @@ package dev.kvserver.server.internal.transport.http;
 import java.net.InetSocketAddress;
 
 import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.tls.TlsContext;
 import dev.kvserver.server.options.HttpAccess;
 import io.netty.channel.Channel;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.ssl.SslHandler;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,12 @@ public final class RequestFilter {
 	/** The route of a request that is accepted. */
 	HttpRoute route(HttpRequest head, RequestTarget target) {
 		return this.routes.find(head.method().name(), target);
+	}
+
+	/** See {@link HttpRoutes#noteLogin}. */
+	void noteLogin(HttpRequest head, MemoryAccount account) {
+		this.routes.noteLogin(WebSocketUpgrade.isRequested(head) ? new WebSocketUpgrade(head).authorization()
+				: head.headers().get(HttpHeaderNames.AUTHORIZATION), account);
 	}
 
 	/** The response to a rejected request, {@code null} if the request is accepted. */

@@ -123,7 +123,7 @@ final class WebSocketUpgrade {
 		return headers;
 	}
 
-	private @Nullable String authorization() {
+	@Nullable String authorization() {
 		String cookies = String.join("; ", this.request.headers().getAll(HttpHeaderNames.COOKIE));
 		for (Cookie cookie : ServerCookieDecoder.LAX.decodeAll(cookies)) {
 			if (cookie.name().equals(TOKEN_COOKIE)) {

@@ -45,10 +45,7 @@ final class AttackedServer implements AutoCloseable {
 		try (Connection connection = new Connection(this.process.port())) {
 			HeldCalls.prepare(connection);
 			AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(connection.channel());
-			auth.userAdd(AuthUserAddRequest.newBuilder().setName("root").setPassword("secret").build());
-			ResponseHeader ids = auth
-				.userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build())
-				.getHeader();
+			ResponseHeader ids = addRoot(auth);
 			this.states.addAll(HeldCalls.all());
 			this.states.addAll(HeldCalls.ofPeers(ids));
 			warmUp();
@@ -78,7 +75,14 @@ final class AttackedServer implements AutoCloseable {
 		}
 	}
 
-	private static String enableAuthentication(AuthGrpc.AuthBlockingStub auth) {
+	static ResponseHeader addRoot(AuthGrpc.AuthBlockingStub auth) {
+		auth.userAdd(AuthUserAddRequest.newBuilder().setName("root").setPassword("secret").build());
+		return auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build())
+			.getHeader();
+	}
+
+	/** Returns the token of root. */
+	static String enableAuthentication(AuthGrpc.AuthBlockingStub auth) {
 		auth.authEnable(AuthEnableRequest.getDefaultInstance());
 		return auth.authenticate(AuthenticateRequest.newBuilder().setName("root").setPassword("secret").build())
 			.getToken();

@@ -28,6 +28,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.util.JsonFormat;
 import dev.kvserver.conformance.grpc.Connection;
 import dev.kvserver.console.internal.KvConsole;
+import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -80,6 +81,11 @@ class ParallelImportTests {
 	private KvServer single;
 
 	@SuppressWarnings("NullAway.Init")
+	private KvServer withUsers;
+
+	private String token = "";
+
+	@SuppressWarnings("NullAway.Init")
 	private List<KvServer> members;
 
 	private static TxnRequest transaction() {
@@ -107,6 +113,12 @@ class ParallelImportTests {
 				.cluster(ClusterOptions.builder().peerUrls(urls.get(name)).port(port).peers(peers).build()));
 		}).toList();
 		await("a leader").until(() -> this.members.stream().allMatch((each) -> each.health().reason().isEmpty()));
+		this.withUsers = start(KvServerOptions.builder().dataDirectory(directory.resolve("users")));
+		try (Connection connection = new Connection(this.withUsers.port())) {
+			AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(connection.channel());
+			AttackedServer.addRoot(auth);
+			this.token = AttackedServer.enableAuthentication(auth);
+		}
 	}
 
 	private KvServer start(KvServerOptions.Builder options) {
@@ -134,7 +146,14 @@ class ParallelImportTests {
 	@ParameterizedTest
 	@EnumSource
 	void onASingleServer(Protocol protocol) throws Exception {
-		importInParallel(this.single, protocol);
+		importInParallel(this.single, protocol, "");
+	}
+
+	/** Each request is the first one of its connection. */
+	@ParameterizedTest
+	@EnumSource(names = { "GRPC", "HTTP_1", "WEB_SOCKET" })
+	void withAuthentication(Protocol protocol) throws Exception {
+		importInParallel(this.withUsers, protocol, this.token);
 	}
 
 	@ParameterizedTest
@@ -143,22 +162,23 @@ class ParallelImportTests {
 		importInParallel(this.members.stream()
 			.filter((each) -> each.status().leaderId() != each.status().memberId())
 			.findAny()
-			.orElseThrow(), protocol);
+			.orElseThrow(), protocol, "");
 	}
 
-	private void importInParallel(KvServer server, Protocol protocol) throws Exception {
+	private void importInParallel(KvServer server, Protocol protocol, String token) throws Exception {
 		String json = JsonFormat.printer().omittingInsignificantWhitespace().print(this.txn);
 		String address = "://localhost:" + server.port();
 		Callable<String> client = switch (protocol) {
-			case GRPC -> () -> grpc(new Connection(server.port()));
+			case GRPC -> () -> grpc(new Connection(server.port()).with(token));
 			case GRPC_WITH_TLS -> () -> grpc(Connection.overTls(server.port()));
-			case HTTP_1 -> () -> http("POST", "http" + address + "/v3/kv/txn", json, HttpClient.Version.HTTP_1_1);
-			case HTTP_2 -> () -> http("POST", "https" + address + "/v3/kv/txn", json, HttpClient.Version.HTTP_2);
-			case WEB_SOCKET -> () -> webSocket("ws" + address + "/v3/kv/txn", json);
+			case HTTP_1 ->
+				() -> http("POST", "http" + address + "/v3/kv/txn", json, HttpClient.Version.HTTP_1_1, token);
+			case HTTP_2 -> () -> http("POST", "https" + address + "/v3/kv/txn", json, HttpClient.Version.HTTP_2, token);
+			case WEB_SOCKET -> () -> webSocket("ws" + address + "/v3/kv/txn", json, token);
 			case CONSOLE ->
-				() -> http("POST", "http" + address + "/console/api/kv/txn", json, HttpClient.Version.HTTP_1_1);
+				() -> http("POST", "http" + address + "/console/api/kv/txn", json, HttpClient.Version.HTTP_1_1, token);
 			case V2 -> () -> http("PUT", "http" + address + "/v2/keys/a?noValueOnSuccess=true",
-					"value=" + "x".repeat(1_400_000), HttpClient.Version.HTTP_1_1);
+					"value=" + "x".repeat(1_400_000), HttpClient.Version.HTTP_1_1, token);
 		};
 		for (Future<String> response : this.threads.invokeAll(Collections.nCopies(CLIENTS, client))) {
 			assertThat(response.get()).containsPattern("succeeded\"?: ?true|\"action\":\"set\"");
@@ -170,22 +190,28 @@ class ParallelImportTests {
 
 	private String grpc(Connection connection) {
 		try (connection) {
-			return KVGrpc.newBlockingStub(connection.channel()).txn(this.txn).toString();
+			return KVGrpc.newBlockingStub(connection.channelWithToken()).txn(this.txn).toString();
 		}
 	}
 
-	private static String http(String method, String url, String body, HttpClient.Version version) throws Exception {
+	private static String http(String method, String url, String body, HttpClient.Version version, String token)
+			throws Exception {
 		HttpRequest request = HttpRequest.newBuilder(URI.create(url))
 			.version(version)
+			.header(token.isEmpty() ? "Unused" : "Authorization", token)
 			.header("Content-Type", body.startsWith("{") ? "application/json" : "application/x-www-form-urlencoded")
 			.method(method, HttpRequest.BodyPublishers.ofString(body))
 			.build();
 		return newClient().send(request, HttpResponse.BodyHandlers.ofString()).body();
 	}
 
-	private static String webSocket(String url, String json) throws Exception {
+	private static String webSocket(String url, String json, String token) throws Exception {
 		CompletableFuture<String> response = new CompletableFuture<>();
-		WebSocket socket = newClient().newWebSocketBuilder().buildAsync(URI.create(url), new WebSocket.Listener() {
+		WebSocket.Builder upgrade = newClient().newWebSocketBuilder();
+		if (!token.isEmpty()) {
+			upgrade.header("Cookie", "token=" + token);
+		}
+		WebSocket socket = upgrade.buildAsync(URI.create(url), new WebSocket.Listener() {
 
 			private final StringBuilder text = new StringBuilder();
 

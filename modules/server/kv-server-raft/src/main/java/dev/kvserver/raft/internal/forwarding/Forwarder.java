@@ -32,6 +32,8 @@ import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.service.watch.grpc.JetcdWatches;
 import dev.kvserver.server.internal.service.watch.grpc.ResponseParts;
 import dev.kvserver.server.internal.service.watch.grpc.WatchMessages;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.KvServerOptions;
@@ -210,6 +212,10 @@ public final class Forwarder implements AutoCloseable {
 	/** Whether the cluster requires a login, as far as known. */
 	boolean requiresLogin() {
 		return this.auth.isEnabled();
+	}
+
+	void noteLogin(String token, MemoryAccount account) {
+		this.auth.noteLogin(ReportedCaller.of(Credentials.of(token, null)), account);
 	}
 
 	/** Ends all open streams. Later streams are ended as soon as they start. */

@@ -144,15 +144,20 @@ public final class RemoteAuth {
 	}
 
 	/** Marks the call as authenticated, which allows it to use more memory. */
-	@SuppressWarnings("FutureReturnValueIgnored") // on failure, it stays anonymous
 	private void noteLogin(ReportedCaller caller) {
 		CallMemoryTracker tracker = CallMemoryTracker.CURRENT.get();
-		if (tracker == null || tracker.account().isLoggedIn() || caller.equals(ReportedCaller.ANONYMOUS)
+		if (tracker != null) {
+			noteLogin(caller, tracker.account());
+		}
+	}
+
+	@SuppressWarnings("FutureReturnValueIgnored") // on failure, it stays anonymous
+	void noteLogin(ReportedCaller caller, MemoryAccount account) {
+		if (account.isLoggedIn() || caller.equals(ReportedCaller.ANONYMOUS)
 				|| (this.unanswered.get() >= MAX_UNANSWERED && !this.users.containsKey(caller))) {
 			return;
 		}
 		// The response can come after the end of the call, and must not reference it.
-		MemoryAccount account = tracker.account();
 		identify(caller).thenAccept((user) -> {
 			if (!user.isEmpty()) {
 				account.logIn();

@@ -25,6 +25,7 @@ import dev.kvserver.server.internal.engine.serving.MemberCall;
 import dev.kvserver.server.internal.engine.serving.PortBackend;
 import dev.kvserver.server.internal.engine.serving.Services;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.support.metrics.FormatMetrics;
@@ -196,6 +197,11 @@ public final class ReplicaBackend implements PortBackend {
 	@Override
 	public boolean requiresLogin() {
 		return this.forwarder.requiresLogin();
+	}
+
+	@Override
+	public void noteLogin(String token, MemoryAccount account) {
+		this.forwarder.noteLogin(token, account);
 	}
 
 	@Override
