@@ -92,7 +92,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	private long takenBytes;
 
 	/**
-	 * The memory counted for lines that were passed to the handler. As with HTTP, a
+	 * The memory counted for the line that the handler is processing. As with HTTP, a
 	 * single request counts until the call ends. The handler of a stream counts a line
 	 * itself by the time it requests the next one.
 	 */
@@ -312,8 +312,8 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	}
 
 	private void releaseProcessedLines() {
-		if (this.streaming && this.body.isWanted() && this.passedBytes > 0) {
-			this.account.keep(-this.passedBytes);
+		if (this.body.isWanted() && this.passedBytes > 0) {
+			this.account.keep(this.streaming ? -this.passedBytes : 0);
 			this.passedBytes = 0;
 			endReservation();
 			readMore();

@@ -93,6 +93,8 @@ final class Target {
 		this.open.add(socket);
 		socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), this.port), TIMEOUT_MILLIS);
 		socket.setTcpNoDelay(true);
+		// An orderly close would wait behind data that the server does not read.
+		socket.setSoLinger(true, 0);
 
 		if (!isOn()) {
 			socket.close();
