@@ -5,13 +5,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.shared.failure.DatabaseStoreException;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -86,7 +86,7 @@ class QuotaTests extends OnPostgres {
 		old.close();
 		await().until(() -> quota(raised) == 80);
 		fill(raised, 41);
-		assertThatThrownBy(() -> start(SMALL, 20)).hasMessageContainingAll("under a larger quota", "196MB");
+		assertThatThrownBy(() -> start(SMALL, 20)).hasMessageContainingAll("under a larger quota", "previous heap");
 		awaitSnapshot();
 		assertThatThrownBy(() -> start(SMALL, 20)).hasMessageContaining("under a larger quota");
 		assertThatThrownBy(() -> start(SMALL, NOT_SET)).hasMessageContaining("quota of 80 MB");
@@ -162,6 +162,19 @@ class QuotaTests extends OnPostgres {
 			return quota(raised) == 4 && quota(back) == 4;
 		});
 		assertThat(metric(raised, "kvserver_store_live_ratio")).isBetween(0.5, 0.55);
+	}
+
+	@Test
+	void historyThatDoesNotFitTheSmallerHeapIsCompactedAsTheMessageAdvises() {
+		KvServer raised = start(LARGE, 80);
+		IntStream.range(0, 25).forEach((round) -> fill(raised, 2));
+
+		assertThatThrownBy(() -> startCompacting(SMALL, 20)).hasMessageContaining("etcdctl compact")
+			.hasMessageNotContaining("-Xmx");
+
+		compact(raised);
+		await().ignoreException(DatabaseStoreException.class)
+			.untilAsserted(() -> put(startCompacting(SMALL, 20), "also", "accepted"));
 	}
 
 	@Test

@@ -91,7 +91,7 @@ public final class QuotaCheck {
 		}
 		long heapBytes = Quotas.heapBytes(working.build(), this.self.getHasCopy());
 		String keys = this.self.getHasCopy() ? " (" + (roundUp(live.getKeyBytes()) >> 20) + " MB for the keys)" : "";
-		String heap = (heapBytes > this.self.getCapacityBytes())
+		String heap = (historyBytes == 0 && heapBytes > this.self.getCapacityBytes())
 				? ". This instance then needs more heap, so " + adviseHeap(heapBytes) : "";
 		String history = (historyBytes > 0) ? """
 				. The history of %d MB counts, too, since this instance does not compact it when space runs short. \
@@ -134,10 +134,10 @@ public final class QuotaCheck {
 		requireQuota(stored);
 		throw new DatabaseStoreException("""
 				The heap of this instance is too small for the data and history that were stored under a larger \
-				quota, which take at least %d MB. With the lower quota, keep its previous heap and directory, or %s. \
-				Lower the heap when the store has been within that quota for a minute\
-				""".formatted(usedBytes >> 20,
-				adviseHeap(Math.max(usedBytes, Quotas.heapBytes(stored, this.self.getHasCopy())))), null);
+				quota, which take at least %d MB. If most of that is history, run 'etcdctl compact' with the current \
+				revision on a running instance, and try again after a minute. Otherwise, keep its previous heap and \
+				directory with the lower quota, and lower the heap when the store has been within that quota for a \
+				minute""".formatted(usedBytes >> 20), null);
 	}
 
 	/** Rejects the content of a file that is too large for the quota of a new store. */
