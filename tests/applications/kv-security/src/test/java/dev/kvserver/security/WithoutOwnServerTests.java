@@ -70,6 +70,14 @@ class WithoutOwnServerTests {
 	}
 
 	@Test
+	void ruleOfTheMigrationGuideOnlyAdmitsTokensWithItsScope() {
+		try (ConfigurableApplicationContext context = Applications.start(OperatorsOnly.class)) {
+			assertThat(call(context, Map.of("authorization", "Bearer profile"))).startsWith("PERMISSION_DENIED");
+			assertThat(call(context, Map.of("authorization", "Bearer kv"))).isEqualTo("OK");
+		}
+	}
+
+	@Test
 	void resourceServerWithOpaqueTokensRequiresThem() {
 		String opaque = "spring.security.oauth2.resourceserver.opaquetoken.";
 		try (ConfigurableApplicationContext context = Applications.start(Unguarded.class,
@@ -169,6 +177,30 @@ class WithoutOwnServerTests {
 				}
 				return Jwt.withTokenValue(token).header("alg", "none").subject("alice").build();
 			};
+		}
+
+	}
+
+	/** Each token is valid, and is its own scope. */
+	@Configuration(proxyBeanMethods = false)
+	@EnableAutoConfiguration
+	static class OperatorsOnly {
+
+		@Bean
+		JwtDecoder decoder() {
+			return (token) -> Jwt.withTokenValue(token)
+				.header("alg", "none")
+				.claim("scope", token)
+				.subject("alice")
+				.build();
+		}
+
+		@Bean
+		@GlobalServerInterceptor
+		AuthenticationProcessInterceptor operatorsOnly(GrpcSecurity grpc) throws Exception {
+			return grpc.authorizeRequests((requests) -> requests.allRequests().hasAuthority("SCOPE_kv"))
+				.oauth2ResourceServer((server) -> server.jwt(Customizer.withDefaults()))
+				.build();
 		}
 
 	}
