@@ -11,13 +11,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.value.KvCodec;
@@ -25,6 +18,13 @@ import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -84,6 +84,13 @@ class FailureAnalysisTests {
 		assertThat(output).contains("Invalid value '0' for configuration property 'kv.server.grpc.max-txn-ops'")
 			.contains("above 0")
 			.doesNotContain("\tat ");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "deny[0]", "deny" })
+	void valueInPlaceOfAGroupIsReportedWithAPropertyOfThatGroup(String name, CapturedOutput output) {
+		assertThatItDoesNotStart("kv.server.interceptors." + name + "=etcdserverpb.KV/Put");
+		assertThat(output).contains("the nearest is 'kv.server.interceptors.deny.methods'");
 	}
 
 	@Test

@@ -158,7 +158,14 @@ public final class KnownProperties {
 	String nearest(ConfigurationPropertyName name) {
 		ConfigurationPropertyName object = object(name);
 		if (object == null) {
-			return nearest(name.toString()).toString();
+			// A value or a list in place of a group is meant for a property of that
+			// group.
+			ConfigurationPropertyName group = name.isLastElementIndexed() ? name.getParent() : name;
+			return names().stream()
+				.filter(group::isAncestorOf)
+				.min(Comparator.comparingInt((each) -> each.toString().length()))
+				.orElseGet(() -> nearest(name.toString()))
+				.toString();
 		}
 		String last = name.getLastElement(Form.UNIFORM);
 		String property = ofObject(name).map((each) -> each.getLastElement(Form.DASHED))
