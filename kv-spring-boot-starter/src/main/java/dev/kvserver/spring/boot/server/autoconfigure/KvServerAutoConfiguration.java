@@ -14,10 +14,12 @@ import dev.kvserver.spring.boot.server.internal.diagnostics.KvDiagnosticsConfigu
 import dev.kvserver.spring.boot.server.internal.embedded.DefaultBootstrapServer;
 import dev.kvserver.spring.boot.server.internal.embedded.DefaultEmbeddedServer;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ManagedServer;
+import dev.kvserver.spring.boot.server.internal.options.DatabaseStarter;
 import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
 import dev.kvserver.spring.boot.server.internal.options.OptionsBeansCheck;
 import dev.kvserver.spring.boot.server.internal.options.PeerSecurity;
 import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
+import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
@@ -31,6 +33,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
@@ -80,8 +83,10 @@ public final class KvServerAutoConfiguration {
 	@ConditionalOnMissingBean({ ManagedServer.class, KvServer.class })
 	ManagedServer kvManagedServer(KvServerFactory factory, KvServerOptions options,
 			ObjectProvider<DefaultBootstrapServer> bootstrap, ObjectProvider<SharedStoreCheck> check,
-			ObjectProvider<StoreOptions> store, ObjectProvider<KeepaliveOptions> keepalive) {
+			ObjectProvider<StoreOptions> store, ObjectProvider<KeepaliveOptions> keepalive,
+			KvServerProperties properties, ConfigurableApplicationContext context) {
 		OptionsBeansCheck.requireInForce(store, keepalive, options);
+		requireLocation(options, properties, context);
 		if (DefaultEmbeddedServer.isPrivate(options)) {
 			check.ifAvailable(SharedStoreCheck::beforePrivateServerOpens);
 		}
@@ -100,8 +105,21 @@ public final class KvServerAutoConfiguration {
 	/** The application's direct access to the data. */
 	@Bean(destroyMethod = "")
 	@ConditionalOnMissingBean
-	KvStore kvStore(KvServer server) {
+	KvStore kvStore(KvServer server, KvServerProperties properties, ConfigurableApplicationContext context) {
+		// The application's own server or factory may not have used the options.
+		requireLocation(server.options(), properties, context);
 		return server.store();
+	}
+
+	/**
+	 * A test and a training run are exempt, since they replace the location themselves.
+	 */
+	private static void requireLocation(KvServerOptions options, KvServerProperties properties,
+			ConfigurableApplicationContext context) {
+		if (!IsolationDefaults.appliesTo(context.getEnvironment())) {
+			OptionsBeansCheck.requireLocation(options.store(), properties.getStore(),
+					context.getBeanNamesForType(DatabaseStarter.class, false, false).length > 0);
+		}
 	}
 
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.convert.DurationUnit;
+import org.springframework.util.Assert;
 import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
 
@@ -26,6 +27,8 @@ public class StoreProperties {
 
 	/** The default of etcd's --backend-batch-limit. */
 	private static final int MAX_UNSYNCED_WRITES = 10_000;
+
+	private static final DataSize MIN_QUOTA = DataSize.ofKilobytes(64);
 
 	/**
 	 * Type of the store. Defaults to 'jdbc' if 'kv-spring-boot-starter-jdbc' is on the
@@ -231,7 +234,7 @@ public class StoreProperties {
 			.of("kv.server.store", StoreOptions.builder().database(database))
 			.set("block-cache-size", this.blockCacheSize, (options, size) -> options.blockCacheBytes(size.toBytes()))
 			.set("discard-history", this.discardHistory, StoreOptions.Builder::discardedBranches)
-			.set("quota", this.quota, (options, size) -> options.quotaBytes(size.toBytes()));
+			.set("quota", this.quota, StoreProperties::quota);
 		if (this.type == StoreType.MEMORY) {
 			return mapper.get().build();
 		}
@@ -249,6 +252,12 @@ public class StoreProperties {
 			.set("restore-bump-revision", this.restoreBumpRevision, this::bumpRevision)
 			.get()
 			.build();
+	}
+
+	private static StoreOptions.Builder quota(StoreOptions.Builder options, DataSize size) {
+		Assert.isTrue(size.toBytes() <= 0 || size.compareTo(MIN_QUOTA) >= 0,
+				"It must be at least 64KB, or 1MB in a database. A number without a unit means bytes, so add one, as in '100MB'.");
+		return options.quotaBytes(size.toBytes());
 	}
 
 	private StoreOptions.Builder bumpRevision(StoreOptions.Builder options, long amount) {

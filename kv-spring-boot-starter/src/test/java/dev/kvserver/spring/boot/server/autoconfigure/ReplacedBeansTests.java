@@ -5,8 +5,23 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvGuard;
+import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.options.KeepaliveOptions;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.options.RestoreOptions;
+import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.server.KvServerFactory;
+import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
+import dev.kvserver.testing.Pings;
+import dev.kvserver.testing.Ports;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -18,17 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import dev.kvserver.api.KvStore;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.extension.KvGuard;
-import dev.kvserver.server.extension.KvServerInterceptor;
-import dev.kvserver.server.options.KeepaliveOptions;
-import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.options.RestoreOptions;
-import dev.kvserver.server.options.StoreOptions;
-import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
-import dev.kvserver.testing.Pings;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.target.SingletonTargetSource;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -102,19 +106,96 @@ class ReplacedBeansTests {
 
 	@Test
 	void replacedStoreAppliesToEveryKindOfAccess(@TempDir Path directory) {
-		Path ignored = directory.resolve("ignored");
 		StoreOptions own = StoreOptions.builder().dataDirectory(directory.resolve("own")).build();
-		this.runner.withPropertyValues("kv.server.store.data-dir=" + ignored)
+		this.runner.withPropertyValues("kv.server.store.data-dir=" + directory.resolve("other/../own"))
 			.withBean(StoreOptions.class, () -> own)
 			.run((context) -> {
 				put(context, "remote");
 				context.getBean(KvStore.class).put("embedded", ByteString.EMPTY, TIMEOUT);
 			});
-		assertThat(ignored).doesNotExist();
 		try (KvServer server = KvServer.open(KvServerOptions.builder().store(own).build())) {
 			assertThat(server.store().get("remote", TIMEOUT)).isNotNull();
 			assertThat(server.store().get("embedded", TIMEOUT)).isNotNull();
 		}
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "data-dir=DIRECTORY/data", "wal-dir=DIRECTORY/wal", "type=rocksdb", "type=jdbc",
+			"jdbc.url=jdbc:postgresql://db/kv" })
+	void optionsInMemoryFailTheStartIfAPropertyAsksForAnotherPlace(String property, @TempDir Path directory) {
+		StoreOptions quotaOnly = StoreOptions.builder().quotaBytes(5 << 20).build();
+		ApplicationContextRunner asking = this.runner
+			.withPropertyValues("kv.server.store." + property.replace("DIRECTORY", directory.toString()));
+		String name = "'kv.server.store." + property.replaceFirst("=.*", "") + "'";
+		assertMisplaced(asking.withBean(StoreOptions.class, () -> quotaOnly), "in memory", name);
+		assertMisplaced(
+				asking.withBean(KvServerOptions.class, () -> KvServerOptions.builder().store(quotaOnly).build()),
+				"in memory", name);
+	}
+
+	@Test
+	void everyOtherBeanThatMovesTheDataFailsTheStart(@TempDir Path directory) {
+		StoreOptions other = StoreOptions.builder().dataDirectory(directory.resolve("other")).build();
+		ApplicationContextRunner asking = this.runner
+			.withPropertyValues("kv.server.store.data-dir=" + directory.resolve("data"));
+		assertMisplaced(asking.withBean(StoreOptions.class, () -> other), "other", "data-dir");
+		assertMisplaced(
+				this.runner.withPropertyValues("kv.server.store.type=memory").withBean(StoreOptions.class, () -> other),
+				"other", "'memory'");
+		assertThat(directory).isEmptyDirectory();
+		Supplier<KvServer> inMemory = () -> KvServer.open(KvServerOptions.builder().build());
+		assertMisplaced(asking.withBean(KvServerFactory.class, () -> (options) -> inMemory.get()), "in memory",
+				"data-dir");
+		assertMisplaced(asking.withBean(KvServer.class, inMemory), "in memory", "data-dir");
+	}
+
+	private static void assertMisplaced(ApplicationContextRunner runner, String place, String demand) {
+		runner.run((context) -> assertThat(context).getFailure()
+			.rootCause()
+			.hasMessageContainingAll("A bean has the KV store", place, demand, "BeanPostProcessor"));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "memory, false", "rocksdb, true" })
+	void postProcessorComputesOnlyTheQuota(String type, boolean durable, @TempDir Path directory) {
+		this.runner.withPropertyValues("kv.server.store.type=" + type, "kv.server.store.data-dir=" + directory)
+			.withBean(BeanPostProcessor.class, () -> new BeanPostProcessor() {
+
+				@Override
+				public Object postProcessAfterInitialization(Object bean, String name) {
+					return (bean instanceof StoreOptions store) ? store.toBuilder().quotaBytes(5 << 20).build() : bean;
+				}
+
+			})
+			.run((context) -> {
+				assertThat(context.getBean(KvServer.class).options().store().isDurable()).isEqualTo(durable);
+				assertThat(context.getBean(KvServer.class).options().store().quotaBytes()).isEqualTo(5 << 20);
+			});
+	}
+
+	@Test
+	void quotaWithoutAUnitFailsTheStart() {
+		this.runner.withPropertyValues("kv.server.store.quota=100")
+			.run((context) -> assertThat(context).getFailure()
+				.hasStackTraceContaining("kv.server.store.quota")
+				.hasStackTraceContaining("'100MB'"));
+	}
+
+	@Test
+	void clientOfAnotherStoreIsReported(CapturedOutput output) {
+		int port = Ports.reserve();
+		this.runner
+			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:" + port,
+					"kv.client.endpoints=http://localhost:" + port)
+			.withConfiguration(AutoConfigurations.of(KvClientAutoConfiguration.class))
+			.run((context) -> assertThat(context).hasNotFailed());
+		assertThat(output).doesNotContain("two KV stores");
+
+		this.runner.withPropertyValues("kv.client.endpoints=127.0.0.1:1")
+			.withConfiguration(AutoConfigurations.of(KvClientAutoConfiguration.class))
+			.run((context) -> assertThat(context).hasNotFailed());
+		assertThat(output).containsOnlyOnce("two KV stores")
+			.contains("use 127.0.0.1:1", "embedded store (memory)", "'kv.server.mode=external'");
 	}
 
 	@Test

@@ -10,6 +10,7 @@ import dev.kvserver.server.options.KvDatabase;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.SyncPolicy;
+import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.server.internal.grpc.ExposedServices;
 import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ConsoleSetup;
@@ -86,6 +87,19 @@ public final class StartupReport implements ApplicationListener<ContextRefreshed
 					+ " without encryption");
 		}
 		logStoreWarnings();
+		this.context.getBeanProvider(KvConnectionDetails.class)
+			.ifUnique((details) -> warnOfTwoStores(details.getEndpoints(), served));
+	}
+
+	/** An application may also reach its own server through the network. */
+	private void warnOfTwoStores(List<String> endpoints, List<ServedAddress> served) {
+		if (!endpoints.isEmpty()
+				&& endpoints.stream().noneMatch((endpoint) -> served.stream().anyMatch((own) -> own.isAt(endpoint)))) {
+			logger.warn("The application has two KV stores. KvClient and the features on it, such as locks, use "
+					+ String.join(", ", endpoints)
+					+ ", but the KvStore bean and the client port use the embedded store (" + store()
+					+ "). To use only the first one, set 'kv.server.mode=external'");
+		}
 	}
 
 	private void logStoreWarnings() {

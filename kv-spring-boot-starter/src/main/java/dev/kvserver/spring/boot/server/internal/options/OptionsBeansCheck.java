@@ -1,15 +1,23 @@
 package dev.kvserver.spring.boot.server.internal.options;
 
+import java.nio.file.Path;
+
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.properties.StoreProperties;
+import dev.kvserver.spring.boot.server.properties.StoreProperties.StoreType;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.util.StringUtils;
 
 /** Fails startup if options beans contradict the properties or each other. */
 public final class OptionsBeansCheck {
+
+	private static final String QUOTA_ONLY = "To compute only the quota, on any store, keep the StoreOptions bean of the starter, and let a "
+			+ "BeanPostProcessor replace it with 'store.toBuilder().quotaBytes(bytes).build()'.";
 
 	private OptionsBeansCheck() {
 	}
@@ -24,6 +32,62 @@ public final class OptionsBeansCheck {
 			throw new InvalidPropertiesException("The StoreOptions bean ignores 'restore-from' or 'discard-history'.",
 					"Set 'restore' or 'discardedBranches' in the builder of that bean, or remove the property.");
 		}
+	}
+
+	/**
+	 * Fails if a bean puts the data somewhere else than the properties or the starters
+	 * ask.
+	 * @param store the options that are in force
+	 * @param databaseStarter whether the application has a {@link DatabaseStarter}
+	 */
+	public static void requireLocation(StoreOptions store, StoreProperties configured, boolean databaseStarter) {
+		String asked = unmetDemand(store, configured, databaseStarter);
+		if (asked != null) {
+			throw new InvalidPropertiesException(
+					"A bean has the KV store in " + describe(store) + ", but " + asked + ".",
+					"Check your bean of the type StoreOptions, KvServerOptions, KvServerFactory or KvServer. Give it the same location, or "
+							+ "make 'kv.server.store.type' and 'kv.server.store.data-dir' agree with it. "
+							+ QUOTA_ONLY);
+		}
+	}
+
+	private static @Nullable String unmetDemand(StoreOptions store, StoreProperties configured,
+			boolean databaseStarter) {
+		StoreType type = configured.getType();
+		if (type == StoreType.MEMORY) {
+			return store.isDurable() ? "'kv.server.store.type' is 'memory'" : null;
+		}
+		if (store.database() == null
+				&& (type == StoreType.JDBC || (type == null && StringUtils.hasText(configured.getJdbc().getUrl())))) {
+			return "'kv.server.store.type' or 'kv.server.store.jdbc.url' asks for a database";
+		}
+		if (store.database() == null && type == null && databaseStarter) {
+			return "'kv-spring-boot-starter-jdbc' asks for a database";
+		}
+		if (differs(configured.getDataDir(), store.dataDirectory())) {
+			return "'kv.server.store.data-dir' is '" + configured.getDataDir() + "'";
+		}
+		if (differs(configured.getWalDir(), store.walDirectory())) {
+			return "'kv.server.store.wal-dir' is '" + configured.getWalDir() + "'";
+		}
+		if (type == StoreType.ROCKSDB && store.dataDirectory() == null) {
+			return "'kv.server.store.type' is 'rocksdb'";
+		}
+		return (!store.isDurable() && PodDefaults.current().usesVolume(configured))
+				? "the pod has a volume at " + PodDefaults.VOLUME : null;
+	}
+
+	private static boolean differs(@Nullable String configured, @Nullable Path directory) {
+		return configured != null && (directory == null
+				|| !Path.of(configured).toAbsolutePath().normalize().equals(directory.toAbsolutePath().normalize()));
+	}
+
+	/** Describes where the data is, such as {@code the directory /var/lib/kv}. */
+	private static String describe(StoreOptions store) {
+		if (store.database() != null) {
+			return store.database().location();
+		}
+		return (store.dataDirectory() != null) ? "the directory " + store.dataDirectory() : "memory";
 	}
 
 	/** Fails if the final options differ from one of the beans. */
@@ -46,7 +110,8 @@ public final class OptionsBeansCheck {
 			String type = bean.getClass().getSimpleName();
 			throw new InvalidPropertiesException("The options of the KV server differ from the " + type + " bean.",
 					"Define the values in a bean of the type " + type + ", and use that bean wherever a "
-							+ "KvServerOptionsCustomizer or a KvServerOptions bean sets them.");
+							+ "KvServerOptionsCustomizer or a KvServerOptions bean sets them."
+							+ ((bean instanceof StoreOptions) ? " " + QUOTA_ONLY : ""));
 		}
 	}
 

@@ -88,11 +88,16 @@ public final class PodDefaults {
 	public StoreOptions store(StoreProperties properties) {
 		// Use the volume even for a single server. Otherwise, the server would ignore
 		// data that is already on the volume.
-		if (this.kubernetes && !properties.excludesDataDir() && properties.getDataDir() == null
-				&& Files.isDirectory(this.volume)) {
+		if (usesVolume(properties)) {
 			properties.setDataDir(data().toString());
 		}
 		return properties.options();
+	}
+
+	/** Whether the properties leave the choice of a directory to the pod's volume. */
+	boolean usesVolume(StoreProperties properties) {
+		return this.kubernetes && !properties.excludesDataDir() && properties.getDataDir() == null
+				&& Files.isDirectory(this.volume);
 	}
 
 	/**

@@ -28,6 +28,13 @@ public record ServedAddress(SocketAddress socket, String server, String protocol
 				: NetUtil.toSocketAddressString(network.getHostString(), network.getPort());
 	}
 
+	/** Whether a client's endpoint names this address, or its port on this machine. */
+	public boolean isAt(String endpoint) {
+		String address = endpoint.replaceFirst("^https?://", "");
+		return address.equals(text()) || (this.socket instanceof InetSocketAddress network
+				&& address.matches("(localhost|127\\.0\\.0\\.1|\\[::1]):" + network.getPort()));
+	}
+
 	/** Returns {@code tls}, {@code insecure}, or {@code tls and insecure}. */
 	public String security() {
 		if (!this.tls) {

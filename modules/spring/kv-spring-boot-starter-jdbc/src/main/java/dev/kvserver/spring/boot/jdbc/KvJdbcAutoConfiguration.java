@@ -4,16 +4,17 @@ import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
-
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.jdbc.internal.DataSourceChoice;
 import dev.kvserver.spring.boot.jdbc.internal.StoreConnections;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.internal.options.DatabaseStarter;
 import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
 import dev.kvserver.spring.boot.server.internal.options.StoreOptionsMapper;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import dev.kvserver.spring.boot.server.properties.StoreProperties;
+
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.annotation.RegisterReflection;
 import org.springframework.beans.factory.ObjectProvider;
@@ -34,7 +35,6 @@ import org.springframework.context.annotation.Conditional;
  */
 @AutoConfiguration(before = KvServerAutoConfiguration.class)
 @Conditional(EmbeddedServerCondition.class)
-@ConditionalOnMissingBean({ StoreOptions.class, KvServerOptions.class })
 @EnableConfigurationProperties(KvServerProperties.class)
 @RegisterReflection(classes = { HikariConfig.class, HikariDataSource.class },
 		memberCategories = MemberCategory.INVOKE_PUBLIC_METHODS)
@@ -45,7 +45,7 @@ public final class KvJdbcAutoConfiguration {
 	 * after AOT processing.
 	 */
 	@Bean
-	@ConditionalOnMissingBean
+	@ConditionalOnMissingBean({ StoreConnections.class, StoreOptions.class, KvServerOptions.class })
 	StoreConnections kvStoreConnections(KvServerProperties properties,
 			@KvDataSource ObjectProvider<DataSource> qualified, ObjectProvider<DataSource> applicationSources,
 			ApplicationContext context) {
@@ -55,10 +55,16 @@ public final class KvJdbcAutoConfiguration {
 	}
 
 	@Bean
-	@ConditionalOnMissingBean
+	@ConditionalOnMissingBean({ StoreOptions.class, KvServerOptions.class })
 	StoreOptions kvJdbcStoreOptions(KvServerProperties properties, StoreConnections connections) {
 		StoreProperties store = properties.getStore();
 		return StoreOptionsMapper.options(store, connections.database(store.getJdbc()));
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	DatabaseStarter kvDatabaseStarter() {
+		return new DatabaseStarter();
 	}
 
 }

@@ -12,6 +12,19 @@ import javax.sql.DataSource;
 
 import com.google.common.base.Throwables;
 import com.zaxxer.hikari.HikariDataSource;
+import dev.kvserver.jdbc.JdbcDatabase;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.CompactionPolicy;
+import dev.kvserver.server.options.KeepaliveOptions;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
+import dev.kvserver.spring.boot.server.internal.options.StoreOptionsMapper;
+import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
+import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
+import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+import dev.kvserver.spring.boot.server.properties.StoreProperties;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,19 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import dev.kvserver.jdbc.JdbcDatabase;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.options.CompactionPolicy;
-import dev.kvserver.server.options.KeepaliveOptions;
-import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.StoreOptions;
-import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
-import dev.kvserver.spring.boot.server.internal.options.StoreOptionsMapper;
-import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
-import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
-import dev.kvserver.spring.boot.server.properties.KvServerProperties;
-import dev.kvserver.spring.boot.server.properties.StoreProperties;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
@@ -64,6 +66,35 @@ class DatabaseChoiceTests {
 
 	private final ApplicationContextRunner withSql = this.withoutSql
 		.withConfiguration(AutoConfigurations.of(DataSourceAutoConfiguration.class));
+
+	@Test
+	void optionsWithoutADatabaseFailTheStartUnlessTheTypeAgrees() {
+		ApplicationContextRunner server = this.withSql
+			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class));
+		StoreOptions quotaOnly = StoreOptions.builder().quotaBytes(5 << 20).build();
+		for (ApplicationContextRunner each : List.of(server.withBean(StoreOptions.class, () -> quotaOnly),
+				server.withBean(KvServerOptions.class, () -> KvServerOptions.builder().store(quotaOnly).build()))) {
+			each.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.hasMessageContainingAll("in memory", "'kv-spring-boot-starter-jdbc' asks for a database"));
+			each.withPropertyValues("kv.server.store.type=memory").run((context) -> assertThat(context).hasNotFailed());
+		}
+	}
+
+	@Test
+	void aPostProcessorComputesOnlyTheQuota() {
+		this.withSql.withBean(BeanPostProcessor.class, () -> new BeanPostProcessor() {
+
+			@Override
+			public Object postProcessAfterInitialization(Object bean, String name) {
+				return (bean instanceof StoreOptions store) ? store.toBuilder().quotaBytes(5 << 20).build() : bean;
+			}
+
+		}).run((context) -> {
+			assertThat(database(context).address()).isEqualTo(SHOP);
+			assertThat(options(context).store().quotaBytes()).isEqualTo(5 << 20);
+		});
+	}
 
 	@Test
 	void theApplicationsPoolIsFollowedButNeitherStartedNorReplaced() {

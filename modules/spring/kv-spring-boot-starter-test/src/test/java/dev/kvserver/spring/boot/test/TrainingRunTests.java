@@ -59,7 +59,7 @@ class TrainingRunTests {
 		this.application
 			.initializers((GenericApplicationContext context) -> context.registerBean(StoreOptions.class,
 					() -> StoreOptions.builder().dataDirectory(directory).build()))
-			.run()
+			.run("--kv.server.store.data-dir=" + directory)
 			.close();
 		assertThat(directory).isEmptyDirectory();
 	}
