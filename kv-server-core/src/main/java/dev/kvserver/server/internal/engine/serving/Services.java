@@ -23,6 +23,7 @@ import dev.kvserver.server.internal.service.coordination.LockService;
 import dev.kvserver.server.internal.service.guard.LeaseLookup;
 import dev.kvserver.server.internal.service.interceptor.ClosedCallInterceptor;
 import dev.kvserver.server.internal.service.interceptor.ExtensionThreads;
+import dev.kvserver.server.internal.service.interceptor.ResponseContext;
 import dev.kvserver.server.internal.service.kv.KvService;
 import dev.kvserver.server.internal.service.kv.RangeStreams;
 import dev.kvserver.server.internal.service.lease.LeaseService;
@@ -182,7 +183,7 @@ public final class Services {
 	/** Returns the added interceptors as one, which chooses the threads for each call. */
 	private static ServerInterceptor onThreads(List<ServerInterceptor> added, boolean hasAuthenticator,
 			boolean onCallerThread, ExtensionThreads threads) {
-		List<ServerInterceptor> chain = WatchMessages.around(added);
+		List<ServerInterceptor> chain = WatchMessages.around(ResponseContext.after(added));
 		CompositeInterceptor pooled = new CompositeInterceptor(threads.around(chain));
 		if (hasAuthenticator) {
 			return pooled;

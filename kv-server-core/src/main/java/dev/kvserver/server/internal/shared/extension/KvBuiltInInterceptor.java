@@ -18,4 +18,13 @@ public interface KvBuiltInInterceptor extends ServerInterceptor {
 		return false;
 	}
 
+	/**
+	 * Whether an interceptor shows responses to the application's code.
+	 * @param interceptor an interceptor of any type
+	 * @return {@code false} only if it is built-in and needs no messages
+	 */
+	static boolean readsResponses(ServerInterceptor interceptor) {
+		return !(interceptor instanceof KvBuiltInInterceptor own) || own.needsMessages();
+	}
+
 }

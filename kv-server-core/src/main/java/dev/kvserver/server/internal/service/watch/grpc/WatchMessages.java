@@ -51,8 +51,7 @@ public final class WatchMessages {
 	 * @param interceptors the interceptors, in the order in which they are invoked
 	 */
 	public static List<ServerInterceptor> around(List<ServerInterceptor> interceptors) {
-		if (interceptors.stream()
-			.allMatch((each) -> each instanceof KvBuiltInInterceptor own && !own.needsMessages())) {
+		if (interceptors.stream().noneMatch(KvBuiltInInterceptor::readsResponses)) {
 			return interceptors;
 		}
 		List<ServerInterceptor> all = new ArrayList<>();

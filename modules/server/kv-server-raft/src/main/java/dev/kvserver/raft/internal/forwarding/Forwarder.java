@@ -26,6 +26,7 @@ import dev.kvserver.server.internal.service.cluster.LeaderInterceptor;
 import dev.kvserver.server.internal.service.guard.LeaseLookup;
 import dev.kvserver.server.internal.service.interceptor.ClosedCallInterceptor;
 import dev.kvserver.server.internal.service.interceptor.ExtensionThreads;
+import dev.kvserver.server.internal.service.interceptor.ResponseContext;
 import dev.kvserver.server.internal.service.interceptor.SlowCallLogger;
 import dev.kvserver.server.internal.service.lease.RevocationCondition;
 import dev.kvserver.server.internal.service.rpc.Statuses;
@@ -126,7 +127,7 @@ public final class Forwarder implements AutoCloseable {
 		if (!added.isEmpty() || this.hasAuthenticator) {
 			interceptors.add(this.auth.first());
 			interceptors.add(new LeaseLookup(this::leaseKeys));
-			interceptors.addAll(this.threads.around(WatchMessages.around(added)));
+			interceptors.addAll(this.threads.around(WatchMessages.around(ResponseContext.after(added))));
 			interceptors.add(new ClosedCallInterceptor());
 		}
 		interceptors.add(this.slowCalls);
