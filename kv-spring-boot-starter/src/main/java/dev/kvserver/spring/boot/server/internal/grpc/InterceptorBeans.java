@@ -14,6 +14,7 @@ import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationContext;
@@ -51,6 +52,10 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 		this.context = context;
 		this.properties = properties.getInterceptors();
 		this.guards = guards;
+		if (GrpcLibraries.SPRING_GRPC) {
+			// Spring only knows the actual types of these beans once it has created them.
+			context.getBeansWithAnnotation(GlobalServerInterceptor.class);
+		}
 		List<ServerInterceptor> ordered = context.getBeanProvider(ServerInterceptor.class).orderedStream().toList();
 		BeanFactoryUtils.beansOfTypeIncludingAncestors(context, ServerInterceptor.class)
 			.entrySet()
@@ -86,6 +91,8 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 		Map<String, ServerInterceptor> chosen = new LinkedHashMap<>(this.all);
 		chosen.keySet().retainAll(selectable().filter(this::isIncluded).toList());
 		this.properties.getExclude().forEach(chosen::remove);
+		// A scoped bean is found twice. Only its target has the bean method's order.
+		chosen.keySet().removeIf((name) -> chosen.containsKey(ScopedProxyUtils.getTargetBeanName(name)));
 		return chosen;
 	}
 

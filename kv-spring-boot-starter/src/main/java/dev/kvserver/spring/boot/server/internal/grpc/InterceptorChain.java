@@ -26,6 +26,12 @@ import org.jspecify.annotations.Nullable;
  * third groups. Additional guards extend the rules of Spring Security to locks and
  * elections.
  * <p>
+ * The core surrounds this chain with its own interceptors, in
+ * {@code Services.interceptors}. Those before the chain let it look up the caller and the
+ * keys of a lease, and choose its threads. Those after it log slow calls, reject or delay
+ * calls that the server cannot serve, and finally apply etcd's authentication, including
+ * the {@link KvAuthenticator}. The chain therefore also sees calls with an invalid token.
+ * <p>
  * The client port, the in-process channels and a server that the application builds from
  * {@code KvGrpcServices} use the {@linkplain #interceptors() whole chain}. The server of
  * {@code net.devh} {@linkplain #interceptors(List) adds its own interceptors} to the

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.config.BeanDefinitionCustomizer;
+import org.springframework.beans.factory.config.CustomScopeConfigurer;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerObservationAutoConfiguration;
@@ -45,8 +46,10 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
+import org.springframework.context.support.SimpleThreadScope;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.core.annotation.Order;
 import org.springframework.grpc.server.GlobalServerInterceptor;
@@ -126,6 +129,23 @@ class InterceptorChainTests {
 	void globalInterceptorIsIncludedIfItsClassIsDeclared() {
 		this.contextRunner.withBean("check", Global.class, Global::new)
 			.run((context) -> assertThat(context.getBean(InterceptorChain.class).names()).containsExactly("check"));
+	}
+
+	@Test
+	void globalInterceptorMayBeDeclaredAsAnUnrelatedType() {
+		this.contextRunner.withUserConfiguration(UndeclaredGlobal.class)
+			.run((context) -> assertPutFails(context.getBean(KvServer.class),
+					"UNKNOWN: unexpected error, see the log of the server"));
+	}
+
+	@Test
+	void scopedInterceptorsRunOnceAndInTheirOrder() {
+		this.contextRunner.withUserConfiguration(ScopedInterceptors.class).run((context) -> {
+			try (GrpcClient client = new GrpcClient(context.getBean(KvServer.class).port())) {
+				client.put("a", "1");
+			}
+			assertThat(context.getBean(ScopedInterceptors.class).called).containsExactly("own", "global");
+		});
 	}
 
 	@Test
@@ -377,6 +397,47 @@ class InterceptorChainTests {
 
 	@GlobalServerInterceptor
 	static class Global extends Passing {
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class UndeclaredGlobal {
+
+		@Bean
+		@Lazy
+		@GlobalServerInterceptor
+		Object check() {
+			return new Failing();
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class ScopedInterceptors {
+
+		private final List<String> called = new CopyOnWriteArrayList<>();
+
+		@Bean
+		static CustomScopeConfigurer scopes() {
+			CustomScopeConfigurer scopes = new CustomScopeConfigurer();
+			scopes.addScope("thread", new SimpleThreadScope());
+			return scopes;
+		}
+
+		@Bean
+		@Order(2)
+		@GlobalServerInterceptor
+		@Scope(scopeName = "thread", proxyMode = ScopedProxyMode.INTERFACES)
+		ServerInterceptor global() {
+			return new Named("global", this.called);
+		}
+
+		@Bean
+		@Order(1)
+		@Scope(scopeName = "thread", proxyMode = ScopedProxyMode.INTERFACES)
+		KvServerInterceptor own() {
+			return new Named("own", this.called);
+		}
 
 	}
 
