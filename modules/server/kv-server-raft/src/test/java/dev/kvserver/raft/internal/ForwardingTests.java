@@ -409,15 +409,20 @@ class ForwardingTests {
 		HttpRequest range = request(CLIENT, "/v3/kv/range", "{\"key\":\"Zw==\"}")
 			.header("Grpc-Metadata-counted", "true")
 			.build();
-		MemoryAccount connection;
+		Object connection;
 		do {
 			this.http.send(range, HttpResponse.BodyHandlers.discarding());
-			connection = this.accounts.get(this.accounts.size() - 1);
+			connection = connectionOf(this.accounts.get(this.accounts.size() - 1));
 		}
-		while (Collections.frequency(this.accounts, connection) < 50);
+		while (Collections.frequency(this.accounts.stream().map(ForwardingTests::connectionOf).toList(),
+				connection) < 50);
 
 		// Each call counts 4 KB while it runs.
-		assertThat(connection).extracting("keptBytes", InstanceOfAssertFactories.LONG).isBetween(0L, 100_000L);
+		assertThat(connection).extracting("allBytes", InstanceOfAssertFactories.LONG).isBetween(0L, 100_000L);
+	}
+
+	private static Object connectionOf(MemoryAccount request) {
+		return assertThat(request).extracting("parent").actual();
 	}
 
 	@Test

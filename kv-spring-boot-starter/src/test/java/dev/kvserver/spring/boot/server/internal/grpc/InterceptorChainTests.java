@@ -257,7 +257,7 @@ class InterceptorChainTests {
 			.withBean("ordered", GrpcExceptionHandler.class, () -> (failure) -> Status.INTERNAL.asException(),
 					(bean) -> bean.setAttribute(AbstractBeanDefinition.ORDER_ATTRIBUTE, 1))
 			.withBean(PriorityHandler.class)
-			.run((context) -> assertPutFails(context.getBean(KvServer.class), "ABORTED"));
+			.run((context) -> assertPutFails(context.getBean(KvServer.class), "ABORTED: "));
 	}
 
 	@Test
@@ -266,7 +266,7 @@ class InterceptorChainTests {
 			.withBean("other", GrpcExceptionHandlerInterceptor.class, () -> answering(Status.INTERNAL))
 			.withBean("primary", GrpcExceptionHandlerInterceptor.class, () -> answering(Status.ABORTED),
 					(bean) -> bean.setPrimary(true))
-			.run((context) -> assertPutFails(context.getBean(KvServer.class), "ABORTED"));
+			.run((context) -> assertPutFails(context.getBean(KvServer.class), "ABORTED: "));
 	}
 
 	private static GrpcExceptionHandlerInterceptor answering(Status status) {
