@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.api.internal.JvmShutdown;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.internal.shared.backup.BackupDriver;
 import dev.kvserver.server.internal.shared.backup.BackupOwner;
@@ -107,6 +108,7 @@ public final class BackupLocationReader {
 	 * @param decision makes the decision for each view
 	 * @return the decision, which is neither pending nor a refusal
 	 * @throws HistoryConflictException for a refusal, or if the thread is interrupted
+	 * @throws java.util.concurrent.CancellationException if the JVM shuts down
 	 */
 	public synchronized StartAdmission await(Function<BackupLocationView, StartAdmission> decision) {
 		String logged = "";
@@ -116,6 +118,7 @@ public final class BackupLocationReader {
 				logged = pending.reason();
 				logger.info(logged);
 			}
+			JvmShutdown.checkStart();
 			refresh();
 			try {
 				TimeUnit.NANOSECONDS.timedWait(this, INTERVAL_NANOS);

@@ -11,6 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
+import dev.kvserver.api.internal.JvmShutdown;
 import dev.kvserver.backup.BackupException;
 import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.server.failure.RestoreException;
@@ -93,6 +94,7 @@ final class NewestBackup implements BackupDriver.Fetched {
 				throw failure(options, "The temporary files cannot be written: " + ex, ex);
 			}
 			LockSupport.parkNanos(PAUSE_NANOS);
+			JvmShutdown.checkStart();
 		}
 	}
 
@@ -147,13 +149,14 @@ final class NewestBackup implements BackupDriver.Fetched {
 		this.workspace.close();
 	}
 
-	/** Logs a line every five seconds. */
+	/** Logs a line every five seconds, and ends the restore if the JVM shuts down. */
 	private static final class LoggedProgress implements BackupProgress {
 
 		private long loggedNanos = System.nanoTime();
 
 		@Override
 		public void update(String step, long doneBytes, long totalBytes) {
+			JvmShutdown.checkStart();
 			if (System.nanoTime() - this.loggedNanos > TimeUnit.SECONDS.toNanos(5)) {
 				this.loggedNanos = System.nanoTime();
 				logger.info("{}: {}", step,

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.api.internal.JvmShutdown;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.access.ServerInternals;
@@ -44,12 +45,6 @@ public final class MajorityWait implements AutoCloseable {
 	/** Completes when the wait ends. The value tells whether there is a majority. */
 	private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
-	/**
-	 * Ends the wait on shutdown, since Spring Boot's shutdown hook blocks until startup
-	 * has finished.
-	 */
-	private final Thread hook = new Thread(() -> this.end.complete(false), "kv-end-waiting");
-
 	public MajorityWait(KvServer server, Duration timeout) {
 		this.server = server;
 		this.timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
@@ -57,21 +52,16 @@ public final class MajorityWait implements AutoCloseable {
 			this.end.complete(true);
 			return;
 		}
-		try {
-			Runtime.getRuntime().addShutdownHook(this.hook);
-			LATER.execute(this::look);
-		}
-		catch (IllegalStateException shuttingDown) {
-			this.end.complete(false);
-		}
+		LATER.execute(this::look);
 	}
 
 	private void look() {
-		if (this.end.isDone() || System.nanoTime() - this.beginNanos >= this.timeoutNanos || hasLeft()) {
-			finish(false);
+		if (this.end.isDone() || System.nanoTime() - this.beginNanos >= this.timeoutNanos || JvmShutdown.hasBegun()
+				|| hasLeft()) {
+			this.end.complete(false);
 		}
 		else if (hasMajority()) {
-			finish(true);
+			this.end.complete(true);
 		}
 		else {
 			LATER.execute(this::look);
@@ -96,16 +86,6 @@ public final class MajorityWait implements AutoCloseable {
 		KvServerHealth health = this.server.health();
 		KvClusterStatus cluster = this.server.cluster();
 		return (health.up() && health.reason().isEmpty()) || (cluster != null && cluster.leaderId() != 0);
-	}
-
-	private void finish(boolean majority) {
-		this.end.complete(majority);
-		try {
-			Runtime.getRuntime().removeShutdownHook(this.hook);
-		}
-		catch (IllegalStateException shuttingDown) {
-			// The hook has nothing left to do.
-		}
 	}
 
 	/**
@@ -163,7 +143,7 @@ public final class MajorityWait implements AutoCloseable {
 	 */
 	@Override
 	public void close() {
-		finish(false);
+		this.end.complete(false);
 	}
 
 }

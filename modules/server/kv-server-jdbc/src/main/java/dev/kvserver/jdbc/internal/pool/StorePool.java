@@ -22,6 +22,7 @@ import com.zaxxer.hikari.util.UtilityElf;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.Checks;
+import dev.kvserver.api.internal.JvmShutdown;
 
 /**
  * The pool of one server. It has two connections, so the log keeps working while one of
@@ -55,6 +56,9 @@ public final class StorePool extends HikariDataSource implements DedicatedPool {
 	private final @Nullable String url;
 
 	private final PacedLogins logins;
+
+	/** False during the start. A running store needs connections to shut down, too. */
+	private volatile boolean connected;
 
 	/**
 	 * Creates a pool without connecting.
@@ -155,13 +159,18 @@ public final class StorePool extends HikariDataSource implements DedicatedPool {
 		long beginNanos = System.nanoTime();
 		while (true) {
 			try {
-				return super.getConnection();
+				Connection connection = super.getConnection();
+				this.connected = true;
+				return connection;
 			}
 			catch (SQLTransientConnectionException ex) {
 				SQLException failure = this.logins.failure();
 				if (failure != null && getHikariPoolMXBean().getTotalConnections() == 0) {
 					throw new SQLException(failure.getMessage(), failure.getSQLState(), failure.getErrorCode(),
 							failure);
+				}
+				if (!this.connected) {
+					JvmShutdown.checkStart();
 				}
 				if (abandoned.getAsBoolean() || System.nanoTime() - beginNanos > MAX_WAIT_NANOS) {
 					throw new SQLTimeoutException("The database has not completed a login in time. " + TIMEOUT_ADVICE

@@ -16,6 +16,7 @@ import com.google.protobuf.ListValue;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
+import dev.kvserver.api.internal.JvmShutdown;
 import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.internal.shared.flags.HostNames;
 import dev.kvserver.server.internal.shared.tls.SelfSigned;
@@ -95,6 +96,7 @@ public final class ClusterBootstrap {
 		boolean retries = peers.autopilot() == null || peers.initialMembers().containsKey(options.name());
 		boolean running = isAnyRunning(responses);
 		for (int i = 1; retries && isEmpty(responses) && i < (running ? JOIN_ATTEMPTS_RUNNING : JOIN_ATTEMPTS); i++) {
+			JvmShutdown.checkStart();
 			LockSupport.parkNanos(JOIN_PAUSE_NANOS);
 			if (i <= DOUBLINGS) {
 				bootstrap.timeout = bootstrap.timeout.multipliedBy(2);
