@@ -35,10 +35,7 @@
 		<module>proto</module>
 		<module>kv-server-core</module>
 		<module>kv-spring-boot-starter</module>
-		<!--
-		The sample has Spring Boot's parent, so the properties that also apply to it are in .mvn/maven.config. One of them
-		keeps its jar plain, since the cluster sample depends on it.
-		-->
+		<!-- The sample has Spring Boot's parent, so the properties that also apply to it are in .mvn/maven.config. -->
 		<module>sample-app</module>
 		<module>modules</module>
 		<module>tests</module>
@@ -61,6 +58,8 @@
 		this goal is not marked as thread-safe, so .mvn/jvm.config turns that warning off.
 		-->
 		<spring-boot.run.skip>true</spring-boot.run.skip>
+		<!-- Only the samples have an image. -->
+		<spring-boot.build-image.skip>true</spring-boot.build-image.skip>
 
 		<!-- gRPC, Netty and protobuf have the versions of Spring Boot. With others, a project without a BOM would get a mix. -->
 		<archunit.version>1.5.1</archunit.version>

@@ -71,4 +71,36 @@
 			</plugin>
 		</plugins>
 	</build>
+
+	<profiles>
+		<profile>
+			<!-- Keeps a plain jar in target/plain, since the cluster sample depends on it. A copy can delete this profile. -->
+			<id>plain-jar</id>
+			<activation>
+				<file>
+					<exists>${basedir}/../docs/cluster-sample/pom.xml</exists>
+				</file>
+			</activation>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.apache.maven.plugins</groupId>
+						<artifactId>maven-jar-plugin</artifactId>
+						<configuration>
+							<outputDirectory>${project.build.directory}/plain</outputDirectory>
+						</configuration>
+					</plugin>
+					<plugin>
+						<groupId>org.springframework.boot</groupId>
+						<artifactId>spring-boot-maven-plugin</artifactId>
+						<configuration>
+							<!-- The plain jar remains the module's artifact, and an image is built from it. -->
+							<attach>false</attach>
+							<sourceDirectory>${project.build.directory}/plain</sourceDirectory>
+						</configuration>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
+	</profiles>
 </project>

@@ -16,6 +16,7 @@
 		<maven.install.skip>true</maven.install.skip>
 		<!-- Scripts and tests run the only jar in the target directory. -->
 		<maven.source.skip>true</maven.source.skip>
+		<spring-boot.build-image.skip>false</spring-boot.build-image.skip>
 	</properties>
 
 	<dependencies>
@@ -93,12 +94,14 @@
 			<plugin>
 				<groupId>org.springframework.boot</groupId>
 				<artifactId>spring-boot-maven-plugin</artifactId>
+				<configuration>
+					<!-- An image is built from the plain jar. -->
+					<sourceDirectory>${project.build.directory}/plain</sourceDirectory>
+				</configuration>
 				<executions>
 					<execution>
 						<id>repackage</id>
 						<configuration>
-							<!-- Overrides .mvn/maven.config. -->
-							<skip>false</skip>
 							<!-- The plain jar remains the module's artifact. -->
 							<attach>false</attach>
 						</configuration>
