@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.NativeDetector;
-import org.springframework.core.env.Environment;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.test.context.support.TestPropertySourceUtils;
 import org.springframework.util.StringUtils;
 
 /**
@@ -27,8 +28,8 @@ final class ServerPreloading implements ApplicationListener<ApplicationEnvironme
 
 	@Override
 	public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
-		Environment environment = event.getEnvironment();
-		if (NativeDetector.inNativeImage() || Runtime.getRuntime().availableProcessors() == 1
+		ConfigurableEnvironment environment = event.getEnvironment();
+		if (NativeDetector.inNativeImage() || Runtime.getRuntime().availableProcessors() == 1 || isTest(environment)
 				|| !ServerMode.of(environment).hasServer()
 				|| "false".equalsIgnoreCase(environment.getProperty("kv.server.listen.enabled"))) {
 			return;
@@ -38,6 +39,15 @@ final class ServerPreloading implements ApplicationListener<ApplicationEnvironme
 		if (THREAD.compareAndSet(null, thread)) {
 			thread.start();
 		}
+	}
+
+	/**
+	 * Preloading listens on a port for a moment, but a test only disables the port after
+	 * this event. The compiler inlines the constant, so this runs without spring-test.
+	 */
+	private static boolean isTest(ConfigurableEnvironment environment) {
+		return environment.getPropertySources()
+			.contains(TestPropertySourceUtils.INLINED_PROPERTIES_PROPERTY_SOURCE_NAME);
 	}
 
 	/** Ignores failures, since the server reports them when it starts. */
