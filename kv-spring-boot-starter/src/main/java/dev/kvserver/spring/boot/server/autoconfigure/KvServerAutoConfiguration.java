@@ -86,11 +86,14 @@ public final class KvServerAutoConfiguration {
 			ObjectProvider<StoreOptions> store, ObjectProvider<KeepaliveOptions> keepalive,
 			KvServerProperties properties, ConfigurableApplicationContext context) {
 		OptionsBeansCheck.requireInForce(store, keepalive, options);
-		requireLocation(options, properties, context);
+		DefaultBootstrapServer early = bootstrap.getIfAvailable();
+		if (early == null) {
+			// A server that is open already checks this itself, with better advice.
+			requireLocation(options, properties, context);
+		}
 		if (DefaultEmbeddedServer.isPrivate(options)) {
 			check.ifAvailable(SharedStoreCheck::beforePrivateServerOpens);
 		}
-		DefaultBootstrapServer early = bootstrap.getIfAvailable();
 		ManagedServer open = (early != null) ? early.handOver(factory, options) : new ManagedServer(factory, options);
 		PeerSecurity.report(open.server());
 		return open;

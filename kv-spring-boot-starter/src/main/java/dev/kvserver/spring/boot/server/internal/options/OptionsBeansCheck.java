@@ -16,8 +16,9 @@ import org.springframework.util.StringUtils;
 /** Fails startup if options beans contradict the properties or each other. */
 public final class OptionsBeansCheck {
 
-	private static final String QUOTA_ONLY = "To compute only the quota, on any store, keep the StoreOptions bean of the starter, and let a "
-			+ "BeanPostProcessor replace it with 'store.toBuilder().quotaBytes(bytes).build()'.";
+	private static final String QUOTA_ONLY = "To compute only the quota, on any store, keep the StoreOptions bean "
+			+ "of the starter, and let a BeanPostProcessor replace it with "
+			+ "'store.toBuilder().quotaBytes(bytes).build()'.";
 
 	private OptionsBeansCheck() {
 	}
@@ -45,9 +46,9 @@ public final class OptionsBeansCheck {
 		if (asked != null) {
 			throw new InvalidPropertiesException(
 					"A bean has the KV store in " + describe(store) + ", but " + asked + ".",
-					"Check your bean of the type StoreOptions, KvServerOptions, KvServerFactory or KvServer. Give it the same location, or "
-							+ "make 'kv.server.store.type' and 'kv.server.store.data-dir' agree with it. "
-							+ QUOTA_ONLY);
+					"Check your bean of the type StoreOptions, KvServerOptions, KvServerFactory or KvServer. "
+							+ "Give it the same location, or make 'kv.server.store.type' and "
+							+ "'kv.server.store.data-dir' agree with it. " + QUOTA_ONLY);
 		}
 	}
 
