@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -188,7 +189,7 @@ public final class KvElection implements AutoCloseable {
 	 */
 	public static KvElection join(KvClient client, String prefix, String name, String identity, Duration timeToLive,
 			Duration handOverTimeout, KvElectionListener listener) {
-		String key = prefix + KeyNames.escape(KeyNames.checkName(name));
+		String key = keyOf(prefix, name);
 		LockSpec spec = new LockSpec(LockSpec.Kind.ELECTION, key, key, ByteString.copyFromUtf8(identity), 1);
 		KvElection election = new KvElection(client, spec, timeToLive, handOverTimeout, listener);
 		election.start(ClientInternals.of(client).tracing());
@@ -392,6 +393,33 @@ public final class KvElection implements AutoCloseable {
 	 */
 	public List<String> candidates() {
 		return this.candidates.identities;
+	}
+
+	/**
+	 * Reads all candidates with their tokens. Unlike {@link #candidates()}, this method
+	 * blocks for one linearizable read.
+	 * @return the leader, followed by the other candidates in the order in which they
+	 * will lead
+	 * @throws RuntimeException if the server cannot be reached, or returns an error
+	 */
+	public List<KvClaim> queue() {
+		return Claims.read(this.reader, this.spec.key(), UnaryOperator.identity());
+	}
+
+	/**
+	 * Reads all candidates like {@link #queue()}, without joining the election.
+	 * @param client the client
+	 * @param prefix the prefix of the keys of all elections, such as {@code leaders/}
+	 * @param name the name of the election, not empty
+	 * @return the leader, followed by the other candidates; empty if there are none
+	 * @throws RuntimeException if the server cannot be reached, or returns an error
+	 */
+	public static List<KvClaim> queue(KvClient client, String prefix, String name) {
+		return Claims.read(ClientInternals.of(client).reader(), keyOf(prefix, name), UnaryOperator.identity());
+	}
+
+	private static String keyOf(String prefix, String name) {
+		return prefix + KeyNames.escape(KeyNames.checkName(name));
 	}
 
 	/**

@@ -16,6 +16,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
@@ -84,6 +86,9 @@ public final class KvLocks implements AutoCloseable {
 	 * is shorter.
 	 */
 	private static final Duration RESPONSE_TIME = Duration.ofSeconds(1);
+
+	/** A semaphore's permits or ShedLock's expiry time precede the holder in a value. */
+	private static final Pattern HOLDER = Pattern.compile("(?:\\S+ )??holder=(.*)", Pattern.DOTALL);
 
 	private final StoreReader reader;
 
@@ -336,6 +341,24 @@ public final class KvLocks implements AutoCloseable {
 			.flatMap((contender) -> Stream.<KvOwnership>ofNullable(contender.ownership()))
 			.filter(KvOwnership::isHeld)
 			.toList();
+	}
+
+	/**
+	 * Reads who holds a lock and who waits for it, in all clients, with one linearizable
+	 * read. A client's further requests, which wait within that client, are not listed.
+	 * <p>
+	 * The list has everything that a new request would wait for, which includes the
+	 * claims to {@code a/b} if the name is {@code a}. A semaphore or a read-write lock
+	 * can have several holders at the beginning of the list.
+	 * @param name the name of a lock, a read-write lock or a semaphore, not empty
+	 * @return the holder, followed by the waiters in order; empty if the lock is free
+	 * @throws RuntimeException if the server cannot be reached, or returns an error
+	 */
+	public List<KvClaim> queue(String name) {
+		return Claims.read(this.reader, lockOf(name).key(), (value) -> {
+			Matcher named = HOLDER.matcher(value);
+			return named.matches() ? named.group(1) : "";
+		});
 	}
 
 	/**
