@@ -122,6 +122,8 @@ public final class KvServerAutoConfiguration {
 		if (!IsolationDefaults.appliesTo(context.getEnvironment())) {
 			OptionsBeansCheck.requireLocation(options.store(), properties.getStore(),
 					context.getBeanNamesForType(DatabaseStarter.class, false, false).length > 0);
+			OptionsBeansCheck.requireCopies(options, context.getBean(KvClusterProperties.class),
+					context.getBean(KvBackupProperties.class));
 		}
 	}
 

@@ -257,7 +257,7 @@ public class StoreProperties {
 	private static StoreOptions.Builder quota(StoreOptions.Builder options, DataSize size) {
 		Assert.isTrue(size.toBytes() <= 0 || size.compareTo(MIN_QUOTA) >= 0,
 				"It must be at least 64KB, or 1MB in a database. A number without a unit means bytes, "
-						+ "so add one, as in '100MB'.");
+						+ "so add one, as in '100MB'");
 		return options.quotaBytes(size.toBytes());
 	}
 

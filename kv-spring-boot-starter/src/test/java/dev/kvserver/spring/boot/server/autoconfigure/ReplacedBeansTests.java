@@ -149,6 +149,18 @@ class ReplacedBeansTests {
 		assertMisplaced(asking.withBean(KvServer.class, inMemory), "in memory", "data-dir");
 	}
 
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', value = { "kv.cluster.members|a=http://a:2380,b=http://b:2380,c=http://c:2380",
+			"kv.cluster.discovery-srv|example.com", "kv.cluster.service|kv", "kv.backup.location|backups" })
+	void optionsBeanMustNotLeaveOutTheClusterOrTheBackups(String property, String value, @TempDir Path directory) {
+		this.runner.withPropertyValues(property + "=" + value)
+			.withBean(KvServerOptions.class, () -> KvServerOptions.builder().name("a").dataDirectory(directory).build())
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.hasMessageContainingAll(property, "KvServerOptionsCustomizer"));
+		assertThat(directory).isEmptyDirectory();
+	}
+
 	private static void assertMisplaced(ApplicationContextRunner runner, String place, String demand) {
 		runner.run((context) -> assertThat(context).getFailure()
 			.rootCause()

@@ -6,6 +6,8 @@ import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
+import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.StoreProperties;
 import dev.kvserver.spring.boot.server.properties.StoreProperties.StoreType;
 import org.jspecify.annotations.Nullable;
@@ -47,9 +49,34 @@ public final class OptionsBeansCheck {
 			throw new InvalidPropertiesException(
 					"A bean has the KV store in " + describe(store) + ", but " + asked + ".",
 					"Check your bean of the type StoreOptions, KvServerOptions, KvServerFactory or KvServer. "
-							+ "Give it the same location, or make 'kv.server.store.type' and "
+							+ "Give it the same location, or make 'kv.server.store.type' (memory, rocksdb or jdbc) and "
 							+ "'kv.server.store.data-dir' agree with it. " + QUOTA_ONLY);
 		}
+	}
+
+	/**
+	 * Fails if a bean leaves out the cluster or the backups that the properties ask for.
+	 * @param options the options that are in force
+	 */
+	public static void requireCopies(KvServerOptions options, KvClusterProperties cluster, KvBackupProperties backup) {
+		if (options.store().database() != null) {
+			return;
+		}
+		InitialMembers members = new InitialMembers(cluster);
+		if (options.cluster().peers() == null && members.hasOthers()) {
+			throw ignored(members.property(), "forms no cluster");
+		}
+		if (options.store().backup() == null && StringUtils.hasText(backup.getLocation())) {
+			throw ignored("kv.backup.location", "takes no backups");
+		}
+	}
+
+	private static InvalidPropertiesException ignored(String property, String result) {
+		return new InvalidPropertiesException(
+				"'" + property + "' is set, but a bean has replaced the options of the KV server, which " + result
+						+ ".",
+				"Check your bean of the type KvServerOptions, KvServerFactory or KvServer. Change single options with "
+						+ "a KvServerOptionsCustomizer bean instead, or remove the property.");
 	}
 
 	private static @Nullable String unmetDemand(StoreOptions store, StoreProperties configured,
