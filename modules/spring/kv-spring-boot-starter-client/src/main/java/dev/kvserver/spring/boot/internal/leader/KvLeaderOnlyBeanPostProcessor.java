@@ -1,30 +1,27 @@
 package dev.kvserver.spring.boot.internal.leader;
 
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import dev.kvserver.spring.boot.internal.support.AnnotatedMethods;
+import dev.kvserver.spring.boot.internal.support.MethodAdvisingPostProcessor;
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.framework.AopInfrastructureBean;
-import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
-import org.springframework.aop.support.AopUtils;
-import org.springframework.aop.support.DefaultPointcutAdvisor;
-import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.Assert;
 
 /**
  * Creates proxies for beans with methods that are annotated with {@link KvLeaderOnly}.
  */
-public final class KvLeaderOnlyBeanPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
+public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProcessor
 		implements SmartInitializingSingleton, DisposableBean {
 
 	private static final long serialVersionUID = 1L;
@@ -33,8 +30,6 @@ public final class KvLeaderOnlyBeanPostProcessor extends AbstractBeanFactoryAwar
 
 	/** The role of each annotated bean method. */
 	private final transient Map<Method, String> roles = new ConcurrentHashMap<>();
-
-	private transient @Nullable ConfigurableBeanFactory factory;
 
 	private transient @Nullable ObjectProvider<LeadershipLifecycle> leadership;
 
@@ -48,23 +43,19 @@ public final class KvLeaderOnlyBeanPostProcessor extends AbstractBeanFactoryAwar
 	 * @param defaultRole the role to use if an annotation names none, not empty
 	 */
 	public KvLeaderOnlyBeanPostProcessor(String defaultRole) {
-		this.defaultRole = defaultRole;
-		setProxyTargetClass(true);
-		// Run before other advisors, so that a skipped call does not start a transaction,
-		// for example. The @Async advisor still runs first, so that the leadership is
+		// Run before other advisors, so that a skipped call neither takes a lock nor
+		// starts
+		// a transaction. The @Async advisor still runs first, so that the leadership is
 		// checked on the thread that runs the method.
-		setBeforeExistingAdvisors(true);
-		setOrder(HIGHEST_PRECEDENCE + 1);
+		super(KvLeaderOnly.class, "would run in every instance", HIGHEST_PRECEDENCE + 2);
+		this.defaultRole = defaultRole;
 	}
 
 	@Override
-	public void setBeanFactory(BeanFactory beanFactory) {
-		super.setBeanFactory(beanFactory);
-		this.factory = (beanFactory instanceof ConfigurableBeanFactory configurable) ? configurable : null;
-		ObjectProvider<LeadershipLifecycle> known = beanFactory.getBeanProvider(LeadershipLifecycle.class);
+	protected MethodInterceptor interceptor(BeanFactory beans) {
+		ObjectProvider<LeadershipLifecycle> known = beans.getBeanProvider(LeadershipLifecycle.class);
 		this.leadership = known;
-		this.advisor = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, KvLeaderOnly.class, true),
-				new LeaderOnlyInterceptor((method) -> leadership(known).role(role(method))));
+		return new LeaderOnlyInterceptor((method) -> leadership(known).role(role(method)));
 	}
 
 	/** Caches the bean, since a job can still be called while its context closes. */
@@ -105,19 +96,10 @@ public final class KvLeaderOnlyBeanPostProcessor extends AbstractBeanFactoryAwar
 	}
 
 	@Override
-	public Object postProcessAfterInitialization(Object bean, String beanName) {
-		if (!(bean instanceof AopInfrastructureBean)) {
-			for (Method method : annotatedMethods(AopUtils.getTargetClass(bean))) {
-				check(method, beanName);
-				role(method);
-			}
-		}
-		return super.postProcessAfterInitialization(bean, beanName);
-	}
-
-	@Override
-	protected boolean isEligible(Class<?> type) {
-		return AnnotatedMethods.existIn(type, KvLeaderOnly.class.getName()) && super.isEligible(type);
+	protected void prepare(Method method, String beanName) {
+		Assert.isTrue(!method.getReturnType().isPrimitive() || method.getReturnType() == void.class,
+				"it must not return a primitive value");
+		role(method);
 	}
 
 	/** Returns the methods of a type that only run on the leader. */
@@ -125,23 +107,11 @@ public final class KvLeaderOnlyBeanPostProcessor extends AbstractBeanFactoryAwar
 		return AnnotatedMethods.find(type, KvLeaderOnly.class).keySet();
 	}
 
-	private static void check(Method method, String beanName) {
-		int modifiers = method.getModifiers();
-		boolean hidden = Modifier.isPrivate(modifiers) || Modifier.isStatic(modifiers) || Modifier.isFinal(modifiers);
-		boolean primitive = method.getReturnType().isPrimitive() && method.getReturnType() != void.class;
-		if (hidden || primitive) {
-			throw new IllegalStateException("@KvLeaderOnly method '" + method.toGenericString() + "' of bean '"
-					+ beanName + "' would run in every instance: it must not "
-					+ (primitive ? "return a primitive value" : "be private, static or final"));
-		}
-	}
-
 	private String role(Method method) {
 		return this.roles.computeIfAbsent(method, (any) -> {
 			KvLeaderOnly annotation = AnnotatedElementUtils.findMergedAnnotation(method, KvLeaderOnly.class);
-			String value = (annotation != null) ? annotation.value() : "";
-			String resolved = (this.factory != null) ? this.factory.resolveEmbeddedValue(value) : value;
-			return (resolved != null && !resolved.isEmpty()) ? resolved : this.defaultRole;
+			String role = (annotation != null) ? resolve(annotation.value()) : "";
+			return role.isEmpty() ? this.defaultRole : role;
 		});
 	}
 
