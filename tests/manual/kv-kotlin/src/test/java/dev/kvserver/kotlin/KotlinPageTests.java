@@ -29,6 +29,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Runs the examples of the page about Kotlin as they are written there. */
 class KotlinPageTests {
@@ -42,6 +43,7 @@ class KotlinPageTests {
 	private static final String APPLICATION = """
 			import dev.kvserver.client.KvClient
 			import dev.kvserver.spring.boot.data.KvTemplate
+			import dev.kvserver.spring.boot.lock.KvLocked
 			import kotlinx.coroutines.Dispatchers
 			import kotlinx.coroutines.flow.first
 			import kotlinx.coroutines.runBlocking
@@ -52,6 +54,12 @@ class KotlinPageTests {
 			import java.util.concurrent.ConcurrentHashMap
 
 			data class Extended(val item: String, val count: Int, val wrapping: String = "paper", val note: String?)
+
+			@EnableAutoConfiguration
+			open class Locked {
+				@KvLocked("'a'")
+				open suspend fun run() {}
+			}
 
 			@JvmInline
 			value class Sku(val text: String)
@@ -130,6 +138,14 @@ class KotlinPageTests {
 		assertThat(call("Orders", "find", "values")).isEqualTo("Order(item=tea, count=2)");
 		assertThat(call("Application", "firstOfList")).isEqualTo("Order(item=tea, count=3)");
 		assertThat(call("Application", "keepsArticle")).isEqualTo("true");
+	}
+
+	@Test
+	void suspendingFunctionCannotBeLocked() {
+		assertThatThrownBy(
+				() -> new SpringApplicationBuilder(new DefaultResourceLoader(classes), classes.loadClass("Locked"))
+					.run("--kv.server.listen.enabled=false"))
+			.hasStackTraceContaining("must not be a suspending function");
 	}
 
 	@Test

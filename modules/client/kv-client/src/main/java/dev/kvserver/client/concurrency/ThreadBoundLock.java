@@ -112,6 +112,11 @@ final class ThreadBoundLock implements ExpiringLock {
 	}
 
 	@Override
+	public OwnedKey ownership() {
+		return (OwnedKey) this.owners.require(this.name).ownership();
+	}
+
+	@Override
 	public Condition newCondition() {
 		throw new UnsupportedOperationException("Distributed locks do not support conditions");
 	}

@@ -18,4 +18,10 @@ public interface ExpiringLock extends Lock {
 	 */
 	boolean expireAfter(@Nullable Duration time);
 
+	/**
+	 * Returns the calling thread's ownership of the lock.
+	 * @throws IllegalMonitorStateException if the thread does not hold the lock
+	 */
+	OwnedKey ownership();
+
 }

@@ -147,6 +147,13 @@ public final class OwnedKey implements KvOwnership {
 		action.run();
 	}
 
+	/** Removes an action of {@link #onLost}. Has no effect after the loss. */
+	public synchronized void removeOnLost(Runnable action) {
+		if (this.state == State.HELD) {
+			this.actions.remove(action);
+		}
+	}
+
 	/** Takes the ownership away. Completes when the actions of the holder have run. */
 	public CompletableFuture<?> revoke() {
 		return CompletableFuture.runAsync(this::lose, this.scheduler.listeners()::executeOrRun);

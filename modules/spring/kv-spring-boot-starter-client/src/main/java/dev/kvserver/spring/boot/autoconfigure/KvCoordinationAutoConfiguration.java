@@ -12,11 +12,16 @@ import dev.kvserver.spring.boot.internal.coordination.ExecutorsFirst;
 import dev.kvserver.spring.boot.internal.coordination.LockLifecycle;
 import dev.kvserver.spring.boot.internal.leader.KvLeaderOnlyBeanPostProcessor;
 import dev.kvserver.spring.boot.internal.leader.LeadershipLifecycle;
+import dev.kvserver.spring.boot.internal.lock.KvLockedBeanPostProcessor;
+import dev.kvserver.spring.boot.internal.lock.LockName;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
+import dev.kvserver.spring.boot.lock.KvLocked;
 import dev.kvserver.spring.boot.properties.KvLeaderProperties;
 import dev.kvserver.spring.boot.properties.KvLockProperties;
 
+import org.springframework.aot.hint.MemberCategory;
+import org.springframework.aot.hint.annotation.RegisterReflection;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -37,7 +42,7 @@ import org.springframework.core.env.Environment;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for locks and counters, and for
- * methods annotated with {@link KvLeaderOnly}.
+ * methods annotated with {@link KvLocked} or {@link KvLeaderOnly}.
  */
 @AutoConfiguration(after = KvClientAutoConfiguration.class)
 @ConditionalOnBean(KvClient.class)
@@ -52,6 +57,20 @@ public final class KvCoordinationAutoConfiguration {
 		checkPositive("kv.lock.time-to-live", properties.getTimeToLive());
 		return new KvLocks(client, properties.getPrefix(), properties.getTimeToLive(),
 				new LockListeners(listeners.orderedStream().toList()), identity(leader, environment));
+	}
+
+	@Bean
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	@ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
+	@RegisterReflection(classes = LockName.Root.class, memberCategories = MemberCategory.INVOKE_PUBLIC_METHODS)
+	static KvLockedBeanPostProcessor kvLockedBeanPostProcessor(ConfigurableListableBeanFactory beans) {
+		return new KvLockedBeanPostProcessor(beans);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean(name = "kvLockedFeature")
+	static SharedFeature kvLockedFeature() {
+		return new SharedFeature("@KvLocked", (beans) -> beans.hasMethodWith(KvLocked.class.getName()));
 	}
 
 	@Bean

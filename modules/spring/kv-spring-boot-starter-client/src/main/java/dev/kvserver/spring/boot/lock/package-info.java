@@ -1,4 +1,4 @@
-/** Public: the locks of Spring Integration and ShedLock. */
+/** Public: the annotation for locks, and the locks of Spring Integration and ShedLock. */
 @NullMarked
 package dev.kvserver.spring.boot.lock;
 

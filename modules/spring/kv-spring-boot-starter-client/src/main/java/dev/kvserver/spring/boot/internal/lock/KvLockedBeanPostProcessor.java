@@ -1,0 +1,112 @@
+package dev.kvserver.spring.boot.internal.lock;
+
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Flow;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.spring.boot.internal.support.MethodAdvisingPostProcessor;
+import dev.kvserver.spring.boot.lock.KvLocked;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.Ordered;
+import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.Assert;
+import org.springframework.util.function.SingletonSupplier;
+
+import static java.util.Objects.requireNonNull;
+
+/** Creates proxies for beans with methods that are annotated with {@link KvLocked}. */
+public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor {
+
+	private static final long serialVersionUID = 1L;
+
+	private final transient ConfigurableListableBeanFactory beans;
+
+	private final transient Map<Method, Settings> methods = new ConcurrentHashMap<>();
+
+	public KvLockedBeanPostProcessor(ConfigurableListableBeanFactory beans) {
+		// The post-processors of @KvLeaderOnly, @Retryable and @Async run later, so their
+		// advice runs first.
+		super(KvLocked.class, "cannot be locked", HIGHEST_PRECEDENCE + 1);
+		this.beans = beans;
+	}
+
+	@Override
+	protected MethodInterceptor interceptor(BeanFactory factory) {
+		// Cache the bean, since a method can still be called while its context closes.
+		Supplier<KvLocks> locks = SingletonSupplier.of(() -> factory.getBean(KvLocks.class));
+		return (invocation) -> {
+			Method method = targetMethod(invocation);
+			Settings settings = settings(method);
+			String name = settings.name().evaluate(invocation, factory);
+			return LockedCall.enter(locks.get(), name, settings.maxWait()).proceed(invocation);
+		};
+	}
+
+	@Override
+	protected void prepare(Method method, String beanName) {
+		settings(method);
+		// The bean may wait for its work when it is destroyed, so the locks must outlive
+		// it.
+		for (String locks : this.beans.getBeanNamesForType(KvLocks.class, false, false)) {
+			this.beans.registerDependentBean(locks, beanName);
+		}
+	}
+
+	private Settings settings(Method method) {
+		return this.methods.computeIfAbsent(method, (any) -> {
+			Assert.isTrue(isBlocking(method), "the lock is released when it returns, so it must not be "
+					+ "a suspending function, and must not return a future or a reactive type");
+			KvLocked locked = requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, KvLocked.class));
+			Duration maxWait = DurationStyle.detectAndParse(resolve(locked.maxWait()));
+			Assert.isTrue(!maxWait.isNegative(), "its 'maxWait' must not be negative");
+			return new Settings(new LockName(locked.value(), method), maxWait);
+		});
+	}
+
+	private static boolean isBlocking(Method method) {
+		Class<?> result = method.getReturnType();
+		return !KotlinDetector.isSuspendingFunction(method)
+				&& ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) == null
+				&& Stream.of(Future.class, CompletionStage.class, Flow.Publisher.class)
+					.noneMatch((type) -> type.isAssignableFrom(result));
+	}
+
+	/**
+	 * Moves the advice behind the advice that has an explicit order, so that a call that
+	 * method security denies does not wait for the lock. It stays in front of the
+	 * transaction, whichever order that has.
+	 */
+	@Override
+	public Object postProcessAfterInitialization(Object bean, String beanName) {
+		Object result = super.postProcessAfterInitialization(bean, beanName);
+		Advisor lock = requireNonNull(this.advisor);
+		if (result instanceof Advised proxy && proxy.indexOf(lock) == 0 && proxy.getAdvisorCount() > 1) {
+			proxy.removeAdvisor(0);
+			proxy.addAdvisor((int) Stream.of(proxy.getAdvisors()).takeWhile(this::precedesLock).count(), lock);
+		}
+		return result;
+	}
+
+	private boolean precedesLock(Advisor other) {
+		return other instanceof Ordered ordered && ordered.getOrder() != LOWEST_PRECEDENCE
+				&& !(LockedCall.TRANSACTIONS && Transactions.isTransactionAdvice(other));
+	}
+
+	private record Settings(LockName name, Duration maxWait) {
+	}
+
+}

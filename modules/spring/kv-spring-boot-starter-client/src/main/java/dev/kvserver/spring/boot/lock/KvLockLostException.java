@@ -1,0 +1,29 @@
+package dev.kvserver.spring.boot.lock;
+
+import dev.kvserver.api.KvException;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Thrown when the lock of a {@link KvLocked} method was lost before it was released. The
+ * method may have overlapped with another holder, and its own transaction may have been
+ * committed. Like an {@link InterruptedException}, this exception replaces the interrupt
+ * flag that the loss has set.
+ * <p>
+ * If the lock is kept for a transaction of the caller, the commit of that transaction
+ * also throws this exception, and the transaction is rolled back.
+ */
+public class KvLockLostException extends KvException {
+
+	private static final long serialVersionUID = 1L;
+
+	/**
+	 * Creates the exception.
+	 * @param name the name of the lock
+	 * @param cause what the method has thrown, {@code null} for nothing
+	 */
+	public KvLockLostException(String name, @Nullable Throwable cause) {
+		super(Status.Code.UNKNOWN, "The lock '" + name + "' was lost before it was released", cause);
+	}
+
+}

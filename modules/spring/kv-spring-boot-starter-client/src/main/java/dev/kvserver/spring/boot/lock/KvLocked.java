@@ -1,0 +1,72 @@
+package dev.kvserver.spring.boot.lock;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+import dev.kvserver.client.concurrency.KvLocks;
+
+import org.springframework.aot.hint.annotation.Reflective;
+
+/**
+ * Marks a method of a bean that runs while its thread holds a lock of {@link KvLocks}:
+ *
+ * <pre>
+ * &#64;KvLocked("'stock/' + #item")
+ * &#64;Transactional
+ * public void reserve(String item) { ... }
+ * </pre>
+ *
+ * The lock is acquired before the method's transaction begins, and is released after that
+ * transaction has ended. If the caller has already begun a transaction, the lock is kept
+ * until that one ends. A thread can enter a lock that it already holds through this
+ * annotation or through {@link KvLocks#lock}.
+ * <p>
+ * If the lock is lost, the method's thread is interrupted, and the call ends with a
+ * {@link KvLockLostException}. <b>The annotation does not fence.</b> A method that
+ * ignores the interruption can overlap with the next holder and can still commit, and so
+ * can a method whose process was paused. If that must not happen, use
+ * {@link KvLocks#acquire} and its fencing token.
+ * <p>
+ * The lock is acquired after the advice of {@code @Async}, {@code @Retryable},
+ * {@code @KvLeaderOnly} and method security, and before the advice of
+ * {@code @Transactional} and {@code @Cacheable}.
+ * <p>
+ * The annotation can also be used on methods of interfaces, and as a meta-annotation. The
+ * method is called through a proxy, so a call from the same object takes no lock. The
+ * application does not start if the method is private, static or final, if it is a
+ * suspending function, or if it returns a future or a reactive type.
+ */
+@Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
+@Retention(RetentionPolicy.RUNTIME)
+@Documented
+@Reflective
+public @interface KvLocked {
+
+	/**
+	 * A SpEL expression for the name of the lock, with the conventions of the key of
+	 * {@code @Cacheable}. It can refer to arguments ({@code #item}, {@code #p0},
+	 * {@code #a0}), to beans ({@code @tenants}), and to the properties {@code method},
+	 * {@code methodName}, {@code target}, {@code targetClass} and {@code args} of
+	 * {@code #root}. A constant name needs single quotes, as in {@code "'prices'"}.
+	 * <p>
+	 * The application does not start if the expression is malformed or refers to an
+	 * unknown argument. If the result is {@code null} or empty, the call fails with an
+	 * {@link IllegalArgumentException} before the method runs.
+	 * @return the expression; its result must be convertible to a string, as numbers,
+	 * enums and UUIDs are
+	 */
+	String value();
+
+	/**
+	 * How long a call waits for the lock before it fails with a
+	 * {@link KvLockTimeoutException}. Placeholders are resolved. The call can take one
+	 * request timeout longer, since it then asks the server for the holder.
+	 * @return a duration such as {@code 500ms} or {@code 2m}, not negative; {@code 0} for
+	 * no wait
+	 */
+	String maxWait() default "30s";
+
+}

@@ -1,0 +1,2 @@
+/** {@code @KvLocked} together with transactions and method security. */
+package com.example.locked;
