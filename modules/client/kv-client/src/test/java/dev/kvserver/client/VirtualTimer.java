@@ -52,6 +52,11 @@ public final class VirtualTimer implements KvTimer {
 		return () -> this.listeners.remove(listener);
 	}
 
+	/** Moves the clock without running the tasks that are due, as in a frozen process. */
+	public synchronized void freeze(Duration time) {
+		this.now += time.toNanos();
+	}
+
 	public void advance(Duration time) {
 		long until = nanoTime() + time.toNanos();
 		for (Task next = takeUntil(until); next != null; next = takeUntil(until)) {

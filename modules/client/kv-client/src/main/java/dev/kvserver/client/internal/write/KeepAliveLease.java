@@ -150,7 +150,9 @@ public final class KeepAliveLease implements KvLease {
 
 	/** The next renewal does not wait for the response to this one. */
 	private void renew() {
-		if (!this.alive) {
+		if (!isAlive()) {
+			// After a pause of the process, a renewal would only delay the next holder.
+			lose("it could not be renewed in time");
 			return;
 		}
 		renewIn(this.timeToLive.dividedBy(RENEWALS_PER_TTL));

@@ -85,6 +85,16 @@ class KeepAliveLeaseTests {
 		assertThat(this.client.get("a")).isNotNull();
 	}
 
+	/** A renewal would make others wait for a lease that nobody uses any more. */
+	@Test
+	void overdueLeaseIsLostWithoutARenewal() {
+		KvLease lease = this.client.lease(TTL, this.lost::add);
+		this.timer.freeze(SAFE);
+		this.timer.advance(Duration.ZERO);
+		assertThat(this.line.attempts).isZero();
+		assertThat(this.lost).containsExactly(lease);
+	}
+
 	@Test
 	void validityStartsWhenTheRenewalWasSent() {
 		KvLease lease = this.client.lease(TTL, this.lost::add);
