@@ -12,6 +12,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvOutageException;
+import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.PredecessorWait;
@@ -198,8 +199,8 @@ final class Contender {
 			ends = this.reset && (blocked || this.predecessors != null || this.failure != null);
 		}
 		if (ends) {
-			this.outcome.completeExceptionally(
-					(this.wait != Wait.UNLIMITED) ? new TimeoutException() : new CancellationException(
+			this.outcome.completeExceptionally((this.wait == Wait.NONE || this.wait == Wait.LIMITED)
+					? new TimeoutException() : new CancellationException(
 							"The test server was reset during the wait for '" + this.spec.name() + "'"));
 		}
 	}
@@ -290,13 +291,40 @@ final class Contender {
 
 	/** Starts, unless the outcome is already done. */
 	void start() {
-		synchronized (this) {
-			if (this.started) {
-				return;
-			}
-			this.started = true;
+		if (markStarted()) {
+			attempt();
 		}
-		attempt();
+	}
+
+	/** Like {@link #start()}, for a thread that has not made this request. */
+	void startFromOutside() {
+		if (markStarted()) {
+			runFromOutside(this::attempt);
+		}
+	}
+
+	private synchronized boolean markStarted() {
+		boolean first = !this.started;
+		this.started = true;
+		return first;
+	}
+
+	/**
+	 * Runs a step for the previous holder or the timer. Their threads must not run the
+	 * application's stages, which follow at once if the server responds quickly. A
+	 * blocking request has no such stages, and must not depend on a free thread, since
+	 * its caller may be a listener.
+	 */
+	private void runFromOutside(Runnable step) {
+		BlockingCall.outside(() -> {
+			if (this.wait == Wait.ASYNC) {
+				this.scheduler.listeners().executeOrRun(step);
+			}
+			else {
+				step.run();
+			}
+			return true;
+		});
 	}
 
 	private void attempt() {
@@ -547,7 +575,7 @@ final class Contender {
 			step.run();
 		}
 		else {
-			this.scheduler.timer().schedule(step, this.backoff.next());
+			this.scheduler.timer().schedule(() -> runFromOutside(step), this.backoff.next());
 		}
 	}
 
@@ -559,7 +587,10 @@ final class Contender {
 	/** How long a request is willing to wait. */
 	enum Wait {
 
-		NONE, LIMITED, UNLIMITED
+		NONE, LIMITED, UNLIMITED,
+
+		/** Without a limit, and the application attaches its stages to the outcome. */
+		ASYNC
 
 	}
 

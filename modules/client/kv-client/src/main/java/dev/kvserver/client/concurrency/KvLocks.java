@@ -268,7 +268,7 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	CompletableFuture<KvOwnership> acquireAsync(LockSpec spec) {
-		return join(contender(spec, Wait.UNLIMITED));
+		return join(contender(spec, Wait.ASYNC));
 	}
 
 	@Nullable KvOwnership tryAcquire(LockSpec spec) {
@@ -464,10 +464,7 @@ public final class KvLocks implements AutoCloseable {
 				contender.start();
 			}
 			else {
-				BlockingCall.outside(() -> {
-					contender.start();
-					return true;
-				});
+				contender.startFromOutside();
 			}
 		}
 	}
