@@ -11,8 +11,9 @@ import java.util.concurrent.CompletableFuture;
  * the server loses its data. It is also lost if somebody deletes or overwrites its key.
  * In each case, the client registers the instance again as soon as the server responds.
  * <p>
- * If another instance registers with the same id, this registration waits until the other
- * instance's key is gone.
+ * If another instance registers with the same id, it replaces this registration. This
+ * instance is then registered again when the other instance's key is gone, or when this
+ * registration loses its own lease. In the latter case, it replaces the other instance.
  */
 public interface KvRegistration extends AutoCloseable {
 
