@@ -2,7 +2,6 @@ package dev.kvserver.sample;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvElection;
-import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +37,7 @@ class ElectionController {
 
 	@GetMapping
 	Contest show() {
-		return Contest.read(this.client, "leaders/" + NAME, KvEntry::text, this.identity, this.candidate != null);
+		return new Contest(this.identity, this.candidate != null, KvElection.queue(this.client, "leaders/", NAME));
 	}
 
 	@PutMapping

@@ -2,9 +2,7 @@ package dev.kvserver.sample;
 
 import java.util.concurrent.CompletableFuture;
 
-import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import org.jspecify.annotations.Nullable;
@@ -26,26 +24,18 @@ class LockController {
 
 	private final KvLocks locks;
 
-	private final KvClient client;
-
 	private final String identity;
 
 	private @Nullable CompletableFuture<KvOwnership> request;
 
-	LockController(KvLocks locks, KvClient client, KvLeadership leadership) {
+	LockController(KvLocks locks, KvLeadership leadership) {
 		this.locks = locks;
-		this.client = client;
 		this.identity = leadership.identity();
 	}
 
 	@GetMapping
 	Contest show() {
-		return Contest.read(this.client, "locks/" + NAME, LockController::holder, this.identity, waitsOrHolds());
-	}
-
-	/** The reference page "Key layout" specifies the value of a lock's key. */
-	private static String holder(KvEntry key) {
-		return key.text().replaceFirst("^holder=", "");
+		return new Contest(this.identity, waitsOrHolds(), this.locks.queue(NAME));
 	}
 
 	@PutMapping

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
+import dev.kvserver.client.concurrency.KvClaim;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
 import dev.kvserver.spring.boot.test.TestKv;
@@ -68,7 +69,7 @@ class LockAndElectionTests {
 	}
 
 	private static List<String> names(Contest contest) {
-		return contest.entrants().stream().map(Contest.Entrant::identity).toList();
+		return contest.entrants().stream().map(KvClaim::identity).toList();
 	}
 
 }
