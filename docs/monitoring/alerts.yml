@@ -338,6 +338,17 @@ groups:
           summary: The backups of {{ $labels.instance }} have a lasting problem, or fail repeatedly.
           description: /actuator/kv, the console and the log have the reason.
 
+  # Raise the limit if locks are meant to be held for longer, as by Spring Integration's LockRegistryLeaderInitiator.
+  - name: kv-server-locks
+    rules:
+      - alert: KvLockHeldLong
+        expr: kv_lock_held_age_seconds > 15 * 60
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} has held a lock for {{ $value | humanizeDuration }}.'
+          description: Its holder may be stuck. /actuator/kv of that instance lists the locks that it holds.
+
   - name: kv-server-budgets
     rules:
       - alert: KvLoginsEvicted

@@ -130,6 +130,13 @@ describe('with a server', () => {
 		});
 	}
 
+	it('names the holder and the end of a lock of ShedLock', async () => {
+		const lease = await grant();
+		await put('job/', { [BigInt(lease).toString(16)]: '2030-01-01T00:00:00Z holder=a' }, lease);
+		const { queues: [queue] } = await readQueues({ prefix: 'job' }, 10);
+		assert.deepEqual([queue.kind, queue.contenders[0].identity], ['lock', 'a, until 2030-01-01T00:00:00Z']);
+	});
+
 	it('has no time for the changes that a feed replays', async () => {
 		const feed = new Feed('feed/');
 		await put('feed/', { a: 'missed' });

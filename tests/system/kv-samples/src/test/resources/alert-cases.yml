@@ -559,3 +559,15 @@ tests:
         eval_time: 25m
         exp_samples:
           - { labels: '{alertname="KvBudgetRefusals", job="bad", feature="rate-limits"}', value: 1 }
+
+  - name: a lock is held for a long time
+    interval: 1m
+    input_series:
+      - { series: 'kv_lock_held_age_seconds{job="bad"}', values: '0+60x20' }
+      - { series: 'kv_lock_held_age_seconds{job="busy"}', values: '30x20' }
+      - { series: 'kv_lock_held_age_seconds{job="released"}', values: '0+60x17 0x3' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="KvLockHeldLong", job="bad"}', value: 1 }

@@ -104,6 +104,9 @@ final class Contender {
 	/** The most recent key with which this contender had to wait behind older keys. */
 	private volatile @Nullable OwnedKey queued;
 
+	/** When the ownership was granted, by the timer's clock. */
+	private volatile long grantedNanos;
+
 	/**
 	 * Creates a contender, which does not start yet.
 	 * @param reader reads from the store
@@ -167,6 +170,13 @@ final class Contender {
 	@Nullable OwnedKey ownership() {
 		return (this.outcome.isDone() && !this.outcome.isCompletedExceptionally()) ? (OwnedKey) this.outcome.join()
 				: null;
+	}
+
+	/** For how long the ownership has been held; zero if it is not held. */
+	Duration heldFor() {
+		OwnedKey given = ownership();
+		return (given != null && given.isHeld())
+				? Duration.ofNanos(this.scheduler.timer().nanoTime() - this.grantedNanos) : Duration.ZERO;
 	}
 
 	/** Completed by {@link KvLocks} when this request no longer delays later ones. */
@@ -532,6 +542,7 @@ final class Contender {
 			restart(position);
 			return;
 		}
+		this.grantedNanos = this.scheduler.timer().nanoTime();
 		this.admitted.complete(null);
 		if (!this.outcome.complete(position)) {
 			leave(position);

@@ -344,6 +344,14 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	/**
+	 * For how long the oldest of the {@link #held()} locks and permits has been held.
+	 * @return the time since it was acquired, or zero if nothing is held
+	 */
+	public Duration oldestHoldAge() {
+		return contenders().stream().map(Contender::heldFor).max(Duration::compareTo).orElse(Duration.ZERO);
+	}
+
+	/**
 	 * Reads who holds a lock and who waits for it, in all clients, with one linearizable
 	 * read. A client's further requests, which wait within that client, are not listed.
 	 * <p>

@@ -76,6 +76,16 @@ class KvElectionTests {
 	}
 
 	@Test
+	void queueListsTheLeaderAndThenTheOtherCandidates() {
+		KvElection first = blue();
+		green(2);
+		assertThat(first.queue()).extracting(KvClaim::identity).containsExactly("blue", "green");
+		assertThat(first.queue().get(0).token()).isEqualTo(requireNonNull(first.leadership()).token());
+		assertThat(KvElection.queue(this.far, "", "e")).isEqualTo(first.queue());
+		assertThat(KvElection.queue(this.far, "", "other")).isEmpty();
+	}
+
+	@Test
 	void nextCandidateLeadsAfterTheWorkOfTheLeaderHasEnded() throws Exception {
 		KvElection first = blue();
 		KvElection second = green(2);

@@ -23,6 +23,7 @@ import dev.kvserver.client.EventLog;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
 import dev.kvserver.client.UnreliableStore;
+import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.session.OwnedKey;
@@ -81,6 +82,59 @@ class KvLocksTests {
 		assertThat(second.token()).isGreaterThan(first.token());
 		assertThat(this.others.held()).containsExactly(second);
 		assertThat(this.locks.held()).isEmpty();
+	}
+
+	@Test
+	void queueListsTheHolderAndThenTheWaiters() throws Exception {
+		assertThat(this.locks.queue("a")).isEmpty();
+		KvOwnership first = named(this.near, "first holder=x").acquire("a");
+		CompletableFuture<KvOwnership> waiting = named(this.far, "second").acquireAsync("a");
+		EventLog.awaitKey(this.far, "a/", 2);
+		long foreign = this.far.put("a/0", "");
+		long unknown = this.far.put("a/1", "another value");
+		this.locks.acquire("ab");
+		List<KvClaim> queue = this.others.queue("a");
+		first.close();
+		assertThat(queue).containsExactly(new KvClaim("first holder=x", first.token()),
+				new KvClaim("second", get(waiting).token()), new KvClaim("", foreign), new KvClaim("", unknown));
+	}
+
+	@Test
+	void queueListsEverythingThatALockWouldWaitFor() throws Exception {
+		KvLocks mine = named(this.near, "me");
+		KvClaim permit = new KvClaim("me", mine.semaphore("a/permits", 2).acquire().token());
+		KvClaim reader = new KvClaim("me", mine.readWriteLock("a/shared").acquireRead().token());
+		assertThat(this.others.queue("a/permits")).containsExactly(permit);
+		assertThat(this.others.queue("a/shared")).containsExactly(reader);
+		assertThat(this.others.queue("a")).containsExactly(permit, reader);
+		assertThat(this.others.tryAcquire("a")).isNull();
+	}
+
+	@Test
+	void ageOfTheOldestHoldExcludesItsWait() throws Exception {
+		VirtualTimer timer = new VirtualTimer();
+		try (KvClient client = ClientInternals.withTimer(KvClient.builder(this.line), timer).build()) {
+			KvLocks timed = new KvLocks(client, "", Duration.ofHours(1));
+			KvOwnership first = timed.acquire("a");
+			CompletableFuture<KvOwnership> waiting = timed.acquireAsync("a");
+			timer.advance(Duration.ofSeconds(3));
+			KvOwnership permit = timed.semaphore("b", 2).acquire();
+			timer.advance(Duration.ofSeconds(2));
+			assertThat(timed.oldestHoldAge()).hasSeconds(5);
+			first.close();
+			KvOwnership second = get(waiting);
+			assertThat(timed.oldestHoldAge()).hasSeconds(2);
+			permit.close();
+			timer.advance(Duration.ofSeconds(1));
+			assertThat(timed.oldestHoldAge()).hasSeconds(1);
+			second.close();
+			assertThat(timed.oldestHoldAge()).isZero();
+		}
+	}
+
+	private static KvLocks named(KvClient client, String identity) {
+		return new KvLocks(client, "", Duration.ofSeconds(10), new KvLockListener() {
+		}, identity);
 	}
 
 	@Test

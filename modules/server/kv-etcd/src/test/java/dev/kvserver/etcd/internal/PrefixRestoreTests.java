@@ -113,7 +113,7 @@ class PrefixRestoreTests {
 		locks().readWriteLock("written").acquireWrite();
 		long extended = grant(0);
 		// This is how ShedLock's key looks after an extension.
-		put("/job/" + Long.toHexString(grant(0)), Instant.now().plus(HOUR).toString(), extended);
+		put("/job/" + Long.toHexString(grant(0)), Instant.now().plus(HOUR) + " holder=a", extended);
 		long with;
 		try (KvElection election = KvElection.join(this.client, "/", "election", "one", Duration.ofSeconds(10),
 				Duration.ofSeconds(20), (leadership) -> {

@@ -70,6 +70,11 @@ final class Etcdctl {
 		runWithInput("", arguments);
 	}
 
+	/** Runs a command, and returns its output instead of recording it. */
+	String output(String... arguments) {
+		return CommandLine.run(command(arguments), "").output();
+	}
+
 	/** Runs a command with standard input. */
 	void runWithInput(String input, String... arguments) {
 		CommandLine.Result result = CommandLine.run(command(arguments), input);

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvClaim;
 import dev.kvserver.client.concurrency.KvElection;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.concurrency.KvReadWriteLock;
@@ -75,6 +76,40 @@ class KvCoordinationCasesTests {
 				assertThat(fourth).isNotDone();
 				LockGrpc.newBlockingStub(store.channel()).unlock(UnlockRequest.newBuilder().setKey(key).build());
 				assertThat(fourth.get(30, TimeUnit.SECONDS).token()).isGreaterThan(first.token());
+			}
+		}
+	}
+
+	/** Follows the manual's section about releasing a lock by hand. */
+	@Test
+	void lockIsSeenAndReleasedByHand() throws Exception {
+		try (ServerUnderTest server = start(false);
+				GrpcKvStore store = store(server);
+				KvClient client = KvClient.builder(store).build()) {
+			Etcdctl etcdctl = new Etcdctl(EtcdBinary.etcdctl(), server.port());
+			KvLocks locks = new KvLocks(client);
+			KvOwnership stuck = locks.acquire("prices");
+			CompletableFuture<Void> lost = new CompletableFuture<>();
+			stuck.onLost(() -> lost.complete(null));
+			CompletableFuture<KvOwnership> next = new KvLocks(client).acquireAsync("prices");
+			etcdctl.awaitKeys("locks/prices/", 2);
+			try (CommandLine.Running last = etcdctl.start("lock", "locks/prices")) {
+				etcdctl.awaitKeys("locks/prices/", 3);
+				List<KvClaim> queue = locks.queue("prices");
+				assertThat(queue).hasSize(3);
+				assertThat(queue.get(2).identity()).isEmpty();
+				List<String> lines = etcdctl
+					.output("get", "--prefix", "locks/prices/", "--sort-by=CREATE", "--order=ASCEND")
+					.lines()
+					.toList();
+				assertThat(lines.get(1)).isEqualTo("holder=" + queue.get(0).identity());
+				etcdctl.run("del", lines.get(0));
+				lost.get(30, TimeUnit.SECONDS);
+				assertThat(stuck.isHeld()).isFalse();
+				KvOwnership second = next.get(30, TimeUnit.SECONDS);
+				assertThat(second.token()).isEqualTo(queue.get(1).token());
+				second.close();
+				last.readUntil((line) -> line.startsWith("locks/prices/"));
 			}
 		}
 	}

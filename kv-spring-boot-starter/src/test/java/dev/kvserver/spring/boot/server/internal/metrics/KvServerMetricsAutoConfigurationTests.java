@@ -214,6 +214,7 @@ class KvServerMetricsAutoConfigurationTests {
 			.run((context) -> {
 				MeterRegistry registry = context.getBean(MeterRegistry.class);
 				context.getBean(KvLocks.class).tryAcquire("import");
+				await().until(() -> registry.get("kv.lock.held.age").timeGauge().value() > 0);
 				context.getBean(KvLocks.class).releaseAll();
 				// Other threads call the listeners.
 				await().until(() -> registry.get("kv.lock.lost").counter().count() >= 1
@@ -221,6 +222,7 @@ class KvServerMetricsAutoConfigurationTests {
 				assertThat(registry.get("kv.lock.wait").timer().count()).isOne();
 				context.getBean(Job.class).awaitLeadership();
 				assertThat(registry.get("kv.leadership").tag("role", "application").gauge().value()).isOne();
+				assertThat(registry.get("kv.lock.held.age").timeGauge().value()).isZero();
 				context.getBean(LeadershipLifecycle.class).stop();
 				assertThat(registry.get("kv.leadership").gauge().value()).isZero();
 				assertThat(output).doesNotContain("already registered");

@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.spring.boot.internal.actuator.BudgetMeters;
 import dev.kvserver.spring.boot.internal.actuator.ClientMeters;
 import dev.kvserver.spring.boot.internal.actuator.CoordinationMeters;
@@ -36,8 +37,8 @@ public final class KvClientMetricsAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	CoordinationMeters kvCoordinationMeters(ObjectProvider<KvLeadership> leadership) {
-		return new CoordinationMeters(leadership);
+	CoordinationMeters kvCoordinationMeters(ObjectProvider<KvLeadership> leadership, ObjectProvider<KvLocks> locks) {
+		return new CoordinationMeters(leadership, locks);
 	}
 
 	@Bean

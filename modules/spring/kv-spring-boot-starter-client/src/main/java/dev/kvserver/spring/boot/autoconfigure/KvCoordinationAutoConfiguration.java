@@ -163,7 +163,7 @@ public final class KvCoordinationAutoConfiguration {
 		return name.isEmpty() ? "application" : name;
 	}
 
-	private static String identity(KvLeaderProperties properties, Environment environment) {
+	static String identity(KvLeaderProperties properties, Environment environment) {
 		String identity = properties.getIdentity();
 		return (identity != null) ? identity : applicationName(environment) + "@" + ProcessIdentity.NAME;
 	}

@@ -7,6 +7,7 @@ import dev.kvserver.spring.boot.internal.coordination.ExecutorsFirst;
 import dev.kvserver.spring.boot.internal.sharing.ConditionalOnMissingOrWrappingBean;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import dev.kvserver.spring.boot.lock.KvLockProvider;
+import dev.kvserver.spring.boot.properties.KvLeaderProperties;
 import dev.kvserver.spring.boot.properties.KvLockProperties;
 
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -19,6 +20,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Fallback;
+import org.springframework.core.env.Environment;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the locks of ShedLock.
@@ -26,14 +28,16 @@ import org.springframework.context.annotation.Fallback;
 @AutoConfiguration(after = KvCoordinationAutoConfiguration.class)
 @ConditionalOnClass(LockProvider.class)
 @ConditionalOnSingleCandidate(KvClient.class)
-@EnableConfigurationProperties(KvLockProperties.class)
+@EnableConfigurationProperties({ KvLockProperties.class, KvLeaderProperties.class })
 public final class KvShedLockAutoConfiguration {
 
 	@Bean
 	@Fallback
 	@ConditionalOnMissingOrWrappingBean(LockProvider.class)
-	KvLockProvider kvShedLockProvider(KvClient client, KvLockProperties properties) {
-		return new KvLockProvider(client, properties.getPrefix());
+	KvLockProvider kvShedLockProvider(KvClient client, KvLockProperties properties, KvLeaderProperties leader,
+			Environment environment) {
+		return new KvLockProvider(client, properties.getPrefix(),
+				KvCoordinationAutoConfiguration.identity(leader, environment));
 	}
 
 	/**

@@ -11,6 +11,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.access.ClientInternals;
+import dev.kvserver.client.internal.runtime.ProcessIdentity;
 
 /**
  * ShedLock's provider of locks. The starter defines it as a bean, unless the application
@@ -34,12 +35,23 @@ public class KvLockProvider implements ExtensibleLockProvider, AutoCloseable {
 	}
 
 	/**
-	 * Creates a provider without sending a request.
+	 * Creates a provider whose keys contain the host name and the id of this process.
 	 * @param client the client
 	 * @param prefix the prefix of the keys of all locks
 	 */
 	public KvLockProvider(KvClient client, String prefix) {
-		ShedLockProvider created = new ShedLockProvider(client, prefix);
+		this(client, prefix, ProcessIdentity.NAME);
+	}
+
+	/**
+	 * Creates a provider without sending a request.
+	 * @param client the client
+	 * @param prefix the prefix of the keys of all locks
+	 * @param identity the name of this instance, which others see as the holder; need not
+	 * be unique
+	 */
+	public KvLockProvider(KvClient client, String prefix, String identity) {
+		ShedLockProvider created = new ShedLockProvider(client, prefix, identity);
 		this.locks = created;
 		this.closeAction = () -> {
 			created.close();

@@ -52,8 +52,8 @@ import dev.kvserver.proto.mvccpb.KeyValue;
  * fixed time, so its lease is not renewed. To extend a lock, or to keep it for its
  * minimum time, the key is attached to another lease. Leases last for whole seconds, so
  * this instance, if it is still running, revokes the lease for the minimum time exactly
- * when that time is up. The expiry time is also stored as the key's value, since lease
- * timers restart when the cluster's leader changes.
+ * when that time is up. The expiry time is also stored in the key's value, before the
+ * holder, since lease timers restart when the cluster's leader changes.
  * <p>
  * A lock that is not unlocked can remain for hours. So no method reacts to interrupts, a
  * failed release is retried in the background, and {@link #close()} waits for jobs that
@@ -83,12 +83,14 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 
 	private final String prefix;
 
+	private final String identity;
+
 	/** The locks that have not been unlocked, by their keys. */
 	private final Map<ByteString, AcquiredLock> locks = new ConcurrentHashMap<>();
 
 	private volatile boolean closed;
 
-	ShedLockProvider(KvClient client, String prefix) {
+	ShedLockProvider(KvClient client, String prefix, String identity) {
 		ClientParts parts = ClientInternals.of(client);
 		this.reader = parts.reader().background();
 		this.writer = parts.writer().background();
@@ -97,6 +99,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 		this.tracing = parts.tracing().background();
 		this.features = parts.features();
 		this.prefix = prefix;
+		this.identity = identity;
 	}
 
 	@Override
@@ -120,7 +123,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 		long lease = await(grant(configuration.getLockAtMostUntil()), "No lease was granted");
 		ByteString key = LockKeys.key(queue, lease);
 		TxnRequest take = Requests.txnIf(LockKeys.none(queue),
-				Requests.putOp(key, end(configuration.getLockAtMostUntil()), lease));
+				Requests.putOp(key, value(configuration.getLockAtMostUntil()), lease));
 		Optional<SimpleLock> taken = Optional.empty();
 		try {
 			TxnResponse response = write(take);
@@ -153,8 +156,8 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 		return !oldest.isEmpty() && !(hasEnded(oldest.get(0)) && delete(oldest.get(0)));
 	}
 
-	private static ByteString end(Instant until) {
-		return ByteString.copyFromUtf8(until.toString());
+	private ByteString value(Instant until) {
+		return ByteString.copyFromUtf8(until + " holder=" + this.identity);
 	}
 
 	/**
@@ -163,7 +166,8 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 	 */
 	static boolean hasEnded(KeyValue key) {
 		try {
-			return Instant.parse(key.getValue().toStringUtf8()).isBefore(ClockProvider.now().minus(CLOCK_DIFFERENCE));
+			String end = key.getValue().toStringUtf8().split(" ", 2)[0];
+			return Instant.parse(end).isBefore(ClockProvider.now().minus(CLOCK_DIFFERENCE));
 		}
 		catch (DateTimeParseException ex) {
 			return false;
@@ -340,7 +344,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 		 */
 		private CompletableFuture<Long> move(Instant until) {
 			return grant(until)
-				.thenCompose((next) -> writeIfHeld(Requests.putOp(this.key, end(until), next)).thenApply((held) -> {
+				.thenCompose((next) -> writeIfHeld(Requests.putOp(this.key, value(until), next)).thenApply((held) -> {
 					revokeLater(held ? this.lease : next);
 					return held ? next : 0L;
 				}));

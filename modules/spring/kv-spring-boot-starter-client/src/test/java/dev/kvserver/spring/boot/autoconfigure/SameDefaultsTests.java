@@ -60,6 +60,7 @@ class SameDefaultsTests {
 				.lock(new LockConfiguration(Instant.now(), "job", Duration.ofHours(1), Duration.ZERO))
 				.orElseThrow();
 			assertThat(plain.tryAcquire("job")).isNull();
+			assertThat(plain.queue("job").get(0).identity()).isEqualTo(context.getBean(KvLeadership.class).identity());
 
 			await().until(() -> context.getBean(KvLeadership.class).leadership("a/b") != null);
 			KvElection election = KvElection.join(client, "a/b", "plain", (leadership) -> {

@@ -13,7 +13,8 @@ class ShedLockFuzzTests extends DecoderFuzzing {
 
 	@Override
 	protected List<ByteString> samples() {
-		return List.of(text("2030-01-01T00:00:00.123Z"), text(Instant.MAX.toString()), text(Instant.MIN.toString()));
+		return List.of(text("2030-01-01T00:00:00.123Z holder=a"), text(Instant.MAX.toString()),
+				text(Instant.MIN.toString()));
 	}
 
 	@Override

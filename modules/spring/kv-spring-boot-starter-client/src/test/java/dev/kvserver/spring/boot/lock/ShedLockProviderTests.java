@@ -11,6 +11,7 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvClaim;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -71,7 +72,7 @@ class ShedLockProviderTests extends AbstractExtensibleLockProviderIntegrationTes
 
 	@Override
 	protected ExtensibleLockProvider getLockProvider() {
-		return new ShedLockProvider(this.client, this.prefix);
+		return new ShedLockProvider(this.client, this.prefix, "me");
 	}
 
 	@Override
@@ -152,6 +153,16 @@ class ShedLockProviderTests extends AbstractExtensibleLockProviderIntegrationTes
 	}
 
 	@Test
+	void keyNamesItsHolderAlsoAfterAnExtension() {
+		KvLocks locks = new KvLocks(this.client, this.prefix, Duration.ofSeconds(10));
+		SimpleLock lock = getLockProvider().lock(lockConfig("job")).orElseThrow();
+		List<KvClaim> queue = locks.queue("job");
+		assertThat(queue).extracting(KvClaim::identity).containsExactly("me");
+		assertThat(lock.extend(Duration.ofHours(1), Duration.ZERO)).isPresent();
+		assertThat(locks.queue("job")).isEqualTo(queue);
+	}
+
+	@Test
 	void lockIsSharedWithKvLocks() {
 		assertThat(getLockProvider().lock(lockConfig("job"))).isPresent();
 		assertThat(new KvLocks(this.client, "", Duration.ofSeconds(10)).tryAcquire(this.prefix + "job")).isNull();
@@ -159,7 +170,8 @@ class ShedLockProviderTests extends AbstractExtensibleLockProviderIntegrationTes
 
 	@Test
 	void unavailableServerIsReportedAsAFailure() {
-		ExtensibleLockProvider provider = new ShedLockProvider(KvClient.builder(this.server.store()).build(), "locks/");
+		ExtensibleLockProvider provider = new ShedLockProvider(KvClient.builder(this.server.store()).build(), "locks/",
+				"me");
 		this.server.close();
 		assertThatExceptionOfType(LockException.class).isThrownBy(() -> provider.lock(lockConfig("job")));
 	}
@@ -199,7 +211,7 @@ class ShedLockProviderTests extends AbstractExtensibleLockProviderIntegrationTes
 				(proxy, method, arguments) -> failing.get()
 						? CompletableFuture.failedFuture(new KvTimeoutException("expected"))
 						: method.invoke(this.client.store(), arguments));
-		ExtensibleLockProvider provider = new ShedLockProvider(KvClient.builder(store).build(), this.prefix);
+		ExtensibleLockProvider provider = new ShedLockProvider(KvClient.builder(store).build(), this.prefix, "me");
 		SimpleLock lock = provider.lock(lockConfig("job", Duration.ofHours(12), Duration.ZERO)).orElseThrow();
 		failing.set(true);
 		assertThatExceptionOfType(LockException.class).isThrownBy(lock::unlock);
@@ -220,7 +232,7 @@ class ShedLockProviderTests extends AbstractExtensibleLockProviderIntegrationTes
 							? CompletableFuture.failedFuture(new KvUnavailableException("expected", null))
 							: method.invoke(this.client.store(), arguments);
 				});
-		ExtensibleLockProvider provider = new ShedLockProvider(KvClient.builder(store).build(), this.prefix);
+		ExtensibleLockProvider provider = new ShedLockProvider(KvClient.builder(store).build(), this.prefix, "me");
 		Duration time = Duration.ofMinutes(14);
 		SimpleLock lock = provider.lock(lockConfig("job", time, time)).orElseThrow();
 		long first = this.client.getAll(this.prefix).get(0).lease();
@@ -241,7 +253,7 @@ class ShedLockProviderTests extends AbstractExtensibleLockProviderIntegrationTes
 									(lost) -> CompletableFuture.failedFuture(new KvTimeoutException("expected")))
 							: response;
 				});
-		ExtensibleLockProvider provider = new ShedLockProvider(KvClient.builder(store).build(), this.prefix);
+		ExtensibleLockProvider provider = new ShedLockProvider(KvClient.builder(store).build(), this.prefix, "me");
 		SimpleLock lock = provider.lock(lockConfig("job", Duration.ofMinutes(5), Duration.ZERO)).orElseThrow();
 		losing.set(true);
 		assertThatExceptionOfType(LockException.class)

@@ -8,8 +8,8 @@ const MAX_VALUE_BYTES = 1024;
 /** What KvLocks writes: the permits of a semaphore, and the holder. */
 const HOLDER = /^(?:([1-9]\d*) )?holder=([^]*)$/;
 
-/** What ShedLock writes: the end of the lock. */
-const INSTANT = /^\d{4}-\d\d-\d\dT[\d:.]+Z$/;
+/** What ShedLock writes: the end of the lock, and the holder. */
+const SHEDLOCK = /^(\d{4}-\d\d-\d\dT[\d:.]+Z) holder=([^]*)$/;
 
 /**
  * Returns a page of queues. Each has a "kind", and each of its contenders an "identity", a "mode" and "holds".
@@ -36,7 +36,7 @@ function interpret(queue, values) {
 	const valueOf = (/** @type {KeyState} */ { key }) => values.get(key)?.value ?? '';
 	const contenders = queue.contenders.map((contender) => ({
 		...contender,
-		identity: valueOf(contender).replace(INSTANT, 'until $&').replace(HOLDER, '$2'),
+		identity: valueOf(contender).replace(SHEDLOCK, '$2, until $1').replace(HOLDER, '$2'),
 		mode: /^(read|write)\//.exec(contender.key.slice(queue.prefix.length))?.[1],
 	}));
 	const [first] = contenders;
@@ -54,5 +54,5 @@ function interpret(queue, values) {
 	if (permits) {
 		return described('semaphore', Number(permits));
 	}
-	return described(first.value_bytes && !named && !INSTANT.test(valueOf(first)) ? 'election' : 'lock', 1);
+	return described(first.value_bytes && !named && !SHEDLOCK.test(valueOf(first)) ? 'election' : 'lock', 1);
 }

@@ -4,14 +4,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.client.concurrency.KvLockListener;
+import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import dev.kvserver.spring.boot.leader.KvLeadershipGrantedEvent;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
@@ -26,10 +29,15 @@ public final class CoordinationMeters implements MeterBinder, KvLockListener {
 
 	private final ObjectProvider<KvLeadership> leadership;
 
+	private final ObjectProvider<KvLocks> locks;
+
 	private final List<Bound> bound = new CopyOnWriteArrayList<>();
 
-	public CoordinationMeters(ObjectProvider<KvLeadership> leadership) {
+	private volatile List<KvLocks> knownLocks = List.of();
+
+	public CoordinationMeters(ObjectProvider<KvLeadership> leadership, ObjectProvider<KvLocks> locks) {
 		this.leadership = leadership;
+		this.locks = locks;
 	}
 
 	@Override
@@ -40,7 +48,20 @@ public final class CoordinationMeters implements MeterBinder, KvLockListener {
 					.description("Locks that were lost before they were released")
 					.register(registry),
 				MultiGauge.builder("kv.leadership").description("Whether this instance leads").register(registry)));
+		TimeGauge.builder("kv.lock.held.age", this, TimeUnit.NANOSECONDS, CoordinationMeters::oldestHoldNanos)
+			.description("Time for which this instance has held its oldest lock")
+			.register(registry);
 		updateRoles();
+	}
+
+	/** Finds the locks only after the start, since they depend on this listener. */
+	@EventListener(ContextRefreshedEvent.class)
+	void findLocks() {
+		this.knownLocks = this.locks.stream().toList();
+	}
+
+	private long oldestHoldNanos() {
+		return this.knownLocks.stream().mapToLong((each) -> each.oldestHoldAge().toNanos()).max().orElse(0);
 	}
 
 	@Override
