@@ -57,7 +57,7 @@ class AsyncStageTests {
 	@Test
 	void stageDoesNotRunInTheUnlockOfThePreviousHolder() throws Exception {
 		Lock lock = this.locks.lock("a");
-		lock.lock();
+		assertThat(lock.tryLock()).isTrue();
 		CompletableFuture<Thread> stage = threadOfStage();
 		lock.unlock();
 		assertThat(stage.get(30, TimeUnit.SECONDS)).isNotSameAs(Thread.currentThread());
