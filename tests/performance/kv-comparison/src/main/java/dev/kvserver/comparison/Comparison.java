@@ -1,6 +1,7 @@
 package dev.kvserver.comparison;
 
 import java.io.IOException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -25,6 +26,8 @@ public final class Comparison {
 	private final Map<SetUp, Column> columns = new EnumMap<>(SetUp.class);
 
 	private final Map<Row, List<Cell>> rows = new EnumMap<>(Row.class);
+
+	private final List<Column> delayed = new ArrayList<>();
 
 	private final List<Column> killed = new ArrayList<>();
 
@@ -70,6 +73,9 @@ public final class Comparison {
 		else if (rowName.equals("KILL_HOLDER")) {
 			this.killedHolders.add(column);
 		}
+		else if (rowName.equals("ROUND_TRIP")) {
+			this.delayed.add(column);
+		}
 		else {
 			Row row = Row.valueOf(rowName);
 			this.rows.computeIfAbsent(row, (any) -> new ArrayList<>()).add(new Cell(column, row, this.runTime));
@@ -91,6 +97,9 @@ public final class Comparison {
 			for (Cell cell : cells) {
 				cell.finish();
 			}
+		}
+		for (Column column : this.delayed) {
+			column.attempt("ROUND_TRIP", () -> roundTrip(column));
 		}
 		for (Column column : this.killed) {
 			column.attempt("KILL", () -> kill(column));
@@ -147,6 +156,12 @@ public final class Comparison {
 
 	private long cpuNanos() {
 		return this.columns.values().stream().mapToLong((column) -> column.processes().cpuNanos()).sum();
+	}
+
+	private static void roundTrip(Column column) throws SQLException {
+		DelayedDatabase database = column.processes().delayedDatabase();
+		column.write("ROUND_TRIP", "delayed_nanos", database.delayedNanos());
+		column.write("ROUND_TRIP", "direct_nanos", database.directNanos());
 	}
 
 	/** One survivor writes and evicts, and the other reads through its cache. */

@@ -14,8 +14,11 @@ import java.util.stream.Stream;
 
 import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Postgres;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.FileSystemUtils;
+
+import static java.util.Objects.requireNonNull;
 
 /** The processes of one set-up, with their logs and data in one directory. */
 final class Processes implements AutoCloseable {
@@ -54,6 +57,8 @@ final class Processes implements AutoCloseable {
 	private final List<Runnable> cleanUps = new CopyOnWriteArrayList<>();
 
 	private final List<String> jvmOptions;
+
+	private @Nullable DelayedDatabase delayedDatabase;
 
 	Processes(Path directory, String... jvmOptions) throws IOException {
 		this.jvmOptions = List.of(jvmOptions);
@@ -127,11 +132,28 @@ final class Processes implements AutoCloseable {
 	 * Starts PostgreSQL with its defaults, and returns the JDBC URL of an empty database.
 	 */
 	String postgres() {
+		Postgres server = startPostgres();
+		return server.url(server.createDatabase());
+	}
+
+	/** Like {@link #postgres()}, but each round trip to that URL is delayed. */
+	String delayedPostgres() {
+		DelayedDatabase database = new DelayedDatabase(startPostgres());
+		this.cleanUps.add(database::close);
+		this.delayedDatabase = database;
+		return database.url();
+	}
+
+	DelayedDatabase delayedDatabase() {
+		return requireNonNull(this.delayedDatabase, "The set-up has no delayed database");
+	}
+
+	private Postgres startPostgres() {
 		List<ProcessHandle> others = ProcessHandle.current().children().toList();
 		Postgres server = Postgres.create();
 		this.cleanUps.add(server::close);
 		ProcessHandle.current().children().filter((child) -> !others.contains(child)).forEach(this.databases::add);
-		return server.url(server.createDatabase());
+		return server;
 	}
 
 	private static boolean listens(int port) {

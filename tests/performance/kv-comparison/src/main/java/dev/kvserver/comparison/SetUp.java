@@ -23,7 +23,10 @@ enum SetUp {
 	THREE_KV, THREE_REDIS, THREE_ETCD,
 
 	/** Three instances and PostgreSQL, with and without KV Server. */
-	DATABASE_KV, DATABASE_JDBC;
+	DATABASE_KV, DATABASE_JDBC,
+
+	/** The same, with 1 ms added to each round trip to PostgreSQL. */
+	DELAYED_KV, DELAYED_JDBC;
 
 	private static final String SYNCED = "appendonly yes\nappendfsync always\n";
 
@@ -48,19 +51,21 @@ enum SetUp {
 			case THREE_REDIS -> redisCluster(processes);
 			case THREE_ETCD -> etcdCluster(processes);
 			case HAZELCAST -> List.of(processes.application("hazelcast", "hazelcast.port=" + Ports.reserve()));
-			case DATABASE_KV, DATABASE_JDBC -> withDatabase(processes);
+			case DATABASE_KV -> withDatabase(processes, "kv", processes.postgres());
+			case DATABASE_JDBC -> withDatabase(processes, "jdbc", processes.postgres());
+			case DELAYED_KV -> withDatabase(processes, "kv", processes.delayedPostgres());
+			case DELAYED_JDBC -> withDatabase(processes, "jdbc", processes.delayedPostgres());
 		};
 	}
 
-	private List<Instance> withDatabase(Processes processes) throws Exception {
-		String url = processes.postgres();
-		if (this == DATABASE_JDBC) {
+	private static List<Instance> withDatabase(Processes processes, String profile, String url) throws Exception {
+		if (profile.equals("jdbc")) {
 			JdbcBackend.createTables(url);
 		}
 		List<Instance> instances = new ArrayList<>();
 		for (int i = 0; i < 3; i++) {
-			instances.add(processes.application((this == DATABASE_KV) ? "kv" : "jdbc", NO_PORT, SECRET,
-					"spring.datasource.url=" + url, "kv.server.store.quota=216MB"));
+			instances.add(processes.application(profile, NO_PORT, SECRET, "spring.datasource.url=" + url,
+					"kv.server.store.quota=216MB"));
 		}
 		return instances;
 	}
