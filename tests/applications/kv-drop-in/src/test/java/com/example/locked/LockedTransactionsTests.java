@@ -193,6 +193,14 @@ class LockedTransactionsTests {
 		assertThat(reserved()).isEqualTo(2);
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void lossRollsTheTransactionOfTheMethodBack(boolean interruptible) {
+		assertThatExceptionOfType(KvLockLostException.class)
+			.isThrownBy(() -> this.first.warehouse().reserveAndLoseTheLock(this.item, interruptible));
+		assertThat(reserved()).isZero();
+	}
+
 	@Test
 	void lossAfterTheMethodRollsTheTransactionOfTheCallerBack() {
 		assertThatExceptionOfType(KvLockLostException.class).isThrownBy(() -> this.first.transaction(() -> {

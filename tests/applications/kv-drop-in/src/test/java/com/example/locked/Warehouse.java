@@ -1,12 +1,14 @@
 package com.example.locked;
 
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.spring.boot.lock.KvLocked;
 import jakarta.persistence.EntityManager;
+
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
@@ -65,6 +67,16 @@ class Warehouse {
 	void reserveAnd(String item, Runnable more) {
 		increment(item);
 		more.run();
+	}
+
+	@KvLocked("'stock/' + #item")
+	@Transactional
+	void reserveAndLoseTheLock(String item, boolean interruptible) throws InterruptedException {
+		increment(item);
+		this.locks.releaseAll();
+		if (interruptible) {
+			new CountDownLatch(1).await();
+		}
 	}
 
 	@KvLocked("'stock/' + #item")

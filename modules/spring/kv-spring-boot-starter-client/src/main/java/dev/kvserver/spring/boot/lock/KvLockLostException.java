@@ -6,12 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when the lock of a {@link KvLocked} method was lost before it was released. The
- * method may have overlapped with another holder, and its own transaction may have been
- * committed. Like an {@link InterruptedException}, this exception replaces the interrupt
- * flag that the loss has set.
- * <p>
- * If the lock is kept for a transaction of the caller, the commit of that transaction
- * also throws this exception, and the transaction is rolled back.
+ * method may have overlapped with another holder. Its transaction and its caller's are
+ * rolled back, unless the loss was only noticed during or after the commit. Like an
+ * {@link InterruptedException}, this exception replaces the interrupt flag that the loss
+ * has set.
  */
 public class KvLockLostException extends KvException {
 

@@ -24,11 +24,14 @@ import org.springframework.aot.hint.annotation.Reflective;
  * until that one ends. A thread can enter a lock that it already holds through this
  * annotation or through {@link KvLocks#lock}.
  * <p>
- * If the lock is lost, the method's thread is interrupted, and the call ends with a
- * {@link KvLockLostException}. <b>The annotation does not fence.</b> A method that
- * ignores the interruption can overlap with the next holder and can still commit, and so
- * can a method whose process was paused. If that must not happen, use
- * {@link KvLocks#acquire} and its fencing token.
+ * The method can still see old data if its caller has already read it, in a transaction
+ * or with JPA's {@code open-in-view}.
+ * <p>
+ * If the lock is lost, the method's thread is interrupted, its transaction is rolled
+ * back, and the call ends with a {@link KvLockLostException}. <b>The annotation does not
+ * fence.</b> A method that ignores the interruption can overlap with the next holder, and
+ * a process that is paused just before its commit can still commit. If that must not
+ * happen, use {@link KvLocks#acquire} and its fencing token.
  * <p>
  * The lock is acquired after the advice of {@code @Async}, {@code @Retryable},
  * {@code @KvLeaderOnly} and method security, and before the advice of
@@ -63,7 +66,8 @@ public @interface KvLocked {
 	/**
 	 * How long a call waits for the lock before it fails with a
 	 * {@link KvLockTimeoutException}. Placeholders are resolved. The call can take one
-	 * request timeout longer, since it then asks the server for the holder.
+	 * request timeout longer, since it then asks the server for the holder. Without a
+	 * wait, an unavailable server causes the client's usual exception.
 	 * @return a duration such as {@code 500ms} or {@code 2m}, not negative; {@code 0} for
 	 * no wait
 	 */

@@ -15,7 +15,9 @@ import dev.kvserver.spring.boot.internal.support.MethodAdvisingPostProcessor;
 import dev.kvserver.spring.boot.lock.KvLocked;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Advisor;
+import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.convert.DurationStyle;
@@ -88,15 +90,19 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 	/**
 	 * Moves the advice behind the advice that has an explicit order, so that a call that
 	 * method security denies does not wait for the lock. It stays in front of the
-	 * transaction, whichever order that has.
+	 * transaction, whichever order that has, and a second advice runs within it.
 	 */
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
 		Object result = super.postProcessAfterInitialization(bean, beanName);
-		Advisor lock = requireNonNull(this.advisor);
+		PointcutAdvisor lock = (PointcutAdvisor) requireNonNull(this.advisor);
 		if (result instanceof Advised proxy && proxy.indexOf(lock) == 0 && proxy.getAdvisorCount() > 1) {
 			proxy.removeAdvisor(0);
 			proxy.addAdvisor((int) Stream.of(proxy.getAdvisors()).takeWhile(this::precedesLock).count(), lock);
+			if (LockedCall.TRANSACTIONS) {
+				proxy.addAdvisor(new DefaultPointcutAdvisor(lock.getPointcut(),
+						(MethodInterceptor) Transactions::protectCommit));
+			}
 		}
 		return result;
 	}

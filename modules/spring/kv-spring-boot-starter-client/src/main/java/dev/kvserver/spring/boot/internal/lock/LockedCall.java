@@ -14,8 +14,11 @@ import dev.kvserver.spring.boot.lock.KvLockLostException;
 import dev.kvserver.spring.boot.lock.KvLockTimeoutException;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.util.ClassUtils;
+
+import static java.util.Objects.requireNonNull;
 
 /** A call that has entered its lock. Only the calling thread uses it. */
 final class LockedCall {
@@ -74,8 +77,15 @@ final class LockedCall {
 				null);
 	}
 
+	/** Returns the call to advice that runs within the lock. */
+	static LockedCall of(MethodInvocation invocation) {
+		return (LockedCall) requireNonNull(
+				((ProxyMethodInvocation) invocation).getUserAttribute(LockedCall.class.getName()));
+	}
+
 	/** Runs the method, and then leaves the lock, unless a transaction still needs it. */
 	@Nullable Object proceed(MethodInvocation invocation) throws Throwable {
+		((ProxyMethodInvocation) invocation).setUserAttribute(LockedCall.class.getName(), this);
 		boolean kept = TRANSACTIONS && Transactions.keepUntilCompletion(this);
 		Runnable interrupt = this::interrupt;
 		this.ownership.onLost(interrupt);
