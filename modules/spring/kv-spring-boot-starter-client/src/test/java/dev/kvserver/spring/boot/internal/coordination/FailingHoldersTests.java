@@ -105,7 +105,7 @@ class FailingHoldersTests {
 			assertThat(started.await(30, TimeUnit.SECONDS)).isTrue();
 		});
 		assertThat(this.other.getAll("locks/job/")).singleElement()
-			.satisfies((key) -> assertThat(Instant.parse(key.text()))
+			.satisfies((key) -> assertThat(Instant.parse(key.text().replaceFirst(" holder=.*", "")))
 				.isBefore(ClockProvider.now().plus(Duration.ofHours(2))));
 	}
 
