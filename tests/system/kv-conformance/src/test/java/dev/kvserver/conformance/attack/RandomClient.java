@@ -51,7 +51,7 @@ final class RandomClient implements AutoCloseable {
 	static {
 		// The server closes connections that are idle for 5 minutes. A request that is
 		// sent at the same time would be lost.
-		System.setProperty("jdk.httpclient.keepalive.timeout", "60");
+		System.setProperty("jdk.httpclient.keepalive.timeout", "10");
 	}
 
 	private final SplittableRandom random;

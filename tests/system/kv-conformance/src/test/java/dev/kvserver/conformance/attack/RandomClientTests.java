@@ -55,6 +55,9 @@ class RandomClientTests {
 				LeakCheck leaks = server.leakCheck();
 				Vitals before = Vitals.of(server.port());
 				long requests = attack(server.port(), bystander);
+				// An HttpClient of Java 17 only closes its connections when it is
+				// collected.
+				System.gc();
 				long moreBytes = leaks.assertNothingIsLeft();
 				Vitals after = Vitals.of(server.port());
 				LOGGER.info("{} requests, {} more bytes of heap", requests, moreBytes);
