@@ -10,12 +10,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 import dev.kvserver.api.Clock;
-import dev.kvserver.api.internal.JvmShutdown;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.internal.shared.backup.BackupDriver;
 import dev.kvserver.server.internal.shared.backup.BackupOwner;
 import dev.kvserver.server.internal.shared.backup.TimelineHead;
 import dev.kvserver.server.internal.shared.failure.HistoryConflictException;
+import dev.kvserver.server.internal.shared.failure.JvmShutdown;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

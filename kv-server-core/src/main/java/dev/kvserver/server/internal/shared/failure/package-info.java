@@ -1,5 +1,6 @@
 /**
- * Startup failures that the starter and the command explain in their own terms.
+ * Startup failures that the starter and the command explain in their own terms, and the
+ * cancellation of a start.
  * <p>
  * Internal: may change in every release.
  */

@@ -11,7 +11,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-import dev.kvserver.api.internal.JvmShutdown;
 import dev.kvserver.backup.BackupException;
 import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.server.failure.RestoreException;
@@ -19,6 +18,7 @@ import dev.kvserver.server.internal.shared.backup.BackupDriver;
 import dev.kvserver.server.internal.shared.backup.BackupOwner;
 import dev.kvserver.server.internal.shared.backup.TimedPosition;
 import dev.kvserver.server.internal.shared.failure.BackupRestoreException;
+import dev.kvserver.server.internal.shared.failure.JvmShutdown;
 
 import static java.util.Objects.requireNonNull;
 

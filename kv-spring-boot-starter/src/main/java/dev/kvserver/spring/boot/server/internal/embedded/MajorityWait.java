@@ -9,10 +9,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import dev.kvserver.api.internal.DaemonThreads;
-import dev.kvserver.api.internal.JvmShutdown;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.internal.shared.failure.JvmShutdown;
 import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerHealth;

@@ -22,7 +22,7 @@ import com.zaxxer.hikari.util.UtilityElf;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.Checks;
-import dev.kvserver.api.internal.JvmShutdown;
+import dev.kvserver.server.internal.shared.failure.JvmShutdown;
 
 /**
  * The pool of one server. It has two connections, so the log keeps working while one of

@@ -16,7 +16,7 @@ import com.google.protobuf.ListValue;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
-import dev.kvserver.api.internal.JvmShutdown;
+import dev.kvserver.server.internal.shared.failure.JvmShutdown;
 import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.internal.shared.flags.HostNames;
 import dev.kvserver.server.internal.shared.tls.SelfSigned;

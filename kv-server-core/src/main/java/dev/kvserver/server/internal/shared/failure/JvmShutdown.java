@@ -1,4 +1,4 @@
-package dev.kvserver.api.internal;
+package dev.kvserver.server.internal.shared.failure;
 
 import java.util.concurrent.CancellationException;
 
