@@ -60,9 +60,13 @@ class LeakCheckTests {
 		// A stream that is not opened does not notice that its connection is closed.
 		connection.newStream(1, () -> {
 		}).keep(456);
-		assertThatExceptionOfType(AssertionError.class).isThrownBy(() -> check.assertNothingIsLeft(Duration.ZERO))
-			.withMessageContainingAll("bytes in budgets: 123", "counted without a connection: 456");
-		Reference.reachabilityFence(List.of(budget, loop));
+		try {
+			assertThatExceptionOfType(AssertionError.class).isThrownBy(() -> check.assertNothingIsLeft(Duration.ZERO))
+				.withMessageContainingAll("bytes in budgets: 123", "counted without a connection: 456");
+		}
+		finally {
+			Reference.reachabilityFence(List.of(budget, loop));
+		}
 	}
 
 }

@@ -110,7 +110,11 @@ class ParallelImportTests {
 			return start(KvServerOptions.builder()
 				.name(name)
 				.dataDirectory(directory.resolve(name))
-				.cluster(ClusterOptions.builder().peerUrls(urls.get(name)).port(port).peers(peers).build()));
+				.cluster(ClusterOptions.builder()
+					.peerUrls(urls.getOrDefault(name, List.of()))
+					.port(port)
+					.peers(peers)
+					.build()));
 		}).toList();
 		await("a leader").until(() -> this.members.stream().allMatch((each) -> each.health().reason().isEmpty()));
 		this.withUsers = start(KvServerOptions.builder().dataDirectory(directory.resolve("users")));

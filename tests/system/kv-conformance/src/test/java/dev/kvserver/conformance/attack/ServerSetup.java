@@ -1,6 +1,8 @@
 package dev.kvserver.conformance.attack;
 
 import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
 
 import dev.kvserver.conformance.process.OursProcess;
 
@@ -14,7 +16,8 @@ enum ServerSetup {
 
 	/** Chooses by any number, unless {@code -Dkv.setup} has a name. */
 	static ServerSetup choose(long number) {
-		return valueOf(System.getProperty("kv.setup", values()[Math.floorMod(number, DATABASE.ordinal())].name()));
+		List<ServerSetup> choices = List.copyOf(EnumSet.complementOf(EnumSet.of(DATABASE)));
+		return valueOf(System.getProperty("kv.setup", choices.get(Math.floorMod(number, choices.size())).name()));
 	}
 
 	/** Whether the data survives a kill. */

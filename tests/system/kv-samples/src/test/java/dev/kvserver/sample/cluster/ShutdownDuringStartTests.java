@@ -105,7 +105,7 @@ class ShutdownDuringStartTests {
 	}
 
 	private static ServerSocket silentServer() throws Exception {
-		ServerSocket server = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"));
+		ServerSocket server = new ServerSocket(0, 0, InetAddress.getByAddress(new byte[] { 127, 0, 0, 1 }));
 		server.setSoTimeout(120_000);
 		return server;
 	}
