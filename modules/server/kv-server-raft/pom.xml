@@ -229,19 +229,19 @@
 					<relocations>
 						<relocation>
 							<pattern>com.google.protobuf.ZeroByteStringHelper</pattern>
-							<shadedPattern>dev.kvserver.raft.internal.replacement.JRaftByteStrings</shadedPattern>
+							<shadedPattern>dev.kvserver.raft.internal.patches.JRaftByteStrings</shadedPattern>
 						</relocation>
 						<relocation>
 							<pattern>com.alipay.sofa.jraft.util.SignalHelper</pattern>
-							<shadedPattern>dev.kvserver.raft.internal.replacement.JRaftSignals</shadedPattern>
+							<shadedPattern>dev.kvserver.raft.internal.patches.JRaftSignals</shadedPattern>
 						</relocation>
 						<relocation>
 							<pattern>com.alipay.sofa.jraft.rpc.ProtobufMsgFactory</pattern>
-							<shadedPattern>dev.kvserver.raft.internal.replacement.JRaftMessageTypes</shadedPattern>
+							<shadedPattern>dev.kvserver.raft.internal.patches.JRaftMessageTypes</shadedPattern>
 						</relocation>
 						<relocation>
 							<pattern>org.slf4j.LoggerFactory</pattern>
-							<shadedPattern>dev.kvserver.raft.internal.replacement.JRaftLoggers</shadedPattern>
+							<shadedPattern>dev.kvserver.raft.internal.patches.JRaftLoggers</shadedPattern>
 						</relocation>
 						<relocation>
 							<pattern>com.alipay.sofa.jraft</pattern>

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionException;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
-import dev.kvserver.server.internal.replication.journal.BackupJournal;
+import dev.kvserver.server.internal.replication.backup.BackupJournal;
 import dev.kvserver.server.internal.shared.backup.BackupDriver;
 import dev.kvserver.server.internal.shared.backup.BackupOwner;
 import dev.kvserver.server.internal.shared.backup.BackupSource;

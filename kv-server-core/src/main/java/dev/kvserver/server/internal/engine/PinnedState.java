@@ -6,7 +6,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-import dev.kvserver.server.internal.replication.journal.BackupJournal;
+import dev.kvserver.server.internal.replication.backup.BackupJournal;
 import dev.kvserver.server.internal.shared.backup.BackupSource;
 import dev.kvserver.server.internal.shared.backup.StateHash;
 import dev.kvserver.server.internal.shared.backup.StorePosition;

@@ -38,7 +38,7 @@ class ClientArchitectureTests {
 	/** Recipes depend on the client, and the client on the transport, never back. */
 	@Test
 	void packagesOnlyDependOnLowerLayers() {
-		List<String> layers = List.of(".internal.naming", ".concurrency .naming", ".value .internal.session",
+		List<String> layers = List.of(".internal.naming", ".concurrency .naming", ".value .internal.lease",
 				".internal.access", "", ".internal.parts", ".internal.update", ".internal.write", ".internal.budget",
 				".internal.read", ".internal.runtime", ".transport .internal.namespace",
 				".internal.endpoint .internal.encryption", ".internal.call", ".spi", ".watch .lease",

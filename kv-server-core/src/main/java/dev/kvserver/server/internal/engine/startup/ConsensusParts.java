@@ -2,8 +2,8 @@ package dev.kvserver.server.internal.engine.startup;
 
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
+import dev.kvserver.server.internal.replication.backup.BackupJournal;
 import dev.kvserver.server.internal.replication.compact.RevisionTimes;
-import dev.kvserver.server.internal.replication.journal.BackupJournal;
 import dev.kvserver.server.internal.replication.log.EntryLevels;
 import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;

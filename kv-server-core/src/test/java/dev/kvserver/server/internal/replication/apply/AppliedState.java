@@ -13,7 +13,7 @@ import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.server.internal.replication.journal.BackupJournal;
+import dev.kvserver.server.internal.replication.backup.BackupJournal;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.TokenProvider;

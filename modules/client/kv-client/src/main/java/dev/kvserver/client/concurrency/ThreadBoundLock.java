@@ -8,8 +8,8 @@ import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.client.concurrency.LockOwners.ReentrantOwnership;
-import dev.kvserver.client.internal.session.ExpiringLock;
-import dev.kvserver.client.internal.session.OwnedKey;
+import dev.kvserver.client.internal.lease.ExpiringLock;
+import dev.kvserver.client.internal.lease.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
 
 /**

@@ -14,7 +14,7 @@ import dev.kvserver.client.TestServer;
 import dev.kvserver.client.UnreliableStore;
 import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.internal.access.ClientInternals;
-import dev.kvserver.client.internal.session.OwnedKey;
+import dev.kvserver.client.internal.lease.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;

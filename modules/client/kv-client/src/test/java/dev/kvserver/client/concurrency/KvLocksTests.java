@@ -26,7 +26,7 @@ import dev.kvserver.client.UnreliableStore;
 import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.access.ClientInternals;
-import dev.kvserver.client.internal.session.OwnedKey;
+import dev.kvserver.client.internal.lease.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;

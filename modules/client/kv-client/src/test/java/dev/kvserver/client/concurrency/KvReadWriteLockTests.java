@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import dev.kvserver.client.TwoInstances;
-import dev.kvserver.client.internal.session.OwnedKey;
+import dev.kvserver.client.internal.lease.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
 
 import static dev.kvserver.client.TwoInstances.get;

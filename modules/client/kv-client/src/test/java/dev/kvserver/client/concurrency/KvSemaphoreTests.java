@@ -12,7 +12,7 @@ import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.client.EventLog;
 import dev.kvserver.client.TwoInstances;
-import dev.kvserver.client.internal.session.OwnedKey;
+import dev.kvserver.client.internal.lease.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.value.KvTxn;
 import dev.kvserver.client.watch.KvWatchRequest;

@@ -20,7 +20,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
 import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.internal.access.ClientInternals;
-import dev.kvserver.client.internal.session.ExpiringLock;
+import dev.kvserver.client.internal.lease.ExpiringLock;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;

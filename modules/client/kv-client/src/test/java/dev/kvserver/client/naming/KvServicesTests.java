@@ -23,7 +23,7 @@ import dev.kvserver.client.TestServer;
 import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.access.ClientInternals;
-import dev.kvserver.client.internal.session.OwnKeyWatch;
+import dev.kvserver.client.internal.lease.OwnKeyWatch;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.server.internal.access.ServerInternals;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.key.KeyNames;
-import dev.kvserver.client.internal.session.ExpiringLock;
+import dev.kvserver.client.internal.lease.ExpiringLock;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;

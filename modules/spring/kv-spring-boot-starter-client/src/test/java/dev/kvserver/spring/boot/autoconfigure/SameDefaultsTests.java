@@ -10,7 +10,7 @@ import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.concurrency.KvElection;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.session.SessionPool;
+import dev.kvserver.client.internal.lease.SessionPool;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.spring.boot.data.KvMetadataStore;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;

@@ -8,6 +8,6 @@
  * Internal: may change in every release.
  */
 @NullMarked
-package dev.kvserver.server.internal.replication.journal;
+package dev.kvserver.server.internal.replication.backup;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.kvserver.client.internal.session;
+package dev.kvserver.client.internal.lease;
 
 import java.nio.file.Path;
 import java.time.Duration;

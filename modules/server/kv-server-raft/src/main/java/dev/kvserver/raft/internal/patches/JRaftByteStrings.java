@@ -1,4 +1,4 @@
-package dev.kvserver.raft.internal.replacement;
+package dev.kvserver.raft.internal.patches;
 
 import java.nio.ByteBuffer;
 

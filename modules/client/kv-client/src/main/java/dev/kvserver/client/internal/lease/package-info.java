@@ -8,6 +8,6 @@
  * and the caller's gRPC context.
  */
 @NullMarked
-package dev.kvserver.client.internal.session;
+package dev.kvserver.client.internal.lease;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.kvserver.raft.internal.replacement;
+package dev.kvserver.raft.internal.patches;
 
 /**
  * Replaces SOFAJRaft's {@code SignalHelper}. That class installs a handler for SIGUSR2,

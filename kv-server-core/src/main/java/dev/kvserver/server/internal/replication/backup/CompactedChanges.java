@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.replication.journal;
+package dev.kvserver.server.internal.replication.backup;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.kvserver.client.internal.session;
+package dev.kvserver.client.internal.lease;
 
 import java.time.Duration;
 import java.util.List;

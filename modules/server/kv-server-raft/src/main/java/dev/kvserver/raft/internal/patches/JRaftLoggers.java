@@ -1,4 +1,4 @@
-package dev.kvserver.raft.internal.replacement;
+package dev.kvserver.raft.internal.patches;
 
 import com.alipay.sofa.jraft.Node;
 import org.slf4j.Logger;

@@ -1,4 +1,4 @@
-package dev.kvserver.client.internal.session;
+package dev.kvserver.client.internal.lease;
 
 import java.util.ArrayList;
 import java.util.List;
