@@ -47,7 +47,7 @@ import org.springframework.context.annotation.Role;
 @ConditionalOnBean(KvServer.class)
 @Conditional({ EmbeddedServerCondition.class, OpenPortCondition.class })
 @EnableConfigurationProperties({ KvServerProperties.class, KvConsoleProperties.class })
-@Import(KvHttpEndpointsConfiguration.class)
+@Import(KvConsoleAndV2Configuration.class)
 public final class KvClientPortAutoConfiguration {
 
 	private static final String START_STOP = "kvServerStartStopLifecycle";

@@ -15,10 +15,11 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * etcd's gRPC services. The client port serves them, and the {@link KvGrpcServices} bean
- * makes them available to other servers. A gRPC server publishes every
- * {@link BindableService} bean that it finds, so the services are only defined as beans
- * if {@code kv.server.grpc.expose-on-application-server} is enabled.
+ * etcd's gRPC services: KV, Watch, Lease, Auth, Cluster, Maintenance, Election and Lock.
+ * The server creates them, and its client port serves them, and the
+ * {@link KvGrpcServices} bean makes them available to other servers. A gRPC server
+ * publishes every {@link BindableService} bean that it finds, so the services are only
+ * defined as beans if {@code kv.server.grpc.expose-on-application-server} is enabled.
  */
 @Configuration(proxyBeanMethods = false)
 class KvGrpcServicesConfiguration {
@@ -68,6 +69,20 @@ class KvGrpcServicesConfiguration {
 		@ConditionalOnMissingBean(name = "kvMaintenanceService")
 		BindableService kvMaintenanceService(KvGrpcServices services) {
 			return services.maintenance();
+		}
+
+		@Bean
+		@ConditionalOnBooleanProperty(name = "kv.server.election.enabled", matchIfMissing = true)
+		@ConditionalOnMissingBean(name = "kvElectionService")
+		BindableService kvElectionService(KvGrpcServices services) {
+			return services.election();
+		}
+
+		@Bean
+		@ConditionalOnBooleanProperty(name = "kv.server.lock.enabled", matchIfMissing = true)
+		@ConditionalOnMissingBean(name = "kvLockService")
+		BindableService kvLockService(KvGrpcServices services) {
+			return services.lock();
 		}
 
 	}

@@ -50,8 +50,8 @@ import org.springframework.context.annotation.ImportRuntimeHints;
 @EnableConfigurationProperties({ KvServerProperties.class, KvClusterProperties.class, KvBackupProperties.class })
 @ImportRuntimeHints(ServerRuntimeHints.class)
 @Import({ KvStoreConfiguration.class, KvInterceptorsConfiguration.class, KvKeepaliveConfiguration.class,
-		KvGrpcServicesConfiguration.class, KvElectionAndLockConfiguration.class, KvEmbeddedClientConfiguration.class,
-		KvClusterConfiguration.class, KvTlsReloadConfiguration.class, KvDiagnosticsConfiguration.class })
+		KvGrpcServicesConfiguration.class, KvEmbeddedClientConfiguration.class, KvClusterConfiguration.class,
+		KvTlsReloadConfiguration.class, KvDiagnosticsConfiguration.class })
 public final class KvServerAutoConfiguration {
 
 	@Bean

@@ -2,10 +2,13 @@
  * Public: the auto-configurations of the embedded server.
  * <ul>
  * <li>{@code KvServerAutoConfiguration} opens the server. It imports separate
- * configurations for the store, the interceptors, the keepalive policy, the gRPC
- * services, and the election and lock services.</li>
- * <li>{@code KvClientPortAutoConfiguration} serves these services on port 2379, together
- * with {@code /health}, {@code /version} and {@code /metrics}.</li>
+ * configurations for the store, the interceptors, the keepalive policy and the gRPC
+ * services. The server itself creates these services, including Election and Lock, in its
+ * class {@code Services}. {@code KvServerProperties} can turn those two off.</li>
+ * <li>{@code KvClientPortAutoConfiguration} serves the services on port 2379, together
+ * with the JSON gateway, {@code /health}, {@code /livez}, {@code /readyz},
+ * {@code /version} and {@code /metrics}. The server creates these paths in its class
+ * {@code Endpoints}, as {@code HttpProperties} asks.</li>
  * <li>{@code KvApplicationGrpcServerAutoConfiguration} serves them on the application's
  * gRPC server, if a property asks for that.</li>
  * </ul>

@@ -14,13 +14,11 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * HTTP on the client port. The server itself serves {@code /health}, {@code /livez},
- * {@code /readyz}, {@code /version}, {@code /metrics} and the JSON gateway below
- * {@code /v3/}, as configured by {@code kv.server.http.*}. The beans here add the console
- * and the v2 API. An application can exclude the module for either of them.
+ * Adds the console and the v2 API to the client port. An application can exclude the
+ * module for either of them.
  */
 @Configuration(proxyBeanMethods = false)
-class KvHttpEndpointsConfiguration {
+class KvConsoleAndV2Configuration {
 
 	@Bean
 	@ConditionalOnMissingBean
