@@ -121,10 +121,10 @@ final class SimulatedServer {
 				this.lessor, Membership.load(storage, 2, List.of(), "3.7.0"), this.auth), 1, 2);
 		this.log.replay(this.store.view().appliedIndex(), this.apply::apply);
 		this.watches = new WatchLoop(this.store::view, ResponseHeader::getDefaultInstance, options, clock, 3);
-		this.apply.publishTo((view, batches) -> {
+		this.apply.connect(ApplyLoop.Running.publishingTo((view, batches) -> {
 			this.lastRevisionSeen = view.revision();
 			this.watches.published(view, batches);
-		});
+		}));
 		this.proposer = new LogLoop(this.log, this.apply, LogLimits.DEFAULTS);
 		this.expiry = new LeaseExpiry(this.lessor, clock, new ProposingLeaseRevoker(this.proposer), 2, 2);
 		this.checkpoints = new LeaseCheckpoints(this.lessor, clock, new ProposingLeaseCheckpointer(this.proposer),

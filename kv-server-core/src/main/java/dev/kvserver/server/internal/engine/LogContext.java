@@ -103,19 +103,17 @@ public final class LogContext {
 		ReplicatedState state = new StateLoader(this.options, data, this.resources).load(members);
 		BackupJournal journal = MemberBackup.openJournal(this.options, data, state.store());
 		closer().add(this.resources.lastReaders());
-		ApplyLoop apply = new ApplyLoop(state, data.clusterId(), data.memberId());
-		if (journal != null) {
-			apply.reportTo(journal);
-		}
-		apply.compactAt(new CompactionThrottle(this.options.compactionPause(), this.options.clock()));
 		HeapQuota heap = this.resources.heap();
-		// Writes that were admitted together can exceed the limit a little.
-		apply.compactFirstWhile(() -> {
-			HeapQuota.Limit limit = heap.fullest();
-			return heap.bytes(limit) - limit.maxBytes() > limit.maxBytes() / 16;
-		});
+		ApplyLoop apply = new ApplyLoop(state, data.clusterId(), data.memberId(), journal,
+				new CompactionThrottle(this.options.compactionPause(), this.options.clock()), () -> isOverfull(heap));
 		return new ConsensusParts(this.options, data, state, apply, heap, this.resources.scheduler(),
 				loadTimes(this.options, data, state.store()), journal);
+	}
+
+	/** Writes that were admitted together can exceed the limit a little. */
+	private static boolean isOverfull(HeapQuota heap) {
+		HeapQuota.Limit limit = heap.fullest();
+		return heap.bytes(limit) - limit.maxBytes() > limit.maxBytes() / 16;
 	}
 
 	private static RevisionTimes loadTimes(KvServerOptions options, OpenedData data, MvccStore store) {

@@ -140,9 +140,7 @@ public final class Replication {
 		this.state.auth().tokens().invalidateAll();
 		this.resources.failure().onBroken(this.barrier::close);
 		this.apply.metrics().slow().limit(this.options.slowApply());
-		this.apply.publishTo(events);
-		this.apply.onSpaceUsed(space.quota()::stored);
-		AgentRunner spaceRunner = this.options.earlyCompaction() ? compactEarly(events, sentRevision, space) : null;
+		AgentRunner spaceRunner = connectApplyLoop(events, sentRevision, space);
 		LeaderAgent.wake(this.leaderRunner::wakeUp, this.consensus, this.state);
 		if (this.declaredRunner != null) {
 			this.declared.onWork(this.declaredRunner::wakeUp);
@@ -172,10 +170,15 @@ public final class Replication {
 	}
 
 	/**
-	 * Sets up early compaction and returns its runner, which is woken up when a write
-	 * makes a compaction necessary.
+	 * Connects the apply loop, and sets up early compaction if it is enabled.
+	 * @return the runner of the early compaction, which is woken up when a write makes a
+	 * compaction necessary; {@code null} if there is none
 	 */
-	private AgentRunner compactEarly(EventSink events, LongSupplier sentRevision, SpaceLimits space) {
+	private @Nullable AgentRunner connectApplyLoop(EventSink events, LongSupplier sentRevision, SpaceLimits space) {
+		if (!this.options.earlyCompaction()) {
+			this.apply.connect(new ApplyLoop.Running(events, space.quota()::stored, () -> false));
+			return null;
+		}
 		MvccStore store = this.state.store();
 		HeapQuota heap = this.resources.heap();
 		EarlyCompactor compactor = new EarlyCompactor(store::historySize,
@@ -185,13 +188,13 @@ public final class Replication {
 			.shared(new CompositeAgent(compactor, new SpaceRecovery(store, this.log.parts().data().storage(), space,
 					this.resources.workers().maintenance())));
 		compactor.waitFor(sentRevision);
-		this.apply.unthrottleWhile(compactor::isUrgent);
-		this.apply.publishTo((view, batches) -> {
+		EventSink waking = (view, batches) -> {
 			events.published(view, batches);
 			if (compactor.hasWork()) {
 				runner.wakeUp();
 			}
-		});
+		};
+		this.apply.connect(new ApplyLoop.Running(waking, space.quota()::stored, compactor::isUrgent));
 		return runner;
 	}
 

@@ -76,22 +76,20 @@ public final class ApplyLoop implements Agent, CommitSink {
 
 	private final ApplyMetrics metrics = new ApplyMetrics(RequestKind.names());
 
-	private EventSink events = (view, batches) -> {
-	};
+	private final @Nullable CommitListener commits;
 
-	private LongConsumer spaceUsed = (bytes) -> {
-	};
+	private final CompactionThrottle throttle;
+
+	private final BooleanSupplier memoryIsShort;
+
+	/** These components do not exist yet during the replay. */
+	private Running running = Running.publishingTo((view, batches) -> {
+	});
 
 	/**
 	 * The bytes that requests without a local caller have stored since the last report.
 	 */
 	private long unreportedBytes;
-
-	private CompactionThrottle throttle = CompactionThrottle.UNPAUSED;
-
-	private BooleanSupplier urgent = () -> false;
-
-	private BooleanSupplier unthrottled = () -> false;
 
 	/** The callers that wait for a physical compaction to remove its revisions. */
 	private final Set<Completion> awaitingRemoval = new HashSet<>();
@@ -99,15 +97,23 @@ public final class ApplyLoop implements Agent, CommitSink {
 	/** The index of the entry that is being applied. */
 	private long applyingIndex;
 
-	private @Nullable CommitListener commits;
+	/** Creates a loop without a journal, which compacts without pauses. */
+	public ApplyLoop(ReplicatedState state, long clusterId, long memberId) {
+		this(state, clusterId, memberId, null, CompactionThrottle.UNPAUSED, () -> false);
+	}
 
 	/**
-	 * Creates the loop.
+	 * Creates the loop, which can then replay the log.
 	 * @param state the state to change, owned by the thread that runs this loop
 	 * @param clusterId the cluster id in response headers
 	 * @param memberId the member id in response headers
+	 * @param commits is notified of all writes, {@code null} for no listener
+	 * @param throttle determines how fast compacted revisions are removed
+	 * @param memoryIsShort while it holds, compacted revisions are removed before further
+	 * entries are applied
 	 */
-	public ApplyLoop(ReplicatedState state, long clusterId, long memberId) {
+	public ApplyLoop(ReplicatedState state, long clusterId, long memberId, @Nullable CommitListener commits,
+			CompactionThrottle throttle, BooleanSupplier memoryIsShort) {
 		this.store = state.store();
 		this.lessor = state.lessor();
 		this.auth = state.auth();
@@ -117,21 +123,17 @@ public final class ApplyLoop implements Agent, CommitSink {
 		this.applier = new AlarmApplier(state.alarms(),
 				new AuthApplier(this.auth, this.lessor, new BackendApplier(state, authRequests)));
 		this.headers = new AppliedHeaders(clusterId, memberId);
+		this.commits = commits;
+		this.throttle = throttle;
+		this.memoryIsShort = memoryIsShort;
+		if (commits != null) {
+			this.store.observeBatch(commits::observe);
+		}
 	}
 
-	/**
-	 * Sets the receiver of events. Called after the replay and before the first entry.
-	 */
-	public void publishTo(EventSink events) {
-		this.events = events;
-	}
-
-	/**
-	 * Sets the listener for the number of bytes that requests from other members have
-	 * stored. Requests that only delete do not count. Called before the first entry.
-	 */
-	public void onSpaceUsed(LongConsumer listener) {
-		this.spaceUsed = listener;
+	/** Connects the loop to the server, after the replay and before the first entry. */
+	public void connect(Running running) {
+		this.running = running;
 	}
 
 	/**
@@ -140,34 +142,6 @@ public final class ApplyLoop implements Agent, CommitSink {
 	 */
 	public void onCompacting(Runnable wakeUp) {
 		this.store.onCompacting(wakeUp);
-	}
-
-	/** Sets the listener that is notified of all writes. Called before the replay. */
-	public void reportTo(CommitListener listener) {
-		this.commits = listener;
-		this.store.observeBatch(listener::observe);
-	}
-
-	/** Sets how fast compacted revisions are removed. Called before the first entry. */
-	public void compactAt(CompactionThrottle throttle) {
-		this.throttle = throttle;
-	}
-
-	/**
-	 * Sets the condition that makes removing compacted revisions urgent. While it holds,
-	 * the loop skips the pauses and runs more removal steps between two batches. This
-	 * slows down the writers. Called before the first entry.
-	 */
-	public void unthrottleWhile(BooleanSupplier urgent) {
-		this.urgent = urgent;
-	}
-
-	/**
-	 * Sets the condition that detects a memory shortage. While it holds, compacted
-	 * revisions are removed before further entries are applied. Called before the replay.
-	 */
-	public void compactFirstWhile(BooleanSupplier unthrottled) {
-		this.unthrottled = unthrottled;
 	}
 
 	@Override
@@ -181,12 +155,13 @@ public final class ApplyLoop implements Agent, CommitSink {
 		if (batch != null) {
 			apply(batch);
 		}
-		if (this.store.isCompacting() && (this.throttle.remainingNanos() == 0 || this.urgent.getAsBoolean())) {
+		if (this.store.isCompacting()
+				&& (this.throttle.remainingNanos() == 0 || this.running.spaceIsShort().getAsBoolean())) {
 			int steps = 0;
 			do {
 				compactSome();
 			}
-			while (++steps < URGENT_STEPS && this.store.isCompacting() && this.urgent.getAsBoolean());
+			while (++steps < URGENT_STEPS && this.store.isCompacting() && this.running.spaceIsShort().getAsBoolean());
 			this.throttle.startPause();
 			return 1;
 		}
@@ -235,10 +210,10 @@ public final class ApplyLoop implements Agent, CommitSink {
 	 */
 	private void reportStored() {
 		if (this.unreportedBytes > 0) {
-			while (this.unthrottled.getAsBoolean() && this.store.expediteCompaction()) {
+			while (this.memoryIsShort.getAsBoolean() && this.store.expediteCompaction()) {
 				compactSome();
 			}
-			this.spaceUsed.accept(this.unreportedBytes);
+			this.running.spaceUsed().accept(this.unreportedBytes);
 			this.unreportedBytes = 0;
 		}
 	}
@@ -322,7 +297,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 		}
 		this.lessor.publish();
 		this.auth.publish();
-		this.events.published(view, this.store.takeEvents());
+		this.running.events().published(view, this.store.takeEvents());
 	}
 
 	private void respond(LogEntry entry, @Nullable Object outcome) {
@@ -378,6 +353,25 @@ public final class ApplyLoop implements Agent, CommitSink {
 		for (List<LogEntry> batch = this.committed.poll(); batch != null; batch = this.committed.poll()) {
 			LogEntry.rejectAll(batch);
 		}
+	}
+
+	/**
+	 * The components of a running server that the loop works with.
+	 *
+	 * @param events receives the changes of keys
+	 * @param spaceUsed receives the number of bytes that requests from other members have
+	 * stored. Requests that only delete do not count
+	 * @param spaceIsShort while it holds, the loop skips the throttle's pauses, and runs
+	 * more removal steps between two batches. This slows down the writers
+	 */
+	public record Running(EventSink events, LongConsumer spaceUsed, BooleanSupplier spaceIsShort) {
+
+		/** Returns the components of a server that does not limit its space. */
+		public static Running publishingTo(EventSink events) {
+			return new Running(events, (bytes) -> {
+			}, () -> false);
+		}
+
 	}
 
 }

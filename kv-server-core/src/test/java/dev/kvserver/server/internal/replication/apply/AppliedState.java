@@ -4,10 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 
 import com.google.protobuf.ByteString;
-
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
@@ -37,14 +37,18 @@ final class AppliedState {
 
 	private final ApplyLoop loop;
 
+	private BooleanSupplier memoryIsShort = () -> false;
+
 	private long index;
 
 	AppliedState(Storage storage, Executor background) {
 		this.store = MvccStore.open(storage, new MvccOptions(0, 1_000), background, null);
-		this.loop = new ApplyLoop(ReplicatedState.load(storage, new FormatLevel(storage, Build.CURRENT), this.store,
-				this.lessor, Membership.load(storage, 2, List.of(), "3.7.0"),
-				new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)), 1, 2);
-		this.loop.reportTo(BackupJournal.open(storage, this.store, KvServerOptions.builder().build()));
+		this.loop = new ApplyLoop(
+				ReplicatedState.load(storage, new FormatLevel(storage, Build.CURRENT), this.store, this.lessor,
+						Membership.load(storage, 2, List.of(), "3.7.0"),
+						new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)),
+				1, 2, BackupJournal.open(storage, this.store, KvServerOptions.builder().build()),
+				CompactionThrottle.UNPAUSED, () -> this.memoryIsShort.getAsBoolean());
 	}
 
 	MvccStore store() {
@@ -53,6 +57,10 @@ final class AppliedState {
 
 	ApplyLoop loop() {
 		return this.loop;
+	}
+
+	void memoryIsShortWhile(BooleanSupplier condition) {
+		this.memoryIsShort = condition;
 	}
 
 	long heapBytes() {

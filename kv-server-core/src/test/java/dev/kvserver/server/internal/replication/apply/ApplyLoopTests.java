@@ -25,7 +25,8 @@ class ApplyLoopTests {
 	void copiedValuesAreReportedAsStoredAndDeletionsAreNot() {
 		this.state.apply(entry().setPut(put(1, 4).setValue(key(1, 100_000))));
 		List<Long> stored = new ArrayList<>();
-		this.state.loop().onSpaceUsed(stored::add);
+		this.state.loop().connect(new ApplyLoop.Running((view, batches) -> {
+		}, stored::add, () -> false));
 		this.state.apply(3, (i) -> entry().setPut(put(1, 4).setIgnoreValue(true)));
 		this.state.apply(deleteAll());
 		assertThat(stored).hasSize(1);
@@ -42,7 +43,7 @@ class ApplyLoopTests {
 
 	@Test
 	void removalOfCompactedKeysKeepsUpWithEntries() {
-		this.state.loop().compactFirstWhile(() -> this.state.heapBytes() > 1_000_000);
+		this.state.memoryIsShortWhile(() -> this.state.heapBytes() > 1_000_000);
 		for (int round = 0; round < 50; round++) {
 			this.state.apply(entry().setPut(put(round, 50_000)));
 			assertThat(this.state.heapBytes()).isLessThanOrEqualTo(1_000_000);
@@ -53,7 +54,7 @@ class ApplyLoopTests {
 
 	@Test
 	void skippedHashDoesNotStartTheRemovalOfALaterCompaction() {
-		this.state.loop().compactFirstWhile(() -> true);
+		this.state.memoryIsShortWhile(() -> true);
 		this.state.apply(2, (i) -> entry().setPut(put(1, 4)));
 		this.state.apply(this.state.compaction());
 		this.state.apply(entry().setPut(put(1, 4)));
