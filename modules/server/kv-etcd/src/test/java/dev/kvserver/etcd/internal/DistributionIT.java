@@ -141,7 +141,10 @@ class DistributionIT {
 				"--listen-client-urls=unix://localhost:1", "--advertise-client-urls=unix://localhost:1",
 				"--backup-interval=50ms");
 		launcher.environment().putAll(variables);
-		launcher.environment().put("JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=/dev/null/tmp");
+		// The options that the tests inherit may turn epoll off.
+		launcher.environment()
+			.put("JAVA_OPTS",
+					"-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=/dev/null/tmp -Dio.netty.transport.noNative=false");
 		Process process = launcher.directory(directory.toFile()).redirectOutput(log.toFile()).start();
 		try {
 			await("a backup").until(() -> !process.isAlive() || (Files.exists(directory.resolve("localhost:1"))
