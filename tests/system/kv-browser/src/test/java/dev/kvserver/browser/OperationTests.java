@@ -51,6 +51,7 @@ class OperationTests {
 				expect(ofFollower.row("member" + leader))
 					.containsText(ServerInternals.of(cluster.server(leader)).formats().build().version() + " level");
 				expect(ofFollower.main()).containsText("format level 1");
+				expect(ofFollower.find(".tile small").nth(1)).containsText("term ");
 				Locator url = ofFollower.row("member" + follower).locator(".key");
 				assertThat(url.evaluate("(text) => text.getClientRects().length")).as("lines").isEqualTo(1);
 				cluster.stop(leader);

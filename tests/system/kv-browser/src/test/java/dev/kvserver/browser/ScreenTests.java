@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import com.deque.html.axecore.playwright.AxeBuilder;
 import com.google.gson.Gson;
 import com.google.gson.JsonParser;
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.kvserver.client.data.KvEntry;
@@ -55,6 +56,24 @@ class ScreenTests {
 			.allInnerTexts()
 			.toString()
 			.matches("(?s).*Reads\\s+[1-9].*Read\\s+\\d.*"));
+	}
+
+	@Test
+	void aSingleServerShowsNothingAboutElectionsAndFormats() {
+		expect(this.tab.show("overview").find(".tile").first()).containsText("default");
+		expect(this.tab.main()).not().containsText(Pattern.compile("tolerated|term \\d|level \\d"));
+	}
+
+	@Test
+	void theMarkOfThisMemberStaysOnOneLine() {
+		try (ConsoleServer named = new ConsoleServer(KvServerOptions.builder().name("sample-app"), false);
+				Tab other = new Tab(named.url())) {
+			Locator mark = other.show("overview").page.getByText("this one");
+			for (int width : List.of(1360, 1100, 350)) {
+				other.page.setViewportSize(width, 800);
+				assertThat(mark.evaluate("(text) => text.getClientRects().length")).as("lines").isEqualTo(1);
+			}
+		}
 	}
 
 	@Test

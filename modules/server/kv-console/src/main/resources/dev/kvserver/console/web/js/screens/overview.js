@@ -33,9 +33,10 @@ const MAX_LARGE_CHARACTERS = 8;
 class Overview extends Screen {
 	render() {
 		const { overview } = session;
+		const level = isAlone(overview) ? '' : `format level ${overview.format_level}, `;
 		return html`
 			${heading('Overview', `Cluster ${hex(overview.cluster_id)}, etcd ${overview.release}, `
-				+ `format level ${overview.format_level}, data ${place(overview)}`)}
+				+ `${level}data ${place(overview)}`)}
 			${(overview.alarms ?? []).map(alarm)}
 			${overview.warnings ? warnings(overview) : nothing}
 			${backupProblems(overview)}
@@ -52,6 +53,11 @@ class Overview extends Screen {
 			${overview.application?.budgets ? card('Budgets', budgets(overview.application.budgets)) : nothing}
 			${overview.backup ? backupCard(overview) : nothing}`;
 	}
+}
+
+/** Elections and format levels only matter to servers that must agree with others. */
+function isAlone({ members = [] }) {
+	return members.length === 1;
 }
 
 function place({ database, durable }) {
@@ -83,17 +89,27 @@ function warnings({ warnings: texts, leader_id: leader, database }) {
 }
 
 function tiles(overview) {
-	const { leader_id: leader, database, members = [], resources } = overview;
+	const { resources } = overview;
 	const here = `on this ${serverTitle(overview).toLowerCase()}`;
 	return [
-		database ? tile('Instances', integer(members.length), 'on this database') : toleranceTile(overview),
-		tile('Leader', leader ? memberName(overview, leader) : 'none',
-			database ? 'expires leases' : `term ${integer(overview.term)}`),
+		...serverTiles(overview),
 		keysTile(overview),
 		tile('Revisions of history', integer(overview.revision - overview.oldest_revision),
 			overview.oldest_revision > 1 ? `since ${period(overview.oldest)}` : 'never compacted', 'history'),
 		resources ? tile('Leases', integer(resources.lease_count), 'in the store', 'leases') : nothing,
 		resources ? tile('Watchers', integer(resources.watcher_count), here, 'load') : nothing,
+	];
+}
+
+function serverTiles(overview) {
+	const { leader_id: leader, database, members = [] } = overview;
+	if (isAlone(overview)) {
+		return [tile(serverTitle(overview), memberName(overview, overview.member_id), 'runs alone')];
+	}
+	return [
+		database ? tile('Instances', integer(members.length), 'on this database') : toleranceTile(overview),
+		tile('Leader', leader ? memberName(overview, leader) : 'none',
+			database ? 'expires leases' : `term ${integer(overview.term)}`),
 	];
 }
 
@@ -149,7 +165,7 @@ function instanceRow({ member, ...rest }) {
 	const role = member.isLearner ? 'learner' : 'follower';
 	return [
 		html`<b>${printableName(member.name) || 'not started'}</b>
-			${member.ID === self ? html`<small>this one</small>` : nothing}`,
+			${member.ID === self ? html`<small class="self">this one</small>` : nothing}`,
 		member.ID === leader ? badge('info', 'leader') : badge('', role),
 		release(rest),
 		html`<span class="key">${printableName(member.clientURLs?.join(', '))}</span>`,
@@ -159,7 +175,8 @@ function instanceRow({ member, ...rest }) {
 
 function release({ build, min_level: min, target_level: target, max_level: max }) {
 	const levels = min === max ? `level ${max}` : `levels ${min} to ${max}, activates ${target}`;
-	return build ? html`${printableName(build)} <small>${levels}</small>` : '–';
+	const note = isAlone(session.overview) ? nothing : html`<small>${levels}</small>`;
+	return build ? html`${printableName(build)} ${note}` : '–';
 }
 
 /** Only an application has names for its interceptors. */
