@@ -22,7 +22,11 @@ class CallCounter implements KvServerInterceptor {
 	@Override
 	public <Q, R> ServerCall.Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers,
 			ServerCallHandler<Q, R> next) {
-		this.counts.merge(call.getMethodDescriptor().getFullMethodName(), 1L, Long::sum);
+		String method = call.getMethodDescriptor().getFullMethodName();
+		// An open console polls its own service, which would drown the other calls.
+		if (!method.startsWith("inspectpb.Inspect/")) {
+			this.counts.merge(method, 1L, Long::sum);
+		}
 		return next.startCall(call, headers);
 	}
 

@@ -2,6 +2,7 @@ package dev.kvserver.sample;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
+import org.springframework.http.MediaType;
+import org.springframework.web.client.RestClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -61,6 +64,20 @@ class EtcdClientTests {
 			assertThat(connect(port).range(get).getKvs(0).getValue().toStringUtf8()).isEqualTo("on");
 		}
 		assertThat(counter.counts()).containsEntry("etcdserverpb.KV/Range", 2L);
+	}
+
+	@Test
+	void pollsOfTheConsoleAreNotCounted(@Autowired CallCounter counter) {
+		Map<String, Long> before = Map.copyOf(counter.counts());
+		String overview = RestClient.create()
+			.post()
+			.uri("http://localhost:{port}/console/api/inspect/overview", this.clientPort)
+			.contentType(MediaType.APPLICATION_JSON)
+			.body("{}")
+			.retrieve()
+			.body(String.class);
+		assertThat(overview).contains("callCounter");
+		assertThat(counter.counts()).isEqualTo(before);
 	}
 
 	private KVGrpc.KVBlockingStub connect(int port) {
