@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -12,8 +13,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
+import dev.kvserver.testing.Waiting;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -64,6 +68,18 @@ class PagesTests {
 			BindHandler strict = new NoUnboundElementsBindHandler(BindHandler.DEFAULT);
 			assertThat(binder.bind("kv.server", Bindable.of(KvServerProperties.class), strict).isBound()).isTrue();
 		}
+	}
+
+	@Test
+	void invoiceWaitsOnlyForTheLockOfItsCustomer(@Autowired Invoices invoices, @Autowired KvLocks locks,
+			@Autowired KvClient client) throws Exception {
+		client.put("locks/invoices/ada/another-instance", "");
+		CompletableFuture<Void> sent = CompletableFuture.runAsync(() -> invoices.send("ada"));
+		Waiting.await("a waiter").until(() -> locks.queue("invoices/ada").size() == 2);
+		invoices.send("bob");
+		assertThat(sent).isNotDone();
+		client.delete("locks/invoices/ada/another-instance");
+		sent.get();
 	}
 
 	@Test
