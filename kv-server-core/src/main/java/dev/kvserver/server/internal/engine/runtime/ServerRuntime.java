@@ -12,8 +12,8 @@ import dev.kvserver.server.internal.engine.serving.AdminCalls;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
 import dev.kvserver.server.internal.engine.supervision.CurrentKvStore;
+import dev.kvserver.server.internal.engine.supervision.LiveDataWarning;
 import dev.kvserver.server.internal.engine.supervision.MajorityMonitor;
-import dev.kvserver.server.internal.engine.supervision.MetricWarnings;
 import dev.kvserver.server.internal.shared.failure.HistoryConflictException;
 import dev.kvserver.server.internal.shared.report.MetricFamily;
 import dev.kvserver.server.internal.support.loop.Agent;
@@ -84,7 +84,7 @@ public final class ServerRuntime implements AutoCloseable {
 			else {
 				this.store = new CurrentKvStore(server()::store, this.callbacks);
 			}
-			agents.add(new MetricWarnings(this::metrics));
+			agents.add(new LiveDataWarning(this::liveRatio));
 			agents.add(new SettingNotices(this.engine, status()));
 			supervise(agents);
 		}
@@ -97,6 +97,10 @@ public final class ServerRuntime implements AutoCloseable {
 			this.closer.close();
 			throw ex;
 		}
+	}
+
+	private double liveRatio() {
+		return this.engine.read((current) -> current.quota().liveRatio(current.store()), 0.0);
 	}
 
 	private static Duration electionTimeout(ClusterOptions cluster) {

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param alarms the alarms that are active
  * @param leases number of leases
  * @param watches streams and watchers
- * @param space used space, and a forecast
+ * @param space used space
  * @param memory the memory plan and the current usage
  * @param backup state of the backups, {@code null} if this instance makes no backups
  * @param coordination locks, roles and services of this instance, {@code null} without a
@@ -59,13 +59,13 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 	private static final int MAX_KEY_CHARACTERS = 100;
 
 	static KvReport of(KvServerStatus status, KvServerHealth health, @Nullable KvClusterStatus cluster,
-			List<SlowWatcher> slowest, Space space, KvServer server, Application application) {
+			List<SlowWatcher> slowest, KvServer server, Application application) {
 		KvFormatStatus formats = ServerInternals.of(server).formats();
 		return new KvReport(Status.of(status, health), Cluster.of(cluster), formats.level(), formats.build(),
 				status.members().stream().map((member) -> MemberRow.of(member, status, cluster, formats)).toList(),
-				status.alarms().stream().map(Alarm::of).toList(), status.leases(), Watches.of(status, slowest), space,
-				ServerInternals.of(server).memory(), server.backupStatus(), application.coordination(),
-				application.refusals(), application.addresses(), application.interceptors(),
+				status.alarms().stream().map(Alarm::of).toList(), status.leases(), Watches.of(status, slowest),
+				Space.of(status.space()), ServerInternals.of(server).memory(), server.backupStatus(),
+				application.coordination(), application.refusals(), application.addresses(), application.interceptors(),
 				Store.of(server.options().store()), Keepalive.of(server.options().port().keepalive()));
 	}
 
@@ -81,10 +81,9 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 		List<MemberStatus> members = (cluster != null) ? cluster.members() : List.of();
 		return new KvReport(status, Cluster.of(cluster), formats.level(), formats.build(),
 				members.stream().map((member) -> MemberRow.of(member, leaderId, formats)).toList(), List.of(), 0,
-				new Watches(0, 0, 0, 0, List.of()), new Space(0, 0, null, null, null, null),
-				ServerInternals.of(server).memory(), null, application.coordination(), application.refusals(),
-				application.addresses(), application.interceptors(), Store.of(server.options().store()),
-				Keepalive.of(server.options().port().keepalive()));
+				new Watches(0, 0, 0, 0, List.of()), new Space(0, 0, null), ServerInternals.of(server).memory(), null,
+				application.coordination(), application.refusals(), application.addresses(), application.interceptors(),
+				Store.of(server.options().store()), Keepalive.of(server.options().port().keepalive()));
 	}
 
 	private static @Nullable String hex(long id) {
@@ -303,19 +302,17 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 	}
 
 	/**
-	 * Used space in bytes, and a forecast.
+	 * Used space in bytes.
 	 *
 	 * @param size allocated size, which the quota limits
 	 * @param inUse size of the live data
 	 * @param quota maximum size, {@code null} if unlimited
-	 * @param growthPerSecond recent growth, negative if the size has decreased;
-	 * {@code null} until a minute has passed since the first call to the endpoint
-	 * @param measuredOver period over which the growth was measured
-	 * @param reachedIn time until the quota is reached at this rate; {@code null} if
-	 * there is no quota or no growth
 	 */
-	public record Space(long size, long inUse, @Nullable Long quota, @Nullable Double growthPerSecond,
-			@Nullable Duration measuredOver, @Nullable Duration reachedIn) {
+	public record Space(long size, long inUse, @Nullable Long quota) {
+
+		static Space of(KvServerStatus.Space space) {
+			return new Space(space.size(), space.inUse(), (space.quota() != Long.MAX_VALUE) ? space.quota() : null);
+		}
 
 	}
 

@@ -34,8 +34,6 @@ public final class KvServerEndpoint {
 
 	private final KvServer server;
 
-	private final SpaceForecast forecast;
-
 	private final KvClientEndpoint client;
 
 	private final Supplier<List<String>> interceptors;
@@ -48,7 +46,6 @@ public final class KvServerEndpoint {
 		this.interceptors = interceptors;
 		this.server = server;
 		this.client = client;
-		this.forecast = new SpaceForecast(server.options().clock());
 	}
 
 	/**
@@ -64,8 +61,8 @@ public final class KvServerEndpoint {
 		KvClientEndpoint.ClientReport own = this.client.kv();
 		Application application = new Application(own.coordination(), own.refusedConfiguration(),
 				this.interceptors.get(), this.addresses.get().stream().map(KvReport.Address::of).toList());
-		return (status != null) ? KvReport.of(status, health, cluster, slowest(), this.forecast.next(status.space()),
-				this.server, application) : KvReport.withoutData(this.server, health, cluster, application);
+		return (status != null) ? KvReport.of(status, health, cluster, slowest(), this.server, application)
+				: KvReport.withoutData(this.server, health, cluster, application);
 	}
 
 	/** Returns {@code null} if this instance is not a member. */

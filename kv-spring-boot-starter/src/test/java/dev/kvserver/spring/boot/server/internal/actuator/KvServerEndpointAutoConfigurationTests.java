@@ -11,10 +11,8 @@ import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.report.KvMemoryStatus;
-import dev.kvserver.server.internal.shared.report.Reports;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.StoreOptions;
-import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvClientEndpointAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
@@ -242,38 +240,6 @@ class KvServerEndpointAutoConfigurationTests {
 				assertThat(report.space().quota()).isNull();
 				assertThat(report.toString()).doesNotContain("secret");
 			});
-	}
-
-	@Test
-	void forecastNeedsReadingsAtLeastAMinuteApart() {
-		long[] now = { 0 };
-		SpaceForecast forecast = new SpaceForecast(() -> now[0]);
-		assertThat(forecast.next(space(1_000)).growthPerSecond()).isNull();
-		now[0] = Duration.ofSeconds(59).toNanos();
-		assertThat(forecast.next(space(2_000)).growthPerSecond()).isNull();
-		now[0] = Duration.ofSeconds(100).toNanos();
-		KvReport.Space grown = forecast.next(space(2_000));
-		assertThat(grown.growthPerSecond()).isEqualTo(10.0);
-		assertThat(grown.measuredOver()).isEqualTo(Duration.ofSeconds(100));
-		assertThat(grown.reachedIn()).isEqualTo(Duration.ofSeconds(800));
-		assertThat(forecast.next(space(500)).growthPerSecond()).isNegative();
-		assertThat(forecast.next(space(500)).reachedIn()).isNull();
-		assertThat(forecast.next(space(20_000)).reachedIn()).isZero();
-	}
-
-	@Test
-	void forecastIgnoresOldReadings() {
-		long[] now = { 0 };
-		SpaceForecast forecast = new SpaceForecast(() -> now[0]);
-		for (int minute = 0; minute <= 100; minute++) {
-			now[0] = Duration.ofMinutes(minute).toNanos();
-			forecast.next(space(1_000));
-		}
-		assertThat(forecast.next(space(1_000)).measuredOver()).isEqualTo(Duration.ofMinutes(59));
-	}
-
-	private static KvServerStatus.Space space(long size) {
-		return new Reports.Space(size, size, 10_000);
 	}
 
 }
