@@ -2,10 +2,8 @@ package dev.kvserver.server.options;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
 
 import dev.kvserver.api.KvOptions;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Which paths are served over HTTP; others get status 404.
@@ -61,25 +59,10 @@ public final class HttpEndpoints extends KvOptions<HttpEndpoints.Builder> {
 		return this.values.debugVars;
 	}
 
-	/** The paths below {@code /debug/pprof/}. */
-	public boolean pprof() {
-		return this.values.pprof;
-	}
-
-	/**
-	 * The callback through which {@code /config/local/log} sets the root logger's level
-	 * ({@code TRACE} to {@code ERROR}); {@code null} to disable this path. The callback
-	 * can be invoked on any thread and must not block.
-	 */
-	public @Nullable Consumer<String> logLevels() {
-		return this.values.logLevels;
-	}
-
 	@Override
 	protected List<?> namesAndValues() {
 		return Arrays.asList("gateway", gateway(), "version", version(), "health", health(), "metrics", metrics(),
-				"metricsLevel", metricsLevel(), "openMetrics", openMetrics(), "debugVars", debugVars(), "pprof",
-				pprof(), "logLevels", logLevels());
+				"metricsLevel", metricsLevel(), "openMetrics", openMetrics(), "debugVars", debugVars());
 	}
 
 	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
@@ -98,10 +81,6 @@ public final class HttpEndpoints extends KvOptions<HttpEndpoints.Builder> {
 		private boolean openMetrics;
 
 		private boolean debugVars = true;
-
-		private boolean pprof;
-
-		private @Nullable Consumer<String> logLevels;
 
 		private Builder() {
 		}
@@ -145,18 +124,6 @@ public final class HttpEndpoints extends KvOptions<HttpEndpoints.Builder> {
 		/** Sets {@link HttpEndpoints#debugVars()}. */
 		public Builder debugVars(boolean value) {
 			this.debugVars = value;
-			return this;
-		}
-
-		/** Sets {@link HttpEndpoints#pprof()}. */
-		public Builder pprof(boolean value) {
-			this.pprof = value;
-			return this;
-		}
-
-		/** Sets {@link HttpEndpoints#logLevels()}. */
-		public Builder logLevels(@Nullable Consumer<String> value) {
-			this.logLevels = value;
 			return this;
 		}
 

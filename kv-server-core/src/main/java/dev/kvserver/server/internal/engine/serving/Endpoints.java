@@ -2,7 +2,6 @@ package dev.kvserver.server.internal.engine.serving;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import dev.kvserver.server.internal.engine.Engine;
@@ -12,10 +11,8 @@ import dev.kvserver.server.internal.transport.http.DebugVarsRoute;
 import dev.kvserver.server.internal.transport.http.HealthCheck;
 import dev.kvserver.server.internal.transport.http.HealthRoute;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
-import dev.kvserver.server.internal.transport.http.LogLevelRoute;
 import dev.kvserver.server.internal.transport.http.MetricsRoute;
 import dev.kvserver.server.internal.transport.http.ProbeRoutes;
-import dev.kvserver.server.internal.transport.http.ProfileRoutes;
 import dev.kvserver.server.internal.transport.http.VersionRoute;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
@@ -54,13 +51,6 @@ final class Endpoints {
 		}
 		if (wanted.debugVars()) {
 			routes.add(DebugVarsRoute.of(this::raftStatus));
-		}
-		if (wanted.pprof()) {
-			routes.addAll(ProfileRoutes.of(this.engine.workers().readers()));
-		}
-		Consumer<String> levels = wanted.logLevels();
-		if (levels != null) {
-			routes.add(LogLevelRoute.of(levels));
 		}
 		return routes;
 	}

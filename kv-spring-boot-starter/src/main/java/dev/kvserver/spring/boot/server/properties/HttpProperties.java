@@ -61,13 +61,6 @@ public class HttpProperties {
 	private boolean debugVars = true;
 
 	/**
-	 * Whether to serve '/debug/pprof/' (etcd: --enable-pprof), which provides thread
-	 * dumps, heap histograms and Java Flight Recorder recordings. This data exposes
-	 * application internals, so restrict access to the endpoint.
-	 */
-	private boolean pprof;
-
-	/**
 	 * Origins from which browsers may send cross-origin requests (etcd: --cors, with a
 	 * default of '*'). Use '*' to allow all origins. Requests from other origins are
 	 * rejected, unless they come from pages that the server itself served.
@@ -150,14 +143,6 @@ public class HttpProperties {
 		this.debugVars = debugVars;
 	}
 
-	public boolean isPprof() {
-		return this.pprof;
-	}
-
-	public void setPprof(boolean pprof) {
-		this.pprof = pprof;
-	}
-
 	public List<String> getAllowedOrigins() {
 		return this.allowedOrigins;
 	}
@@ -196,7 +181,6 @@ public class HttpProperties {
 			.metricsLevel(this.metricsLevel)
 			.openMetrics(this.openMetrics)
 			.debugVars(this.debugVars)
-			.pprof(this.pprof)
 			.build());
 	}
 

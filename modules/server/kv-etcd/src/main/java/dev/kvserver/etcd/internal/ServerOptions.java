@@ -99,6 +99,7 @@ final class ServerOptions {
 			case MAX_SNAPSHOTS, MEMORY_MLOCK, BACKEND_BBOLT_FREELIST_TYPE, BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES ->
 				"No effect, since this server uses another database.";
 			case BACKEND_BATCH_INTERVAL, BACKEND_BATCH_LIMIT -> "No effect, since this server has no fixed batches.";
+			case ENABLE_PPROF -> "No effect. Use jcmd for thread dumps, heap histograms and recordings.";
 			case SOCKET_REUSE_ADDRESS, PRE_VOTE -> "No effect, since it is always enabled.";
 			default -> "";
 		};
@@ -211,17 +212,14 @@ final class ServerOptions {
 	}
 
 	private HttpEndpoints endpoints() {
+		if (this.values.bool(EtcdFlag.ENABLE_PPROF)) {
+			logger.warn("--enable-pprof has no effect. Use jcmd for thread dumps, heap histograms and recordings");
+		}
 		boolean extensive = this.values.text(EtcdFlag.METRICS).equals("extensive");
 		return HttpEndpoints.builder()
 			.gateway(this.values.bool(EtcdFlag.ENABLE_GRPC_GATEWAY))
 			.metricsLevel(extensive ? MetricsLevel.EXTENSIVE : MetricsLevel.BASIC)
-			.pprof(profiles())
 			.build();
-	}
-
-	/** Whether to enable pprof. As in etcd, the debug log level also enables it. */
-	private boolean profiles() {
-		return this.values.bool(EtcdFlag.ENABLE_PPROF) || this.values.text(EtcdFlag.LOG_LEVEL).equals("debug");
 	}
 
 	/** Larger values have the same effect as the maximum. */

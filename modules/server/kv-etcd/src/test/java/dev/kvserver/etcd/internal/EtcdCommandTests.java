@@ -32,6 +32,7 @@ class EtcdCommandTests {
 		Call call = Call.of(this.directory, "--help");
 		assertThat(call.code()).isZero();
 		assertThat(call.out()).startsWith("\nMember:\n  --name 'default'\n").contains("--unsafe-no-fsync 'false'");
+		assertThat(call.out()).containsPattern("--enable-pprof 'false'\n.* No effect");
 		assertThat(call.err()).startsWith("Usage:\n");
 	}
 

@@ -53,15 +53,15 @@ class RandomClientTests {
 			try (Bystander bystander = new Bystander(server.port())) {
 				bystander.writeAndRead(100);
 				LeakCheck leaks = server.leakCheck();
-				Vitals before = Vitals.of(server.port());
+				List<String> before = Vitals.threads(server.pid());
 				long requests = attack(server.port(), bystander);
 				// An HttpClient of Java 17 only closes its connections when it is
 				// collected.
 				System.gc();
 				long moreBytes = leaks.assertNothingIsLeft();
-				Vitals after = Vitals.of(server.port());
+				List<String> after = Vitals.threads(server.pid());
 				LOGGER.info("{} requests, {} more bytes of heap", requests, moreBytes);
-				assertThat(after.threads()).containsAll(before.threads());
+				assertThat(after).containsAll(before);
 				assertThat(moreBytes).isLessThan(MAX_MORE_HEAP_BYTES);
 				assertThat(server.output()).noneMatch(Vitals::isFailure);
 				int hash = bystander.verifyAll();

@@ -1,39 +1,30 @@
 package dev.kvserver.conformance.attack;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.URLConnection;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Matcher;
+import java.nio.charset.Charset;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * The state of a server process according to its debug endpoints.
- *
- * @param heapBytes the size of the reachable objects
- * @param threads the names of the threads that must keep running
- */
-record Vitals(long heapBytes, Set<String> threads) {
-
-	private static final int TIMEOUT_MILLIS = 60_000;
-
-	private static final Pattern TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
+/** The signs that a server process is healthy. */
+final class Vitals {
 
 	private static final Pattern THREAD = Pattern
 		.compile("(?m)^\"(kv-(?:accept|serve|apply|watch|lease|supervisor|retention)[^\"]*)\"");
 
-	static Vitals of(int port) {
-		Matcher total = TOTAL.matcher(page(port, "heap?gc=1"));
-		if (!total.find()) {
-			throw new IllegalStateException("no total in the histogram");
-		}
-		Set<String> threads = new TreeSet<>();
-		THREAD.matcher(page(port, "goroutine")).results().forEach((match) -> threads.add(match.group(1)));
-		return new Vitals(Long.parseLong(total.group(1)), threads);
+	private Vitals() {
+	}
+
+	/** Returns the names of the threads that must keep running. */
+	static List<String> threads(long pid) throws IOException {
+		String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+		Process process = new ProcessBuilder(jcmd, Long.toString(pid), "Thread.print").redirectErrorStream(true)
+			.start();
+		String dump = new String(process.getInputStream().readAllBytes(), Charset.defaultCharset());
+		assertThat(dump).containsPattern(THREAD);
+		return THREAD.matcher(dump).results().map((match) -> match.group(1)).toList();
 	}
 
 	/**
@@ -42,21 +33,6 @@ record Vitals(long heapBytes, Set<String> threads) {
 	 */
 	static boolean isFailure(String line) {
 		return line.contains(" ERROR ") || line.contains("OutOfMemoryError") || line.startsWith("\tat ");
-	}
-
-	private static String page(int port, String name) {
-		try {
-			URLConnection connection = URI.create("http://127.0.0.1:" + port + "/debug/pprof/" + name)
-				.toURL()
-				.openConnection();
-			connection.setReadTimeout(TIMEOUT_MILLIS);
-			try (var page = connection.getInputStream()) {
-				return new String(page.readAllBytes(), UTF_8);
-			}
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
 	}
 
 }

@@ -26,7 +26,6 @@ import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.HttpAccess;
-import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortOptions;
@@ -75,7 +74,6 @@ final class OursMain {
 				.tokenTimeToLive(AuthOptions.DEFAULTS.tokenTimeToLive())
 				.bcryptCost(BCRYPT_COST)
 				.build());
-		options.endpoints(HttpEndpoints.builder().pprof(true).build());
 		if (args[0].startsWith("jdbc:")) {
 			options.store(StoreOptions.builder().database(database(args[0])).quotaBytes(32 << 20).build());
 		}

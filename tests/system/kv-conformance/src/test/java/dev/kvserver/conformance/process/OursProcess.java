@@ -205,6 +205,10 @@ public final class OursProcess extends RestartableProcess {
 				: LeakCheck.of(process().pid());
 	}
 
+	public long pid() {
+		return process().pid();
+	}
+
 	@Override
 	public List<String> output() {
 		return (this.upstream == null) ? super.output()

@@ -258,10 +258,10 @@ class KvApplicationGrpcServerAutoConfigurationTests {
 
 	@Test
 	void settingsOfAServerThatIsOffAreReportedOnce(CapturedOutput output) {
-		this.contextRunner.withPropertyValues("kv.server.listen.enabled=false", "kv.server.http.pprof=true")
+		this.contextRunner.withPropertyValues("kv.server.listen.enabled=false", "kv.server.http.gateway=false")
 			.run((context) -> assertThat(output).containsOnlyOnce("'spring.grpc.server.port'")
 				.contains("have no effect now, since Spring Boot's gRPC server is off",
-						"'kv.server.http.pprof', 'kv.server.listen.addresses' have no effect now"));
+						"'kv.server.http.gateway', 'kv.server.listen.addresses' have no effect now"));
 	}
 
 	@Test

@@ -164,7 +164,6 @@ class ServerOptionsMapperTests {
 						(options) -> options.endpoints().metricsLevel()),
 				new Case("http.open-metrics", "true", true, (options) -> options.endpoints().openMetrics()),
 				new Case("http.debug-vars", "false", false, (options) -> options.endpoints().debugVars()),
-				new Case("http.pprof", "true", true, (options) -> options.endpoints().pprof()),
 				new Case("http.allowed-origins", "http://a:1,http://b:2", Set.of("http://a:1", "http://b:2"),
 						port((options) -> options.httpAccess().origins())),
 				new Case("http.allowed-hosts", "kv,localhost", Set.of("kv", "localhost"),

@@ -150,7 +150,7 @@ public enum EtcdFlag {
 	AUTH_TOKEN(AUTH, TEXT, "simple", "Type of auth tokens: 'simple', or 'jwt' with options."),
 	BCRYPT_COST(AUTH, UINT, "10", "Cost of the bcrypt password hashes, from 4 to 31."),
 	AUTH_TOKEN_TTL(AUTH, UINT, "300", "Time after which an unused simple token expires, in seconds."),
-	ENABLE_PPROF(PROFILING, BOOLEAN, "false", "Whether to serve profiles of the JVM under /debug/pprof/."),
+	ENABLE_PPROF(PROFILING, BOOLEAN, "false", "Whether to serve Go's profiles under /debug/pprof/."),
 	METRICS(PROFILING, TEXT, "basic", "Level of detail of the metrics: 'basic', or 'extensive' with call durations."),
 	LISTEN_METRICS_URLS(PROFILING, URLS, "", "Additional URLs to listen on for metrics and health checks."),
 	LOGGER(LOGGING, TEXT, "zap", "Type of the logger. Only 'zap' is supported."),

@@ -39,7 +39,6 @@ import dev.kvserver.server.internal.transport.http.HealthRoute;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.internal.transport.http.MetricsRoute;
 import dev.kvserver.server.internal.transport.http.ProbeRoutes;
-import dev.kvserver.server.internal.transport.http.ProfileRoutes;
 import dev.kvserver.server.internal.transport.http.VersionRoute.Versions;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
@@ -132,9 +131,6 @@ public final class ReplicaBackend implements PortBackend {
 		}
 		if (wanted.metrics()) {
 			routes.add(MetricsRoute.of(this.metrics, this.scrapes, wanted.openMetrics(), this.workers.scrapes()));
-		}
-		if (wanted.pprof()) {
-			routes.addAll(ProfileRoutes.of(this.workers.readers()));
 		}
 		return routes;
 	}
