@@ -34,10 +34,6 @@ public final class KnownProperties {
 	private static final List<String> CONDITION_PROPERTIES = List.of("kv.registration.enabled",
 			"kv.server.devtools.keep-store", ServerMode.PROPERTY, "kv.server.grpc.expose-on-application-server");
 
-	/** Renamed properties whose new names are too different to be found by similarity. */
-	private static final Map<String, String> RENAMED = Map.of("kvserverloggingaudit", "kv.server.interceptors.audit",
-			"kvserverobservationenabled", "kv.server.interceptors.observation", "kvserverenabled", ServerMode.PROPERTY);
-
 	/** The prefixes of the groups. */
 	private final List<String> groups = new ArrayList<>();
 
@@ -184,7 +180,11 @@ public final class KnownProperties {
 
 	/** Returns the property with the most similar name. */
 	ConfigurationPropertyName nearest(String name) {
-		String plain = lacksServer(name) ? withServer(name) : plain(RENAMED.getOrDefault(plain(name), name));
+		if (plain(name).equals("kvserverenabled")) {
+			// Users guess this name, and 'kv.server.v2.enabled' would mislead them.
+			return ConfigurationPropertyName.of(ServerMode.PROPERTY);
+		}
+		String plain = lacksServer(name) ? withServer(name) : plain(name);
 		return this.names.entrySet()
 			.stream()
 			.min(Comparator.comparingInt((entry) -> distance(plain, entry.getValue())))
