@@ -85,16 +85,15 @@ public final class KvClientPortAutoConfiguration {
 			.starting(false)
 			.build();
 		KvServerStartStopLifecycle lifecycle = new KvServerStartStopLifecycle(server, all, context,
-				() -> report.clientPortOpened(console), properties.getLifecycle().getPhase());
+				() -> report.clientPortOpened(console));
 		lifecycle.open(first);
 		return lifecycle;
 	}
 
 	@Bean
 	@ConditionalOnMissingBean(name = "kvServerDrainLifecycle")
-	KvServerDrainLifecycle kvServerDrainLifecycle(KvServerProperties properties, KvServer server,
-			ApplicationContext context) {
-		return new KvServerDrainLifecycle(server, context, properties.getLifecycle().getDrainPhase());
+	KvServerDrainLifecycle kvServerDrainLifecycle(KvServer server, ApplicationContext context) {
+		return new KvServerDrainLifecycle(server, context);
 	}
 
 }

@@ -49,21 +49,7 @@ public class GrpcProperties {
 	 */
 	private int maxResets = 10000;
 
-	/**
-	 * Maximum memory for responses in transit, which also limits the size of a single
-	 * response. This memory is part of 'kv.server.memory', so a larger value leaves less
-	 * for the data. When 0, a fifth of 'kv.server.memory'.
-	 */
-	private DataSize maxBufferedSize = DataSize.ofBytes(0);
-
 	private final Keepalive keepalive = new Keepalive();
-
-	/**
-	 * Time within which a new connection must complete the TLS handshake and send the
-	 * first bytes of its protocol.
-	 */
-	@DurationUnit(ChronoUnit.SECONDS)
-	private Duration handshakeTimeout = Duration.ofSeconds(10);
 
 	/**
 	 * Native or Java network transport.
@@ -79,11 +65,6 @@ public class GrpcProperties {
 	 * Whether to enable gRPC server reflection. It does not require authentication.
 	 */
 	private boolean reflection;
-
-	/**
-	 * Whether to enable the gRPC service 'grpc.health.v1.Health'.
-	 */
-	private boolean health = true;
 
 	/**
 	 * Names of the application's gRPC service beans that the client port serves, or '*'
@@ -140,24 +121,8 @@ public class GrpcProperties {
 		this.maxResets = maxResets;
 	}
 
-	public DataSize getMaxBufferedSize() {
-		return this.maxBufferedSize;
-	}
-
-	public void setMaxBufferedSize(DataSize maxBufferedSize) {
-		this.maxBufferedSize = maxBufferedSize;
-	}
-
 	public Keepalive getKeepalive() {
 		return this.keepalive;
-	}
-
-	public Duration getHandshakeTimeout() {
-		return this.handshakeTimeout;
-	}
-
-	public void setHandshakeTimeout(Duration handshakeTimeout) {
-		this.handshakeTimeout = handshakeTimeout;
 	}
 
 	public PortTransport getTransport() {
@@ -184,24 +149,14 @@ public class GrpcProperties {
 		this.reflection = reflection;
 	}
 
-	public boolean isHealth() {
-		return this.health;
-	}
-
-	public void setHealth(boolean health) {
-		this.health = health;
-	}
-
 	void applyTo(KvServerOptions.Builder server, PortOptions.Builder port) {
 		OptionsMapper.of(PREFIX, server).set("max-txn-ops", this.maxTxnOps, KvServerOptions.Builder::maxTxnOps);
 		OptionsMapper.of(PREFIX, port)
-			.set("handshake-timeout", this.handshakeTimeout, PortOptions.Builder::handshakeTimeout)
 			.set("reflection", this.reflection, PortOptions.Builder::reflection)
 			.set("max-request-size", this.maxRequestSize, (options, size) -> options.maxRequestBytes(bytes(size)))
 			.set("max-metadata-size", this.maxMetadataSize, (options, size) -> options.maxMetadataBytes(bytes(size)))
 			.set("max-concurrent-streams", this.maxConcurrentStreams, PortOptions.Builder::maxConcurrentStreams)
 			.set("max-resets", this.maxResets, PortOptions.Builder::maxResets)
-			.set("max-buffered-size", this.maxBufferedSize, (options, size) -> options.maxBufferedBytes(size.toBytes()))
 			.set("transport", this.transport, PortOptions.Builder::transport)
 			.set("event-loop-threads", this.eventLoopThreads, PortOptions.Builder::eventLoopThreads);
 	}

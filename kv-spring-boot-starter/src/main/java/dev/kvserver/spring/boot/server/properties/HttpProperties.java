@@ -1,7 +1,5 @@
 package dev.kvserver.spring.boot.server.properties;
 
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,7 +9,6 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
-import org.springframework.boot.convert.DurationUnit;
 
 /**
  * HTTP/1 properties of the embedded server.
@@ -51,11 +48,6 @@ public class HttpProperties {
 	private MetricsLevel metricsLevel = MetricsLevel.BASIC;
 
 	/**
-	 * Whether '/metrics' supports the OpenMetrics format, for clients that request it.
-	 */
-	private boolean openMetrics;
-
-	/**
 	 * Whether to serve '/debug/vars'.
 	 */
 	private boolean debugVars = true;
@@ -72,12 +64,6 @@ public class HttpProperties {
 	 * --host-whitelist). Omit the port. Use '*' to allow all hosts.
 	 */
 	private List<String> allowedHosts = List.of("*");
-
-	/**
-	 * Time after which an idle HTTP/1.1 connection is closed.
-	 */
-	@DurationUnit(ChronoUnit.SECONDS)
-	private Duration idleTimeout = Duration.ofMinutes(5);
 
 	public boolean isEnabled() {
 		return this.enabled;
@@ -127,14 +113,6 @@ public class HttpProperties {
 		this.metricsLevel = metricsLevel;
 	}
 
-	public boolean isOpenMetrics() {
-		return this.openMetrics;
-	}
-
-	public void setOpenMetrics(boolean openMetrics) {
-		this.openMetrics = openMetrics;
-	}
-
 	public boolean isDebugVars() {
 		return this.debugVars;
 	}
@@ -159,27 +137,17 @@ public class HttpProperties {
 		this.allowedHosts = allowedHosts;
 	}
 
-	public Duration getIdleTimeout() {
-		return this.idleTimeout;
-	}
-
-	public void setIdleTimeout(Duration idleTimeout) {
-		this.idleTimeout = idleTimeout;
-	}
-
 	void applyTo(KvServerOptions.Builder server, PortOptions.Builder port) {
 		OptionsMapper.of("kv.server.http", port)
 			.set("enabled", this.enabled, PortOptions.Builder::http)
 			.set("allowed-origins", this.allowedOrigins,
-					(options, origins) -> options.httpAccess(HttpAccess.of(origins, this.allowedHosts)))
-			.set("idle-timeout", this.idleTimeout, PortOptions.Builder::httpIdleTimeout);
+					(options, origins) -> options.httpAccess(HttpAccess.of(origins, this.allowedHosts)));
 		server.endpoints(HttpEndpoints.builder()
 			.gateway(this.gateway)
 			.version(this.versionEndpoint)
 			.health(this.healthEndpoint)
 			.metrics(this.metricsEndpoint)
 			.metricsLevel(this.metricsLevel)
-			.openMetrics(this.openMetrics)
 			.debugVars(this.debugVars)
 			.build());
 	}

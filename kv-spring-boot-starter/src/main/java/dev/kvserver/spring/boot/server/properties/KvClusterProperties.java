@@ -42,12 +42,6 @@ public class KvClusterProperties implements KvPropertyGroup {
 	private @Nullable String discoverySrv;
 
 	/**
-	 * Suffix for the SRV service name that is looked up in 'kv.cluster.discovery-srv'
-	 * (etcd: --discovery-srv-name). The suffix follows 'etcd-server-'.
-	 */
-	private @Nullable String discoverySrvName;
-
-	/**
 	 * DNS name of the headless Service of a Kubernetes StatefulSet, used instead of
 	 * 'kv.cluster.members'. The StatefulSet's pods are the members. They use port 2380 as
 	 * the peer port and port 2381 for health probes. The peer port uses https if
@@ -124,12 +118,6 @@ public class KvClusterProperties implements KvPropertyGroup {
 	 * alarm is raised and the cluster rejects writes.
 	 */
 	private Duration corruptCheckInterval = Duration.ZERO;
-
-	/**
-	 * Whether this member's data is also compared with the leader's after startup (etcd:
-	 * --feature-gates InitialCorruptCheck).
-	 */
-	private boolean initialCorruptCheck;
 
 	/**
 	 * Name of the member that should continue alone after the cluster has permanently
@@ -227,14 +215,6 @@ public class KvClusterProperties implements KvPropertyGroup {
 		this.discoverySrv = discoverySrv;
 	}
 
-	public @Nullable String getDiscoverySrvName() {
-		return this.discoverySrvName;
-	}
-
-	public void setDiscoverySrvName(@Nullable String discoverySrvName) {
-		this.discoverySrvName = discoverySrvName;
-	}
-
 	public @Nullable String getService() {
 		return this.service;
 	}
@@ -315,14 +295,6 @@ public class KvClusterProperties implements KvPropertyGroup {
 		this.corruptCheckInterval = corruptCheckInterval;
 	}
 
-	public boolean isInitialCorruptCheck() {
-		return this.initialCorruptCheck;
-	}
-
-	public void setInitialCorruptCheck(boolean initialCorruptCheck) {
-		this.initialCorruptCheck = initialCorruptCheck;
-	}
-
 	public @Nullable String getForceNewCluster() {
 		return this.forceNewCluster;
 	}
@@ -395,7 +367,6 @@ public class KvClusterProperties implements KvPropertyGroup {
 				return options;
 			})
 			.set("corrupt-check-interval", this.corruptCheckInterval, PeerOptions.Builder::corruptCheckInterval)
-			.set("initial-corrupt-check", this.initialCorruptCheck, PeerOptions.Builder::initialCorruptCheck)
 			.set("catch-up-entries", this.catchUpEntries, PeerOptions.Builder::catchUpEntries)
 			.get();
 	}

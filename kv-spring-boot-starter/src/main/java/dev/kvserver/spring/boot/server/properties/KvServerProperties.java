@@ -254,7 +254,6 @@ public class KvServerProperties implements KvPropertyGroup {
 		server.auth(this.auth.options())
 			.sync(this.store.syncPolicy())
 			.onFailure(this.onFailure)
-			.healthService(this.grpc.isHealth())
 			.electionService(this.election.enabled)
 			.lockService(this.lock.enabled);
 	}

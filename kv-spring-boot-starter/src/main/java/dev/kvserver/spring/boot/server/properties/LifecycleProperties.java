@@ -13,19 +13,6 @@ import org.springframework.boot.convert.DurationUnit;
 public class LifecycleProperties {
 
 	/**
-	 * Lifecycle phase in which the port is closed, and in which it is reopened when a
-	 * stopped context is restarted. By default, the port is closed after nearly all other
-	 * beans have stopped.
-	 */
-	private int phase = -2147482624;
-
-	/**
-	 * Lifecycle phase in which the server ends streams and waits for active calls. The
-	 * default is the phase of the graceful shutdown of web servers.
-	 */
-	private int drainPhase = 2147482623;
-
-	/**
 	 * Maximum time to wait for active calls during shutdown.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
@@ -37,22 +24,6 @@ public class LifecycleProperties {
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration recoveryTimeout = Duration.ofMinutes(5);
-
-	public int getPhase() {
-		return this.phase;
-	}
-
-	public void setPhase(int phase) {
-		this.phase = phase;
-	}
-
-	public int getDrainPhase() {
-		return this.drainPhase;
-	}
-
-	public void setDrainPhase(int drainPhase) {
-		this.drainPhase = drainPhase;
-	}
 
 	public Duration getShutdownGrace() {
 		return this.shutdownGrace;

@@ -103,15 +103,6 @@ class KvClientPortAutoConfigurationTests {
 	}
 
 	@Test
-	void phasesCanBeMoved() {
-		this.contextRunner.withPropertyValues("kv.server.lifecycle.phase=1", "kv.server.lifecycle.drain-phase=2")
-			.run((context) -> {
-				assertThat(context.getBean(KvServerStartStopLifecycle.class).getPhase()).isEqualTo(1);
-				assertThat(context.getBean(KvServerDrainLifecycle.class).getPhase()).isEqualTo(2);
-			});
-	}
-
-	@Test
 	void portCanBeDisabled() {
 		this.contextRunner.withPropertyValues("kv.server.listen.enabled=false")
 			.run((context) -> assertThat(context).hasSingleBean(KvServer.class)

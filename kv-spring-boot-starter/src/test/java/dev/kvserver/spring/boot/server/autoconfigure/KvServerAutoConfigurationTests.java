@@ -89,7 +89,6 @@ class KvServerAutoConfigurationTests {
 
 	@ParameterizedTest
 	@CsvSource({ "memory=100TB, Set 'kv.server.memory' to at most", "memory=1MB, Set 'kv.server.memory' to at least",
-			"grpc.max-buffered-size=90MB, or lower 'kv.server.grpc.max-buffered-size'",
 			"grpc.max-request-size=20MB, or lower 'kv.server.grpc.max-request-size'" })
 	void memoryThatDoesNotFitFailsTheStart(String property, String remedy) {
 		this.contextRunner.withPropertyValues("kv.server.memory=100MB", "kv.server." + property)

@@ -33,10 +33,10 @@ public final class UnusedSettings {
 	private static final List<String> CLIENT_PORT_PROPERTIES = below("kv.", "console", "server.http", "server.v2",
 			"server.listen.addresses", "server.listen.http-addresses", "server.listen.metrics-addresses",
 			"server.listen.max-connections", "server.grpc.keepalive.time", "server.grpc.keepalive.timeout",
-			"server.grpc.handshake-timeout", "server.grpc.max-concurrent-streams", "server.grpc.max-metadata-size",
-			"server.grpc.max-resets", "server.grpc.transport", "server.grpc.event-loop-threads");
+			"server.grpc.max-concurrent-streams", "server.grpc.max-metadata-size", "server.grpc.max-resets",
+			"server.grpc.transport", "server.grpc.event-loop-threads");
 
-	private static final List<String> ALSO_IN_PROCESS = below("kv.server.grpc.", "services", "reflection", "health");
+	private static final List<String> ALSO_IN_PROCESS = below("kv.server.grpc.", "services", "reflection");
 
 	private static final List<String> ALSO_ON_OTHER_SERVERS = below("kv.server.grpc.keepalive.", "permit.time",
 			"permit.without-calls");

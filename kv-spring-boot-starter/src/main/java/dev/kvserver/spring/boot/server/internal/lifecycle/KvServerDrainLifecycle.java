@@ -16,6 +16,9 @@ import org.springframework.context.ApplicationContext;
  */
 public final class KvServerDrainLifecycle extends PhasedLifecycle {
 
+	/** The phase in which web servers wait for their active requests. */
+	private static final int PHASE = DEFAULT_PHASE - 1024;
+
 	private static final Log logger = LogFactory.getLog(KvServerDrainLifecycle.class);
 
 	private final KvServer server;
@@ -25,8 +28,8 @@ public final class KvServerDrainLifecycle extends PhasedLifecycle {
 	/** Whether this lifecycle has changed the readiness state and has to restore it. */
 	private volatile boolean drained;
 
-	public KvServerDrainLifecycle(KvServer server, ApplicationContext context, int phase) {
-		super(phase);
+	public KvServerDrainLifecycle(KvServer server, ApplicationContext context) {
+		super(PHASE);
 		this.server = server;
 		this.context = context;
 	}

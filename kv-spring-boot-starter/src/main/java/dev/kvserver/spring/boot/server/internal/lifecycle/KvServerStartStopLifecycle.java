@@ -25,6 +25,9 @@ import org.springframework.core.env.PropertySource;
  */
 public final class KvServerStartStopLifecycle extends PhasedLifecycle implements DisposableBean {
 
+	/** The port closes after nearly all other beans have stopped. */
+	private static final int PHASE = Integer.MIN_VALUE + 1024;
+
 	private static final String PORTS = "server.ports";
 
 	private final KvServer server;
@@ -44,11 +47,10 @@ public final class KvServerStartStopLifecycle extends PhasedLifecycle implements
 	 * the beans start
 	 * @param context the context in whose environment the port number is published
 	 * @param report logs where the server listens
-	 * @param phase when to start and stop
 	 */
 	public KvServerStartStopLifecycle(KvServer server, Supplier<KvServerExtensions> extensions,
-			ApplicationContext context, Runnable report, int phase) {
-		super(phase);
+			ApplicationContext context, Runnable report) {
+		super(PHASE);
 		this.server = server;
 		this.extensions = extensions;
 		this.context = context;

@@ -123,7 +123,7 @@ public final class ServerOptionsMapper {
 	public static KvServerOptions checkMemory(KvServerOptions options) {
 		return OptionsMapper.convert("kv.server.memory", DataSize.ofBytes(options.memoryBytes()), () -> {
 			MemoryPlan.check(options, "'kv.server.memory'", "'kv.server.grpc.max-request-size'",
-					"'kv.server.grpc.max-buffered-size'");
+					"the option 'maxBufferedBytes'");
 			return options;
 		});
 	}

@@ -52,14 +52,13 @@ class ServerOptionsMapperTests {
 			"kv.server.devtools.keep-store", "kv.server.grpc.expose-on-application-server", "kv.server.grpc.services",
 			"kv.server.allow-less-protected-ports", "kv.server.auth.principals", "management.endpoint.kv.access",
 			"management.endpoint.kv.cache.time-to-live", "management.info.kv.enabled", "kv.server.store.type",
-			"kv.server.lifecycle.phase", "kv.server.lifecycle.drain-phase", "management.health.kv.enabled",
-			"kv.server.tls.enabled", "kv.server.tls.bundle", "kv.server.tls.provider", "kv.server.tls.client-auth",
-			"kv.server.tls.allowed-common-names", "kv.server.tls.allowed-hostnames", "kv.server.tls.crl",
-			"kv.server.tls.plaintext-on-same-port", "kv.server.tls.min-version", "kv.server.tls.max-version",
-			"kv.server.tls.ciphers", "kv.cluster.start-timeout", "kv.cluster.discovery-srv",
-			"kv.cluster.discovery-srv-name", "kv.cluster.secret", "kv.cluster.previous-secret", "kv.cluster.insecure",
+			"management.health.kv.enabled", "kv.server.tls.enabled", "kv.server.tls.bundle", "kv.server.tls.provider",
+			"kv.server.tls.client-auth", "kv.server.tls.allowed-common-names", "kv.server.tls.allowed-hostnames",
+			"kv.server.tls.crl", "kv.server.tls.plaintext-on-same-port", "kv.server.tls.min-version",
+			"kv.server.tls.max-version", "kv.server.tls.ciphers", "kv.cluster.start-timeout",
+			"kv.cluster.discovery-srv", "kv.cluster.secret", "kv.cluster.previous-secret", "kv.cluster.insecure",
 			"kv.cluster.tls.skip-client-san-verification", "kv.server.auth.enabled", "kv.server.auth.users",
-			"kv.server.auth.roles", "kv.server.v2.enabled", "kv.server.v2.prefix");
+			"kv.server.auth.roles", "kv.server.v2.enabled");
 
 	/** Members have the same TLS properties as clients. */
 	private static final String TLS = "kv.server.tls.";
@@ -94,8 +93,6 @@ class ServerOptionsMapperTests {
 				new Case("cluster.corrupt-check-interval", "1m", Duration.ofMinutes(1),
 						peers(PeerOptions::corruptCheckInterval), others),
 				new Case("cluster.catch-up-entries", "5000", 5_000, peers(PeerOptions::catchUpEntries), others),
-				new Case("cluster.initial-corrupt-check", "true", true, peers(PeerOptions::initialCorruptCheck),
-						others),
 				new Case("cluster.tls.auto", "true", true, (options) -> options.cluster().port().tls() != null,
 						Map.of("name", "a", "store.data-dir", "d", "cluster.members",
 								"a=https://127.0.0.1:1,b=https://b:1")),
@@ -139,9 +136,7 @@ class ServerOptionsMapperTests {
 				new Case("max-format-level", "2", 2, KvServerOptions::maxFormatLevel),
 				new Case("grpc.max-txn-ops", "9", 9, KvServerOptions::maxTxnOps),
 				new Case("grpc.max-resets", "8", 8, port((port) -> port.maxResets())),
-				new Case("grpc.max-buffered-size", "9KB", 9_216L, port((port) -> port.maxBufferedBytes())),
 				new Case("listen.max-connections", "6", 6, port((port) -> port.maxConnections())),
-				new Case("grpc.handshake-timeout", "3", Duration.ofSeconds(3), port(PortOptions::handshakeTimeout)),
 				new Case("grpc.transport", "nio", PortTransport.NIO, port((port) -> port.transport())),
 				new Case("grpc.event-loop-threads", "3", 3, port((port) -> port.eventLoopThreads())),
 				new Case("grpc.reflection", "true", true, port(PortOptions::reflection)),
@@ -162,13 +157,11 @@ class ServerOptionsMapperTests {
 				new Case("http.metrics-endpoint", "false", false, (options) -> options.endpoints().metrics()),
 				new Case("http.metrics-level", "extensive", MetricsLevel.EXTENSIVE,
 						(options) -> options.endpoints().metricsLevel()),
-				new Case("http.open-metrics", "true", true, (options) -> options.endpoints().openMetrics()),
 				new Case("http.debug-vars", "false", false, (options) -> options.endpoints().debugVars()),
 				new Case("http.allowed-origins", "http://a:1,http://b:2", Set.of("http://a:1", "http://b:2"),
 						port((options) -> options.httpAccess().origins())),
 				new Case("http.allowed-hosts", "kv,localhost", Set.of("kv", "localhost"),
-						port((options) -> options.httpAccess().hosts())),
-				new Case("http.idle-timeout", "30", Duration.ofSeconds(30), port(PortOptions::httpIdleTimeout)));
+						port((options) -> options.httpAccess().hosts())));
 	}
 
 	private static List<Case> storeCases() {
@@ -203,7 +196,6 @@ class ServerOptionsMapperTests {
 				new Case("store.fsync-interval", "7", new SyncPolicy.Interval(Duration.ofMillis(7), 10_000),
 						(options) -> options.sync(), Map.of("store.fsync", "interval")),
 				new Case("lease.checkpoint", "false", false, KvServerOptions::leaseCheckpoint),
-				new Case("grpc.health", "false", false, (options) -> options.healthService()),
 				new Case("election.enabled", "false", false, (options) -> options.electionService()),
 				new Case("lock.enabled", "false", false, (options) -> options.lockService()),
 				new Case("warnings.apply-duration", "7", Duration.ofMillis(7), (options) -> options.slowApply()),
@@ -255,13 +247,13 @@ class ServerOptionsMapperTests {
 			"cluster.catch-up-entries, -1", "cluster.heartbeat-interval, 0ms", "cluster.corrupt-check-interval, -1s",
 			"listen.addresses, ''", "grpc.max-request-size, 0B", "grpc.max-request-size, 4GB",
 			"grpc.max-metadata-size, 0B", "grpc.max-metadata-size, 2GB", "grpc.max-concurrent-streams, -1",
-			"grpc.max-txn-ops, 0", "grpc.handshake-timeout, 0s", "grpc.event-loop-threads, -1",
-			"grpc.keepalive.permit.time, -1s", "grpc.keepalive.time, -1s", "grpc.keepalive.timeout, 0s",
-			"http.idle-timeout, 0s", "store.wal-dir, w", "store.restore-from, f", "store.block-cache-size, -1B",
-			"compaction.retention, x", "compaction.retention, 1ms", "compaction.retention, 999999999999999999",
-			"compaction.retention, 876001", "store.fsync-interval, 0ms", "store.fsync-interval, 2h",
-			"snapshot.count, -1", "watch.progress-notify-interval, 0s", "warnings.apply-duration, 0s",
-			"warnings.request-duration, 0s", "lifecycle.shutdown-grace, -1s", "lifecycle.recovery-timeout, 0s" })
+			"grpc.max-txn-ops, 0", "grpc.event-loop-threads, -1", "grpc.keepalive.permit.time, -1s",
+			"grpc.keepalive.time, -1s", "grpc.keepalive.timeout, 0s", "store.wal-dir, w", "store.restore-from, f",
+			"store.block-cache-size, -1B", "compaction.retention, x", "compaction.retention, 1ms",
+			"compaction.retention, 999999999999999999", "compaction.retention, 876001", "store.fsync-interval, 0ms",
+			"store.fsync-interval, 2h", "snapshot.count, -1", "watch.progress-notify-interval, 0s",
+			"warnings.apply-duration, 0s", "warnings.request-duration, 0s", "lifecycle.shutdown-grace, -1s",
+			"lifecycle.recovery-timeout, 0s" })
 	void invalidValueIsReportedWithTheNameOfItsProperty(String property, String value) {
 		assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
 			.isThrownBy(() -> options(Map.of(property, value)))
@@ -289,11 +281,10 @@ class ServerOptionsMapperTests {
 		System.setProperty("java.naming.provider.url", "dns://127.0.0.1:1");
 		try {
 			assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
-				.isThrownBy(() -> options(
-						Map.of("cluster.discovery-srv", "example.test", "cluster.discovery-srv-name", "blue")))
+				.isThrownBy(() -> options(Map.of("cluster.discovery-srv", "example.test")))
 				.satisfies((ex) -> {
 					assertThat(ex.getName()).isEqualTo("kv.cluster.discovery-srv");
-					assertThat(ex.getReason()).contains("lookup _etcd-server-blue._tcp.example.test: ");
+					assertThat(ex.getReason()).contains("lookup _etcd-server._tcp.example.test: ");
 				});
 		}
 		finally {

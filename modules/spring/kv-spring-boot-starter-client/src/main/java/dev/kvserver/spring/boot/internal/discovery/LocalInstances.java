@@ -19,6 +19,9 @@ import org.springframework.core.env.Environment;
  */
 public final class LocalInstances {
 
+	/** Precedes the service name of a web server. A gRPC server has no prefix. */
+	public static final String HTTP_PREFIX = "http/";
+
 	private final Environment environment;
 
 	private final KvRegistrationProperties properties;
@@ -62,7 +65,7 @@ public final class LocalInstances {
 	}
 
 	String webService() {
-		return this.properties.getHttpPrefix() + this.service;
+		return HTTP_PREFIX + this.service;
 	}
 
 	/** Returns the web server, or {@code null} while its port is unknown. */
