@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -71,6 +73,8 @@ final class TestServices {
 
 	final AtomicInteger openWatches = new AtomicInteger();
 
+	private volatile boolean ended;
+
 	ServerServiceDefinition definition() {
 		return ServerServiceDefinition.builder(NAME)
 			.addMethod(ECHO, ServerCalls.asyncUnaryCall(this::echo))
@@ -81,12 +85,22 @@ final class TestServices {
 			.build();
 	}
 
-	/** Drops the calls that a test has not taken. */
+	/** Keeps a call for the test, unless it only arrives after the end of that test. */
+	private <T> void keep(BlockingQueue<T> queue, T call) {
+		queue.add(call);
+		if (this.ended) {
+			forgetCalls();
+		}
+	}
+
+	/** Drops the calls that a test has not taken, and those that are still arriving. */
 	void forgetCalls() {
+		this.ended = true;
 		this.watches.clear();
 		this.paused.clear();
-		this.waiting.forEach((call) -> call.responses().onError(Status.ABORTED.asException()));
-		this.waiting.clear();
+		List<WaitingCall> dropped = new ArrayList<>();
+		this.waiting.drainTo(dropped);
+		dropped.forEach((call) -> call.responses().onError(Status.ABORTED.asException()));
 	}
 
 	/**
@@ -119,11 +133,11 @@ final class TestServices {
 	}
 
 	private void later(byte[] request, StreamObserver<byte[]> responses) {
-		this.waiting.add(new WaitingCall(responses, Context.current()));
+		keep(this.waiting, new WaitingCall(responses, Context.current()));
 	}
 
 	private ServerCall.Listener<byte[]> pause(ServerCall<byte[], byte[]> call, Metadata headers) {
-		this.paused.add(call);
+		keep(this.paused, call);
 		return new ServerCall.Listener<>() {
 		};
 	}
@@ -131,7 +145,7 @@ final class TestServices {
 	private StreamObserver<byte[]> watch(StreamObserver<byte[]> responses) {
 		this.openWatches.incrementAndGet();
 		Context.current().addListener((context) -> this.openWatches.decrementAndGet(), Runnable::run);
-		this.watches.add(responses);
+		keep(this.watches, responses);
 		return new StreamObserver<>() {
 
 			@Override
