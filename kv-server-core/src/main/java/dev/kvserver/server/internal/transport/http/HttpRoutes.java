@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpRoutes {
 
+	private static final String BEARER = "Bearer ";
+
 	private static final KvHttpResponse NO_CONTENT = new KvHttpResponse(200, Map.of(), ByteString.EMPTY);
 
 	private static final KvHttpResponse NOT_FOUND = KvHttpResponse.error(404, "404 page not found");
@@ -104,7 +106,9 @@ public final class HttpRoutes {
 	 */
 	void noteLogin(@Nullable String authorization, MemoryAccount account) {
 		if (authorization != null && !authorization.startsWith("Basic ") && account.isUnauthenticated()) {
-			this.tokens.accept(authorization.replaceFirst("^Bearer ", ""), account);
+			this.tokens.accept(
+					authorization.startsWith(BEARER) ? authorization.substring(BEARER.length()) : authorization,
+					account);
 		}
 	}
 
