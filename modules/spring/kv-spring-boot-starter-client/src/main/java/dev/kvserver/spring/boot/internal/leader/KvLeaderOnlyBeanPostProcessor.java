@@ -44,9 +44,8 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 	 */
 	public KvLeaderOnlyBeanPostProcessor(String defaultRole) {
 		// Run before other advisors, so that a skipped call neither takes a lock nor
-		// starts
-		// a transaction. The @Async advisor still runs first, so that the leadership is
-		// checked on the thread that runs the method.
+		// starts a transaction. The @Async advisor still runs first, so that the
+		// leadership is checked on the thread that runs the method.
 		super(KvLeaderOnly.class, "would run in every instance", HIGHEST_PRECEDENCE + 2);
 		this.defaultRole = defaultRole;
 	}

@@ -24,6 +24,7 @@ import dev.kvserver.spring.boot.fixture.InMemoryServer;
 import dev.kvserver.spring.boot.fixture.RemoteServer;
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import dev.kvserver.spring.boot.leader.KvLeadership;
+import dev.kvserver.spring.boot.lock.HiddenLockedMethod;
 import dev.kvserver.spring.boot.lock.KvLockLostException;
 import dev.kvserver.spring.boot.lock.KvLockTimeoutException;
 import dev.kvserver.spring.boot.lock.KvLocked;
@@ -271,6 +272,16 @@ class KvLockedTests {
 			.run((context) -> assertThat(context).getFailure()
 				.cause()
 				.hasMessageContainingAll("@KvLocked method", bean + ".run(", reason));
+	}
+
+	@Test
+	void methodThatIsHiddenInAnotherPackageFailsTheStart() {
+		this.empty.withBean(Heir.class)
+			.run((context) -> assertThat(context).getFailure().cause().hasMessageContaining("public or protected"));
+	}
+
+	static class Heir extends HiddenLockedMethod {
+
 	}
 
 	interface Inherited {
