@@ -123,10 +123,11 @@ final class HeapDump implements AutoCloseable {
 	}
 
 	/**
-	 * Describes the shortest chain of references that keeps an object alive. Each field
-	 * is named once, since a linked list would fill the description.
+	 * Describes the shortest chain of references that keeps an object alive. It ends with
+	 * the kind of the root, such as the frame of a thread that is still using the object.
+	 * Each field is named once, since a linked list would fill the description.
 	 */
-	static String pathToRoot(Instance object) {
+	String pathToRoot(Instance object) {
 		Set<String> path = new LinkedHashSet<>(List.of(name(object.getJavaClass())));
 		Instance held = object;
 		while (!held.isGCRoot() && held.getNearestGCRootPointer() != null && path.size() < MAX_PATH_LENGTH) {
@@ -134,6 +135,7 @@ final class HeapDump implements AutoCloseable {
 			path.add(name(holder.getJavaClass()) + fieldOf(holder, held));
 			held = holder;
 		}
+		path.add(held.isGCRoot() ? "(" + this.heap.getGCRoot(held).getKind() + ")" : "...");
 		return String.join(" <- ", path);
 	}
 
@@ -157,7 +159,7 @@ final class HeapDump implements AutoCloseable {
 			.collect(Collectors.joining(", ", "It has ", ". Arrays are held by:"));
 		return classes + instancesOf("byte[]").stream()
 			.filter((array) -> array.getSize() > 4_000)
-			.collect(Collectors.groupingBy(HeapDump::pathToRoot, Collectors.summingLong(Instance::getSize)))
+			.collect(Collectors.groupingBy(this::pathToRoot, Collectors.summingLong(Instance::getSize)))
 			.entrySet()
 			.stream()
 			.sorted(Map.Entry.<String, Long>comparingByValue().reversed())

@@ -132,7 +132,7 @@ public final class LeakCheck {
 					}
 					if (last) {
 						throw new AssertionError(left.stream()
-							.map(Item::describe)
+							.map((item) -> item.describe(dump))
 							.collect(Collectors.joining("\n", "The clients have gone, but have left behind:\n", "")));
 					}
 				}
@@ -172,11 +172,11 @@ public final class LeakCheck {
 	 */
 	private record Item(String name, long amount, List<Instance> objects) {
 
-		String describe() {
+		String describe(HeapDump dump) {
 			return "  " + this.name + ": " + this.amount
 					+ this.objects.stream()
 						.skip(Math.max(0, this.objects.size() - 2))
-						.map((each) -> "\n    " + HeapDump.pathToRoot(each))
+						.map((each) -> "\n    " + dump.pathToRoot(each))
 						.collect(Collectors.joining());
 		}
 

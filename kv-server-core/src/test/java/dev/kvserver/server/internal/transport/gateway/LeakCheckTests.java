@@ -41,7 +41,8 @@ class LeakCheckTests {
 				assertThatExceptionOfType(AssertionError.class)
 					.isThrownBy(() -> check.assertNothingIsLeft(Duration.ZERO))
 					.withMessageContainingAll("objects of GatewayCall: 1", "GatewayStream <- ",
-							"permits of GatewayJobs.streams: 1");
+							"permits of GatewayJobs.streams: 1")
+					.withMessageMatching("(?s).* <- [\\w$]+\\.\\w+ <- .*");
 			}
 			check.assertNothingIsLeft();
 		}
