@@ -47,13 +47,6 @@ public final class HttpEndpoints extends KvOptions<HttpEndpoints.Builder> {
 		return this.values.metricsLevel;
 	}
 
-	/**
-	 * Whether clients can request the OpenMetrics format, which etcd does not support.
-	 */
-	public boolean openMetrics() {
-		return this.values.openMetrics;
-	}
-
 	/** {@code /debug/vars}. */
 	public boolean debugVars() {
 		return this.values.debugVars;
@@ -62,7 +55,7 @@ public final class HttpEndpoints extends KvOptions<HttpEndpoints.Builder> {
 	@Override
 	protected List<?> namesAndValues() {
 		return Arrays.asList("gateway", gateway(), "version", version(), "health", health(), "metrics", metrics(),
-				"metricsLevel", metricsLevel(), "openMetrics", openMetrics(), "debugVars", debugVars());
+				"metricsLevel", metricsLevel(), "debugVars", debugVars());
 	}
 
 	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
@@ -77,8 +70,6 @@ public final class HttpEndpoints extends KvOptions<HttpEndpoints.Builder> {
 		private boolean metrics = true;
 
 		private MetricsLevel metricsLevel = MetricsLevel.BASIC;
-
-		private boolean openMetrics;
 
 		private boolean debugVars = true;
 
@@ -112,12 +103,6 @@ public final class HttpEndpoints extends KvOptions<HttpEndpoints.Builder> {
 		/** Sets {@link HttpEndpoints#metricsLevel()}. */
 		public Builder metricsLevel(MetricsLevel value) {
 			this.metricsLevel = value;
-			return this;
-		}
-
-		/** Sets {@link HttpEndpoints#openMetrics()}. */
-		public Builder openMetrics(boolean value) {
-			this.openMetrics = value;
 			return this;
 		}
 

@@ -47,7 +47,7 @@ final class Endpoints {
 		}
 		if (wanted.metrics()) {
 			routes.add(MetricsRoute.of(this.engine.metrics().registry(), this.engine.metrics().scrapes(),
-					wanted.openMetrics(), this.engine.workers().scrapes()));
+					this.engine.workers().scrapes()));
 		}
 		if (wanted.debugVars()) {
 			routes.add(DebugVarsRoute.of(this::raftStatus));

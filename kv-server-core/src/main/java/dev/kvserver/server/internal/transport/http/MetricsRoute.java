@@ -26,14 +26,11 @@ public final class MetricsRoute {
 
 	private final ScrapeMetrics scrapes;
 
-	private final boolean openMetrics;
-
 	private final Executor executor;
 
-	public MetricsRoute(MetricRegistry registry, ScrapeMetrics scrapes, boolean openMetrics, Executor executor) {
+	private MetricsRoute(MetricRegistry registry, ScrapeMetrics scrapes, Executor executor) {
 		this.registry = registry;
 		this.scrapes = scrapes;
-		this.openMetrics = openMetrics;
 		this.executor = executor;
 	}
 
@@ -41,13 +38,12 @@ public final class MetricsRoute {
 	 * Creates the route.
 	 * @param registry the metrics
 	 * @param scrapes counts the requests
-	 * @param openMetrics whether OpenMetrics is supported
 	 * @param executor creates the responses; may reject tasks with {@code
 	 * RejectedExecutionException}
 	 * @return the route
 	 */
-	public static HttpRoute of(MetricRegistry registry, ScrapeMetrics scrapes, boolean openMetrics, Executor executor) {
-		return HttpRoute.any("/metrics", new MetricsRoute(registry, scrapes, openMetrics, executor)::respond);
+	public static HttpRoute of(MetricRegistry registry, ScrapeMetrics scrapes, Executor executor) {
+		return HttpRoute.any("/metrics", new MetricsRoute(registry, scrapes, executor)::respond);
 	}
 
 	private CompletionStage<KvHttpResponse> respond(ReceivedRequest request) {
@@ -68,10 +64,8 @@ public final class MetricsRoute {
 	}
 
 	private KvHttpResponse gather(ReceivedRequest request) {
-		boolean open = this.openMetrics && request.header("accept").contains("application/openmetrics-text");
-		TextFormat format = open ? TextFormat.OPEN_METRICS : TextFormat.PROMETHEUS;
-		ByteString text = ByteString.copyFromUtf8(format.write(this.registry.gather()));
-		KvHttpResponse plain = new KvHttpResponse(200, Map.of("Content-Type", format.contentType()), text);
+		ByteString text = ByteString.copyFromUtf8(TextFormat.write(this.registry.gather()));
+		KvHttpResponse plain = new KvHttpResponse(200, Map.of("Content-Type", TextFormat.CONTENT_TYPE), text);
 		if (!takesGzip(request.header("accept-encoding"))) {
 			return plain;
 		}

@@ -19,7 +19,7 @@ class TextFormatTests {
 			sink.add(1, "x", "1", "y", "quote \" back \\ line \n");
 			sink.add(1.5, "x", "2");
 		});
-		assertThat(TextFormat.PROMETHEUS.write(this.registry.gather())).isEqualTo("""
+		assertThat(TextFormat.write(this.registry.gather())).isEqualTo("""
 				# HELP a Back\\\\slash\\nand line
 				# TYPE a counter
 				a{x="1",y="quote \\" back \\\\ line \\n"} 1
@@ -29,25 +29,6 @@ class TextFormatTests {
 				b_total 7
 				""");
 		assertThat(this.registry.gather()).hasSize(3);
-	}
-
-	@Test
-	void openMetricsHasOtherNamesForCountersAndAnEndMarker() {
-		this.registry.counter("a_total", "One.", () -> 1);
-		this.registry.counter("b", "Two.", () -> 2);
-		this.registry.gauge("c_total", "Three.", () -> 3);
-		assertThat(TextFormat.OPEN_METRICS.write(this.registry.gather())).isEqualTo("""
-				# HELP a One.
-				# TYPE a counter
-				a_total 1
-				# HELP b Two.
-				# TYPE b counter
-				b_total 2
-				# HELP c_total Three.
-				# TYPE c_total gauge
-				c_total 3
-				# EOF
-				""");
 	}
 
 	@Test

@@ -35,7 +35,7 @@ class MetricsRouteTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "GET", "POST", "PUT", "DELETE" })
 	void allMethodsReturnText(String method) {
-		try (TestHttp1Connection connection = new TestHttp1Connection(route(false))) {
+		try (TestHttp1Connection connection = new TestHttp1Connection(route())) {
 			String response = connection.send(method + " /metrics HTTP/1.1\r\nHost: kv\r\n\r\n");
 			assertThat(TestHttp1Connection.statusOf(response)).isEqualTo("HTTP/1.1 200 OK");
 			assertThat(response)
@@ -49,7 +49,7 @@ class MetricsRouteTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "gzip", "deflate, gzip;q=0.5", "GZIP", "br;q=1.0,gzip ; q=1" })
 	void theTextIsCompressedIfTheClientAcceptsIt(String accepted) throws IOException {
-		KvHttpResponse response = ask(false, Map.of("accept-encoding", List.of(accepted)));
+		KvHttpResponse response = ask(Map.of("accept-encoding", List.of(accepted)));
 		assertThat(response.headers()).containsEntry("Content-Encoding", "gzip");
 		try (GZIPInputStream plain = new GZIPInputStream(new ByteArrayInputStream(response.body().toByteArray()))) {
 			assertThat(new String(plain.readAllBytes(), UTF_8)).isEqualTo(TEXT);
@@ -59,24 +59,20 @@ class MetricsRouteTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "", "identity", "gzip;q=0", "gzip;q=0.00", "xgzip" })
 	void theTextIsNotCompressedOtherwise(String accepted) {
-		KvHttpResponse response = ask(false, Map.of("accept-encoding", List.of(accepted)));
+		KvHttpResponse response = ask(Map.of("accept-encoding", List.of(accepted)));
 		assertThat(response.headers()).doesNotContainKey("Content-Encoding");
 		assertThat(response.body().toStringUtf8()).isEqualTo(TEXT);
 	}
 
 	@Test
-	void openMetricsIsOnlyUsedIfEnabledAndAccepted() {
+	void openMetricsIsNotOffered() {
 		Map<String, List<String>> wanted = Map.of("accept", List.of("application/openmetrics-text;version=1.0.0"));
-		assertThat(ask(false, wanted).body().toStringUtf8()).isEqualTo(TEXT);
-		KvHttpResponse open = ask(true, wanted);
-		assertThat(open.body().toStringUtf8()).endsWith("# EOF\n");
-		assertThat(open.headers().get("Content-Type")).startsWith("application/openmetrics-text; version=1.0.0");
-		assertThat(ask(true, Map.of()).body().toStringUtf8()).isEqualTo(TEXT);
+		assertThat(ask(wanted).body().toStringUtf8()).isEqualTo(TEXT);
 	}
 
 	@Test
 	void requestsAreRefusedIfTheExecutorIsBusy() {
-		HttpRoute route = MetricsRoute.of(this.registry, this.scrapes, false, (task) -> {
+		HttpRoute route = MetricsRoute.of(this.registry, this.scrapes, (task) -> {
 			throw new RejectedExecutionException();
 		});
 		try (TestHttp1Connection connection = new TestHttp1Connection(route)) {
@@ -87,12 +83,12 @@ class MetricsRouteTests {
 		assertThat(this.scrapes.inFlight().value()).isZero();
 	}
 
-	private HttpRoute route(boolean openMetrics) {
-		return MetricsRoute.of(this.registry, this.scrapes, openMetrics, Runnable::run);
+	private HttpRoute route() {
+		return MetricsRoute.of(this.registry, this.scrapes, Runnable::run);
 	}
 
-	private KvHttpResponse ask(boolean openMetrics, Map<String, List<String>> headers) {
-		return route(openMetrics).handler()
+	private KvHttpResponse ask(Map<String, List<String>> headers) {
+		return route().handler()
 			.handle(new ReceivedRequest("GET", "/metrics", Map.of(), headers, ByteString.EMPTY))
 			.toCompletableFuture()
 			.join();

@@ -130,7 +130,7 @@ public final class ReplicaBackend implements PortBackend {
 			routes.add(toleranceRoute(this.autopilot));
 		}
 		if (wanted.metrics()) {
-			routes.add(MetricsRoute.of(this.metrics, this.scrapes, wanted.openMetrics(), this.workers.scrapes()));
+			routes.add(MetricsRoute.of(this.metrics, this.scrapes, this.workers.scrapes()));
 		}
 		return routes;
 	}
