@@ -47,7 +47,8 @@ public final class LiveDataWarning implements Agent {
 			return Optional.empty();
 		}
 		return Optional
-			.of("Live data takes " + percent + "% of the store's capacity. Sessions can be evicted above two thirds");
+			.of("Live data takes " + percent + "% of the store's capacity. Sessions can be evicted above two thirds. "
+					+ "Delete data, or raise the quota or the heap");
 	}
 
 }

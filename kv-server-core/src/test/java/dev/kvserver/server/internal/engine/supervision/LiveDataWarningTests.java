@@ -9,7 +9,8 @@ class LiveDataWarningTests {
 	@Test
 	void warnsWhenLiveDataReachesHalfOfTheCapacity() {
 		assertThat(new LiveDataWarning(() -> 0.49).check()).isEmpty();
-		assertThat(new LiveDataWarning(() -> 0.5).check().orElseThrow()).startsWith("Live data takes 50%");
+		assertThat(new LiveDataWarning(() -> 0.5).check().orElseThrow()).startsWith("Live data takes 50%")
+			.contains("Delete data");
 	}
 
 }
