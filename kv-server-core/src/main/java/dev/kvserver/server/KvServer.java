@@ -56,7 +56,7 @@ public final class KvServer implements AutoCloseable {
 	}
 
 	static KvServer open(KvServerOptions options, DiskOptions disk) {
-		MemoryPlan.check(options, "memoryBytes", "maxRequestBytes", "maxBufferedBytes");
+		MemoryPlan.check(options, "memoryBytes", "maxRequestBytes");
 		return new KvServer(options, disk.withBuild(disk.build().limitedTo(options.maxFormatLevel())));
 	}
 

@@ -73,7 +73,6 @@ class MetricsAddressTests {
 			GET|/health/x|404|404 page not found
 			POST|/v3/kv/range|404|404 page not found
 			POST|/v3/watch|404|404 page not found
-			PUT|/config/local/log|404|404 page not found
 			""")
 	void onlyMetricsAndHealthAreServed(String method, String path, int status, @Nullable String body) throws Exception {
 		int port = this.server.metricsAddresses().get(0).getPort();

@@ -140,15 +140,6 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 		return this.values.reusePort;
 	}
 
-	/**
-	 * Whether to set {@code SO_REUSEADDR}, so that an address can be used while
-	 * connections from an earlier process are in the TIME_WAIT state. Default
-	 * {@code true}, as in etcd.
-	 */
-	public boolean reuseAddress() {
-		return this.values.reuseAddress;
-	}
-
 	/** Whether the JVM can exit while the port is open. Default {@code false}. */
 	public boolean daemon() {
 		return this.values.daemon;
@@ -285,9 +276,9 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 				tls(), "maxRequestBytes", maxRequestBytes(), "maxMetadataBytes", maxMetadataBytes(),
 				"maxConcurrentStreams", maxConcurrentStreams(), "maxConnections", maxConnections(), "maxResets",
 				maxResets(), "maxBufferedBytes", maxBufferedBytes(), "windowBytes", windowBytes(), "keepalive",
-				keepalive(), "reusePort", reusePort(), "reuseAddress", reuseAddress(), "transport", transport(),
-				"eventLoopThreads", eventLoopThreads(), "handshakeTimeout", handshakeTimeout(), "httpIdleTimeout",
-				httpIdleTimeout(), "reflection", reflection(), "daemon", daemon());
+				keepalive(), "reusePort", reusePort(), "transport", transport(), "eventLoopThreads", eventLoopThreads(),
+				"handshakeTimeout", handshakeTimeout(), "httpIdleTimeout", httpIdleTimeout(), "reflection",
+				reflection(), "daemon", daemon());
 	}
 
 	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
@@ -319,8 +310,6 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 		private KeepaliveOptions keepalive = KeepaliveOptions.DEFAULTS;
 
 		private boolean reusePort;
-
-		private boolean reuseAddress = true;
 
 		private boolean daemon;
 
@@ -412,12 +401,6 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 		/** Sets {@link PortOptions#reusePort()}. */
 		public Builder reusePort(boolean value) {
 			this.reusePort = value;
-			return this;
-		}
-
-		/** Sets {@link PortOptions#reuseAddress()}. */
-		public Builder reuseAddress(boolean value) {
-			this.reuseAddress = value;
 			return this;
 		}
 

@@ -99,13 +99,12 @@ public final class MemoryPlan {
 	 * memory.
 	 * @param options the options of the server
 	 * @param memory the user-facing name of {@link KvServerOptions#memoryBytes()}
-	 * @param request the user-facing name of {@link PortOptions#maxRequestBytes()}
-	 * @param responses the user-facing name of {@link PortOptions#maxBufferedBytes()}. A
-	 * name is not used if the user cannot set that limit
+	 * @param request the user-facing name of {@link PortOptions#maxRequestBytes()}; not
+	 * used if the user cannot set that limit
 	 * @throws IllegalArgumentException if the check fails; the message uses these names
 	 * to explain the fix
 	 */
-	public static void check(KvServerOptions options, String memory, String request, String responses) {
+	public static void check(KvServerOptions options, String memory, String request) {
 		MemoryPlan plan = of(options);
 		long maxBytes = heapBytes() - IDLE_BYTES;
 		if (plan.totalBytes > maxBytes) {
@@ -115,7 +114,7 @@ public final class MemoryPlan {
 		}
 		if (plan.responseBytes > maxBytes) {
 			throw new IllegalArgumentException(
-					"Responses cannot use more than the heap of " + size(heapBytes()) + ". Lower " + responses);
+					"Responses cannot use more than the heap of " + size(heapBytes()) + ". Lower maxBufferedBytes");
 		}
 		long needed = plan.totalBytes;
 		for (long lack = plan.lackingBytes(); lack > 0; lack = new MemoryPlan(options, needed).lackingBytes()) {
@@ -128,7 +127,7 @@ public final class MemoryPlan {
 							+ ((needed > maxBytes) ? " and increase the heap (-Xmx)" : "")
 							+ ((plan.requestBytes > PortOptions.builder().build().maxRequestBytes())
 									? ", or lower " + request : "")
-							+ ((plan.responseBytes > 0) ? ", or lower " + responses : ""));
+							+ ((plan.responseBytes > 0) ? ", or lower maxBufferedBytes" : ""));
 		}
 	}
 

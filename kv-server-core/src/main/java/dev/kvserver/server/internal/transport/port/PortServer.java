@@ -115,7 +115,7 @@ final class PortServer {
 	 * detected as quickly as one that disappears while idle.
 	 */
 	private void setSocketOptions(ServerBootstrap bootstrap) {
-		bootstrap.option(ChannelOption.SO_REUSEADDR, this.options.reuseAddress())
+		bootstrap.option(ChannelOption.SO_REUSEADDR, true)
 			.childOption(ChannelOption.TCP_NODELAY, true)
 			.childOption(ChannelOption.SO_KEEPALIVE, true);
 		if (this.options.reusePort()) {

@@ -148,7 +148,7 @@ final class ServerOptions {
 				.auth(auth())
 				.memoryBytes((memoryBytes > 0) ? memoryBytes : MemoryPlan.inOwnProcess(MemoryPlan.heapBytes()))
 				.build();
-			MemoryPlan.check(options, "--memory-bytes", "--max-request-bytes", "");
+			MemoryPlan.check(options, "--memory-bytes", "--max-request-bytes");
 			return options;
 		}
 		catch (IllegalArgumentException ex) {

@@ -5,7 +5,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.naming.KvServices;
 import dev.kvserver.spring.boot.autoconfigure.KvServiceAutoConfiguration;
-import dev.kvserver.spring.boot.internal.discovery.LocalInstances;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -47,7 +46,7 @@ public final class KvDiscoveryAutoConfiguration {
 	HttpServices kvHttpServices(KvClient client, KvServices services, ObjectProvider<LoadBalancerEviction> evictions,
 			ApplicationContext context) {
 		AtomicLong changes = new AtomicLong();
-		return new HttpServices(client, services, LocalInstances.HTTP_PREFIX, (service) -> {
+		return new HttpServices(client, services, (service) -> {
 			evictions.ifAvailable((eviction) -> eviction.evict(service));
 			context.publishEvent(new HeartbeatEvent(services, changes.incrementAndGet()));
 		});

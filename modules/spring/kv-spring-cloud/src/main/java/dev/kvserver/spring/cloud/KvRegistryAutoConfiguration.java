@@ -43,7 +43,7 @@ public final class KvRegistryAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	Registrations kvRegistrations(KvServices services) {
-		return new Registrations(services, LocalInstances.HTTP_PREFIX);
+		return new Registrations(services);
 	}
 
 	@Bean

@@ -135,7 +135,7 @@ class RegistrationTests {
 		});
 		this.runner
 			.withBean(ServiceRegistry.class,
-					() -> new KvServiceRegistry(new Registrations(new KvServices(this.client), "")))
+					() -> new KvServiceRegistry(new Registrations(new KvServices(this.client))))
 			.run((context) -> assertThat(context).hasSingleBean(ServiceRegistry.class));
 	}
 

@@ -122,8 +122,7 @@ public final class ServerOptionsMapper {
 	 */
 	public static KvServerOptions checkMemory(KvServerOptions options) {
 		return OptionsMapper.convert("kv.server.memory", DataSize.ofBytes(options.memoryBytes()), () -> {
-			MemoryPlan.check(options, "'kv.server.memory'", "'kv.server.grpc.max-request-size'",
-					"the option 'maxBufferedBytes'");
+			MemoryPlan.check(options, "'kv.server.memory'", "'kv.server.grpc.max-request-size'");
 			return options;
 		});
 	}

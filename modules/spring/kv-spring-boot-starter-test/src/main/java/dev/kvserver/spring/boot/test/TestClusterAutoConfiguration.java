@@ -63,7 +63,7 @@ public final class TestClusterAutoConfiguration {
 			.bind("kv.server.memory", DataSize.class)
 			.ifBound((size) -> builder.memoryBytes(size.toBytes()));
 		KvServerOptions options = builder.build();
-		MemoryPlan.check(options, "'kv.server.memory'", "", "");
+		MemoryPlan.check(options, "'kv.server.memory'", "");
 		return options.memoryBytes();
 	}
 
