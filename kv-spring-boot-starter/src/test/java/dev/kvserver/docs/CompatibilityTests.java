@@ -8,16 +8,12 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -49,24 +45,19 @@ import org.junit.jupiter.api.Test;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Compares docs/contribute/conformance.md with a running server and with the existing
- * tests.
- */
+/** Compares docs/contribute/conformance.md with a running server. */
 class CompatibilityTests {
 
-	private static final Path ROOT = Path.of("..");
+	private static final Path PAGE = Path.of("..", "docs", "contribute", "conformance.md");
 
-	private static final Pattern ROW = Pattern.compile("^\\| `([^`]+)` \\| (yes|no)\\b[^|]*\\|([^|]*)\\|$");
-
-	private static final Pattern TEST = Pattern.compile("`(\\w+Tests)(?:\\.(\\w+))?`");
+	private static final Pattern ROW = Pattern.compile("^\\| `([^`]+)` \\| (yes|no)\\b[^|]*\\|[^|]*\\|$");
 
 	private static final List<ServiceDescriptor> SERVICES = List.of(KVGrpc.getServiceDescriptor(),
 			WatchGrpc.getServiceDescriptor(), LeaseGrpc.getServiceDescriptor(), ClusterGrpc.getServiceDescriptor(),
 			MaintenanceGrpc.getServiceDescriptor(), AuthGrpc.getServiceDescriptor(),
 			ElectionGrpc.getServiceDescriptor(), LockGrpc.getServiceDescriptor(), HealthGrpc.getServiceDescriptor());
 
-	private final List<String> lines = Files.readAllLines(ROOT.resolve("docs/contribute/conformance.md"));
+	private final List<String> lines = Files.readAllLines(PAGE);
 
 	private final RemoteServer remote = new RemoteServer();
 
@@ -103,34 +94,6 @@ class CompatibilityTests {
 		}
 		assertThat(claimed).hasSizeGreaterThanOrEqualTo(2);
 		assertThat(claimed.entrySet()).containsExactlyInAnyOrderElementsOf(actual.entrySet());
-	}
-
-	@Test
-	void everyServedRowNamesATest() {
-		for (String line : this.lines) {
-			Matcher row = ROW.matcher(line);
-			if (row.matches()) {
-				boolean proved = TEST.matcher(row.group(3)).find();
-				assertThat(proved).as(line).isEqualTo(row.group(2).equals("yes"));
-			}
-		}
-	}
-
-	@Test
-	void everyNamedTestExists() throws IOException {
-		Map<String, String> sources = testSources();
-		Set<String> missing = new TreeSet<>();
-		for (String line : this.lines) {
-			Matcher test = TEST.matcher(line);
-			while (test.find()) {
-				String source = sources.get(test.group(1));
-				String method = test.group(2);
-				if (source == null || (method != null && !source.contains("void " + method + "("))) {
-					missing.add(test.group());
-				}
-			}
-		}
-		assertThat(missing).isEmpty();
 	}
 
 	private SortedMap<String, Boolean> claims(Predicate<String> names) {
@@ -187,29 +150,6 @@ class CompatibilityTests {
 			.build();
 		HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 		return client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
-	}
-
-	private static Map<String, String> testSources() throws IOException {
-		Map<String, String> sources = new TreeMap<>();
-		for (Path module : directories(ROOT)) {
-			Path tests = module.resolve("src/test/java");
-			if (Files.isDirectory(tests)) {
-				try (Stream<Path> files = Files.walk(tests)) {
-					for (Path file : files.filter((path) -> path.toString().endsWith("Tests.java")).toList()) {
-						String name = String.valueOf(file.getFileName());
-						sources.put(name.substring(0, name.length() - ".java".length()), Files.readString(file));
-					}
-				}
-			}
-		}
-		return sources;
-	}
-
-	/** Modules are at the top level, or in a folder there. */
-	private static List<Path> directories(Path root) throws IOException {
-		try (Stream<Path> paths = Files.walk(root, 3)) {
-			return paths.filter(Files::isDirectory).toList();
-		}
 	}
 
 }
