@@ -3,9 +3,10 @@ import os
 import re
 from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import ExitStack, closing
-from functools import cache, partial
+from functools import partial
+from statistics import median
 
-from common import COMMAND, ETCD, build_command, load, megabytes, output
+from common import COMMAND, ETCD, build_command, load, medians, megabytes, output
 from database import Postgres
 from members import Cluster
 from page import PAGE, Random, WithDatabase, set_cost
@@ -78,21 +79,28 @@ def measure(set_up, given):
 
 def add_options(options):
     options.add_argument('--rows', default='', help='an expression for the set-ups')
-    options.add_argument('--seconds', type=int, default=60, help='the time of the puts; the gets have a sixth (60)')
+    options.add_argument('--rounds', type=int, default=3, help='how often each set-up is started and measured (3)')
+    options.add_argument('--seconds', type=int, default=42, help='the time of the puts; the gets have a sixth (42)')
     options.add_argument('--warm-up', type=int, default=40, help='seconds of puts before; the gets have a quarter (40)')
 
 
 def run(given):
-    @cache
-    def etcd(size):
-        return measure(partial(members, ETCD, size), given)
+    def medians_of(name):
+        puts, gets, memory = zip(*runs[name])
+        return medians(puts), medians(gets), median(memory)
 
     build_command()
     output([COMMAND, 'prepare'])
-    for name, set_up in SET_UPS.items():
-        if not re.search(given.rows, name):
-            continue
-        puts, gets, memory = zip(measure(set_up, given), etcd(3 if name == THREE else 1))
+    # The names of the wanted set-ups, and the sizes of etcd with which they are compared.
+    sizes = {name: 3 if name == THREE else 1 for name in SET_UPS if re.search(given.rows, name)}
+    set_ups = {name: SET_UPS[name] for name in sizes} | {size: partial(members, ETCD, size) for size in sizes.values()}
+    runs = {name: [] for name in set_ups}
+    for _ in range(given.rounds):
+        for name, set_up in set_ups.items():
+            print(name if name in sizes else f'etcd, cluster size {name}', flush=True)
+            runs[name].append(measure(set_up, given))
+    for name, size in sizes.items():
+        puts, gets, memory = zip(medians_of(name), medians_of(size))
         PAGE.set('Sustained puts', name, rate_cells(*puts, True))
         PAGE.set('Sustained gets', name, rate_cells(*gets, True))
         if name in (ONE, THREE, DATABASE):
