@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,19 +28,8 @@ class ExitOnFailureTests {
 	@Test
 	void applicationExits(@TempDir Path directory) throws Exception {
 		Path closed = directory.resolve("closed");
-		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
-				System.getProperty("java.class.path"), Application.class.getName(), closed.toString())
-			.redirectErrorStream(true)
-			.redirectOutput(ProcessBuilder.Redirect.DISCARD)
-			.start();
-		try {
-			assertThat(process.waitFor(120, TimeUnit.SECONDS)).isTrue();
-			assertThat(process.exitValue()).isEqualTo(1);
-			assertThat(closed).exists();
-		}
-		finally {
-			process.destroyForcibly();
-		}
+		ChildProcess.java(Application.class).arguments(closed.toString()).run().expect(1);
+		assertThat(closed).exists();
 	}
 
 	/** The main class of an application, which only ends because of the failure. */

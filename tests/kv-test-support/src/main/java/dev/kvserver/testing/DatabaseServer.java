@@ -14,6 +14,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
@@ -39,7 +40,7 @@ public abstract class DatabaseServer implements AutoCloseable {
 
 	private final int port = Ports.reserve();
 
-	private @Nullable Process process;
+	private @Nullable ChildProcess process;
 
 	DatabaseServer() {
 		try {
@@ -107,7 +108,7 @@ public abstract class DatabaseServer implements AutoCloseable {
 
 	/** Starts the server with its data, and waits until it accepts connections. */
 	public void start() {
-		Process started = spawn(command());
+		ChildProcess started = spawn(command());
 		this.process = started;
 		Waiting.await("the database")
 			.ignoreExceptionsInstanceOf(IllegalStateException.class)
@@ -117,7 +118,7 @@ public abstract class DatabaseServer implements AutoCloseable {
 
 	/** Kills all processes of the server. */
 	public void crash() {
-		Process running = this.process;
+		ChildProcess running = this.process;
 		this.process = null;
 		if (running != null) {
 			kill(running);
@@ -125,31 +126,26 @@ public abstract class DatabaseServer implements AutoCloseable {
 	}
 
 	/** Ends the server without letting it save anything. */
-	void kill(Process server) {
-		server.destroyForcibly().onExit().join();
+	void kill(ChildProcess server) {
+		server.close();
 	}
 
 	/** Starts a program, as a user other than root, whom databases refuse. */
-	Process spawn(List<String> command) {
+	ChildProcess spawn(List<String> command) {
 		List<String> all = new ArrayList<>();
 		if ("root".equals(System.getProperty("user.name"))) {
 			all.addAll(List.of("setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups"));
 		}
 		all.addAll(command);
-		try {
-			ProcessBuilder builder = new ProcessBuilder(all).directory(this.directory.toFile())
-				.redirectErrorStream(true)
-				.redirectOutput(ProcessBuilder.Redirect.appendTo(this.directory.resolve("log").toFile()));
-			builder.environment().put("PGPASSWORD", PASSWORD);
-			return builder.start();
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
+		return ChildProcess.of(all)
+			.directory(this.directory)
+			.variables(Map.of("PGPASSWORD", PASSWORD))
+			.appendTo(this.directory.resolve("log"))
+			.start();
 	}
 
 	void run(String... command) {
-		requireSuccess(spawn(List.of(command)).onExit().join().exitValue() == 0);
+		requireSuccess(spawn(List.of(command)).awaitExit() == 0);
 	}
 
 	private void requireSuccess(boolean success) {

@@ -2,19 +2,14 @@ package dev.kvserver.testing;
 
 import java.lang.reflect.Constructor;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The tests of a decoder for bytes from the store. They give it mutations of valid
@@ -73,22 +68,13 @@ public abstract class DecoderFuzzing {
 
 	@Test
 	@Tag("integration")
-	void decoderSurvivesMutationsInFull(@TempDir Path directory) throws Exception {
-		Path output = directory.resolve("output");
-		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError", "-cp",
-				System.getProperty("java.class.path"), DecoderFuzzing.class.getName(), getClass().getName())
-			.redirectErrorStream(true)
-			.redirectOutput(output.toFile())
-			.start();
-		try {
-			if (!process.waitFor(5, TimeUnit.MINUTES) || process.exitValue() != 0) {
-				throw new AssertionError(new String(Files.readAllBytes(output), StandardCharsets.UTF_8));
-			}
-		}
-		finally {
-			process.destroyForcibly().waitFor();
-		}
+	void decoderSurvivesMutationsInFull() {
+		ChildProcess
+			.java(DecoderFuzzing.class, "-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+					"-XX:+ExitOnOutOfMemoryError")
+			.arguments(getClass().getName())
+			.run()
+			.expect(0);
 	}
 
 	/**

@@ -4,7 +4,6 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -60,15 +59,13 @@ final class HeapDump implements AutoCloseable {
 	}
 
 	private static void dumpOther(long pid, Path file) throws IOException {
-		String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-		Process process = new ProcessBuilder(jcmd, "-J-XX:TieredStopAtLevel=1", Long.toString(pid), "GC.heap_dump",
-				'"' + file.toString() + '"')
-			.redirectErrorStream(true)
-			.start();
-		String output = new String(process.getInputStream().readAllBytes(), Charset.defaultCharset());
-		if (process.onExit().join().exitValue() != 0 || !Files.exists(file)) {
+		ChildProcess.Result result = ChildProcess
+			.of(ChildProcess.jdkTool("jcmd"), "-J-XX:TieredStopAtLevel=1", Long.toString(pid), "GC.heap_dump",
+					'"' + file.toString() + '"')
+			.run();
+		if (result.exit() != 0 || !Files.exists(file)) {
 			Files.delete(file.getParent());
-			throw new AssertionError("The heap of process " + pid + " could not be dumped: " + output);
+			throw new AssertionError("The heap of process " + pid + " could not be dumped: " + result.output());
 		}
 	}
 

@@ -67,9 +67,9 @@ public final class Patroni extends DatabaseServer {
 
 	/** PostgreSQL would outlive Patroni. It may not be running, though. */
 	@Override
-	void kill(Process server) {
+	void kill(ChildProcess server) {
 		super.kill(server);
-		spawn(List.of(Postgres.program("pg_ctl"), "stop", "--pgdata=data", "--mode=immediate")).onExit().join();
+		spawn(List.of(Postgres.program("pg_ctl"), "stop", "--pgdata=data", "--mode=immediate")).awaitExit();
 	}
 
 	/** Waits until this node is the primary. */

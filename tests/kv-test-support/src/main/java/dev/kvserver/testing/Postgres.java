@@ -24,7 +24,7 @@ public final class Postgres extends DatabaseServer {
 
 	private final List<String> settings;
 
-	private final List<Process> poolers = new ArrayList<>();
+	private final List<ChildProcess> poolers = new ArrayList<>();
 
 	private Postgres(String... settings) {
 		this.settings = List.of(settings);
@@ -87,9 +87,11 @@ public final class Postgres extends DatabaseServer {
 
 	/** Unlike a kill, this signal also releases the shared memory. Nothing is saved. */
 	@Override
-	void kill(Process server) {
-		run("kill", "-QUIT", Long.toString(server.pid()));
-		server.onExit().join();
+	void kill(ChildProcess server) {
+		if (server.isAlive()) {
+			server.signal("QUIT");
+		}
+		server.awaitExit();
 	}
 
 	/**
@@ -171,7 +173,7 @@ public final class Postgres extends DatabaseServer {
 
 	@Override
 	public void close() {
-		this.poolers.forEach((pooler) -> pooler.destroyForcibly().onExit().join());
+		this.poolers.forEach(ChildProcess::close);
 		super.close();
 	}
 

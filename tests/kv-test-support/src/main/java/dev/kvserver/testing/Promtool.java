@@ -1,9 +1,6 @@
 package dev.kvserver.testing;
 
 import java.io.File;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,19 +19,14 @@ public final class Promtool {
 	}
 
 	/** Returns the complaints about a scrape. Each begins with the name of a metric. */
-	public static List<String> complaints(String scrape) throws IOException, InterruptedException {
+	public static List<String> complaints(String scrape) {
 		assumeTrue(
 				Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
 					.anyMatch((directory) -> Files.isExecutable(Path.of(directory, "promtool"))),
 				"promtool is not installed");
-		Process process = new ProcessBuilder("promtool", "check", "metrics").redirectErrorStream(true).start();
-		try (OutputStream input = process.getOutputStream()) {
-			input.write(scrape.getBytes(StandardCharsets.UTF_8));
-		}
-		String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-		int code = process.waitFor();
-		assertTrue(code == 0 || code == COMPLAINED, output);
-		return output.lines().toList();
+		ChildProcess.Result result = ChildProcess.of("promtool", "check", "metrics").input(scrape).run();
+		assertTrue(result.exit() == 0 || result.exit() == COMPLAINED, result.output());
+		return result.output().lines().toList();
 	}
 
 }

@@ -1,17 +1,14 @@
 package dev.kvserver.client;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import dev.kvserver.testing.ChildProcess;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Keys;
@@ -40,23 +37,12 @@ class ClientHeapTests {
 	private static final int LARGE = 70;
 
 	@Test
-	void clientReadsInPartsOrNamesItsLimit(@TempDir Path directory) throws Exception {
-		Path log = directory.resolve("log");
+	void clientReadsInPartsOrNamesItsLimit() throws Exception {
 		try (TestServer server = new TestServer()) {
-			Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-					"-Xmx64m", "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1", "-cp",
-					System.getProperty("java.class.path"), Reader.class.getName(),
-					System.getProperty("kv.endpoint", server.endpoint()))
-				.redirectErrorStream(true)
-				.redirectOutput(log.toFile())
-				.start();
-			try {
-				assertThat(process.waitFor(5, TimeUnit.MINUTES)).isTrue();
-				assertThat(process.exitValue()).as(Files.readString(log)).isZero();
-			}
-			finally {
-				process.destroyForcibly();
-			}
+			ChildProcess.java(Reader.class, "-Xmx64m", "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1")
+				.arguments(System.getProperty("kv.endpoint", server.endpoint()))
+				.run()
+				.expect(0);
 		}
 	}
 

@@ -1,8 +1,8 @@
 package dev.kvserver.test;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,13 +15,7 @@ class TemporaryFilesIT {
 
 	@Test
 	void noneRemainsEvenWithoutShutdownHooks(@TempDir Path temporary) throws Exception {
-		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + temporary, "-cp",
-				System.getProperty("java.class.path"), Halting.class.getName())
-			.redirectErrorStream(true)
-			.start();
-		String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-		assertThat(process.waitFor()).as("%s", output).isZero();
+		ChildProcess.java(Halting.class, "-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + temporary).run().expect(0);
 		assertThat(temporary).isEmptyDirectory();
 	}
 

@@ -1,12 +1,12 @@
 package dev.kvserver.security;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.testing.ChildProcess;
 import io.grpc.Metadata;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
@@ -86,17 +86,11 @@ class SecuredEtcdctlTests {
 	}
 
 	private static String etcdctl(List<String> flags, String... arguments) throws Exception {
-		List<String> command = new ArrayList<>(
-				List.of(System.getProperty("kv.etcdctl"), "--command-timeout=60s", "--dial-timeout=60s"));
-		command.addAll(flags);
-		command.addAll(List.of(arguments));
-		Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-		try {
-			return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-		}
-		finally {
-			process.destroyForcibly().waitFor();
-		}
+		return ChildProcess.of(System.getProperty("kv.etcdctl"), "--command-timeout=60s", "--dial-timeout=60s")
+			.arguments(flags)
+			.arguments(arguments)
+			.run()
+			.output();
 	}
 
 	@Configuration(proxyBeanMethods = false)

@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -144,19 +145,14 @@ class WithAndWithoutStarterTests {
 		String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
 			.filter((entry) -> !new File(entry).getName().matches(absent))
 			.collect(Collectors.joining(File.pathSeparator));
-		List<String> command = new ArrayList<>(List.of(
-				Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
-				"-XX:+UseSerialGC", "-cp", classPath, ObservedApplication.class.getName(), "--server.address=127.0.0.1",
-				"--server.port=0", "--logging.pattern.console=%m%n", "--kv.server.listen.addresses=127.0.0.1:0"));
-		command.addAll(List.of(arguments));
-		Process process = new ProcessBuilder(command).redirectErrorStream(true)
-			.redirectOutput(this.log.toFile())
-			.start();
-		try {
-			return process.waitFor();
-		}
-		finally {
-			process.destroyForcibly();
+		try (ChildProcess process = ChildProcess
+			.java(classPath, ObservedApplication.class, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+			.arguments("--server.address=127.0.0.1", "--server.port=0", "--logging.pattern.console=%m%n",
+					"--kv.server.listen.addresses=127.0.0.1:0")
+			.arguments(arguments)
+			.logTo(this.log)
+			.start()) {
+			return process.awaitExit();
 		}
 	}
 

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 
+import dev.kvserver.testing.ChildProcess;
+
 /**
  * The driver, which the script {@code run} starts. All set-ups are up at the same time,
  * and take turns in each row. It prints a line for each metric of a cell.
@@ -167,7 +169,7 @@ public final class Comparison {
 	/** One survivor writes and evicts, and the other reads through its cache. */
 	private static void kill(Column column) throws Exception {
 		List<Instance> survivors = new ArrayList<>();
-		Process leader = null;
+		ChildProcess leader = null;
 		for (Instance instance : column.instances()) {
 			if (leader == null && instance.ask("leads")[0] == 1) {
 				leader = instance.process();
@@ -179,7 +181,7 @@ public final class Comparison {
 		Future<long[]> writer = survivors.get(0).send("write-and-evict", KILL);
 		Future<long[]> reader = survivors.get(1).send("observe", KILL);
 		Load.pause(BEFORE_KILL.toNanos());
-		((leader != null) ? leader : column.processes().redisPrimary()).destroyForcibly();
+		((leader != null) ? leader : column.processes().redisPrimary()).handle().destroyForcibly();
 		long[] writes = Instance.await(writer);
 		column.write("KILL", "writes", writes[0]);
 		column.write("KILL", "lost_writes", writes[1]);
@@ -195,7 +197,7 @@ public final class Comparison {
 		instances.get(holder).ask("hold");
 		Future<long[]> successor = instances.get(holder + 1).send("hold", Duration.ZERO);
 		long begin = System.nanoTime();
-		instances.get(holder).process().destroyForcibly();
+		instances.get(holder).process().handle().destroyForcibly();
 		Instance.await(successor);
 		column.write("KILL_HOLDER", "wait_nanos", System.nanoTime() - begin);
 	}

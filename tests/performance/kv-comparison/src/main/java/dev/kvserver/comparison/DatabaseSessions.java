@@ -9,6 +9,7 @@ import java.util.List;
 
 import javax.sql.DataSource;
 
+import dev.kvserver.testing.ChildProcess;
 import dev.kvserver.testing.DatabaseServer;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -76,17 +77,17 @@ public final class DatabaseSessions {
 				long beginNanos = System.nanoTime();
 				Instance instance = start(processes, "kv", url, properties);
 				double seconds = (System.nanoTime() - beginNanos) / 1e9;
-				Process process = instance.process();
-				double cpuSeconds = process.info().totalCpuDuration().orElseThrow().toMillis() / 1e3;
+				ChildProcess process = instance.process();
+				double cpuSeconds = process.handle().info().totalCpuDuration().orElseThrow().toMillis() / 1e3;
 				long sessions = instance.ask("visitors " + action)[0];
 				System.out.printf("%s: start %.1f s, CPU %.1f s, %s %,d sessions, %d MB resident at most%n", row,
 						seconds, cpuSeconds, action, sessions, peakMegabytes(process));
-				process.destroyForcibly().waitFor();
+				process.close();
 			}
 		}
 	}
 
-	private static long peakMegabytes(Process process) throws IOException {
+	private static long peakMegabytes(ChildProcess process) throws IOException {
 		String status = Files.readString(Path.of("/proc/" + process.pid() + "/status"));
 		return Long.parseLong(status.replaceFirst("(?s).*VmHWM:\\s*(\\d+).*", "$1")) >> 10;
 	}

@@ -1,12 +1,13 @@
 package dev.kvserver.comparison;
 
-import java.io.BufferedReader;
-import java.io.BufferedWriter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+
+import dev.kvserver.testing.ChildProcess;
 
 /**
  * The driver's side of a {@link ComparisonApplication}.
@@ -14,21 +15,19 @@ import java.util.concurrent.TimeUnit;
 final class Instance {
 
 	/** Its JVM. */
-	private final Process process;
+	private final ChildProcess process;
 
-	Instance(Process process) {
+	Instance(ChildProcess process) {
 		this.process = process;
 	}
 
-	Process process() {
+	ChildProcess process() {
 		return this.process;
 	}
 
 	/** Sends a command. The previous one must have its response. */
 	Future<long[]> send(String command, Duration time) throws IOException {
-		BufferedWriter input = this.process.outputWriter();
-		input.write(command + " " + time.toNanos() + "\n");
-		input.flush();
+		this.process.writeLine(command + " " + time.toNanos());
 		return Load.start(this::receive);
 	}
 
@@ -40,17 +39,12 @@ final class Instance {
 		return response.get(10, TimeUnit.MINUTES);
 	}
 
-	private long[] receive() throws IOException {
-		BufferedReader output = this.process.inputReader();
-		for (String line = output.readLine(); line != null; line = output.readLine()) {
-			if (line.startsWith(ComparisonApplication.RESPONSE)) {
-				return Arrays.stream(line.substring(1).split(" "))
-					.filter((number) -> !number.isEmpty())
-					.mapToLong(Long::parseLong)
-					.toArray();
-			}
-		}
-		throw new IOException("The application has exited");
+	private long[] receive() {
+		List<String> lines = this.process.readUntil((line) -> line.startsWith(ComparisonApplication.RESPONSE));
+		return Arrays.stream(lines.get(lines.size() - 1).substring(1).split(" "))
+			.filter((number) -> !number.isEmpty())
+			.mapToLong(Long::parseLong)
+			.toArray();
 	}
 
 }

@@ -12,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import dev.kvserver.testing.ChildProcess;
 import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Postgres;
 import org.jspecify.annotations.Nullable;
@@ -43,11 +44,11 @@ final class Processes implements AutoCloseable {
 
 	private final Path data;
 
-	private final List<Process> all = new CopyOnWriteArrayList<>();
+	private final List<ChildProcess> all = new ArrayList<>();
 
-	private final List<Process> jvms = new ArrayList<>();
+	private final List<ChildProcess> jvms = new ArrayList<>();
 
-	private final List<Process> redis = new ArrayList<>();
+	private final List<ChildProcess> redis = new ArrayList<>();
 
 	private final List<Path> compilers = new ArrayList<>();
 
@@ -65,10 +66,7 @@ final class Processes implements AutoCloseable {
 		FileSystemUtils.deleteRecursively(directory);
 		this.directory = directory.toAbsolutePath();
 		this.data = Files.createDirectories(this.directory.resolve("data"));
-		Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-			this.all.forEach(Process::destroyForcibly);
-			this.cleanUps.forEach(Runnable::run);
-		}));
+		Runtime.getRuntime().addShutdownHook(new Thread(() -> this.cleanUps.forEach(Runnable::run)));
 	}
 
 	Path newDirectory() throws IOException {
@@ -78,17 +76,14 @@ final class Processes implements AutoCloseable {
 	/** Starts the application with properties such as {@code a=b}. Does not wait. */
 	Instance application(String profile, String... properties) throws IOException {
 		Path log = this.directory.resolve("application-" + this.all.size() + ".log");
-		List<String> command = new ArrayList<>();
-		command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-		command.addAll(List.of(JVM_OPTIONS.split("\\s+")));
-		command.addAll(this.jvmOptions);
-		command.addAll(List.of("-cp", System.getProperty("java.class.path"), ComparisonApplication.class.getName(),
-				"--spring.profiles.active=" + profile, "--logging.file.name=" + log,
-				"--comparison.database=" + this.data.resolve("database").toUri()));
-		for (String property : properties) {
-			command.add("--" + property);
-		}
-		Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
+		String[] options = Stream.concat(Stream.of(JVM_OPTIONS.split("\\s+")), this.jvmOptions.stream())
+			.toArray(String[]::new);
+		ChildProcess process = ChildProcess.java(ComparisonApplication.class, options)
+			.arguments("--spring.profiles.active=" + profile, "--logging.file.name=" + log,
+					"--comparison.database=" + this.data.resolve("database").toUri())
+			.arguments(Stream.of(properties).map((property) -> "--" + property).toList())
+			.errorsTo(log)
+			.timeout(Duration.ofHours(1))
 			.start();
 		this.all.add(process);
 		this.jvms.add(process);
@@ -102,9 +97,9 @@ final class Processes implements AutoCloseable {
 		Files.writeString(home.resolve("redis.conf"), "bind %s\nport %d\n%s\n".formatted(HOST, port, configuration));
 		List<String> command = sentinel ? List.of("redis-server", "redis.conf", "--sentinel")
 				: List.of("redis-server", "redis.conf");
-		Process process = new ProcessBuilder(command).directory(home.toFile())
-			.redirectErrorStream(true)
-			.redirectOutput(this.directory.resolve("redis-" + this.all.size() + ".log").toFile())
+		ChildProcess process = ChildProcess.of(command)
+			.directory(home)
+			.logTo(this.directory.resolve("redis-" + this.all.size() + ".log"))
 			.start();
 		this.all.add(process);
 		this.redis.add(process);
@@ -119,13 +114,14 @@ final class Processes implements AutoCloseable {
 
 	/** Starts a member of etcd. Does not wait. */
 	void etcd(String name, String clientUrl, String peerUrl, String cluster) throws IOException {
-		this.all.add(new ProcessBuilder("../../system/kv-conformance/etcd/bin/etcd", "--name=" + name,
-				"--data-dir=" + newDirectory(), "--listen-client-urls=" + clientUrl,
-				"--advertise-client-urls=" + clientUrl, "--listen-peer-urls=" + peerUrl,
-				"--initial-advertise-peer-urls=" + peerUrl, "--initial-cluster=" + cluster)
-			.redirectErrorStream(true)
-			.redirectOutput(this.directory.resolve("etcd-" + name + ".log").toFile())
-			.start());
+		this.all.add(
+				ChildProcess
+					.of("../../system/kv-conformance/etcd/bin/etcd", "--name=" + name, "--data-dir=" + newDirectory(),
+							"--listen-client-urls=" + clientUrl, "--advertise-client-urls=" + clientUrl,
+							"--listen-peer-urls=" + peerUrl, "--initial-advertise-peer-urls=" + peerUrl,
+							"--initial-cluster=" + cluster)
+					.logTo(this.directory.resolve("etcd-" + name + ".log"))
+					.start());
 	}
 
 	/**
@@ -171,19 +167,20 @@ final class Processes implements AutoCloseable {
 	}
 
 	/** The primary, which was started first. */
-	Process redisPrimary() {
+	ChildProcess redisPrimary() {
 		return this.redis.get(0);
 	}
 
 	/** Whether a fork of Redis writes a snapshot. */
 	boolean isRedisSaving() {
-		return this.redis.stream().anyMatch((process) -> process.children().findAny().isPresent());
+		return this.redis.stream().anyMatch((process) -> process.handle().children().findAny().isPresent());
 	}
 
 	/** The processor time of all living processes so far. */
 	long cpuNanos() {
 		return Stream
-			.concat(this.all.stream().map(Process::toHandle), this.databases.stream().flatMap(ProcessHandle::children))
+			.concat(this.all.stream().map(ChildProcess::handle),
+					this.databases.stream().flatMap(ProcessHandle::children))
 			.mapToLong((process) -> process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
 			.sum();
 	}
@@ -191,7 +188,7 @@ final class Processes implements AutoCloseable {
 	/** The part of the processor time that JIT compilers have used. */
 	long compilerNanos() throws IOException {
 		if (this.compilers.isEmpty()) {
-			for (Process jvm : this.jvms) {
+			for (ChildProcess jvm : this.jvms) {
 				try (Stream<Path> threads = Files.list(Path.of("/proc/" + jvm.pid() + "/task"))) {
 					threads.filter((thread) -> contains(thread.resolve("comm"), " CompilerThre"))
 						.forEach(this.compilers::add);
@@ -225,13 +222,13 @@ final class Processes implements AutoCloseable {
 	 */
 	@Override
 	public void close() throws IOException {
-		this.jvms.forEach(Process::destroy);
-		for (Process jvm : this.jvms) {
-			jvm.onExit().completeOnTimeout(jvm, 5, TimeUnit.SECONDS).join();
+		this.jvms.forEach((jvm) -> jvm.handle().destroy());
+		for (ChildProcess jvm : this.jvms) {
+			jvm.handle().onExit().completeOnTimeout(jvm.handle(), 5, TimeUnit.SECONDS).join();
 		}
-		for (Process process : this.all) {
-			List<ProcessHandle> forks = process.descendants().toList();
-			process.destroyForcibly().onExit().join();
+		for (ChildProcess process : this.all) {
+			List<ProcessHandle> forks = process.handle().descendants().toList();
+			process.close();
 			forks.forEach(ProcessHandle::destroyForcibly);
 		}
 		this.cleanUps.forEach(Runnable::run);

@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
+import dev.kvserver.testing.ChildProcess;
 import dev.kvserver.testing.LeakCheck;
 import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Postgres;
@@ -117,22 +118,19 @@ class FloodTests {
 	@Tag("floods")
 	void onEtcd(@TempDir Path directory) throws Exception {
 		String url = "http://" + this.network + "1:23790";
-		Process etcd = new ProcessBuilder(System.getProperty("kv.etcd", "../kv-conformance/etcd/bin/etcd"),
-				"--data-dir=" + directory, "--listen-client-urls=" + url, "--advertise-client-urls=" + url,
-				"--listen-peer-urls=http://" + this.network + "1:23800", "--quota-backend-bytes=" + (1 << 30),
-				"--auto-compaction-retention=5s")
-			.redirectErrorStream(true)
-			.redirectOutput(Path.of("target", "etcd.log").toFile())
+		ChildProcess etcd = ChildProcess
+			.of(System.getProperty("kv.etcd", "../kv-conformance/etcd/bin/etcd"), "--data-dir=" + directory,
+					"--listen-client-urls=" + url, "--advertise-client-urls=" + url,
+					"--listen-peer-urls=http://" + this.network + "1:23800", "--quota-backend-bytes=" + (1 << 30),
+					"--auto-compaction-retention=5s")
+			.logTo(Path.of("target", "etcd.log"))
 			.start();
-		try {
+		try (etcd) {
 			for (int host = 1; host <= 2; host++) {
 				start("etcd-client-" + host, host, "--kv.server.mode=external", "--kv.client.endpoints=" + url,
 						"--kv.client.budgets.sessions=9MB", "--kv.client.budgets.caches=9MB");
 			}
 			flood("etcd-client-2-restarted");
-		}
-		finally {
-			etcd.destroyForcibly().waitFor();
 		}
 	}
 

@@ -1,18 +1,13 @@
 package dev.kvserver.flood;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
+import dev.kvserver.testing.ChildProcess;
 import dev.kvserver.testing.LeakCheck;
 import tools.jackson.databind.json.JsonMapper;
 
-import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** One run of the application in a JVM with 256 MB, which ends if they are not enough. */
@@ -28,24 +23,22 @@ final class Instance {
 
 	private final List<String> arguments;
 
-	private final Process process;
+	private final ChildProcess process;
 
 	private volatile boolean stopped;
 
 	/** Starts the process, and does not wait for it. */
-	Instance(String name, String host, int compilerLevel, List<String> arguments) throws IOException {
+	Instance(String name, String host, int compilerLevel, List<String> arguments) {
 		this.host = host;
 		this.log = Path.of("target", name + ".log");
 		this.compilerLevel = compilerLevel;
 		this.arguments = arguments;
-		List<String> command = new ArrayList<>(
-				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m",
-						"-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=" + compilerLevel,
-						"-XX:MetaspaceSize=256m", "-cp", System.getProperty("java.class.path"),
-						ShopApplication.class.getName(), "--server.address=" + host, "--server.port=" + WEB_PORT));
-		command.addAll(arguments);
-		this.process = new ProcessBuilder(command).redirectErrorStream(true)
-			.redirectOutput(Redirect.to(this.log.toFile()))
+		this.process = ChildProcess
+			.java(ShopApplication.class, "-Xmx256m", "-XX:+ExitOnOutOfMemoryError",
+					"-XX:TieredStopAtLevel=" + compilerLevel, "-XX:MetaspaceSize=256m")
+			.arguments("--server.address=" + host, "--server.port=" + WEB_PORT)
+			.arguments(arguments)
+			.logTo(this.log)
 			.start();
 	}
 
@@ -54,12 +47,7 @@ final class Instance {
 	}
 
 	String log() {
-		try {
-			return Files.readString(this.log);
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
+		return this.process.output();
 	}
 
 	boolean hasStarted() {
@@ -82,17 +70,15 @@ final class Instance {
 	}
 
 	/** Shuts the application down, and starts it again with the same data. */
-	Instance restart(String name) throws IOException {
+	Instance restart(String name) {
 		this.stopped = true;
-		// Process.destroy() would close the input, and so halt the application.
-		this.process.toHandle().destroy();
-		await("the shutdown").until(() -> !this.process.isAlive());
+		this.process.terminate();
 		return new Instance(name, this.host, this.compilerLevel, this.arguments);
 	}
 
-	void kill() throws InterruptedException {
+	void kill() {
 		this.stopped = true;
-		this.process.destroyForcibly().waitFor();
+		this.process.close();
 	}
 
 	@Override

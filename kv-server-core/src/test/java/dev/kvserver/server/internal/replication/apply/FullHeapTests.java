@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,20 +47,10 @@ class FullHeapTests {
 
 	@Test
 	void entriesNeedLittleMoreMemoryThanTheStateHasCounted(@TempDir Path directory) throws Exception {
-		Path output = directory.resolve("output");
-		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-Xmx48m", "-XX:+UseG1GC", "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
-				FullHeapTests.class.getName(), directory.toString())
-			.redirectErrorStream(true)
-			.redirectOutput(output.toFile())
-			.start();
-		try {
-			int status = process.waitFor();
-			assertThat(status).as(Files.readString(output)).isZero();
-		}
-		finally {
-			process.destroyForcibly().waitFor();
-		}
+		ChildProcess.java(FullHeapTests.class, "-Xmx48m", "-XX:+UseG1GC", "-XX:TieredStopAtLevel=1")
+			.arguments(directory.toString())
+			.run()
+			.expect(0);
 	}
 
 	public static void main(String[] arguments) throws IOException {

@@ -6,8 +6,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.testing.ChildProcess;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
@@ -46,13 +46,9 @@ class LockFilesTests {
 	}
 
 	private static boolean isLockedForOthers(Path file) throws Exception {
-		Process other = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
-				location(), Other.class.getName(), file.toString())
-			.inheritIO()
-			.start();
-		assertThat(other.waitFor(60, TimeUnit.SECONDS)).isTrue();
-		assertThat(other.exitValue()).isIn(0, HELD);
-		return other.exitValue() == HELD;
+		ChildProcess.Result other = ChildProcess.java(location(), Other.class).arguments(file.toString()).run();
+		assertThat(other.exit()).as(other.output()).isIn(0, HELD);
+		return other.exit() == HELD;
 	}
 
 	private static String location() throws URISyntaxException {

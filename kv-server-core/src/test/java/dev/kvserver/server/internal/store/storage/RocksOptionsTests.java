@@ -1,13 +1,13 @@
 package dev.kvserver.server.internal.store.storage;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
 import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,13 +21,10 @@ class RocksOptionsTests {
 	@CsvSource({ "256m, 16, 4", "2g, 64, 16" })
 	void nativeMemoryFollowsTheHeap(String heap, long cacheMegabytes, long bufferMegabytes, @TempDir Path directory)
 			throws Exception {
-		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-Xmx" + heap, "-XX:+UseG1GC", "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
-				Opener.class.getName(), directory.toString())
-			.redirectErrorStream(true)
-			.start();
-		String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-		assertThat(process.waitFor()).as(output).isZero();
+		ChildProcess.java(Opener.class, "-Xmx" + heap, "-XX:+UseG1GC", "-XX:TieredStopAtLevel=1")
+			.arguments(directory.toString())
+			.run()
+			.expect(0);
 		assertThat(directory.resolve("caches"))
 			.hasContent(List.of(cacheMegabytes << 20, cacheMegabytes << 20).toString());
 		try (Stream<Path> files = Files.list(directory)) {

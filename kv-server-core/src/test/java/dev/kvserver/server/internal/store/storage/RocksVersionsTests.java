@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import dev.kvserver.testing.ChildProcess;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -92,15 +93,12 @@ class RocksVersionsTests {
 		RocksLibrary.load();
 		assertThat(RocksVersion.running()).isEqualTo(RocksVersion.OLDEST);
 		for (int round = 0; round < 4; round += 2) {
-			Process current = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-					"-XX:TieredStopAtLevel=1", "-cp",
-					System.getProperty("kv.rocksdb.current") + File.pathSeparator
-							+ System.getProperty("java.class.path"),
-					Round.class.getName(), this.directory.toString(), Integer.toString(round))
-				.redirectErrorStream(true)
-				.start();
-			String output = new String(current.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-			assertThat(current.waitFor()).as("%s", output).isZero();
+			String classPath = System.getProperty("kv.rocksdb.current") + File.pathSeparator
+					+ System.getProperty("java.class.path");
+			ChildProcess.java(classPath, Round.class, "-XX:TieredStopAtLevel=1")
+				.arguments(this.directory.toString(), Integer.toString(round))
+				.run()
+				.expect(0);
 			assertThat(RocksVersion.writerOf(this.directory.resolve("db"))).isNotNull()
 				.isNotEqualTo(RocksVersion.OLDEST);
 			Round.play(this.directory, round + 1);

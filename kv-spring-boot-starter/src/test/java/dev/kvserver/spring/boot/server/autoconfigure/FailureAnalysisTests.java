@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 import java.util.zip.CRC32C;
 
 import dev.kvserver.api.internal.format.Build;
@@ -18,6 +18,7 @@ import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -296,26 +297,16 @@ class FailureAnalysisTests {
 	}
 
 	/** Returns the output of an application that cannot start. */
-	private static String failInAnotherJvm(Path directory, Path libraries, String address) throws Exception {
-		Path output = directory.resolve("output");
-		ProcessBuilder java = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-Djava.library.path=" + directory, "-Dspring.docker.compose.enabled=false",
-				"-Dspring.devtools.restart.enabled=false", "-XX:ActiveProcessorCount=2", "-XX:TieredStopAtLevel=1",
-				"-cp", System.getProperty("java.class.path"), Application.class.getName(),
-				"--kv.server.listen.addresses=" + address, "--kv.server.store.data-dir=" + directory.resolve("data"),
-				"--logging.level.dev.kvserver.spring.boot=debug")
-			.redirectErrorStream(true)
-			.redirectOutput(output.toFile());
-		java.environment().put("ROCKSDB_SHAREDLIB_DIR", libraries.toString());
-		Process process = java.start();
-		try {
-			assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
-		}
-		finally {
-			process.destroyForcibly();
-		}
-		assertThat(process.exitValue()).isOne();
-		return Files.readString(output);
+	private static String failInAnotherJvm(Path directory, Path libraries, String address) {
+		return ChildProcess
+			.java(Application.class, "-Djava.library.path=" + directory, "-Dspring.docker.compose.enabled=false",
+					"-Dspring.devtools.restart.enabled=false", "-XX:ActiveProcessorCount=2", "-XX:TieredStopAtLevel=1")
+			.arguments("--kv.server.listen.addresses=" + address,
+					"--kv.server.store.data-dir=" + directory.resolve("data"),
+					"--logging.level.dev.kvserver.spring.boot=debug")
+			.variables(Map.of("ROCKSDB_SHAREDLIB_DIR", libraries.toString()))
+			.run()
+			.expect(1);
 	}
 
 	private static void assertThatItDoesNotStart(String... properties) {

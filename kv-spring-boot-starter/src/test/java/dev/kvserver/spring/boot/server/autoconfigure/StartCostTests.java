@@ -3,9 +3,9 @@ package dev.kvserver.spring.boot.server.autoconfigure;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.DescriptorProtos;
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,23 +33,13 @@ class StartCostTests {
 	}
 
 	private static List<String> loadedClasses(Path directory) throws Exception {
-		Path output = directory.resolve("output");
-		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-Xlog:class+load:file=classes:none", "-XX:TieredStopAtLevel=1",
-				"-Dspring.devtools.restart.enabled=false", "-cp", System.getProperty("java.class.path"),
-				Application.class.getName(), "--spring.main.web-application-type=none",
-				"--kv.server.listen.addresses=127.0.0.1:0")
-			.directory(directory.toFile())
-			.redirectErrorStream(true)
-			.redirectOutput(output.toFile())
-			.start();
-		try {
-			assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
-		}
-		finally {
-			process.destroyForcibly();
-		}
-		assertThat(process.exitValue()).as(Files.readString(output)).isZero();
+		ChildProcess
+			.java(Application.class, "-Xlog:class+load:file=classes:none", "-XX:TieredStopAtLevel=1",
+					"-Dspring.devtools.restart.enabled=false")
+			.arguments("--spring.main.web-application-type=none", "--kv.server.listen.addresses=127.0.0.1:0")
+			.directory(directory)
+			.run()
+			.expect(0);
 		return Files.readAllLines(directory.resolve("classes")).stream().map((line) -> line.split(" ", 2)[0]).toList();
 	}
 

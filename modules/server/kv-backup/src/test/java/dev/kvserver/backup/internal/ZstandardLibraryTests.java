@@ -1,7 +1,6 @@
 package dev.kvserver.backup.internal;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 
@@ -13,6 +12,7 @@ import dev.kvserver.server.internal.shared.backup.StorePosition;
 import dev.kvserver.server.internal.shared.backup.TimedPosition;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,15 +35,11 @@ class ZstandardLibraryTests {
 		assertThat(run(Server.class, directory.resolve("missing"), directory, 1)).contains(REMEDY);
 	}
 
-	private static String run(Class<?> main, Path folder, Path directory, int exitCode) throws Exception {
-		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-XX:TieredStopAtLevel=1", "-DZstdTempFolder=" + folder, "-cp", System.getProperty("java.class.path"),
-				main.getName(), directory.toString())
-			.redirectErrorStream(true)
-			.start();
-		String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-		assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
-		return output;
+	private static String run(Class<?> main, Path folder, Path directory, int exitCode) {
+		return ChildProcess.java(main, "-XX:TieredStopAtLevel=1", "-DZstdTempFolder=" + folder)
+			.arguments(directory.toString())
+			.run()
+			.expect(exitCode);
 	}
 
 	static final class Server {

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,12 +24,11 @@ class AddressCacheTests {
 
 	@Test
 	void newAddressOfAHostIsUsedAtOnce(@TempDir Path directory) throws IOException {
-		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-D" + HOSTS_FILE + "=" + directory.resolve("hosts"), "-cp", System.getProperty("java.class.path"),
-				AddressCacheTests.class.getName())
-			.redirectError(ProcessBuilder.Redirect.INHERIT)
-			.start();
-		assertThat(process.getInputStream().readAllBytes()).asString().isEqualTo("10.0.0.1 10.0.0.2 ");
+		ChildProcess.Result result = ChildProcess
+			.java(AddressCacheTests.class, "-D" + HOSTS_FILE + "=" + directory.resolve("hosts"))
+			.separateErrors()
+			.run();
+		assertThat(result.output()).as(result.errors()).isEqualTo("10.0.0.1 10.0.0.2 ");
 	}
 
 	/** Prints the address of a host before and after it changes. */

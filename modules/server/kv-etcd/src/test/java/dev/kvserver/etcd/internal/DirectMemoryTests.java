@@ -24,6 +24,7 @@ import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.testing.ChildProcess;
 import dev.kvserver.testing.Ports;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -49,7 +50,7 @@ class DirectMemoryTests {
 	/** Together, these values are larger than the direct memory. */
 	private static final List<ByteString> VALUES = IntStream.range(0, 12).mapToObj(DirectMemoryTests::value).toList();
 
-	private final List<Process> processes = new ArrayList<>();
+	private final List<ChildProcess> processes = new ArrayList<>();
 
 	private final int port = Ports.reserve();
 
@@ -58,7 +59,7 @@ class DirectMemoryTests {
 
 	@AfterEach
 	void kill() {
-		this.processes.forEach((process) -> process.destroyForcibly().onExit().join());
+		this.processes.forEach(ChildProcess::close);
 	}
 
 	@Test
@@ -132,16 +133,17 @@ class DirectMemoryTests {
 	}
 
 	private void runClient() throws IOException, InterruptedException {
-		int code = launch("client", Client.class, List.of(Integer.toString(this.port))).waitFor();
+		int code = launch("client", Client.class, List.of(Integer.toString(this.port))).awaitExit();
 		assertThat(code).as(Files.readString(log("client"))).isZero();
 	}
 
-	private Process launch(String name, Class<?> main, List<String> arguments) throws IOException {
-		ProcessBuilder builder = new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-Xmx2g",
-				"-XX:MaxDirectMemorySize=10M", "-XX:ActiveProcessorCount=16", "-XX:+UseSerialGC",
-				"-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), main.getName());
-		builder.command().addAll(arguments);
-		Process process = builder.redirectErrorStream(true).redirectOutput(log(name).toFile()).start();
+	private ChildProcess launch(String name, Class<?> main, List<String> arguments) throws IOException {
+		ChildProcess process = ChildProcess
+			.java(main, "-Xmx2g", "-XX:MaxDirectMemorySize=10M", "-XX:ActiveProcessorCount=16", "-XX:+UseSerialGC",
+					"-XX:TieredStopAtLevel=1")
+			.arguments(arguments)
+			.logTo(log(name))
+			.start();
 		this.processes.add(process);
 		return process;
 	}

@@ -25,6 +25,7 @@ import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.internal.shared.tls.SelfSigned;
+import dev.kvserver.testing.ChildProcess;
 import dev.kvserver.testing.Ports;
 import io.grpc.TlsChannelCredentials;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -48,21 +48,10 @@ class UnderscoreHostsTests {
 	@ValueSource(booleans = { true, false })
 	void memberJoinsAndServesAClientWithTls(boolean certificate, @TempDir Path directory) throws Exception {
 		Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost stack_etcd_1 stack_etcd_2\n");
-		Path output = directory.resolve("output");
-		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-XX:TieredStopAtLevel=1", "-Djdk.net.hosts.file=" + hosts, "-cp",
-				System.getProperty("java.class.path"), UnderscoreHostsTests.class.getName(), directory.toString(),
-				String.valueOf(certificate))
-			.redirectErrorStream(true)
-			.redirectOutput(output.toFile())
-			.start();
-		try {
-			await("the end of the process").until(() -> !process.isAlive());
-			assertThat(process.exitValue()).as(Files.readString(output)).isZero();
-		}
-		finally {
-			process.destroyForcibly();
-		}
+		ChildProcess.java(UnderscoreHostsTests.class, "-XX:TieredStopAtLevel=1", "-Djdk.net.hosts.file=" + hosts)
+			.arguments(directory.toString(), String.valueOf(certificate))
+			.run()
+			.expect(0);
 	}
 
 	/** Exits with 0 if a client of the second member reads what the first one had. */

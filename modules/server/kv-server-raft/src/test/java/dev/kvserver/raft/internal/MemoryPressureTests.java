@@ -1,11 +1,9 @@
 package dev.kvserver.raft.internal;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 import com.google.common.io.Closer;
@@ -25,6 +23,7 @@ import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.testing.ChildProcess;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -83,7 +82,7 @@ class MemoryPressureTests {
 			});
 		}
 		assertThat(kv.range(COUNT).getCount()).isEqualTo(keys);
-		first.process.destroyForcibly().waitFor();
+		first.process.close();
 
 		Application second = new Application(directory.toString(), Long.toString(MemoryPlan.SMALL_BYTES));
 		KVGrpc.KVBlockingStub again = KVGrpc.newBlockingStub(second.connect());
@@ -112,7 +111,7 @@ class MemoryPressureTests {
 				.build());
 			return again.put(PutRequest.newBuilder().setKey(LARGE).build()).hasHeader();
 		});
-		second.process.destroyForcibly().waitFor();
+		second.process.close();
 	}
 
 	private static void useLargestRequests(ManagedChannel channel) throws Exception {
@@ -191,22 +190,21 @@ class MemoryPressureTests {
 	/** The process of the application. */
 	private final class Application {
 
-		private final Process process;
+		private final ChildProcess process;
 
 		private final int port;
 
 		private final int peerPort;
 
 		Application(String... arguments) throws IOException {
-			List<String> command = new ArrayList<>(
-					List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx128m",
-							"-XX:+UseG1GC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError", "-cp",
-							System.getProperty("java.class.path"), HeavyApplication.class.getName()));
-			command.addAll(List.of(arguments));
-			this.process = new ProcessBuilder(command).redirectErrorStream(true).start();
-			MemoryPressureTests.this.closer.register(this.process::destroyForcibly);
-			this.port = Integer.parseInt(read(this.process, "Client port: "));
-			this.peerPort = Integer.parseInt(read(this.process, "Peer port: "));
+			this.process = ChildProcess
+				.java(HeavyApplication.class, "-Xmx128m", "-XX:+UseG1GC", "-XX:TieredStopAtLevel=1",
+						"-XX:+ExitOnOutOfMemoryError")
+				.arguments(arguments)
+				.start();
+			MemoryPressureTests.this.closer.register(this.process::close);
+			this.port = Integer.parseInt(read("Client port: "));
+			this.peerPort = Integer.parseInt(read("Peer port: "));
 		}
 
 		ManagedChannel connect() {
@@ -219,21 +217,14 @@ class MemoryPressureTests {
 		}
 
 		List<String> underPressure() throws IOException {
-			this.process.getOutputStream().write('\n');
-			this.process.getOutputStream().flush();
-			return List.of(read(this.process, "Under pressure: ").split(" ", -1));
+			this.process.writeLine("");
+			return List.of(read("Under pressure: ").split(" ", -1));
 		}
 
-		private static String read(Process process, String label) throws IOException {
-			StringBuilder output = new StringBuilder();
-			BufferedReader lines = process.inputReader();
-			for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-				if (line.contains(label)) {
-					return line.substring(line.indexOf(label) + label.length());
-				}
-				output.append(line).append('\n');
-			}
-			throw new IOException("The application has exited:\n" + output);
+		private String read(String label) {
+			List<String> lines = this.process.readUntil((line) -> line.contains(label));
+			String last = lines.get(lines.size() - 1);
+			return last.substring(last.indexOf(label) + label.length());
 		}
 
 	}

@@ -1,15 +1,14 @@
 package dev.kvserver.spring.session;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,26 +38,16 @@ class MassDeletionTests {
 
 	@Test
 	void applicationSurvivesWithAndWithoutAListener(@TempDir Path directory) throws Exception {
-		Path log = directory.resolve("log");
 		String endpoint = System.getProperty("kv.endpoint");
-		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-Xmx256m", "-XX:+ExitOnOutOfMemoryError", "-cp", System.getProperty("java.class.path"),
-				Shop.class.getName(), "--server.address=127.0.0.1", "--server.port=0",
-				"--kv.server.listen.addresses=127.0.0.1:0", "--kv.client.request-timeout=1m",
-				"--kv.encryption.secret=" + "0123456789abcdef".repeat(3),
-				"--kv.server.mode=" + ((endpoint != null) ? "external" : "embedded"),
-				(endpoint != null) ? "--kv.client.endpoints=" + endpoint
-						: "--kv.server.store.data-dir=" + directory.resolve("data"))
-			.redirectErrorStream(true)
-			.redirectOutput(log.toFile())
-			.start();
-		try {
-			assertThat(process.waitFor(10, TimeUnit.MINUTES)).isTrue();
-			assertThat(process.exitValue()).as(Files.readString(log)).isZero();
-		}
-		finally {
-			process.destroyForcibly();
-		}
+		ChildProcess.java(Shop.class, "-Xmx256m", "-XX:+ExitOnOutOfMemoryError")
+			.arguments("--server.address=127.0.0.1", "--server.port=0", "--kv.server.listen.addresses=127.0.0.1:0",
+					"--kv.client.request-timeout=1m", "--kv.encryption.secret=" + "0123456789abcdef".repeat(3),
+					"--kv.server.mode=" + ((endpoint != null) ? "external" : "embedded"),
+					(endpoint != null) ? "--kv.client.endpoints=" + endpoint
+							: "--kv.server.store.data-dir=" + directory.resolve("data"))
+			.timeout(Duration.ofMinutes(10))
+			.run()
+			.expect(0);
 	}
 
 	/** Not a {@code @Configuration}, so that other tests do not find it. */

@@ -1,10 +1,10 @@
 package dev.kvserver.conformance.attack;
 
 import java.io.IOException;
-import java.nio.charset.Charset;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+
+import dev.kvserver.testing.ChildProcess;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,10 +19,7 @@ final class Vitals {
 
 	/** Returns the names of the threads that must keep running. */
 	static List<String> threads(long pid) throws IOException {
-		String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-		Process process = new ProcessBuilder(jcmd, Long.toString(pid), "Thread.print").redirectErrorStream(true)
-			.start();
-		String dump = new String(process.getInputStream().readAllBytes(), Charset.defaultCharset());
+		String dump = ChildProcess.of(ChildProcess.jdkTool("jcmd"), Long.toString(pid), "Thread.print").run().output();
 		assertThat(dump).containsPattern(THREAD);
 		return THREAD.matcher(dump).results().map((match) -> match.group(1)).toList();
 	}

@@ -16,6 +16,7 @@ import dev.kvserver.conformance.process.ServerUnderTest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -96,7 +97,7 @@ class ClientSessionsTests {
 		List<String> command = new ArrayList<>(List.of(interpreter.toString(), "-", Integer.toString(port)));
 		command.addAll(List.of(arguments));
 		try (InputStream text = requireNonNull(ClientSessionsTests.class.getResourceAsStream("/clients/" + script))) {
-			CommandLine.Result result = CommandLine.run(command, new String(text.readAllBytes(), UTF_8));
+			ChildProcess.Result result = CommandLine.run(command, new String(text.readAllBytes(), UTF_8));
 			assertThat(result.errors()).isEmpty();
 			assertThat(result.exit()).isZero();
 			return result.output();

@@ -6,6 +6,7 @@ import java.util.List;
 import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.ServerUnderTest;
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,7 +42,7 @@ class CurlTests extends SampleAppBesideEtcd {
 	}
 
 	private static String curl(String option, ServerUnderTest server, String path) {
-		CommandLine.Result result = CommandLine
+		ChildProcess.Result result = CommandLine
 			.run(List.of("curl", "--silent", "--show-error", "--max-time", "20", "--include", option, "--write-out",
 					"\n%{http_code} HTTP/%{http_version} %{content_type}", "http://127.0.0.1:" + server.port() + path),
 					"");

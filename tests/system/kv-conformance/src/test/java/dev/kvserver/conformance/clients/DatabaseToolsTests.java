@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.testing.ChildProcess;
 import io.grpc.Status;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -86,7 +87,7 @@ class DatabaseToolsTests {
 		// As in etcd, a move to the present leader succeeds, so each member is tried.
 		assertThat(etcdctl(this.a, "member list").lines()).anySatisfy((member) -> {
 			String id = member.substring(0, member.indexOf(','));
-			CommandLine.Result result = CommandLine.run(command(this.a + "," + this.b, arguments.replace("ID", id)),
+			ChildProcess.Result result = CommandLine.run(command(this.a + "," + this.b, arguments.replace("ID", id)),
 					"");
 			assertThat(result.exit()).isPositive();
 			assertThat(result.errors())
@@ -98,15 +99,15 @@ class DatabaseToolsTests {
 	@ValueSource(strings = { "lock turn", "elect turn proposal" })
 	void aTurnPassesToAClientOfTheOtherInstance(String arguments) {
 		Predicate<String> key = (line) -> line.startsWith("turn/");
-		try (CommandLine.Running first = CommandLine.start(command(this.a, arguments))) {
+		try (ChildProcess first = CommandLine.start(command(this.a, arguments))) {
 			first.readUntil(key);
-			try (CommandLine.Running second = CommandLine.start(command(this.b, arguments))) {
+			try (ChildProcess second = CommandLine.start(command(this.b, arguments))) {
 				await("two keys").until(() -> etcdctl(this.a, "get --prefix turn/").lines().filter(key).count() == 2);
-				first.interrupt();
+				first.terminate();
 				List<String> lines = second.readUntil(key);
 				assertThat(etcdctl(this.a, "get --prefix turn/").lines().filter(key))
 					.containsExactly(lines.get(lines.size() - 1));
-				second.interrupt();
+				second.terminate();
 			}
 		}
 	}
@@ -214,7 +215,7 @@ class DatabaseToolsTests {
 					""", copy.toString(), driver.toString(), "--listen-client-urls=" + url,
 					"--advertise-client-urls=" + url, "--log-level=debug"));
 			command.addAll(ProxiedPostgres.flags(mariaDb.url(mariaDb.createDatabase())));
-			try (CommandLine.Running instance = CommandLine.start(command)) {
+			try (ChildProcess instance = CommandLine.start(command)) {
 				assertThat(instance.readUntil((line) -> line.contains(READY)))
 					.noneMatch((line) -> line.contains(DatabaseServer.PASSWORD));
 				assertThat(etcdctl(url, "put a b")).startsWith("OK");
@@ -224,7 +225,7 @@ class DatabaseToolsTests {
 
 	/** Runs etcdctl, which must succeed, and returns all that it has written. */
 	private String etcdctl(String endpoint, String arguments) {
-		CommandLine.Result result = CommandLine.run(command(endpoint, arguments), "");
+		ChildProcess.Result result = CommandLine.run(command(endpoint, arguments), "");
 		assertThat(result.exit()).as("%s: %s", arguments, result).isZero();
 		return result.output() + result.errors();
 	}

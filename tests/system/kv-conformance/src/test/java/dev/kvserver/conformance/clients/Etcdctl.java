@@ -18,6 +18,7 @@ import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.testing.ChildProcess;
 
 /**
  * Runs etcdctl with one server, and records the output without values that differ between
@@ -77,7 +78,7 @@ final class Etcdctl {
 
 	/** Runs a command with standard input. */
 	void runWithInput(String input, String... arguments) {
-		CommandLine.Result result = CommandLine.run(command(arguments), input);
+		ChildProcess.Result result = CommandLine.run(command(arguments), input);
 		Matcher granted = LEASE.matcher(result.output());
 		if (granted.find()) {
 			this.lease = granted.group(1);
@@ -89,7 +90,7 @@ final class Etcdctl {
 
 	/** Runs a command with output in the order of member ids. */
 	void runUnordered(String... arguments) {
-		CommandLine.Result result = CommandLine.run(command(arguments), "");
+		ChildProcess.Result result = CommandLine.run(command(arguments), "");
 		Matcher added = LEARNER.matcher(result.output());
 		if (added.find()) {
 			this.learner = added.group(1);
@@ -102,13 +103,13 @@ final class Etcdctl {
 	}
 
 	/** Starts a command that does not end by itself. */
-	CommandLine.Running start(String... arguments) {
+	ChildProcess start(String... arguments) {
 		this.transcript.add("$ etcdctl " + String.join(" ", arguments));
 		return CommandLine.start(command(arguments));
 	}
 
 	/** Records the output of a running command up to a line. */
-	void keepUntil(CommandLine.Running running, String lastLine) {
+	void keepUntil(ChildProcess running, String lastLine) {
 		running.readUntil(lastLine).forEach((line) -> this.transcript.add(normal(line)));
 	}
 
@@ -156,7 +157,7 @@ final class Etcdctl {
 
 	/** Returns the current revision. */
 	long revision() {
-		CommandLine.Result result = CommandLine.run(command("get", "revision", "-w", "json"), "");
+		ChildProcess.Result result = CommandLine.run(command("get", "revision", "-w", "json"), "");
 		Matcher revision = REVISION.matcher(result.output());
 		if (!revision.find()) {
 			throw new AssertionError(result);

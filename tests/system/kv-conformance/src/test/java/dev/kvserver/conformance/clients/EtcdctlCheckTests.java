@@ -15,6 +15,7 @@ import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.ServerUnderTest;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +46,7 @@ class EtcdctlCheckTests {
 		try (ServerUnderTest server = Candidates.sampleApp("--kv.server.store.data-dir=" + directory)) {
 			server.start();
 			warmUp(server);
-			CommandLine.Result result = CommandLine.run(List.of(etcdctl.path().toString(),
+			ChildProcess.Result result = CommandLine.run(List.of(etcdctl.path().toString(),
 					"--endpoints=127.0.0.1:" + server.port(), "check", "perf", "--load=m"), "", TIMEOUT_SECONDS);
 			List<String> verdict = result.output().lines().filter((line) -> line.matches("\\w.*")).toList();
 			LOGGER.info("{}: {}", server.name(), verdict);

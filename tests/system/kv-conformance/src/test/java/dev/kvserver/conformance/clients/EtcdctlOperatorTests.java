@@ -6,11 +6,11 @@ import java.util.stream.Stream;
 import dev.kvserver.conformance.grpc.Call;
 import dev.kvserver.conformance.grpc.Connection;
 import dev.kvserver.conformance.grpc.StorageVersions;
-import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -143,16 +143,16 @@ class EtcdctlOperatorTests extends EtcdctlCases {
 	void locks(EtcdBinary binary) {
 		List<String> transcript = play(binary, (etcdctl) -> {
 			etcdctl.run("lock", "lock", "echo", "is held");
-			try (CommandLine.Running holder = etcdctl.start("lock", "lock")) {
+			try (ChildProcess holder = etcdctl.start("lock", "lock")) {
 				String key = holder.readUntil((line) -> line.startsWith("lock/")).get(0);
 				etcdctl.keep(key);
-				try (CommandLine.Running waiter = etcdctl.start("lock", "lock", "echo", "is held in turn")) {
+				try (ChildProcess waiter = etcdctl.start("lock", "lock", "echo", "is held in turn")) {
 					etcdctl.awaitKeys("lock/", 2);
-					holder.interrupt();
+					holder.terminate();
 					etcdctl.keepUntil(waiter, "is held in turn");
 					// If it were killed before it unlocks, its key would remain for a
 					// while.
-					waiter.awaitEnd();
+					waiter.awaitExit();
 				}
 			}
 		});
@@ -180,16 +180,16 @@ class EtcdctlOperatorTests extends EtcdctlCases {
 	@MethodSource("binaries")
 	void elections(EtcdBinary binary) {
 		List<String> transcript = play(binary, (etcdctl) -> {
-			try (CommandLine.Running observer = etcdctl.start("elect", "--listen", "election");
-					CommandLine.Running first = etcdctl.start("elect", "election", "one")) {
+			try (ChildProcess observer = etcdctl.start("elect", "--listen", "election");
+					ChildProcess first = etcdctl.start("elect", "election", "one")) {
 				etcdctl.keepUntil(first, "one");
 				etcdctl.keepUntil(observer, "one");
-				try (CommandLine.Running second = etcdctl.start("elect", "election", "two")) {
+				try (ChildProcess second = etcdctl.start("elect", "election", "two")) {
 					etcdctl.awaitKeys("election/", 2);
-					first.interrupt();
+					first.terminate();
 					etcdctl.keepUntil(second, "two");
 					etcdctl.keepUntil(observer, "two");
-					second.interrupt();
+					second.terminate();
 				}
 			}
 		});

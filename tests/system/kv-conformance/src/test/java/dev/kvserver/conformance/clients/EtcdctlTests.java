@@ -2,8 +2,8 @@ package dev.kvserver.conformance.clients;
 
 import java.util.List;
 
-import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.EtcdBinary;
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -95,12 +95,12 @@ class EtcdctlTests extends EtcdctlCases {
 			etcdctl.run("del", "w/1");
 			String next = "--rev=" + (before + 1);
 			// The events of the past show that the watcher exists.
-			try (CommandLine.Running watch = etcdctl.start("watch", "--prefix", "w/", next, "--prev-kv")) {
+			try (ChildProcess watch = etcdctl.start("watch", "--prefix", "w/", next, "--prev-kv")) {
 				etcdctl.keepUntil(watch, "2");
 				etcdctl.run("put", "w/2", "last");
 				etcdctl.keepUntil(watch, "last");
 			}
-			try (CommandLine.Running watch = etcdctl.start("watch", "w/1", "w/3", next, "-w", "fields")) {
+			try (ChildProcess watch = etcdctl.start("watch", "w/1", "w/3", next, "-w", "fields")) {
 				etcdctl.keepUntil(watch, "\"Value\" : \"last\"");
 			}
 			etcdctl.run("compaction", Long.toString(before + 3));

@@ -9,6 +9,7 @@ import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
 import dev.kvserver.conformance.process.ServerUnderTest;
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,7 +37,7 @@ class GoClientTests {
 		try (ServerUnderTest server = kind.equals("etcd") ? EtcdProcess.startFast(EtcdBinary.reference())
 				: Candidates.start(false)) {
 			List<String> command = List.of("env", "ENDPOINT=127.0.0.1:" + server.port(), tests.toString(), "-test.v");
-			CommandLine.Result result = CommandLine.run(command, "", TIMEOUT_SECONDS);
+			ChildProcess.Result result = CommandLine.run(command, "", TIMEOUT_SECONDS);
 			if (result.exit() != 0) {
 				// Some of them only allow 100 ms, which may be too short on a busy
 				// machine.

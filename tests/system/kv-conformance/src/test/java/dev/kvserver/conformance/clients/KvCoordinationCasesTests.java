@@ -26,6 +26,7 @@ import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.proto.v3lockpb.LockRequest;
 import dev.kvserver.proto.v3lockpb.LockResponse;
 import dev.kvserver.proto.v3lockpb.UnlockRequest;
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -60,7 +61,7 @@ class KvCoordinationCasesTests {
 				KvClient another = KvClient.builder(store).build()) {
 			Etcdctl etcdctl = new Etcdctl(EtcdBinary.etcdctl(), server.port());
 			KvOwnership first = new KvLocks(client, "", Duration.ofSeconds(10)).acquire("lock");
-			try (CommandLine.Running second = etcdctl.start("lock", "lock")) {
+			try (ChildProcess second = etcdctl.start("lock", "lock")) {
 				etcdctl.awaitKeys("lock/", 2);
 				ListenableFuture<LockResponse> third = LockGrpc.newFutureStub(store.channel())
 					.lock(LockRequest.newBuilder().setName(name).build());
@@ -71,7 +72,7 @@ class KvCoordinationCasesTests {
 				first.close();
 				second.readUntil((line) -> line.startsWith("lock/"));
 				assertThat(third.isDone()).isFalse();
-				second.interrupt();
+				second.terminate();
 				ByteString key = third.get(30, TimeUnit.SECONDS).getKey();
 				assertThat(fourth).isNotDone();
 				LockGrpc.newBlockingStub(store.channel()).unlock(UnlockRequest.newBuilder().setKey(key).build());
@@ -93,7 +94,7 @@ class KvCoordinationCasesTests {
 			stuck.onLost(() -> lost.complete(null));
 			CompletableFuture<KvOwnership> next = new KvLocks(client).acquireAsync("prices");
 			etcdctl.awaitKeys("locks/prices/", 2);
-			try (CommandLine.Running last = etcdctl.start("lock", "locks/prices")) {
+			try (ChildProcess last = etcdctl.start("lock", "locks/prices")) {
 				etcdctl.awaitKeys("locks/prices/", 3);
 				List<KvClaim> queue = locks.queue("prices");
 				assertThat(queue).hasSize(3);
@@ -124,28 +125,28 @@ class KvCoordinationCasesTests {
 			KvReadWriteLock lock = new KvLocks(client, "", Duration.ofSeconds(10)).readWriteLock("rw");
 			KvOwnership reading = lock.acquireRead();
 			CompletableFuture<KvOwnership> writing;
-			try (CommandLine.Running reader = rwMutex("read", server)) {
+			try (ChildProcess reader = rwMutex("read", server)) {
 				reader.readUntil("held");
 				reading.close();
 				assertThat(lock.tryAcquireWrite()).isNull();
 				writing = lock.acquireWriteAsync();
 				etcdctl.awaitKeys("rw/write/", 1);
-				reader.interrupt();
+				reader.terminate();
 			}
 			KvOwnership written = writing.get(30, TimeUnit.SECONDS);
-			try (CommandLine.Running writer = rwMutex("write", server)) {
+			try (ChildProcess writer = rwMutex("write", server)) {
 				etcdctl.awaitKeys("rw/write/", 2);
 				written.close();
 				writer.readUntil("held");
 				assertThat(lock.tryAcquireRead()).isNull();
 				CompletableFuture<KvOwnership> later = lock.acquireReadAsync();
-				writer.interrupt();
+				writer.terminate();
 				assertThat(later.get(30, TimeUnit.SECONDS).token()).isGreaterThan(written.token());
 			}
 		}
 	}
 
-	private static CommandLine.Running rwMutex(String mode, ServerUnderTest server) {
+	private static ChildProcess rwMutex(String mode, ServerUnderTest server) {
 		Path program = Path.of(System.getProperty("basedir", "."), "etcd", "bin", "rwmutex").toAbsolutePath();
 		return CommandLine.start(List.of(program.toString(), mode, "127.0.0.1:" + server.port(), "rw"));
 	}
@@ -162,14 +163,14 @@ class KvCoordinationCasesTests {
 			Etcdctl etcdctl = new Etcdctl(EtcdBinary.etcdctl(), server.port());
 			KvOwnership before = terms.poll(30, TimeUnit.SECONDS);
 			assertThat(before).isNotNull();
-			try (CommandLine.Running observer = etcdctl.start("elect", "--listen", "election");
-					CommandLine.Running second = etcdctl.start("elect", "election", "theirs")) {
+			try (ChildProcess observer = etcdctl.start("elect", "--listen", "election");
+					ChildProcess second = etcdctl.start("elect", "election", "theirs")) {
 				observer.readUntil("ours");
 				etcdctl.awaitKeys("election/", 2);
 				first.stepDown().get(30, TimeUnit.SECONDS);
 				second.readUntil("theirs");
 				observer.readUntil("theirs");
-				second.interrupt();
+				second.terminate();
 				assertThat(terms.poll(30, TimeUnit.SECONDS)).isNotNull()
 					.satisfies((again) -> assertThat(again.token()).isGreaterThan(before.token()));
 				observer.readUntil("ours");

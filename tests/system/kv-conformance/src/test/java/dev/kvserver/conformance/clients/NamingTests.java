@@ -18,6 +18,7 @@ import dev.kvserver.conformance.process.LocalServer;
 import dev.kvserver.conformance.process.ServerUnderTest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.testing.ChildProcess;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -65,7 +66,7 @@ class NamingTests {
 	void javaCallsWhatGoHasRegistered(String kind) {
 		try (ServerUnderTest server = start(kind);
 				KvClient client = client(server);
-				CommandLine.Running go = CommandLine
+				ChildProcess go = CommandLine
 					.start(List.of(GO.toString(), "serve", "127.0.0.1:" + server.port(), "orders"))) {
 			String address = go.readUntil((line) -> line.startsWith("127.0.0.1:")).get(0);
 			KvServices services = new KvServices(client);
@@ -94,7 +95,7 @@ class NamingTests {
 			List<String> addresses = List.of("127.0.0.1:" + one.port(), "127.0.0.1:" + two.port());
 			addresses
 				.forEach((address) -> services.register("orders", KvServiceInstance.of(address)).registered().join());
-			CommandLine.Result result = CommandLine
+			ChildProcess.Result result = CommandLine
 				.run(List.of(GO.toString(), "call", "127.0.0.1:" + server.port(), "orders", "100"), "");
 			assertThat(result.errors()).isEmpty();
 			assertThat(result.output().lines()).containsExactlyInAnyOrderElementsOf(addresses);

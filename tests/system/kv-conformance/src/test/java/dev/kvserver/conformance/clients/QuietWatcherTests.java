@@ -17,6 +17,7 @@ import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.testing.ChildProcess;
 import dev.kvserver.testing.Ports;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -85,7 +86,7 @@ class QuietWatcherTests {
 	private long watchAndRestart(CompactionPolicy policy, boolean progress, String expected) {
 		String url = "http://127.0.0.1:" + this.port;
 		try (Client jetcd = Client.builder().endpoints(url).build();
-				CommandLine.Running go = CommandLine
+				ChildProcess go = CommandLine
 					.start(List.of(SnapshotTools.newest().saving().path().toString(), "--endpoints=" + url,
 							"--dial-timeout=60s", "watch", "quiet", "--rev=2", "--progress-notify=" + progress))) {
 			try (KvServer server = start(policy)) {
@@ -134,7 +135,7 @@ class QuietWatcherTests {
 		response.getEvents().forEach((event) -> this.reported.add(event.getKeyValue().getValue().toString(UTF_8)));
 	}
 
-	private void awaitBoth(CommandLine.Running go, String text) {
+	private void awaitBoth(ChildProcess go, String text) {
 		go.readUntil((line) -> line.contains(text));
 		await(text).untilAsserted(() -> assertThat(this.reported).anyMatch((each) -> each.contains(text)));
 	}

@@ -31,6 +31,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.testing.ChildProcess;
 import io.etcd.jetcd.Auth;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -96,7 +97,7 @@ class RevokedWatchClientsTests {
 	@Test
 	void goClientKeepsTheOtherWatcherOfItsStream() throws Exception {
 		enableAuthentication();
-		try (CommandLine.Running watch = etcdctl("watch", "--interactive")) {
+		try (ChildProcess watch = etcdctl("watch", "--interactive")) {
 			watch.writeLine("watch --prefix a/");
 			watch.writeLine("watch --prefix b/");
 			awaitWatchers(2);
@@ -114,7 +115,7 @@ class RevokedWatchClientsTests {
 	@Test
 	void goClientClosesTheChannel() throws Exception {
 		enableAuthentication();
-		try (CommandLine.Running watch = etcdctl("watch", "--prefix", "a/")) {
+		try (ChildProcess watch = etcdctl("watch", "--prefix", "a/")) {
 			awaitWatchers(1);
 			compactAndRevoke(0);
 			assertThat(watch.readUntil((line) -> true)).containsExactly("Error: watch is canceled by the server");
@@ -123,7 +124,7 @@ class RevokedWatchClientsTests {
 
 	@Test
 	void goClientLogsInAndResumesAfterAuthenticationIsEnabled() throws Exception {
-		try (CommandLine.Running watch = etcdctl("watch", "--prefix", "b/")) {
+		try (ChildProcess watch = etcdctl("watch", "--prefix", "b/")) {
 			awaitWatchers(1);
 			enableAuthentication();
 			for (int second = 0; second < 15; second++) {
@@ -230,7 +231,7 @@ class RevokedWatchClientsTests {
 		return this.server.store().put(put).join().getHeader().getRevision();
 	}
 
-	private CommandLine.Running etcdctl(String... arguments) {
+	private ChildProcess etcdctl(String... arguments) {
 		String etcdctl = EtcdBinary.newestEtcdctl().orElseGet(EtcdBinary::etcdctl).path().toString();
 		return CommandLine
 			.start(Stream.concat(Stream.of(etcdctl, "--endpoints=" + url(), "--user=alice:alice"), Stream.of(arguments))

@@ -28,6 +28,7 @@ import dev.kvserver.conformance.cluster.ProcessCluster;
 import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.CommandProcess;
 import dev.kvserver.conformance.process.S3Process;
+import dev.kvserver.testing.ChildProcess;
 import dev.kvserver.testing.Ports;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -148,7 +149,7 @@ class S3BackupTests {
 		try (GrpcKvStore store = GrpcKvStore.builder(endpoints).requestTimeout(Duration.ofMinutes(1)).build();
 				KvClient client = KvClient.builder(store).build();
 				KvMirror cache = KvMirror.open(client, "k/");
-				CommandLine.Running watcher = CommandLine
+				ChildProcess watcher = CommandLine
 					.start(concat(List.of("etcd/bin/mirror"), endpoints.toArray(String[]::new)))) {
 			long first = client.put("k/a", "1");
 			awaitArchived(client.put("k/b", "1"));
@@ -209,7 +210,7 @@ class S3BackupTests {
 		}
 	}
 
-	private static void awaitContent(KvMirror cache, CommandLine.Running watcher, String content) {
+	private static void awaitContent(KvMirror cache, ChildProcess watcher, String content) {
 		await("the cache").until(() -> cache.getAll()
 			.stream()
 			.map((entry) -> entry.keyText() + ":" + entry.text())
@@ -224,7 +225,7 @@ class S3BackupTests {
 	}
 
 	private static void run(List<String> command) {
-		CommandLine.Result result = CommandLine.run(command, "");
+		ChildProcess.Result result = CommandLine.run(command, "");
 		assertThat(result.exit()).as("%s", result).isZero();
 	}
 

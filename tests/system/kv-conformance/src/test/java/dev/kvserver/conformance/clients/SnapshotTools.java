@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 
 import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.EtcdBinary;
+import dev.kvserver.testing.ChildProcess;
 
 /**
  * etcd's tools for snapshots. etcdctl saves them. Their status is shown, and they are
@@ -49,16 +50,16 @@ record SnapshotTools(EtcdBinary saving, EtcdBinary restoring) {
 		run(this.restoring, command.toArray(String[]::new));
 	}
 
-	CommandLine.Result etcdctl(int port, String... arguments) {
+	ChildProcess.Result etcdctl(int port, String... arguments) {
 		List<String> command = new ArrayList<>(List.of("--endpoints=127.0.0.1:" + port));
 		command.addAll(List.of(arguments));
 		return run(this.saving, command.toArray(String[]::new));
 	}
 
-	private static CommandLine.Result run(EtcdBinary binary, String... arguments) {
+	private static ChildProcess.Result run(EtcdBinary binary, String... arguments) {
 		List<String> command = new ArrayList<>(List.of(binary.path().toString()));
 		command.addAll(List.of(arguments));
-		CommandLine.Result result = CommandLine.run(command, "");
+		ChildProcess.Result result = CommandLine.run(command, "");
 		if (result.exit() != 0) {
 			throw new AssertionError(command + ": " + result);
 		}

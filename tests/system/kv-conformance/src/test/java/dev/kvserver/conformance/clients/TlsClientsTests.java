@@ -15,6 +15,7 @@ import javax.net.ssl.SSLException;
 import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.ServerUnderTest;
+import dev.kvserver.testing.ChildProcess;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
@@ -109,7 +110,7 @@ class TlsClientsTests {
 		etcdctl.run("get", "a", "-w", "json");
 		long before = etcdctl.revision();
 		etcdctl.run("put", "w", "1");
-		try (CommandLine.Running watch = etcdctl.start("watch", "w", "--rev=" + (before + 1))) {
+		try (ChildProcess watch = etcdctl.start("watch", "w", "--rev=" + (before + 1))) {
 			etcdctl.keepUntil(watch, "1");
 			etcdctl.run("put", "w", "last");
 			etcdctl.keepUntil(watch, "last");
@@ -203,11 +204,11 @@ class TlsClientsTests {
 		stranger.addAll(this.strangers.client("alice").curl());
 		for (ServerUnderTest server : List.of(this.guarded.reference(), this.guarded.candidate())) {
 			for (List<String> options : List.of(trusting(option), stranger)) {
-				CommandLine.Result refused = curl(server, path, options);
+				ChildProcess.Result refused = curl(server, path, options);
 				assertThat(refused.exit()).as(server.name() + " " + options + refused).isIn(35, 55, 56);
 				assertThat(refused.output()).as(server.name()).startsWith("\n000 ");
 			}
-			CommandLine.Result refusing = curl(server, path,
+			ChildProcess.Result refusing = curl(server, path,
 					List.of("--cacert", this.strangers.authority().toString(), option));
 			assertThat(refusing.exit()).as(server.name() + refusing).isIn(35, 60);
 		}
@@ -285,7 +286,7 @@ class TlsClientsTests {
 		return left;
 	}
 
-	private static CommandLine.Result curl(ServerUnderTest server, String path, List<String> options) {
+	private static ChildProcess.Result curl(ServerUnderTest server, String path, List<String> options) {
 		List<String> command = new ArrayList<>(List.of("curl", "--silent", "--show-error", "--max-time", "20",
 				"--include", "--write-out", "\n%{http_code} %{content_type}"));
 		if (path.startsWith("/v3/")) {
@@ -301,7 +302,7 @@ class TlsClientsTests {
 	 * a body with ids, and headers that etcd's gateway adds. If the servers may use
 	 * different versions of HTTP, also removes what depends on the version.
 	 */
-	private static String normal(CommandLine.Result result, boolean anyVersion) {
+	private static String normal(ChildProcess.Result result, boolean anyVersion) {
 		String answer = result.output()
 			.replaceAll("(3\\.7\\.)\\d+", "$1PATCH")
 			.replaceAll("\"(cluster_id|member_id|raft_term)\":\"\\d+\"", "\"$1\":\"NUMBER\"")

@@ -23,6 +23,7 @@ import dev.kvserver.conformance.process.ServerUnderTest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.testing.ChildProcess;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.WatchOption;
@@ -114,7 +115,7 @@ class WatchGapTests {
 	void goClientSkipsNothingAfterALostConnection(ServerUnderTest server) throws Exception {
 		String etcdctl = EtcdBinary.newestEtcdctl().orElseGet(EtcdBinary::etcdctl).path().toString();
 		try (BreakingProxy proxy = breakInFirstEvents(server);
-				CommandLine.Running watch = CommandLine
+				ChildProcess watch = CommandLine
 					.start(List.of(etcdctl, "--endpoints=" + proxy.url(), "watch", "--rev=1", "--prefix", PREFIX))) {
 			assertThat(watch.readUntil(LAST)).filteredOn((line) -> line.startsWith(PREFIX)).isEqualTo(KEYS);
 		}

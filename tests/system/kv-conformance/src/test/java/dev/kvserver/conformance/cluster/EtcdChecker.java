@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 import dev.kvserver.conformance.process.CommandLine;
+import dev.kvserver.testing.ChildProcess;
 
 /**
  * The validator of etcd's robustness tests, which checks with porcupine whether a history
@@ -44,7 +45,7 @@ final class EtcdChecker {
 	 */
 	static void verify(Path directory, RecordedHistory history) {
 		EtcdReport.write(directory, history);
-		CommandLine.Result result = CommandLine.run(List.of(PROGRAM.toString(), directory.toString()), "",
+		ChildProcess.Result result = CommandLine.run(List.of(PROGRAM.toString(), directory.toString()), "",
 				TIMEOUT_SECONDS);
 		if (result.exit() != 0) {
 			throw new AssertionError("etcd's checker has rejected the history:\n" + result.output() + result.errors());

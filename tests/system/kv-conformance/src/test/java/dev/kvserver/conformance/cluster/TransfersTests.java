@@ -21,6 +21,7 @@ import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
 import dev.kvserver.conformance.process.MemberProcess;
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -101,7 +102,7 @@ class TransfersTests {
 			List<CompletableFuture<Void>> workers = IntStream.range(0, 3)
 				.mapToObj((i) -> ProcessCluster.inBackground(() -> work(client, bank, running)))
 				.toList();
-			try (CommandLine.Running go = CommandLine
+			try (ChildProcess go = CommandLine
 				.start(List.of(GO.toString(), String.join(",", endpoints), Integer.toString(ACCOUNTS)))) {
 				awaitProgress(bank);
 				fault.run();

@@ -25,6 +25,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,13 +70,13 @@ class HolderProcessTests {
 
 	private final KvClient client = KvClient.builder(this.server.store()).build();
 
-	private final List<Process> holders = new ArrayList<>();
+	private final List<ChildProcess> holders = new ArrayList<>();
 
 	private final BlockingQueue<KvEvent> changes = new LinkedBlockingQueue<>();
 
 	@AfterEach
 	void close() {
-		this.holders.forEach(Process::destroyForcibly);
+		this.holders.forEach(ChildProcess::close);
 		this.client.close();
 		this.server.close();
 		this.network.close();
@@ -94,10 +95,7 @@ class HolderProcessTests {
 		for (int round = 0; round < ROUNDS; round++) {
 			disturb(round, this.dice.below(this.holders.size()), file);
 		}
-		this.holders.forEach(Process::destroyForcibly);
-		for (Process holder : this.holders) {
-			holder.waitFor();
-		}
+		this.holders.forEach(ChildProcess::close);
 		assertThat(check(new FencedFile(file).lines())).isGreaterThan(ROUNDS * CHANGES_PER_ROUND / 2);
 	}
 
@@ -106,48 +104,46 @@ class HolderProcessTests {
 		Path path = directory.resolve("counter");
 		FencedFile file = new FencedFile(path);
 		this.server.listen();
-		Process first = start(0, path, Integer.MAX_VALUE);
+		ChildProcess first = start(0, path, Integer.MAX_VALUE);
 		this.holders.add(first);
 		awaitWriter(file, first);
-		Process second = start(1, path, Integer.MAX_VALUE);
+		ChildProcess second = start(1, path, Integer.MAX_VALUE);
 		this.holders.add(second);
 		this.network.isolate(0);
 		awaitWriter(file, second);
 		await().until(() -> file.losses().contains(first.pid()));
 		this.network.heal();
-		second.destroyForcibly().waitFor();
+		second.close();
 		awaitWriter(file, first);
-		first.destroyForcibly().waitFor();
+		first.close();
 		assertThat(check(file.lines())).isGreaterThanOrEqualTo(3);
 	}
 
-	private static void awaitWriter(FencedFile file, Process writer) {
+	private static void awaitWriter(FencedFile file, ChildProcess writer) {
 		await().until(() -> file.last().writer() == writer.pid());
 	}
 
-	private Process start(int holder, Path file, int writes) throws IOException {
-		return new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx64m",
-				"-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), HolderMain.class.getName(),
-				this.network.proxy(holder, HOLDERS) + ":" + PeerNetwork.PORT, file.toString(), Integer.toString(writes))
-			.redirectOutput(ProcessBuilder.Redirect.DISCARD)
-			.redirectError(ProcessBuilder.Redirect.DISCARD)
+	private ChildProcess start(int holder, Path file, int writes) throws IOException {
+		return ChildProcess.java(HolderMain.class, "-Xmx64m", "-XX:TieredStopAtLevel=1")
+			.arguments(this.network.proxy(holder, HOLDERS) + ":" + PeerNetwork.PORT, file.toString(),
+					Integer.toString(writes))
 			.start();
 	}
 
 	private void disturb(int round, int index, Path file) throws Exception {
-		Process holder = this.holders.get(index);
+		ChildProcess holder = this.holders.get(index);
 		switch (round % 4) {
 			case 0 -> {
 				// If it were suspended with the lock of the file, all others would wait.
 				try (FileChannel channel = FileChannel.open(Path.of(file + ".lock"), StandardOpenOption.CREATE,
 						StandardOpenOption.WRITE); FileLock lock = channel.lock()) {
 					assertThat(lock.isValid()).isTrue();
-					signal("STOP", holder);
+					holder.signal("STOP");
 					// A thread may end while it is checked.
 					await().ignoreExceptionsInstanceOf(IOException.class).until(() -> isStopped(holder));
 				}
 				awaitChanges();
-				signal("CONT", holder);
+				holder.signal("CONT");
 			}
 			case 1 -> ServerInternals.of(this.server).controls().cutConnections();
 			case 2 -> {
@@ -156,7 +152,7 @@ class HolderProcessTests {
 				this.network.heal();
 			}
 			default -> {
-				holder.destroyForcibly().waitFor();
+				holder.close();
 				awaitChanges();
 				this.holders.set(index, start(index, file, 3));
 			}
@@ -164,14 +160,10 @@ class HolderProcessTests {
 		awaitChanges();
 	}
 
-	private static void signal(String name, Process process) throws Exception {
-		assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start().waitFor()).isZero();
-	}
-
 	/**
 	 * Until all its threads are stopped, one of them may still acquire the file's lock.
 	 */
-	private static boolean isStopped(Process process) throws IOException {
+	private static boolean isStopped(ChildProcess process) throws IOException {
 		Path threads = Path.of("/proc", Long.toString(process.pid()), "task");
 		if (!Files.isDirectory(threads)) {
 			return true;

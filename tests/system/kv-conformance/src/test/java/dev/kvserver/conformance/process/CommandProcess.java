@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import dev.kvserver.testing.ChildProcess;
+
 import static dev.kvserver.testing.Waiting.await;
 
 /** The command of the distribution, with the credentials for an {@link S3Process}. */
@@ -113,7 +115,7 @@ public final class CommandProcess extends RestartableProcess {
 	 * Makes the writes to its files fail beyond a size, as on a full disk. Needs Linux.
 	 */
 	public void limitFiles(long bytes) {
-		execute("prlimit", "--pid=" + process().pid(), "--fsize=" + bytes);
+		ChildProcess.of("prlimit", "--pid=" + process().pid(), "--fsize=" + bytes).run().expect(0);
 	}
 
 	/** Kills the server, and deletes its data. */

@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import dev.kvserver.testing.ChildProcess;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,7 +121,7 @@ public record EtcdBinary(Path path, String version) {
 	}
 
 	private static String askForVersion(Path path, String argument) {
-		CommandLine.Result result = CommandLine.run(List.of(path.toString(), argument), "");
+		ChildProcess.Result result = CommandLine.run(List.of(path.toString(), argument), "");
 		Matcher matcher = VERSION.matcher(result.output());
 		if (!matcher.find()) {
 			throw new AssertionError(path + " has no version: " + result);

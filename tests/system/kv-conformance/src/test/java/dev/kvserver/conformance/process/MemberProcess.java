@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import dev.kvserver.testing.ChildProcess;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,9 +106,8 @@ public final class MemberProcess extends RestartableProcess {
 	/** Starts the process with options for its class path. */
 	void start(List<String> classes) {
 		List<String> command = new ArrayList<>(withClock());
-		command.addAll(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m",
-				"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError",
-				"-Djdk.net.hosts.file=" + hostsFile()));
+		command.addAll(List.of(ChildProcess.JAVA, "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+				"-XX:+ExitOnOutOfMemoryError", "-Djdk.net.hosts.file=" + hostsFile()));
 		if (this.debuggable) {
 			command.add(HungDisk.option(this.listenHost));
 		}
@@ -146,7 +146,9 @@ public final class MemberProcess extends RestartableProcess {
 	 * @param full whether writes fail from now on
 	 */
 	public void fillDisk(boolean full) {
-		execute("prlimit", "--pid", pid(), "--fsize=" + (full ? "0" : "unlimited") + ":unlimited");
+		ChildProcess.of("prlimit", "--pid", pid(), "--fsize=" + (full ? "0" : "unlimited") + ":unlimited")
+			.run()
+			.expect(0);
 	}
 
 	/** Allows {@link #hangDisk()} from the next start on. */

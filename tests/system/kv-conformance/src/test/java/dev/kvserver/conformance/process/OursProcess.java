@@ -1,6 +1,5 @@
 package dev.kvserver.conformance.process;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import dev.kvserver.testing.ChildProcess;
 import dev.kvserver.testing.LeakCheck;
 import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Postgres;
@@ -177,8 +177,8 @@ public final class OursProcess extends RestartableProcess {
 		if (this.maxFiles > 0) {
 			command.addAll(List.of("sh", "-c", "ulimit -n " + this.maxFiles + "; exec \"$0\" \"$@\""));
 		}
-		command.addAll(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx" + this.heap,
-				"-XX:MaxDirectMemorySize=" + this.heap, "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError"));
+		command.addAll(List.of(ChildProcess.JAVA, "-Xmx" + this.heap, "-XX:MaxDirectMemorySize=" + this.heap,
+				"-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError"));
 		// Before Java 22, the JVM reports an OutOfMemoryError with a half-empty heap if
 		// threads that compress keep the collector from running (JDK-8192647).
 		command.addAll(List.of("-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UnlockDiagnosticVMOptions",

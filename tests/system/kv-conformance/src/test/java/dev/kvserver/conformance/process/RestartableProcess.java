@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import dev.kvserver.testing.ChildProcess;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +37,16 @@ abstract class RestartableProcess implements ServerUnderTest {
 	 * ready.
 	 */
 	final Matcher run(List<String> command, Pattern readyLine, Duration timeout) {
-		this.process = ChildProcess.start(command, directory(), readyLine);
-		return this.process.awaitReady(timeout);
+		// The flags of another etcd in the environment must not be used.
+		this.process = ChildProcess.of(command)
+			.directory(directory())
+			.withoutVariables("ETCD_")
+			.withoutVariables("ETCDCTL_")
+			.timeout(timeout)
+			.start();
+		Matcher ready = readyLine.matcher("");
+		this.process.readUntil((line) -> ready.reset(line).find());
+		return ready;
 	}
 
 	/** Returns the process that was started last. */
@@ -57,13 +66,13 @@ abstract class RestartableProcess implements ServerUnderTest {
 	@Override
 	public final void kill() {
 		if (this.process != null) {
-			this.process.kill();
+			this.process.close();
 		}
 	}
 
 	@Override
 	public List<String> output() {
-		return (this.process != null) ? this.process.output() : List.of();
+		return (this.process != null) ? this.process.output().lines().toList() : List.of();
 	}
 
 	@Override
@@ -80,24 +89,12 @@ abstract class RestartableProcess implements ServerUnderTest {
 
 	/** Stops the process (SIGSTOP), which keeps its connections. */
 	public void suspend() {
-		signal("STOP");
+		process().signal("STOP");
 	}
 
 	/** Continues a suspended process. */
 	public void resume() {
-		signal("CONT");
-	}
-
-	/** Uses the shell's own command, since there may be no program with this name. */
-	private void signal(String name) {
-		execute("sh", "-c", "kill -" + name + " " + process().pid());
-	}
-
-	static void execute(String... command) {
-		CommandLine.Result result = CommandLine.run(List.of(command), "");
-		if (result.exit() != 0) {
-			throw new AssertionError(String.join(" ", command) + " has failed: " + result);
-		}
+		process().signal("CONT");
 	}
 
 }

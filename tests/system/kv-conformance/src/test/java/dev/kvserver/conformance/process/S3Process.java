@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 import com.google.common.hash.Hashing;
+import dev.kvserver.testing.ChildProcess;
 import dev.kvserver.testing.Ports;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -66,7 +67,7 @@ public final class S3Process extends RestartableProcess {
 	}
 
 	/** Sends a signed request without a body. */
-	public CommandLine.Result request(String method, String path) {
+	public ChildProcess.Result request(String method, String path) {
 		return CommandLine.run(List.of("curl", "--fail", "--silent", "--noproxy", "*", "--request", method,
 				"--aws-sigv4", "aws:amz:us-east-1:s3", "--user", ACCESS_KEY + ":" + SECRET_KEY, "--header",
 				"x-amz-content-sha256: " + Hashing.sha256().hashBytes(new byte[0]),

@@ -11,6 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import dev.kvserver.testing.ChildProcess;
+
 /** The sample application in docs/cluster-sample, started from its jar on free ports. */
 public final class SampleAppProcess extends RestartableProcess {
 
@@ -69,10 +71,9 @@ public final class SampleAppProcess extends RestartableProcess {
 	@Override
 	public void start() {
 		List<String> command = new ArrayList<>(
-				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "--server.port=0",
-						"--kv.server.listen.addresses=127.0.0.1:0", "--kv.server.http.allowed-origins=*",
-						"--kv.server.auth.bcrypt-cost=4", "--sample.coordination.enabled=false",
-						"--kv.server.interceptors.audit=false"));
+				List.of(ChildProcess.JAVA, "--server.port=0", "--kv.server.listen.addresses=127.0.0.1:0",
+						"--kv.server.http.allowed-origins=*", "--kv.server.auth.bcrypt-cost=4",
+						"--sample.coordination.enabled=false", "--kv.server.interceptors.audit=false"));
 		command.addAll(1, classes());
 		command.addAll(1, this.javaOptions);
 		command.addAll(this.arguments);

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.kvserver.testing.ChildProcess;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.conformance.process.CommandLine;
@@ -32,7 +33,7 @@ final class CoreDnsProgram implements Program {
 
 	private final List<String> addresses = new ArrayList<>();
 
-	private CommandLine.@Nullable Running holder;
+	private @Nullable ChildProcess holder;
 
 	CoreDnsProgram(List<String> endpoints) {
 		this.endpoints = endpoints;
@@ -123,7 +124,7 @@ final class CoreDnsProgram implements Program {
 	}
 
 	private static String run(List<String> command) {
-		CommandLine.Result result = CommandLine.run(command, "");
+		ChildProcess.Result result = CommandLine.run(command, "");
 		assertThat(result.exit()).as("%s: %s", command, result).isZero();
 		return result.output();
 	}

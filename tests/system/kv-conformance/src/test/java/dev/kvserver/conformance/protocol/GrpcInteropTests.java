@@ -1,7 +1,7 @@
 package dev.kvserver.conformance.protocol;
 
-import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -40,7 +40,7 @@ class GrpcInteropTests {
 			"status_code_and_message", "special_status_message", "custom_metadata", "unimplemented_method",
 			"unimplemented_service", "pick_first_unary", "rpc_soak", "channel_soak", "orca_per_rpc", "orca_oob" })
 	void passes(String testCase) {
-		CommandLine.Result result = ProtocolTools.run("client", "--server_host=127.0.0.1",
+		ChildProcess.Result result = ProtocolTools.run("client", "--server_host=127.0.0.1",
 				"--server_port=" + server.port(), "--test_case=" + testCase, "--soak_iterations=100",
 				testCase.startsWith("orca") ? LOAD_REPORTS : "--service_config_json={}",
 				"--soak_overall_timeout_seconds=120", "--soak_per_iteration_max_acceptable_latency_ms=120000");

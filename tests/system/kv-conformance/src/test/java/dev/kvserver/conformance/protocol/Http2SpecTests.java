@@ -3,8 +3,8 @@ package dev.kvserver.conformance.protocol;
 import java.util.ArrayList;
 import java.util.List;
 
-import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,7 +23,7 @@ class Http2SpecTests {
 			if (tls) {
 				arguments.addAll(List.of("--tls", "--insecure", "--path", "/metrics"));
 			}
-			CommandLine.Result result = ProtocolTools.run("h2spec", arguments.toArray(String[]::new));
+			ChildProcess.Result result = ProtocolTools.run("h2spec", arguments.toArray(String[]::new));
 			assertThat(result.output()).contains(" 0 skipped, 0 failed");
 			assertThat(result.exit()).isZero();
 		}

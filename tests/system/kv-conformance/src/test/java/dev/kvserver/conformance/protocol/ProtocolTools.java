@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import dev.kvserver.conformance.process.CommandLine;
+import dev.kvserver.testing.ChildProcess;
 
 /** Runs the programs in the directory {@code http2} of this module. */
 final class ProtocolTools {
@@ -20,7 +21,7 @@ final class ProtocolTools {
 	 * @return the exit code and the output
 	 * @throws AssertionError if the program was not built, or does not end
 	 */
-	static CommandLine.Result run(String program, String... arguments) {
+	static ChildProcess.Result run(String program, String... arguments) {
 		Path binary = Path.of(System.getProperty("basedir", "."), "http2", "bin", program).toAbsolutePath();
 		if (!Files.isExecutable(binary)) {
 			throw new AssertionError("Not built: " + binary);

@@ -3,6 +3,7 @@ package dev.kvserver.conformance.v2;
 import java.util.List;
 import java.util.stream.Stream;
 
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,17 +45,17 @@ class V2ClientsTests {
 	/** The primary and the first member fail together, as if they shared a machine. */
 	@Test
 	void patroniFailsOver() {
-		try (CommandLine.Running script = CommandLine.start(python("patroni_failover.py", List.of(startCluster())))) {
+		try (ChildProcess script = CommandLine.start(python("patroni_failover.py", List.of(startCluster())))) {
 			try {
 				script.readUntil("the primary runs");
 				script.readUntil("the primary was killed");
 				this.cluster.kill(0);
 				script.readUntil("the replica was promoted");
 				script.readUntil("the old primary follows, with ['before', 'after']");
-				script.awaitEnd();
+				script.awaitExit();
 			}
 			finally {
-				script.interrupt();
+				script.terminate();
 			}
 		}
 	}
@@ -71,7 +72,7 @@ class V2ClientsTests {
 	}
 
 	private static String run(List<String> command) {
-		CommandLine.Result result = CommandLine.run(command, "", 600);
+		ChildProcess.Result result = CommandLine.run(command, "", 600);
 		assertThat(result.exit()).as(result.output() + result.errors()).isZero();
 		return result.output();
 	}

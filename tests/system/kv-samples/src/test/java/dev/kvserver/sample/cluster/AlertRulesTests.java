@@ -1,11 +1,11 @@
 package dev.kvserver.sample.cluster;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -38,10 +38,7 @@ class AlertRulesTests {
 
 	private static void promtool(String command, Path file) throws Exception {
 		assumeTrue(MonitoringFiles.isInstalled("promtool"), "promtool is not installed");
-		Process process = new ProcessBuilder("promtool", command, "rules", file.toString()).redirectErrorStream(true)
-			.start();
-		String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-		assertThat(process.waitFor()).as(output).isZero();
+		String output = ChildProcess.of("promtool", command, "rules", file.toString()).run().expect(0);
 		assertThat(output).contains("SUCCESS").doesNotContain("WARNING");
 	}
 

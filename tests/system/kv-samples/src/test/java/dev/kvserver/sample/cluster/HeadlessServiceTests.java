@@ -1,8 +1,6 @@
 package dev.kvserver.sample.cluster;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +13,7 @@ import java.util.stream.IntStream;
 
 import ch.qos.logback.classic.Level;
 import com.google.protobuf.ByteString;
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,23 +63,16 @@ class HeadlessServiceTests {
 			hosts.add(pod, network + (pod + 1) + " app-" + pod + "." + SERVICE + ((pod == 0) ? " " + hostName() : ""));
 		}
 		Path output = directory.resolve("output");
-		ProcessBuilder builder = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
-				"-D" + LoggingSystem.SYSTEM_PROPERTY + "=" + LoggingSystem.NONE, "-Djava.io.tmpdir=" + directory,
-				"-Djdk.net.hosts.file=" + Files.write(directory.resolve("hosts"), hosts), "-cp",
-				System.getProperty("java.class.path"), HeadlessServiceTests.class.getName(), directory.toString(),
-				network)
-			.redirectErrorStream(true)
-			.redirectOutput(output.toFile());
-		builder.environment().put("KUBERNETES_SERVICE_HOST", network + "254");
-		Process process = builder.start();
-		try {
-			await().until(() -> !process.isAlive() || Files.readString(output).contains(WAITING));
-			process.destroy();
-			await("the end after SIGTERM").until(() -> !process.isAlive());
-		}
-		finally {
-			process.destroyForcibly().waitFor();
+		try (ChildProcess process = ChildProcess
+			.java(HeadlessServiceTests.class, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
+					"-D" + LoggingSystem.SYSTEM_PROPERTY + "=" + LoggingSystem.NONE, "-Djava.io.tmpdir=" + directory,
+					"-Djdk.net.hosts.file=" + Files.write(directory.resolve("hosts"), hosts))
+			.arguments(directory.toString(), network)
+			.variables(Map.of("KUBERNETES_SERVICE_HOST", network + "254"))
+			.logTo(output)
+			.start()) {
+			process.awaitOutput(WAITING);
+			process.terminate();
 		}
 		assertThat(Files.readString(output))
 			.containsSubsequence("app-0 has imported hello", "app-1 has imported hello", "app-2 has imported hello",
@@ -91,10 +83,8 @@ class HeadlessServiceTests {
 	}
 
 	/** Does not need a name service, unlike {@code InetAddress.getLocalHost()}. */
-	private static String hostName() throws IOException {
-		try (InputStream name = new ProcessBuilder("uname", "-n").start().getInputStream()) {
-			return new String(name.readAllBytes(), StandardCharsets.UTF_8).strip();
-		}
+	private static String hostName() {
+		return ChildProcess.of("uname", "-n").run().expect(0).strip();
 	}
 
 	/**

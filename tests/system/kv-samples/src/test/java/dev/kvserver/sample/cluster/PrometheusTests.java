@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.testing.ChildProcess;
 import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Postgres;
@@ -60,7 +61,7 @@ class PrometheusTests {
 
 	private final List<ConfigurableApplicationContext> members = new ArrayList<>();
 
-	private final List<Process> processes = new ArrayList<>();
+	private final List<ChildProcess> processes = new ArrayList<>();
 
 	private String prometheus = "";
 
@@ -69,10 +70,8 @@ class PrometheusTests {
 	private Path directory;
 
 	@AfterEach
-	void stop() throws InterruptedException {
-		for (Process process : this.processes) {
-			process.destroyForcibly().waitFor();
-		}
+	void stop() {
+		this.processes.forEach(ChildProcess::close);
 		this.members.forEach(ConfigurableApplicationContext::close);
 	}
 
@@ -252,12 +251,13 @@ class PrometheusTests {
 				      - targets: [%s]
 				""".formatted(targets));
 		this.prometheus = "127.0.0.1:" + Ports.reserve();
-		this.processes.add(new ProcessBuilder("prometheus", "--config.file=" + configuration,
-				"--storage.tsdb.path=" + this.directory.resolve("prometheus"),
-				"--web.listen-address=" + this.prometheus)
-			.redirectErrorStream(true)
-			.redirectOutput(Path.of("target", "prometheus.log").toFile())
-			.start());
+		this.processes.add(
+				ChildProcess
+					.of("prometheus", "--config.file=" + configuration,
+							"--storage.tsdb.path=" + this.directory.resolve("prometheus"),
+							"--web.listen-address=" + this.prometheus)
+					.logTo(Path.of("target", "prometheus.log"))
+					.start());
 		await("Prometheus, see target/prometheus.log").ignoreExceptions()
 			.until(() -> get("/-/ready").statusCode() == 200 && query("kv_leader == 1").size() == 3);
 	}

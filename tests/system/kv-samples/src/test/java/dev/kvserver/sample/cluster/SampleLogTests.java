@@ -3,10 +3,10 @@ package dev.kvserver.sample.cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,11 +27,9 @@ class SampleLogTests {
 	@Test
 	void logHasTheWritesOfClientsAndNoWarning(@TempDir Path directory) throws Exception {
 		Path log = directory.resolve("log");
-		Process process = start(log);
-		try {
-			await().atMost(Duration.ofMinutes(3))
-				.until(() -> !process.isAlive() || Files.readString(log).contains("The store is in"));
-			assertThat(log).content().contains("interceptors [audit]", "The store is in memory");
+		try (ChildProcess process = start(log)) {
+			assertThat(process.awaitOutput("The store is in")).contains("interceptors [audit]",
+					"The store is in memory");
 			RestClient web = client(log, "The sample");
 			for (String path : List.of("/api/lock", "/api/election")) {
 				web.put().uri(path).retrieve().toBodilessEntity();
@@ -44,24 +42,18 @@ class SampleLogTests {
 				.body("{\"key\":\"ZmxhZ3MvYQ==\"}")
 				.retrieve()
 				.toBodilessEntity();
-			process.destroy();
-			process.waitFor();
-		}
-		finally {
-			process.destroyForcibly();
+			process.terminate();
 		}
 		assertThat(log).content().containsPattern("dev.kvserver.audit .*flags/a").doesNotContain(" WARN ", " ERROR ");
 	}
 
 	/** Turns off the warnings about slow requests, which depend on the machine. */
-	private static Process start(Path log) throws IOException {
-		return new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
-				ClusterSampleApplication.class.getName(), "--server.port=0", "--kv.server.listen.addresses=localhost:0",
-				"--spring.main.cloud-platform=none", "--kv.server.warnings.apply-duration=1h",
-				"--kv.server.warnings.request-duration=1h")
-			.redirectErrorStream(true)
-			.redirectOutput(log.toFile())
+	private static ChildProcess start(Path log) {
+		return ChildProcess.java(ClusterSampleApplication.class, "-XX:TieredStopAtLevel=1")
+			.arguments("--server.port=0", "--kv.server.listen.addresses=localhost:0",
+					"--spring.main.cloud-platform=none", "--kv.server.warnings.apply-duration=1h",
+					"--kv.server.warnings.request-duration=1h")
+			.logTo(log)
 			.start();
 	}
 

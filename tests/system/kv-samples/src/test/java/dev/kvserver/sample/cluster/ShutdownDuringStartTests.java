@@ -3,13 +3,12 @@ package dev.kvserver.sample.cluster;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 import dev.kvserver.client.KvClient;
+import dev.kvserver.testing.ChildProcess;
 import org.apache.commons.logging.LogFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +22,6 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 
-import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -39,7 +37,7 @@ class ShutdownDuringStartTests {
 
 	private static final String READING = "A bean reads from the store";
 
-	private final List<Process> processes = new ArrayList<>();
+	private final List<ChildProcess> processes = new ArrayList<>();
 
 	private final Path directory;
 
@@ -52,7 +50,7 @@ class ShutdownDuringStartTests {
 
 	@AfterEach
 	void kill() {
-		this.processes.forEach((process) -> process.destroyForcibly().onExit().join());
+		this.processes.forEach(ChildProcess::close);
 	}
 
 	@Test
@@ -82,7 +80,7 @@ class ShutdownDuringStartTests {
 	/** Spring itself ends the start while a response is awaited, but not in a pause. */
 	@Test
 	void waitToJoinAClusterEnds() throws Exception {
-		Process process;
+		ChildProcess process;
 		try (ServerSocket peer = silentServer()) {
 			process = startMember(peer.getLocalPort(), "--kv.cluster.state=existing", "--kv.cluster.autopilot=false");
 			peer.accept().close();
@@ -94,7 +92,7 @@ class ShutdownDuringStartTests {
 	@Test
 	void waitForTheDatabaseEnds() throws Exception {
 		try (ServerSocket database = silentServer()) {
-			Process process = start("--kv.server.store.type=jdbc",
+			ChildProcess process = start("--kv.server.store.type=jdbc",
 					"--spring.datasource.url=jdbc:postgresql://127.0.0.1:" + database.getLocalPort() + "/kv");
 			try (Socket login = database.accept()) {
 				assertThat(login.getInputStream().read()).isNotNegative();
@@ -110,7 +108,7 @@ class ShutdownDuringStartTests {
 		return server;
 	}
 
-	private Process startMember(int otherPort, String... arguments) throws Exception {
+	private ChildProcess startMember(int otherPort, String... arguments) throws Exception {
 		List<String> all = new ArrayList<>(List.of(arguments));
 		all.addAll(List.of("--kv.server.name=a", "--kv.server.store.data-dir=" + this.directory.resolve("data"),
 				"--kv.cluster.members=a=http://127.0.0.1:2,b=http://127.0.0.1:" + otherPort,
@@ -118,32 +116,28 @@ class ShutdownDuringStartTests {
 		return start(all.toArray(String[]::new));
 	}
 
-	private Process start(String... arguments) throws Exception {
-		List<String> command = new ArrayList<>(
-				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
-						"-Daws.accessKeyId=test", "-Daws.secretAccessKey=test", "-Dkv.server.store.type=auto", "-cp",
-						System.getProperty("java.class.path"), Application.class.getName(), "--spring.config.name=none",
-						"--spring.main.web-application-type=none", "--spring.main.cloud-platform=none",
-						"--spring.grpc.server.enabled=false", "--kv.server.listen.enabled=false",
-						"--kv.client.request-timeout=1s"));
-		command.addAll(List.of(arguments));
-		Process process = new ProcessBuilder(command).redirectErrorStream(true)
-			.redirectOutput(this.log.toFile())
+	private ChildProcess start(String... arguments) throws Exception {
+		ChildProcess process = ChildProcess
+			.java(Application.class, "-XX:TieredStopAtLevel=1", "-Daws.accessKeyId=test", "-Daws.secretAccessKey=test",
+					"-Dkv.server.store.type=auto")
+			.arguments("--spring.config.name=none", "--spring.main.web-application-type=none",
+					"--spring.main.cloud-platform=none", "--spring.grpc.server.enabled=false",
+					"--kv.server.listen.enabled=false", "--kv.client.request-timeout=1s")
+			.arguments(arguments)
+			.logTo(this.log)
 			.start();
 		this.processes.add(process);
 		return process;
 	}
 
-	private void terminateAt(String message, Process process) throws Exception {
-		await().atMost(Duration.ofMinutes(2))
-			.until(() -> !process.isAlive() || Files.readString(this.log).contains(message));
+	private void terminateAt(String message, ChildProcess process) throws Exception {
+		process.awaitOutput(message);
 		terminate(process);
 	}
 
-	private void terminate(Process process) throws Exception {
-		assertThat(process.isAlive()).as(Files.readString(this.log)).isTrue();
-		process.destroy();
-		assertThat(process.waitFor()).as(Files.readString(this.log)).isEqualTo(143);
+	private void terminate(ChildProcess process) throws Exception {
+		assertThat(process.isAlive()).as(process::output).isTrue();
+		assertThat(process.terminate()).as(process::output).isEqualTo(143);
 	}
 
 	/** Not a component, so that the cluster sample does not find it. */

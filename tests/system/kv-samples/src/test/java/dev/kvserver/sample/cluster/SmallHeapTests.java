@@ -1,6 +1,5 @@
 package dev.kvserver.sample.cluster;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -8,7 +7,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -28,6 +26,7 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.testing.ChildProcess;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
@@ -61,17 +60,14 @@ class SmallHeapTests {
 
 	@Test
 	void webServerRespondsWhileClientsTryToFillTheHeap() throws Exception {
-		Process process = start();
-		try {
-			BufferedReader output = process.inputReader();
+		try (ChildProcess process = start()) {
 			int web = 0;
 			int kv = 0;
 			while (web == 0 || kv == 0) {
-				String line = requireNonNull(output.readLine(), "The application has exited");
+				String line = process.readUntil((any) -> true).get(0);
 				web = Math.max(web, port(WEB, line));
 				kv = Math.max(kv, port(KV, line));
 			}
-			readOn(output);
 			ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", kv).usePlaintext().build();
 			try {
 				attack(channel, URI.create("http://127.0.0.1:" + web + "/api/flags/beta"));
@@ -80,17 +76,6 @@ class SmallHeapTests {
 				channel.shutdownNow();
 			}
 		}
-		finally {
-			process.destroyForcibly().waitFor();
-		}
-	}
-
-	/** The application would block if its output were not read. */
-	private static void readOn(BufferedReader output) {
-		Thread reader = new Thread(() -> output.lines().forEach((line) -> {
-		}), "output");
-		reader.setDaemon(true);
-		reader.start();
 	}
 
 	private void attack(ManagedChannel channel, URI flag) throws Exception {
@@ -153,12 +138,12 @@ class SmallHeapTests {
 		watches.cancel("done", null);
 	}
 
-	private static Process start() throws IOException {
-		return new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx160m",
-				"-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError", "-cp", System.getProperty("java.class.path"),
-				ClusterSampleApplication.class.getName(), "--server.port=0", "--kv.server.listen.addresses=127.0.0.1:0",
-				"--kv.server.interceptors.audit=false")
-			.redirectErrorStream(true)
+	private static ChildProcess start() {
+		return ChildProcess
+			.java(ClusterSampleApplication.class, "-Xmx160m", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError")
+			.arguments("--server.port=0", "--kv.server.listen.addresses=127.0.0.1:0",
+					"--kv.server.interceptors.audit=false")
+
 			.start();
 	}
 

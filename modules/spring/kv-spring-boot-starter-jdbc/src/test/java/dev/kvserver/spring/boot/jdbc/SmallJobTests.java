@@ -6,13 +6,13 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -49,11 +49,11 @@ class SmallJobTests {
 	@AutoClose
 	private final ConfigurableApplicationContext web = startWeb();
 
-	private final List<Process> jobs = new ArrayList<>();
+	private final List<ChildProcess> jobs = new ArrayList<>();
 
 	@AfterEach
 	void stopJobs() {
-		this.jobs.forEach(Process::destroyForcibly);
+		this.jobs.forEach(ChildProcess::close);
 	}
 
 	@Test
@@ -109,16 +109,14 @@ class SmallJobTests {
 	/** Returns the output of a job once it has failed, or is done and keeps running. */
 	private String runJob(Path logs, String heap, String... arguments) throws IOException {
 		Path log = logs.resolve(this.jobs.size() + ".log");
-		List<String> command = new ArrayList<>(
-				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), heap,
-						"-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1", "-cp",
-						System.getProperty("java.class.path"), Job.class.getName(), "--kv.server.name=job"));
-		command.addAll(this.settings);
-		command.addAll(List.of(arguments));
-		Process job = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+		ChildProcess job = ChildProcess.java(Job.class, heap, "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1")
+			.arguments("--kv.server.name=job")
+			.arguments(this.settings)
+			.arguments(arguments)
+			.logTo(log)
+			.start();
 		this.jobs.add(job);
-		await("the job").until(() -> !job.isAlive() || Files.readString(log).contains(DONE));
-		return Files.readString(log);
+		return job.awaitOutput(DONE);
 	}
 
 	/** Sends a request with a new login. */

@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import javax.tools.ToolProvider;
 
 import dev.kvserver.spring.boot.internal.support.AotPropertiesCheck;
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,23 +99,12 @@ class AotPropertiesTests {
 	}
 
 	/** Runs a JVM, and returns its output. */
-	private static String java(Path directory, int exitCode, String... arguments) throws Exception {
-		List<String> command = new ArrayList<>(
-				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
-						"-cp", directory.resolve("classes") + File.pathSeparator + CLASS_PATH));
-		command.addAll(List.of(arguments));
-		Path log = directory.resolve("log");
-		Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-		try {
-			boolean ended = process.waitFor(2, TimeUnit.MINUTES);
-			String output = Files.readString(log);
-			assertThat(ended).as(output).isTrue();
-			assertThat(process.exitValue()).as(output).isEqualTo(exitCode);
-			return output;
-		}
-		finally {
-			process.destroyForcibly();
-		}
+	private static String java(Path directory, int exitCode, String... arguments) {
+		String classPath = directory.resolve("classes") + File.pathSeparator + CLASS_PATH;
+		return ChildProcess.of(ChildProcess.JAVA, "-XX:TieredStopAtLevel=1", "-cp", classPath)
+			.arguments(arguments)
+			.run()
+			.expect(exitCode);
 	}
 
 }

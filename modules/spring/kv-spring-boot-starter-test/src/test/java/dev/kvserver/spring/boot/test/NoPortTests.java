@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.testing.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,20 +25,12 @@ class NoPortTests {
 
 	@Test
 	void defaultFixtureNeverListens(@TempDir Path directory) throws Exception {
-		Path log = directory.resolve("log");
-		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-XX:TieredStopAtLevel=1", "-XX:ActiveProcessorCount=2", "-Xlog:class+load:file=classes", "-cp",
-				System.getProperty("java.class.path"), Fixture.class.getName())
-			.directory(directory.toFile())
-			.redirectErrorStream(true)
-			.redirectOutput(log.toFile())
-			.start();
-		try {
-			assertThat(process.waitFor()).as(Files.readString(log)).isZero();
-		}
-		finally {
-			process.destroyForcibly();
-		}
+		ChildProcess
+			.java(Fixture.class, "-XX:TieredStopAtLevel=1", "-XX:ActiveProcessorCount=2",
+					"-Xlog:class+load:file=classes")
+			.directory(directory)
+			.run()
+			.expect(0);
 		// Each port of the server is opened with Netty's ServerBootstrap.
 		assertThat(Files.readAllLines(directory.resolve("classes")))
 			.anyMatch((line) -> line.contains(KvServer.class.getName() + " "))
