@@ -13,9 +13,12 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
@@ -50,6 +53,19 @@ public abstract class DatabaseServer implements AutoCloseable {
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
+	}
+
+	/**
+	 * Recognizes a statement with a text, such as the value of a put, for a fault of a
+	 * {@link TcpProxy}. The connection must not use TLS.
+	 */
+	public static Predicate<byte[]> statementWith(String text) {
+		// The driver of MySQL sends bytes in hexadecimal.
+		String hex = HexFormat.of().formatHex(text.getBytes(StandardCharsets.ISO_8859_1));
+		return (bytes) -> {
+			String sent = new String(bytes, StandardCharsets.ISO_8859_1);
+			return sent.contains(text) || sent.toLowerCase(Locale.ROOT).contains(hex);
+		};
 	}
 
 	/** Returns the port, which stays the same after a restart. */

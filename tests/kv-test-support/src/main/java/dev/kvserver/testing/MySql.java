@@ -27,7 +27,7 @@ public final class MySql extends DatabaseServer {
 		return this.directory.resolve("data");
 	}
 
-	/** A {@link DatabaseProxy} has to read the statements, so there is no TLS. */
+	/** A {@link TcpProxy} has to read the statements, so there is no TLS. */
 	@Override
 	public String url(String database, int proxyPort) {
 		return "jdbc:mysql://127.0.0.1:" + proxyPort + "/" + database + "?allowPublicKeyRetrieval=true";

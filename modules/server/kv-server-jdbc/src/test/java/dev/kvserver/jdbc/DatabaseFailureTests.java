@@ -16,6 +16,7 @@ import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.Postgres;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -84,20 +85,20 @@ class DatabaseFailureTests extends OnPostgres {
 	void unaffectedInstanceWaitsForOneThatHasLostWrites(boolean startsLater) {
 		KvServer ahead = startInstance();
 		KvServer running = startInstance();
-		this.database.network(running).freeze();
+		this.database.network(running).hold();
 		try (Postgres standby = server.laggingStandby()) {
 			long given = put(ahead, "lost", "");
 			standby.promote();
-			this.database.network(ahead).freeze();
+			this.database.network(ahead).hold();
 			this.database.redirect(standby.port());
-			this.database.network(running).thaw();
+			this.database.network(running).release();
 			KvServer behind = startsLater ? startInstance() : running;
 			this.cluster.awaitReady(behind);
 			assertThat(value(behind, "lost")).isEmpty();
 
 			CompletableFuture<PutResponse> write = behind.store().put(putOf("next", ""));
 			assertThat(value(behind, "next")).isEmpty();
-			this.database.network(ahead).thaw();
+			this.database.network(ahead).release();
 
 			assertThat(join(write).getHeader().getRevision()).isGreaterThan(given);
 			assertThat(metric(behind, LOSSES)).isZero();
@@ -113,7 +114,7 @@ class DatabaseFailureTests extends OnPostgres {
 			put(fresh, "new", "");
 		}
 
-		this.database.network(survivor).thaw();
+		this.database.network(survivor).release();
 
 		assertThat(putWhenPossible(survivor, "next")).isGreaterThan(given + 1_000_000);
 		assertThat(value(survivor, "lost")).isEmpty();
@@ -124,7 +125,7 @@ class DatabaseFailureTests extends OnPostgres {
 	private long loseAWriteUnnoticed(KvServer instance) {
 		long restored = this.database.number("SELECT MAX(seq) FROM kv_log");
 		long given = put(instance, "lost", "old");
-		this.database.network(instance).freeze();
+		this.database.network(instance).hold();
 		this.database.execute("DELETE FROM kv_log WHERE seq > " + restored);
 		return given;
 	}
@@ -162,7 +163,7 @@ class DatabaseFailureTests extends OnPostgres {
 			return this.database.number("SELECT MIN(seq) FROM kv_log") >= written;
 		});
 
-		this.database.network(survivor).thaw();
+		this.database.network(survivor).release();
 
 		assertThat(putWhenPossible(survivor, "next")).isGreaterThan(given + 1_000_000);
 	}
@@ -183,7 +184,8 @@ class DatabaseFailureTests extends OnPostgres {
 	void connectionOnWhichNothingCanBeSentIsGivenUp() {
 		this.database.rewriteUrls((url) -> url + "?sendBufferSize=8192");
 		KvServer instance = startInstance();
-		CompletableFuture<Boolean> frozen = this.database.network(instance).freezeWithin("blocked", 1);
+		CompletableFuture<Boolean> frozen = this.database.network(instance)
+			.holdWithin(DatabaseServer.statementWith("blocked"), 1);
 
 		CompletableFuture<PutResponse> write = instance.store().put(putOf("blocked", "x".repeat(1 << 20)));
 		join(frozen);
@@ -235,12 +237,12 @@ class DatabaseFailureTests extends OnPostgres {
 		KvServer writer = startInstance();
 		KvServer reader = startInstance();
 		reader.listen();
-		this.database.network(reader).freeze();
+		this.database.network(reader).hold();
 		put(writer, "first", "");
 		put(writer, "key", "intact");
 		String row = " WHERE POSITION('intact'::BYTEA IN payload) > 0";
 		this.database.execute("UPDATE kv_log SET payload = payload || '0'::BYTEA" + row);
-		this.database.network(reader).thaw();
+		this.database.network(reader).release();
 
 		await().until(() -> !reader.health().up());
 		assertThat(reader.health().reason()).contains("of the table kv_log is damaged");

@@ -180,12 +180,13 @@ class MySqlAdministrationTests {
 
 		private void assertUnconfirmedDespite(Runnable meanwhile) {
 			KvServer instance = startInstance();
-			CompletableFuture<Boolean> held = this.database.network(instance).freezeWithin("unsafe", Integer.MAX_VALUE);
+			CompletableFuture<Boolean> held = this.database.network(instance)
+				.holdWithin(DatabaseServer.statementWith("unsafe"), Integer.MAX_VALUE);
 			CompletableFuture<PutResponse> write = instance.store().put(putOf("key", "unsafe"));
 			join(held);
 
 			waitForAReplica(4_294_967_295L);
-			this.database.network(instance).thaw();
+			this.database.network(instance).release();
 			meanwhile.run();
 
 			assertThatExceptionOfType(KvException.class).isThrownBy(() -> join(write));

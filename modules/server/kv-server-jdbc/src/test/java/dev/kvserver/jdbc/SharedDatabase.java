@@ -17,8 +17,8 @@ import dev.kvserver.server.Loopback;
 import dev.kvserver.server.options.KvDatabase;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
-import dev.kvserver.testing.DatabaseProxy;
 import dev.kvserver.testing.DatabaseServer;
+import dev.kvserver.testing.TcpProxy;
 
 import static java.util.Objects.requireNonNull;
 
@@ -31,7 +31,7 @@ final class SharedDatabase implements AutoCloseable {
 
 	private final String database;
 
-	private final Map<KvDatabase, DatabaseProxy> proxies = new ConcurrentHashMap<>();
+	private final Map<KvDatabase, TcpProxy> proxies = new ConcurrentHashMap<>();
 
 	private final List<HikariDataSource> pools = new CopyOnWriteArrayList<>();
 
@@ -82,7 +82,7 @@ final class SharedDatabase implements AutoCloseable {
 
 	/** Returns the options of a further instance. */
 	KvServerOptions.Builder instance(BiConsumer<JdbcDatabase.Builder, KvServerOptions.Builder> customizer) {
-		DatabaseProxy proxy = new DatabaseProxy(this.port);
+		TcpProxy proxy = new TcpProxy(this.port);
 		HikariConfig config = new HikariConfig();
 		config.setJdbcUrl(this.urls.apply(this.server.url(this.database, proxy.port())));
 		config.setUsername(DatabaseServer.USER);
@@ -101,7 +101,7 @@ final class SharedDatabase implements AutoCloseable {
 		return options.store(options.build().store().toBuilder().database(built).build());
 	}
 
-	DatabaseProxy network(KvServer instance) {
+	TcpProxy network(KvServer instance) {
 		return requireNonNull(this.proxies.get(requireNonNull(instance.options().store().database())));
 	}
 
@@ -114,13 +114,13 @@ final class SharedDatabase implements AutoCloseable {
 	}
 
 	void thaw() {
-		this.proxies.values().forEach(DatabaseProxy::thaw);
+		this.proxies.values().forEach(TcpProxy::release);
 	}
 
 	@Override
 	public void close() {
 		this.pools.forEach(HikariDataSource::close);
-		this.proxies.values().forEach(DatabaseProxy::close);
+		this.proxies.values().forEach(TcpProxy::close);
 	}
 
 }

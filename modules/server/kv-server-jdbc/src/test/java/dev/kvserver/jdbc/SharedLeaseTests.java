@@ -18,7 +18,8 @@ import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.support.loop.ManualClock;
-import dev.kvserver.testing.DatabaseProxy;
+import dev.kvserver.testing.DatabaseServer;
+import dev.kvserver.testing.TcpProxy;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -120,14 +121,15 @@ class SharedLeaseTests extends OnPostgres {
 	@Test
 	void renewalBeforeALateRevocationKeepsTheLease() {
 		long lease = lease("key", 10);
-		DatabaseProxy network = this.database.network(this.leader);
+		TcpProxy network = this.database.network(this.leader);
 		ByteString ids = LeaseExpireRequest.newBuilder().addIDs(lease).build().toByteString();
-		CompletableFuture<Boolean> held = network.freezeWithin(ids.toString(StandardCharsets.ISO_8859_1), 10_000);
+		CompletableFuture<Boolean> held = network
+			.holdWithin(DatabaseServer.statementWith(ids.toString(StandardCharsets.ISO_8859_1)), 10_000);
 		this.clock.advance(EXTENSION.plusSeconds(10));
 		await("the revocation").until(held::isDone);
 
 		assertThat(join(this.follower.store().leaseKeepAlive(lease)).getTTL()).isEqualTo(10);
-		network.thaw();
+		network.release();
 
 		assertThat(value(this.leader, "key")).isEqualTo("leased");
 		assertThat(value(this.follower, "key")).isEqualTo("leased");
@@ -137,14 +139,14 @@ class SharedLeaseTests extends OnPostgres {
 	@Test
 	void silentLeaderIsReplacedAndDelaysNeitherWritesNorRenewals() {
 		long lease = lease("key", 10);
-		this.database.network(this.leader).freeze();
+		this.database.network(this.leader).hold();
 
 		assertThat(join(this.follower.store().leaseKeepAlive(lease)).getTTL()).isEqualTo(10);
 		put(this.follower, "other", "");
 
 		assertEndsWithin(10, "key");
 		await("its removal").until(() -> this.follower.status().members().size() == 1);
-		this.database.network(this.leader).thaw();
+		this.database.network(this.leader).release();
 		this.cluster.awaitReady(this.leader);
 		put(this.leader, "back", "");
 		assertThat(value(this.leader, "key")).isEmpty();
@@ -154,7 +156,7 @@ class SharedLeaseTests extends OnPostgres {
 	@Test
 	void waitForASilentInstanceAfterAnOutageExpiresNoLease() {
 		long lease = lease("key", 10);
-		this.database.network(start()).freeze();
+		this.database.network(start()).hold();
 		server.crash();
 		server.start();
 		for (KvServer instance : List.of(this.leader, this.follower)) {

@@ -24,8 +24,9 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.RevocationCheck;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.options.ClusterOptions;
-import dev.kvserver.testing.DatabaseProxy;
 import dev.kvserver.testing.DatabaseServer;
+import dev.kvserver.testing.TcpProxy;
+import dev.kvserver.testing.TcpProxy.Direction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -140,7 +141,8 @@ abstract class SharedStoreContract extends OnDatabase {
 	void writeWhoseAnswerWasLostIsFoundAndAppliedOnce() {
 		long revision = 1;
 		for (KvServer instance : List.of(startInstance(), startInstance())) {
-			CompletableFuture<Boolean> cut = this.database.network(instance).cutAfter("unanswered");
+			CompletableFuture<Boolean> cut = this.database.network(instance)
+				.cutAfter(DatabaseServer.statementWith("unanswered"));
 
 			assertThat(put(instance, "key", "unanswered")).isEqualTo(++revision);
 
@@ -153,17 +155,17 @@ abstract class SharedStoreContract extends OnDatabase {
 	void readWaitsForAQueryOfItsOwnAndForAllOfItsPages() {
 		KvServer writer = startInstance();
 		KvServer reader = startInstance();
-		this.database.network(reader).delay(Duration.ofMillis(300));
+		this.database.network(reader).delay(Direction.RESPONSES, Duration.ofMillis(300));
 
 		for (int i = 0; i < 3; i++) {
 			put(writer, "key", "value " + i);
 			assertThat(value(reader, "key")).isEqualTo("value " + i);
 		}
-		this.database.network(reader).freeze();
+		this.database.network(reader).hold();
 		for (int i = 0; i < 5; i++) {
 			put(writer, "large", i + LARGE);
 		}
-		this.database.network(reader).thaw();
+		this.database.network(reader).release();
 		assertThat(await().ignoreExceptionsInstanceOf(KvOutageException.class)
 			.until(() -> get(reader, "large").getVersion(), (first) -> true)).isEqualTo(5);
 	}
@@ -173,8 +175,8 @@ abstract class SharedStoreContract extends OnDatabase {
 		startInstance().listen();
 		KvServer behind = startInstance();
 		behind.listen();
-		DatabaseProxy network = this.database.network(behind);
-		RevocationCheck.verify(this.cluster, 1, network::freeze, network::thaw);
+		TcpProxy network = this.database.network(behind);
+		RevocationCheck.verify(this.cluster, 1, network::hold, network::release);
 	}
 
 	/** The last five bytes are the message after which PostgreSQL commits by itself. */
@@ -183,8 +185,8 @@ abstract class SharedStoreContract extends OnDatabase {
 	void instanceThatPausesInAnAppendDelaysNoOther(int heldBytes) {
 		KvServer other = startInstance();
 		KvServer paused = startInstance();
-		DatabaseProxy network = this.database.network(paused);
-		CompletableFuture<Boolean> frozen = network.freezeWithin("interrupted", heldBytes);
+		TcpProxy network = this.database.network(paused);
+		CompletableFuture<Boolean> frozen = network.holdWithin(DatabaseServer.statementWith("interrupted"), heldBytes);
 		CompletableFuture<PutResponse> write = paused.store()
 			.put(PutRequest.newBuilder()
 				.setKey(ByteString.copyFromUtf8("key"))
@@ -196,7 +198,7 @@ abstract class SharedStoreContract extends OnDatabase {
 			put(other, "other", "");
 		}
 		assertThat(write).isNotDone();
-		network.thaw();
+		network.release();
 
 		join(write);
 		assertThat(get(other, "key").getVersion()).isEqualTo(1);
@@ -206,7 +208,7 @@ abstract class SharedStoreContract extends OnDatabase {
 	void snapshotReplacesTheLogAndAnInstanceThatWasBehindReloads() {
 		KvServer leader = startInstance();
 		KvServer behind = startInstance();
-		this.database.network(behind).freeze();
+		this.database.network(behind).hold();
 		long first = this.database.number("SELECT MAX(seq) FROM kv_log");
 		for (int i = 0; i < 9; i++) {
 			put(leader, "key", i + LARGE);
@@ -216,7 +218,7 @@ abstract class SharedStoreContract extends OnDatabase {
 
 		assertThat(this.database.number("SELECT SUM(LENGTH(payload)) FROM kv_log")).isLessThan(2 << 20);
 		assertThat(value(startInstance(), "key")).isEqualTo(8 + LARGE);
-		this.database.network(behind).thaw();
+		this.database.network(behind).release();
 		await().ignoreExceptionsInstanceOf(KvException.class).until(() -> value(behind, "key").startsWith("8"));
 		assertThat(put(behind, "key", "")).isEqualTo(11);
 		assertThat(metric(behind, "kvserver_database_losses_total")).isZero();

@@ -115,7 +115,7 @@ class SynchronousStandbyTests extends OnDatabase {
 	void writeCountsOnceWhenTheStandbyReturns() {
 		Attempt attempt = lockWithoutStandby();
 		awaitRow(attempt, "SELECT pg_cancel_backend(pid)" + WAITING);
-		this.database.network(attempt.other()).thaw();
+		this.database.network(attempt.other()).release();
 
 		this.standby.start();
 
@@ -170,14 +170,15 @@ class SynchronousStandbyTests extends OnDatabase {
 		KvServer writer = startInstance();
 		KvServer other = startInstance();
 		long lease = grant(writer, 600);
-		this.database.network(other).freeze();
+		this.database.network(other).hold();
 		put(writer, "kept", "on both");
-		CompletableFuture<Boolean> held = this.database.network(writer).freezeWithin(HOLDER, Integer.MAX_VALUE);
+		CompletableFuture<Boolean> held = this.database.network(writer)
+			.holdWithin(DatabaseServer.statementWith(HOLDER), Integer.MAX_VALUE);
 		CompletableFuture<TxnResponse> lock = writer.store()
 			.txn(lockFor(HOLDER).toBuilder().setReceiptId(RECEIPT).build());
 		join(held);
 		this.standby.crash();
-		this.database.network(writer).thaw();
+		this.database.network(writer).release();
 		return new Attempt(writer, other, lease, lock);
 	}
 
@@ -201,7 +202,7 @@ class SynchronousStandbyTests extends OnDatabase {
 
 	private void assertNothingIsConfirmed(Attempt attempt, String meanwhile) {
 		awaitRow(attempt, meanwhile);
-		this.database.network(attempt.other()).thaw();
+		this.database.network(attempt.other()).release();
 		Map<String, CompletableFuture<Boolean>> calls = new LinkedHashMap<>();
 		calls.put("the lock", attempt.lock().thenApply(TxnResponse::getSucceeded));
 		Map.of("the writer", attempt.writer().store(), "the other", attempt.other().store()).forEach((name, store) -> {

@@ -2,7 +2,7 @@ package com.example.failures;
 
 import java.util.function.IntFunction;
 
-import dev.kvserver.testing.DatabaseProxy;
+import dev.kvserver.testing.TcpProxy;
 import org.junit.jupiter.api.AfterAll;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -10,14 +10,14 @@ import org.springframework.context.ConfigurableApplicationContext;
 /** The first instance reaches its store through a proxy, which has the faults. */
 abstract class ProxiedFailureContract extends FailureContract {
 
-	private static DatabaseProxy proxy;
+	private static TcpProxy proxy;
 
 	private static ConfigurableApplicationContext first;
 
 	private static ConfigurableApplicationContext second;
 
 	static void start(int port, IntFunction<ConfigurableApplicationContext> instanceForPort) {
-		proxy = new DatabaseProxy(port);
+		proxy = new TcpProxy(port);
 		first = instanceForPort.apply(proxy.port());
 		second = instanceForPort.apply(port);
 	}
@@ -41,7 +41,7 @@ abstract class ProxiedFailureContract extends FailureContract {
 
 	@Override
 	void freeze() {
-		proxy.freeze();
+		proxy.hold();
 	}
 
 	@Override
@@ -51,7 +51,7 @@ abstract class ProxiedFailureContract extends FailureContract {
 
 	@Override
 	void heal() {
-		proxy.thaw();
+		proxy.release();
 	}
 
 }

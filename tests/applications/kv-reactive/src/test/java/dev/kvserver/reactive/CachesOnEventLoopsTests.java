@@ -16,7 +16,8 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.test.KvTestCluster;
-import dev.kvserver.testing.DatabaseProxy;
+import dev.kvserver.testing.TcpProxy;
+import dev.kvserver.testing.TcpProxy.Direction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -64,18 +65,18 @@ class CachesOnEventLoopsTests {
 			.build();
 		try (KvServer server = KvServer.open(KvServerOptions.builder().port(port).build())) {
 			server.listen();
-			try (DatabaseProxy network = new DatabaseProxy(server.addresses().get(0).getPort());
+			try (TcpProxy network = new TcpProxy(server.addresses().get(0).getPort());
 					ConfigurableApplicationContext application = start("kv.server.mode=external",
 							"kv.client.endpoints=127.0.0.1:" + network.port())) {
-				network.delay(Duration.ofMillis(20));
+				network.delay(Direction.RESPONSES, Duration.ofMillis(20));
 				Catalog catalog = application.getBean(Catalog.class);
 				awaitSharedValue(application, "a", -1);
 				assertThat(call(400, catalog::mono)).hasSize(400).containsOnly("acme");
 				useEverything(catalog);
-				network.freeze();
+				network.hold();
 				assertThat(call(400, (id) -> catalog.mono(400 + id))).hasSize(400).containsOnly("acme");
 				useEverything(catalog);
-				network.thaw();
+				network.release();
 			}
 		}
 	}

@@ -20,7 +20,8 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.test.KvTestCluster;
 import dev.kvserver.spring.session.ReactiveKvSessionRepository;
-import dev.kvserver.testing.DatabaseProxy;
+import dev.kvserver.testing.TcpProxy;
+import dev.kvserver.testing.TcpProxy.Direction;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -92,14 +93,14 @@ class EventLoopTests {
 	@Tag("integration")
 	void distantServerThatFreezes() {
 		try (KvServer server = externalServer()) {
-			try (DatabaseProxy network = new DatabaseProxy(server.addresses().get(0).getPort());
+			try (TcpProxy network = new TcpProxy(server.addresses().get(0).getPort());
 					ConfigurableApplicationContext shop = start(application("kv.server.mode=external",
 							"kv.client.endpoints=127.0.0.1:" + network.port(), "kv.client.request-timeout=8s"))) {
-				network.delay(Duration.ofMillis(20));
+				network.delay(Direction.RESPONSES, Duration.ofMillis(20));
 				String cookie = useEverything();
-				network.freeze();
+				network.hold();
 				assertOutage(cookie, shop);
-				network.thaw();
+				network.release();
 				network.cut();
 				await("the login").until(() -> get("/logins", cookie).join().statusCode() == 200);
 			}

@@ -6,8 +6,9 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 
-import dev.kvserver.testing.DatabaseProxy;
 import dev.kvserver.testing.DatabaseServer;
+import dev.kvserver.testing.TcpProxy;
+import dev.kvserver.testing.TcpProxy.Direction;
 import org.HdrHistogram.Histogram;
 
 /** A database behind a proxy in the driver, which adds a time to each round trip. */
@@ -17,15 +18,15 @@ final class DelayedDatabase implements AutoCloseable {
 
 	private static final int ROUND_TRIPS = 1_000;
 
-	private final DatabaseProxy proxy;
+	private final TcpProxy proxy;
 
 	private final String directUrl;
 
 	private final String url;
 
 	DelayedDatabase(DatabaseServer server) {
-		this.proxy = new DatabaseProxy(server.port());
-		this.proxy.delay(DELAY);
+		this.proxy = new TcpProxy(server.port());
+		this.proxy.delay(Direction.RESPONSES, DELAY);
 		String database = server.createDatabase();
 		this.directUrl = server.url(database);
 		this.url = server.url(database, this.proxy.port());

@@ -12,9 +12,9 @@ import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
-import dev.kvserver.testing.DatabaseProxy;
 import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.Postgres;
+import dev.kvserver.testing.TcpProxy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -64,17 +64,17 @@ class SharedDatabaseTests {
 
 	@Test
 	void theOverviewExplainsAnOutageAndRecovers() {
-		try (DatabaseProxy proxy = new DatabaseProxy(POSTGRES.port());
+		try (TcpProxy proxy = new TcpProxy(POSTGRES.port());
 				ConsoleServer kv = start("first", proxy.port());
 				Tab tab = new Tab(kv.url())) {
 			expect(tab.show("overview").find(".top")).containsText("Healthy");
-			proxy.freeze();
+			proxy.hold();
 			expect(tab.find(".top")).containsText("No database");
 			expect(tab.find(".card > .facts")).containsText("unavailable");
 			expect(tab.find(".notice.warn p"))
 				.containsText("The database " + POSTGRES.url(this.database, proxy.port()));
 			expectNothingMisleading(tab, "overview");
-			proxy.thaw();
+			proxy.release();
 			expect(tab.find(".card > .facts")).containsText("answers");
 			expect(tab.find(".notice")).hasCount(0);
 		}

@@ -85,7 +85,7 @@ class NoMajorityTests {
 			await("a warning of the leader, which names both followers")
 				.until(() -> log.contain("WARN The cluster has no leader", cluster.url((leader + 1) % 3),
 						cluster.url((leader + 2) % 3)));
-			all.forEach((member) -> cluster.proxy(member).pass());
+			all.forEach((member) -> cluster.proxy(member).release());
 			all.forEach(cluster::awaitService);
 		}
 	}

@@ -58,7 +58,7 @@ class OneDirectionTests {
 		this.cluster.useProxies(Duration.ZERO).startAll();
 		this.cluster.awaitService(1);
 		this.cluster.stop(1);
-		this.cluster.proxy(1).refuse();
+		this.cluster.proxy(1).close();
 
 		try (LogMessages log = new LogMessages("dev.kvserver.raft.internal.peer")) {
 			this.cluster.launch(1);
@@ -88,8 +88,8 @@ class OneDirectionTests {
 		}
 		this.cluster.awaitService(leader);
 		// The two stay connected.
-		this.cluster.proxy(leader).refuseNew();
-		this.cluster.proxy(other).refuseNew();
+		this.cluster.proxy(leader).refuse();
+		this.cluster.proxy(other).refuse();
 
 		try (LogMessages log = new LogMessages("dev.kvserver.raft.internal.snapshot");
 				LogMessages startup = new LogMessages("dev.kvserver.raft.internal.member")) {
@@ -134,7 +134,7 @@ class OneDirectionTests {
 		this.cluster.launch(0, 1);
 		assertThat(this.cluster.leader()).isZero();
 
-		this.cluster.proxy(0).pass();
+		this.cluster.proxy(0).release();
 
 		await("the end of the leadership").until(() -> this.cluster.status(0, KvServerStatus::leaderId) == 0
 				&& this.cluster.get(1).health().reason().contains("bad certificate"));

@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.server.MemberProxy;
 import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.report.KvServerStatus;
+import dev.kvserver.testing.TcpProxy;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +46,7 @@ class SlowNetworkTests {
 
 			await("entries on their way").ignoreExceptions().until(() -> {
 				int leader = cluster.leader();
-				MemberProxy follower = cluster.proxy((leader + 1) % 3);
+				TcpProxy follower = cluster.proxy((leader + 1) % 3);
 				put(cluster, leader, 40, 100_000);
 				read(cluster, (leader + 1) % 3);
 				follower.hold();
@@ -55,7 +55,7 @@ class SlowNetworkTests {
 					return follower.heldBytes() > 1_300_000;
 				}
 				finally {
-					follower.pass();
+					follower.release();
 				}
 			});
 		}

@@ -24,6 +24,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.testing.ChildProcess;
+import dev.kvserver.testing.TcpProxy;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.WatchOption;
@@ -104,7 +105,7 @@ class WatchGapTests {
 	@ParameterizedTest(autoCloseArguments = false)
 	@MethodSource("servers")
 	void jetcdSkipsNothingAfterALostConnection(ServerUnderTest server) throws Exception {
-		try (BreakingProxy proxy = breakInFirstEvents(server); Watchers watchers = new Watchers(proxy.url(), 1)) {
+		try (TcpProxy proxy = breakInFirstEvents(server); Watchers watchers = new Watchers(url(proxy), 1)) {
 			watchers.readAll();
 			assertThat(watchers.errors).isNotEmpty();
 		}
@@ -114,9 +115,9 @@ class WatchGapTests {
 	@MethodSource("servers")
 	void goClientSkipsNothingAfterALostConnection(ServerUnderTest server) throws Exception {
 		String etcdctl = EtcdBinary.newestEtcdctl().orElseGet(EtcdBinary::etcdctl).path().toString();
-		try (BreakingProxy proxy = breakInFirstEvents(server);
+		try (TcpProxy proxy = breakInFirstEvents(server);
 				ChildProcess watch = CommandLine
-					.start(List.of(etcdctl, "--endpoints=" + proxy.url(), "watch", "--rev=1", "--prefix", PREFIX))) {
+					.start(List.of(etcdctl, "--endpoints=" + url(proxy), "watch", "--rev=1", "--prefix", PREFIX))) {
 			assertThat(watch.readUntil(LAST)).filteredOn((line) -> line.startsWith(PREFIX)).isEqualTo(KEYS);
 		}
 	}
@@ -125,8 +126,8 @@ class WatchGapTests {
 	@MethodSource("servers")
 	void kvClientSkipsNothingAfterALostConnection(ServerUnderTest server) throws Exception {
 		List<String> keys = new CopyOnWriteArrayList<>();
-		try (BreakingProxy proxy = breakInFirstEvents(server);
-				GrpcKvStore store = GrpcKvStore.builder(List.of(proxy.url())).build();
+		try (TcpProxy proxy = breakInFirstEvents(server);
+				GrpcKvStore store = GrpcKvStore.builder(List.of(url(proxy))).build();
 				KvClient client = KvClient.builder(store).build()) {
 			client.watch(KvWatchRequest.prefix(PREFIX).fromRevision(1),
 					(events) -> events.forEach((event) -> keys.add(event.entry().key().toStringUtf8())));
@@ -176,8 +177,14 @@ class WatchGapTests {
 		return new Watchers(url, count);
 	}
 
-	private static BreakingProxy breakInFirstEvents(ServerUnderTest server) throws Exception {
-		return new BreakingProxy(server.host(), server.port(), 5L * VALUE_BYTES);
+	private static TcpProxy breakInFirstEvents(ServerUnderTest server) {
+		TcpProxy proxy = new TcpProxy(new InetSocketAddress(server.host(), server.port()));
+		proxy.cutNextConnectionAfter(5L * VALUE_BYTES);
+		return proxy;
+	}
+
+	private static String url(TcpProxy proxy) {
+		return "http://127.0.0.1:" + proxy.port();
 	}
 
 	private static String url(ServerUnderTest server) {

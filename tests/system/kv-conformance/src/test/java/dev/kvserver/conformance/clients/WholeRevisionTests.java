@@ -1,6 +1,7 @@
 package dev.kvserver.conformance.clients;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import dev.kvserver.conformance.cluster.ProcessCluster;
 import dev.kvserver.conformance.process.CommandProcess;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.testing.TcpProxy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -89,8 +91,13 @@ class WholeRevisionTests {
 		BlockingQueue<Integer> counts = new LinkedBlockingQueue<>();
 		BlockingQueue<Throwable> errors = new LinkedBlockingQueue<>();
 		WatchOption option = WatchOption.builder().isPrefix(true).withPrevKV(true).withRevision(this.revision).build();
-		try (BreakingProxy proxy = new BreakingProxy(this.cluster.member(replica - 1).host(), 2379, 9_000_000);
-				Client client = Client.builder().endpoints(proxy.url()).maxInboundMessageSize(1 << 30).build()) {
+		TcpProxy proxy = new TcpProxy(new InetSocketAddress(this.cluster.member(replica - 1).host(), 2379));
+		proxy.cutNextConnectionAfter(9_000_000);
+		try (proxy;
+				Client client = Client.builder()
+					.endpoints("http://127.0.0.1:" + proxy.port())
+					.maxInboundMessageSize(1 << 30)
+					.build()) {
 			client.getWatchClient()
 				.watch(PREFIX, option, (response) -> counts.add(response.getEvents().size()), errors::add);
 			assertThat(counts.take()).isEqualTo(KEYS);

@@ -18,6 +18,7 @@ import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.MemberListRequest;
 import dev.kvserver.proto.etcdserverpb.MemberListResponse;
+import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.Waiting;
 import io.grpc.StatusRuntimeException;
 
@@ -76,7 +77,8 @@ public enum DatabaseFault {
 				.stream()
 				.map((instance) -> ProcessCluster.inBackground(() -> {
 					for (int i = 0; i < CUTS; i++) {
-						await("a cut").until(database.proxy(instance).cutAfter(signature(cluster, instance))::isDone);
+						await("a cut").until(database.proxy(instance)
+							.cutAfter(DatabaseServer.statementWith(signature(cluster, instance)))::isDone);
 					}
 				}))
 				.toList();
@@ -113,7 +115,7 @@ public enum DatabaseFault {
 			int frozen = freezeInAppend(cluster, database, dice);
 			meanwhile.accept(cluster.others(frozen));
 			awaitRemoval(cluster, frozen);
-			database.proxy(frozen).thaw();
+			database.proxy(frozen).release();
 		}
 
 	},
@@ -179,7 +181,8 @@ public enum DatabaseFault {
 	private static int freezeInAppend(ProcessCluster<CommandProcess> cluster, ProxiedPostgres database, Dice dice) {
 		int instance = cluster.mostlyLeader(dice);
 		int held = dice.chance(50) ? SYNC_BYTES : 1 + dice.below(APPEND_BYTES);
-		await("an append").until(database.proxy(instance).freezeWithin(signature(cluster, instance), held)::isDone);
+		await("an append").until(database.proxy(instance)
+			.holdWithin(DatabaseServer.statementWith(signature(cluster, instance)), held)::isDone);
 		return instance;
 	}
 
@@ -189,7 +192,7 @@ public enum DatabaseFault {
 		cluster.member(paused).suspend();
 		meanwhile.accept(paused);
 		cluster.member(paused).resume();
-		database.proxy(paused).thaw();
+		database.proxy(paused).release();
 	}
 
 	/** Blocks until the other instances have removed one from their list. */

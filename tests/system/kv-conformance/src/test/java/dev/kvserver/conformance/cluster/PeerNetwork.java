@@ -1,18 +1,17 @@
 package dev.kvserver.conformance.cluster;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 import dev.kvserver.conformance.process.MemberProcess;
 import dev.kvserver.testing.Ports;
-import dev.kvserver.testing.Waiting;
+import dev.kvserver.testing.TcpProxy;
+import dev.kvserver.testing.TcpProxy.Direction;
 
 /**
  * The network between the members of a cluster, which can lose and delay messages, and
@@ -29,24 +28,24 @@ public final class PeerNetwork implements AutoCloseable {
 	/** The first three numbers of all addresses. */
 	private final String prefix;
 
-	/** By the members from and to which they lead. Guarded by this. */
-	private final Map<List<Integer>, PeerProxy> proxies = new HashMap<>();
-
-	/** Guarded by this. */
-	private final boolean[][] cut;
-
-	private volatile Duration delay = Duration.ZERO;
+	/** By the members from and to which they lead. */
+	private final Map<List<Integer>, TcpProxy> proxies = new HashMap<>();
 
 	private PeerNetwork(int members, String prefix) {
 		this.members = members;
 		this.prefix = prefix;
-		this.cut = new boolean[members][members];
+		for (int from = 0; from < members; from++) {
+			for (int to = 0; to < members; to++) {
+				if (from != to) {
+					this.proxies.put(List.of(from, to), new TcpProxy(new InetSocketAddress(proxy(from, to), PORT),
+							new InetSocketAddress(host(to), PORT)));
+				}
+			}
+		}
 	}
 
 	public static PeerNetwork open(int members) {
-		PeerNetwork network = new PeerNetwork(members, Ports.reserveNetwork());
-		network.heal();
-		return network;
+		return new PeerNetwork(members, Ports.reserveNetwork());
 	}
 
 	/** Returns the address on which a member listens for the others. */
@@ -90,36 +89,13 @@ public final class PeerNetwork implements AutoCloseable {
 		return hosts.toString();
 	}
 
-	private PeerProxy openProxy(int from, int to) {
-		try {
-			return new PeerProxy(new InetSocketAddress(proxy(from, to), PORT), new InetSocketAddress(host(to), PORT),
-					(sentNanos) -> awaitPath(from, to, sentNanos), (sentNanos) -> awaitPath(to, from, sentNanos));
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
-	}
-
-	private void awaitPath(int from, int to, long sentNanos) {
-		Waiting.pause(this.delay.minusNanos(System.nanoTime() - sentNanos));
-		synchronized (this) {
-			while (this.cut[from][to]) {
-				try {
-					wait();
-				}
-				catch (InterruptedException ex) {
-					throw new IllegalStateException(ex);
-				}
-			}
-		}
-	}
-
 	/**
 	 * Holds back the data that one member sends to another, in requests and responses. It
 	 * is delivered after {@link #heal()}, as with TCP.
 	 */
 	synchronized void cut(int from, int to) {
-		this.cut[from][to] = true;
+		between(from, to).hold(Direction.REQUESTS);
+		between(to, from).hold(Direction.RESPONSES);
 	}
 
 	/**
@@ -127,10 +103,8 @@ public final class PeerNetwork implements AutoCloseable {
 	 * Those that the other member opens remain.
 	 */
 	synchronized void refuse(int from, int to) {
-		PeerProxy proxy = this.proxies.remove(List.of(from, to));
-		if (proxy != null) {
-			proxy.close();
-		}
+		between(from, to).refuse();
+		between(from, to).cut();
 	}
 
 	/** Disconnects a member from all others, in both directions. */
@@ -152,33 +126,26 @@ public final class PeerNetwork implements AutoCloseable {
 
 	/** Delays all messages by a time in each direction. */
 	void delay(Duration delay) {
-		this.delay = delay;
+		for (TcpProxy proxy : this.proxies.values()) {
+			proxy.delay(Direction.REQUESTS, delay);
+			proxy.delay(Direction.RESPONSES, delay);
+		}
 	}
 
 	/** Ends all disturbances. */
 	public synchronized void heal() {
-		release();
-		for (int from = 0; from < this.members; from++) {
-			for (int to = 0; to < this.members; to++) {
-				if (from != to && !this.proxies.containsKey(List.of(from, to))) {
-					this.proxies.put(List.of(from, to), openProxy(from, to));
-				}
-			}
-		}
+		delay(Duration.ZERO);
+		this.proxies.values().forEach(TcpProxy::release);
+		this.proxies.values().forEach(TcpProxy::listen);
 	}
 
-	private synchronized void release() {
-		this.delay = Duration.ZERO;
-		for (boolean[] targets : this.cut) {
-			Arrays.fill(targets, false);
-		}
-		notifyAll();
+	private TcpProxy between(int from, int to) {
+		return Objects.requireNonNull(this.proxies.get(List.of(from, to)));
 	}
 
 	@Override
 	public synchronized void close() {
-		release();
-		this.proxies.values().forEach(PeerProxy::close);
+		this.proxies.values().forEach(TcpProxy::close);
 	}
 
 }

@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 import dev.kvserver.conformance.process.CommandProcess;
-import dev.kvserver.testing.DatabaseProxy;
 import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Postgres;
+import dev.kvserver.testing.TcpProxy;
 
 import static dev.kvserver.testing.Waiting.await;
 
@@ -27,7 +27,7 @@ public final class ProxiedPostgres implements AutoCloseable {
 
 	private final String network = Ports.reserveNetwork();
 
-	private final List<DatabaseProxy> proxies = new ArrayList<>();
+	private final List<TcpProxy> proxies = new ArrayList<>();
 
 	private final int pooled;
 
@@ -49,7 +49,7 @@ public final class ProxiedPostgres implements AutoCloseable {
 
 	/** The same, possibly with a copy of the values in its working directory. */
 	public CommandProcess newInstance(int instance, boolean withCopy) {
-		DatabaseProxy proxy = new DatabaseProxy((instance < this.pooled) ? this.pooler : this.postgres.port());
+		TcpProxy proxy = new TcpProxy((instance < this.pooled) ? this.pooler : this.postgres.port());
 		this.proxies.add(instance, proxy);
 		List<String> flags = new ArrayList<>(flags(this.postgres.url(this.database, proxy.port())));
 		if (withCopy) {
@@ -76,7 +76,7 @@ public final class ProxiedPostgres implements AutoCloseable {
 		return this.postgres;
 	}
 
-	DatabaseProxy proxy(int instance) {
+	TcpProxy proxy(int instance) {
 		return this.proxies.get(instance);
 	}
 
@@ -91,7 +91,7 @@ public final class ProxiedPostgres implements AutoCloseable {
 	@Override
 	public void close() {
 
-		this.proxies.forEach(DatabaseProxy::close);
+		this.proxies.forEach(TcpProxy::close);
 		this.postgres.close();
 	}
 

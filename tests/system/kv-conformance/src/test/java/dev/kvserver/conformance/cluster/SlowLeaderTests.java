@@ -18,6 +18,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.testing.TcpProxy.Direction;
 import dev.kvserver.testing.Waiting;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -39,7 +40,7 @@ class SlowLeaderTests {
 				ProcessCluster<CommandProcess> cluster = new ProcessCluster<>(2, database::newInstance)) {
 			int leader = start(cluster);
 			assertLeaseEnds(cluster, leader, () -> {
-				database.proxy(leader).delay(Duration.ofMillis(1_100));
+				database.proxy(leader).delay(Direction.RESPONSES, Duration.ofMillis(1_100));
 				Waiting.pause(Duration.ofSeconds(1));
 			});
 		}

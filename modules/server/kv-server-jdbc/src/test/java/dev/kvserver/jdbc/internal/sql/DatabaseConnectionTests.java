@@ -29,10 +29,10 @@ import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.internal.support.metrics.Counter;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
-import dev.kvserver.testing.DatabaseProxy;
 import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.MariaDb;
 import dev.kvserver.testing.Postgres;
+import dev.kvserver.testing.TcpProxy;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -97,12 +97,12 @@ class DatabaseConnectionTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "mariadb", "mysql" })
 	void silentDatabaseIsGivenUpAlthoughNothingCanBeCancelled(String driver) throws SQLException {
-		try (DatabaseProxy proxy = new DatabaseProxy(mariaDb.port())) {
+		try (TcpProxy proxy = new TcpProxy(mariaDb.port())) {
 			DatabaseConnection connection = connect(mariaDb.url("mysql", proxy.port()).replace("mariadb", driver), 2);
-			CompletableFuture<Boolean> frozen = proxy.freezeWithin("123456", 1);
+			CompletableFuture<Boolean> frozen = proxy.holdWithin(DatabaseServer.statementWith("123456"), 1);
 			assertThatExceptionOfType(SQLException.class).isThrownBy(() -> connection.number("SELECT 123456"));
 			assertThat(frozen).isCompleted();
-			proxy.thaw();
+			proxy.release();
 			assertThat(connection.number("SELECT 1")).isOne();
 		}
 	}

@@ -24,8 +24,8 @@ import org.postgresql.ds.PGSimpleDataSource;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
-import dev.kvserver.testing.DatabaseProxy;
 import dev.kvserver.testing.Postgres;
+import dev.kvserver.testing.TcpProxy;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.test.util.TestPropertyValues;
@@ -113,7 +113,7 @@ class ApplicationsPoolTests {
 	@Test
 	@Tag("failovers")
 	void storeMovesToANewServerAfterTheLifetime() throws InterruptedException {
-		try (DatabaseProxy name = new DatabaseProxy(postgres.port())) {
+		try (TcpProxy name = new TcpProxy(postgres.port())) {
 			String url = HIKARI + "jdbc-url=" + postgres.url(this.database, name.port());
 			ApplicationContext old = start(Shop.class, url, HIKARI + "max-lifetime=30000");
 			JdbcTemplate jdbc = old.getBean(JdbcTemplate.class);

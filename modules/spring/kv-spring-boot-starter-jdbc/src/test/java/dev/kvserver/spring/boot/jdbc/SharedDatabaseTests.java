@@ -21,8 +21,8 @@ import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
-import dev.kvserver.testing.DatabaseProxy;
 import dev.kvserver.testing.Postgres;
+import dev.kvserver.testing.TcpProxy;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.AfterEach;
@@ -115,7 +115,7 @@ class SharedDatabaseTests {
 
 	@Test
 	void actuatorShowsAnOutageButNoPassword() throws Exception {
-		try (DatabaseProxy proxy = new DatabaseProxy(postgres.port())) {
+		try (TcpProxy proxy = new TcpProxy(postgres.port())) {
 			String address = postgres.url(this.database, proxy.port());
 			ConfigurableApplicationContext shop = start(StringUtils.addStringToArray(WEB, "kv.server.store.jdbc.url="
 					+ address + "?user=" + Postgres.USER + "&password=" + Postgres.PASSWORD));
