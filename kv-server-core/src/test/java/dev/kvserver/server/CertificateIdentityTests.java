@@ -28,9 +28,10 @@ import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.tls.ClientAuthentication;
-import dev.kvserver.server.tls.TestCertificates;
+import dev.kvserver.server.tls.ServerTls;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.testing.Certificates;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
@@ -55,10 +56,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  */
 class CertificateIdentityTests {
 
-	private static final TestCertificates CERTIFICATES = new TestCertificates();
+	private static final Certificates CERTIFICATES = new Certificates();
 
 	/** The server's certificate would also be that of the user root. */
-	private static final TlsMaterial SERVER = CERTIFICATES.material(CERTIFICATES.client("root",
+	private static final TlsMaterial SERVER = ServerTls.material(CERTIFICATES, CERTIFICATES.client("root",
 			(builder) -> builder.addSanDnsName("localhost").addExtendedKeyUsageServerAuth()));
 
 	private static final String NO_USER = "etcdserver: user name is empty";

@@ -26,6 +26,7 @@ import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.testing.Certificates;
 import dev.kvserver.testing.Waiting;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -46,7 +47,6 @@ import io.grpc.TlsServerCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -143,9 +143,9 @@ class OtherServerTests {
 
 	@Test
 	void certificateOnlyNamesAUserIfTheClientPortAcceptsIt() throws Exception {
-		X509Bundle ca = authority();
+		Certificates ca = new Certificates();
 		TlsMaterial material = TlsMaterial.of(certificate("localhost", ca).toKeyManagerFactory(),
-				ca.toTrustManagerFactory());
+				ca.authority().toTrustManagerFactory());
 		TlsOptions tls = TlsOptions.builder(() -> material)
 			.clientAuth(ClientAuthentication.REQUIRE)
 			.allowedCommonNames(List.of("root", "alice"))
@@ -159,11 +159,11 @@ class OtherServerTests {
 					.build());
 		List<Status.Code> codes = new ArrayList<>();
 		for (X509Bundle client : List.of(certificate("root", ca), certificate("alice", ca), certificate("bob", ca),
-				certificate("root", authority()))) {
+				certificate("root", new Certificates()))) {
 			codes.add(range(connect(port,
 					TlsChannelCredentials.newBuilder()
 						.keyManager(client.toKeyManagerFactory().getKeyManagers())
-						.trustManager(ca.toTrustManager())
+						.trustManager(ca.trust())
 						.build()),
 					RANGE)
 				.getCode());
@@ -174,9 +174,9 @@ class OtherServerTests {
 
 	@Test
 	void certificateCanBeRequiredWithoutNamingAUser() throws Exception {
-		X509Bundle ca = authority();
+		Certificates ca = new Certificates();
 		TlsMaterial material = TlsMaterial.of(certificate("localhost", ca).toKeyManagerFactory(),
-				ca.toTrustManagerFactory());
+				ca.authority().toTrustManagerFactory());
 		TlsOptions tls = TlsOptions.builder(() -> material)
 			.clientAuth(ClientAuthentication.REQUIRE)
 			.commonNameAsUser(false)
@@ -186,22 +186,18 @@ class OtherServerTests {
 		int port = serve(KvServerOptions.builder().port(PortOptions.builder().tls(tls).build()).auth(auth),
 				TlsServerCredentials.newBuilder()
 					.keyManager(material.keys().getKeyManagers())
-					.trustManager(ca.toTrustManager())
+					.trustManager(ca.trust())
 					.clientAuth(TlsServerCredentials.ClientAuth.REQUIRE)
 					.build());
 		ChannelCredentials root = TlsChannelCredentials.newBuilder()
 			.keyManager(certificate("root", ca).toKeyManagerFactory().getKeyManagers())
-			.trustManager(ca.toTrustManager())
+			.trustManager(ca.trust())
 			.build();
 		assertThat(range(connect(port, root), RANGE).getDescription()).isEqualTo("etcdserver: user name is empty");
 	}
 
-	private static X509Bundle authority() throws Exception {
-		return new CertificateBuilder().subject("CN=ca").setIsCertificateAuthority(true).buildSelfSigned();
-	}
-
-	private static X509Bundle certificate(String name, X509Bundle ca) throws Exception {
-		return new CertificateBuilder().subject("CN=" + name).addSanDnsName(name).buildIssuedBy(ca);
+	private static X509Bundle certificate(String name, Certificates ca) {
+		return ca.issue("CN=" + name, (builder) -> builder.addSanDnsName(name));
 	}
 
 	private static WatchRequest watch() {

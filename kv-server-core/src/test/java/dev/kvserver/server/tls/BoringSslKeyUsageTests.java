@@ -2,6 +2,7 @@ package dev.kvserver.server.tls;
 
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.support.tls.TlsContext;
+import dev.kvserver.testing.Certificates;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.Test;
@@ -14,10 +15,8 @@ class BoringSslKeyUsageTests {
 
 	@Test
 	void certificateThatMayNotSignRequiresTheJdk() throws Exception {
-		X509Bundle own = new CertificateBuilder().subject("CN=member")
-			.setIsCertificateAuthority(true)
-			.setKeyUsage(true, CertificateBuilder.KeyUsage.keyEncipherment)
-			.buildSelfSigned();
+		X509Bundle own = Certificates.selfSigned("CN=member",
+				(builder) -> builder.setKeyUsage(true, CertificateBuilder.KeyUsage.keyEncipherment));
 		TlsMaterial material = TlsMaterial.of(own.toKeyManagerFactory(), own.toTrustManagerFactory());
 		TlsOptions.Builder options = TlsOptions.builder(() -> material).clientAuth(ClientAuthentication.REQUIRE);
 		assertThatExceptionOfType(TlsException.class)

@@ -12,6 +12,7 @@ import javax.net.ssl.KeyManagerFactory;
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.support.crypto.CipherSuites;
 import dev.kvserver.server.internal.support.tls.TlsContext;
+import dev.kvserver.testing.Certificates;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 class TlsOptionsTests {
 
-	private final TestCertificates certificates = new TestCertificates();
+	private final Certificates certificates = new Certificates();
 
 	@Test
 	void messagesNameTheInvalidOption() {
@@ -41,7 +42,7 @@ class TlsOptionsTests {
 	}
 
 	private void assertRejected(String option, UnaryOperator<TlsOptions.Builder> wrong) {
-		TlsOptions.Builder builder = wrong.apply(this.certificates.options());
+		TlsOptions.Builder builder = wrong.apply(ServerTls.options(this.certificates));
 		assertThatExceptionOfType(IllegalArgumentException.class).isThrownBy(builder::build)
 			.withMessageStartingWith(option + ": ");
 	}
@@ -76,7 +77,8 @@ class TlsOptionsTests {
 
 	@Test
 	void clientCertificatesRequireTrustedAuthorities() {
-		TlsMaterial material = TlsMaterial.of(this.certificates.material(this.certificates.server()).keys(), null);
+		TlsMaterial material = TlsMaterial.of(ServerTls.material(this.certificates, this.certificates.server()).keys(),
+				null);
 		TlsOptions.Builder builder = TlsOptions.builder(() -> material);
 		assertThatCode(() -> TlsContext.open(builder.build())).doesNotThrowAnyException();
 		assertThatExceptionOfType(TlsException.class)
@@ -86,7 +88,7 @@ class TlsOptionsTests {
 
 	@Test
 	void theSourceCanRestrictVersionsAndCiphers() {
-		TlsMaterial plain = this.certificates.material(this.certificates.server());
+		TlsMaterial plain = ServerTls.material(this.certificates, this.certificates.server());
 		TlsMaterial old = new TlsMaterial(plain.keys(), plain.trust(), List.of("TLSv1.2"), List.of());
 		TlsOptions.Builder builder = TlsOptions.builder(() -> old);
 		assertThatCode(() -> TlsContext.open(builder.build())).doesNotThrowAnyException();
@@ -105,7 +107,7 @@ class TlsOptionsTests {
 	@Test
 	void anInvalidRevocationListIsRejected(@TempDir Path directory) throws IOException {
 		Path list = directory.resolve("list.crl");
-		TlsOptions options = this.certificates.options()
+		TlsOptions options = ServerTls.options(this.certificates)
 			.clientAuth(ClientAuthentication.REQUIRE)
 			.revocationList(list)
 			.build();

@@ -227,7 +227,7 @@ class KvTestServerIT {
 		Path key = Files.writeString(files.resolve("own.key"), own.getPrivateKeyPEM());
 		KvTestServer server = start(KvTestServer.builder()
 			.tls(certificate, key)
-			.clientCertificates(Files.writeString(files.resolve("ca.crt"), authority.authority())));
+			.clientCertificates(Files.writeString(files.resolve("ca.crt"), authority.authorityPem())));
 		TlsChannelCredentials.Builder client = TlsChannelCredentials.newBuilder().trustManager(authority.trust());
 		assertThatThrownBy(() -> put(channel(server, client.build()), "a", 0))
 			.isInstanceOf(StatusRuntimeException.class);

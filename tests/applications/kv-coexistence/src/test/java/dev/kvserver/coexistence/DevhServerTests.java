@@ -95,7 +95,7 @@ class DevhServerTests {
 	void serverMustBeAsProtectedAsTheClientPort(@TempDir Path files) throws IOException {
 		Certificates certificates = new Certificates();
 		X509Bundle issued = certificates.issueFor("CN=both", "127.0.0.1");
-		Path authority = Files.writeString(files.resolve("ca.crt"), certificates.authority());
+		Path authority = Files.writeString(files.resolve("ca.crt"), certificates.authorityPem());
 		Path certificate = Files.writeString(files.resolve("own.crt"), issued.getCertificatePathPEM());
 		Path key = Files.writeString(files.resolve("own.key"), issued.getPrivateKeyPEM());
 		List<String> settings = new ArrayList<>(List.of("kv.server.tls.bundle=kv", "kv.server.tls.client-auth=require",

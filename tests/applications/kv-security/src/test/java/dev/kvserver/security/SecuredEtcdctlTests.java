@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.testing.Certificates;
 import dev.kvserver.testing.ChildProcess;
 import io.grpc.Metadata;
-import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,18 +53,16 @@ class SecuredEtcdctlTests {
 
 	@Test
 	void clientCertificate(@TempDir Path directory) throws Exception {
-		X509Bundle ca = new CertificateBuilder().subject("CN=ca").setIsCertificateAuthority(true).buildSelfSigned();
-		X509Bundle server = new CertificateBuilder().subject("CN=server")
-			.addSanIpAddress("127.0.0.1")
-			.buildIssuedBy(ca);
-		X509Bundle alice = new CertificateBuilder().subject("CN=alice").buildIssuedBy(ca);
-		Path trusted = Files.writeString(directory.resolve("ca.pem"), ca.getCertificatePEM());
+		Certificates ca = new Certificates();
+		X509Bundle server = ca.issueFor("CN=server", "127.0.0.1");
+		X509Bundle alice = ca.issue("CN=alice", (builder) -> builder);
+		Path trusted = Files.writeString(directory.resolve("ca.pem"), ca.authorityPem());
 		List<String> properties = new ArrayList<>(List.of(USERS));
 		properties.addAll(List.of("kv.server.tls.bundle=kv", "kv.server.tls.client-auth=optional",
 				"spring.ssl.bundle.pem.kv.truststore.certificate=file:" + trusted,
 				"spring.ssl.bundle.pem.kv.keystore.certificate=" + server.getCertificatePEM(),
 				"spring.ssl.bundle.pem.kv.keystore.private-key=" + server.getPrivateKeyPEM()));
-		try (ConfigurableApplicationContext context = Applications.start(Certificates.class,
+		try (ConfigurableApplicationContext context = Applications.start(CertificateLogin.class,
 				properties.toArray(String[]::new))) {
 			String endpoint = "--endpoints=https://127.0.0.1:" + context.getBean(KvServer.class).port();
 			assertThat(etcdctl(endpoint, "--cacert=" + trusted, "put", "flags/a", "1"))
@@ -121,7 +119,7 @@ class SecuredEtcdctlTests {
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
 	@Import(Applications.Users.class)
-	static class Certificates {
+	static class CertificateLogin {
 
 		@Bean
 		@GlobalServerInterceptor

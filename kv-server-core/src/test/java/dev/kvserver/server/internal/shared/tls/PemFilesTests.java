@@ -14,9 +14,9 @@ import javax.net.ssl.X509ExtendedKeyManager;
 
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.support.tls.TlsContext;
-import dev.kvserver.server.tls.TestCertificates;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.testing.Certificates;
 import dev.kvserver.testing.RsaKeys;
 import io.netty.pkitesting.X509Bundle;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 class PemFilesTests {
 
-	private static final TestCertificates CERTIFICATES = new TestCertificates();
+	private static final Certificates CERTIFICATES = new Certificates();
 
 	@TempDir
 	private Path directory;

@@ -16,7 +16,7 @@ import javax.net.ssl.X509KeyManager;
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.support.crypto.CertificateNames;
 import dev.kvserver.server.tls.TlsMaterial;
-import io.netty.pkitesting.CertificateBuilder;
+import dev.kvserver.testing.Certificates;
 import io.netty.pkitesting.X509Bundle;
 import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.operator.jcajce.JcaContentVerifierProviderBuilder;
@@ -101,12 +101,9 @@ class SelfSignedTests {
 
 	@Test
 	void anExpiredCertificateIsReplaced() throws Exception {
-		X509Bundle old = new CertificateBuilder().ecp256()
-			.subject("CN=old")
-			.setIsCertificateAuthority(true)
-			.notBefore(Instant.now().minus(Duration.ofDays(9)))
-			.notAfter(Instant.now().minus(Duration.ofDays(1)))
-			.buildSelfSigned();
+		X509Bundle old = Certificates.selfSigned("CN=old",
+				(builder) -> builder.notBefore(Instant.now().minus(Duration.ofDays(9)))
+					.notAfter(Instant.now().minus(Duration.ofDays(1))));
 		Files.writeString(this.directory.resolve("cert.pem"), old.getCertificatePEM());
 		Files.writeString(this.directory.resolve("key.pem"), old.getPrivateKeyPEM());
 		X509Certificate certificate = certificateOf(new SelfSigned(this.directory, HOSTS).load());

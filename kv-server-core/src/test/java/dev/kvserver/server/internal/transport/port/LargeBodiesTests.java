@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.PortLeakCheck;
-import dev.kvserver.server.tls.TestCertificates;
+import dev.kvserver.server.tls.ServerTls;
+import dev.kvserver.testing.Certificates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -31,10 +32,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 @ExtendWith(PortLeakCheck.class)
 class LargeBodiesTests {
 
-	private static final TestCertificates CERTIFICATES = new TestCertificates();
+	private static final Certificates CERTIFICATES = new Certificates();
 
 	private final OpenPort server = new OpenPort(
-			(options) -> options.tls(CERTIFICATES.options().allowPlaintext(true).build()), 12 << 20);
+			(options) -> options.tls(ServerTls.options(CERTIFICATES).allowPlaintext(true).build()), 12 << 20);
 
 	private final HttpClient client = new TlsClient(CERTIFICATES.authority(), null).http();
 

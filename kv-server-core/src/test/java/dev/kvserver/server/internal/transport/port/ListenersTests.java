@@ -29,8 +29,9 @@ import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.PortTransport;
 import dev.kvserver.server.tls.CapturedLog;
 import dev.kvserver.server.tls.ClientAuthentication;
-import dev.kvserver.server.tls.TestCertificates;
+import dev.kvserver.server.tls.ServerTls;
 import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.testing.Certificates;
 import dev.kvserver.testing.Platform;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
@@ -62,7 +63,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 @ExtendWith(PortLeakCheck.class)
 class ListenersTests {
 
-	private static final TestCertificates CERTIFICATES = new TestCertificates();
+	private static final Certificates CERTIFICATES = new Certificates();
 
 	private static final List<InetSocketAddress> ANY_PORT = List.of(OpenPort.loopback());
 
@@ -118,7 +119,7 @@ class ListenersTests {
 
 	@Test
 	void eachAddressOffersItsOwnProtocols() throws IOException {
-		TlsOptions tls = CERTIFICATES.options().build();
+		TlsOptions tls = ServerTls.options(CERTIFICATES).build();
 		TlsClient client = new TlsClient(CERTIFICATES.authority(), null);
 		try (OpenPort server = open((options) -> options.tls(tls))) {
 			assertThat(health(server.channel(client))).isEqualTo(ServingStatus.SERVING);
@@ -136,7 +137,7 @@ class ListenersTests {
 
 	@Test
 	void plaintextMayBeServedBesideTlsOnEachAddress() throws IOException {
-		TlsOptions tls = CERTIFICATES.options().allowPlaintext(true).build();
+		TlsOptions tls = ServerTls.options(CERTIFICATES).allowPlaintext(true).build();
 		TlsClient client = new TlsClient(CERTIFICATES.authority(), null);
 		try (OpenPort server = open((options) -> options.tls(tls));
 				RawConnection http = new RawConnection(port(server.port.addresses(Serves.HTTP)))) {
@@ -150,7 +151,7 @@ class ListenersTests {
 	/** The setup of kubeadm, with a second address for clients. */
 	@Test
 	void encryptionIsSetPerAddress() throws IOException {
-		TlsOptions tls = CERTIFICATES.options().clientAuth(ClientAuthentication.REQUIRE).build();
+		TlsOptions tls = ServerTls.options(CERTIFICATES).clientAuth(ClientAuthentication.REQUIRE).build();
 		TlsClient known = new TlsClient(CERTIFICATES.authority(), CERTIFICATES.client("alice"));
 		TlsClient unknown = new TlsClient(CERTIFICATES.authority(), null);
 		List<PortAddress> addresses = List.of(new PortAddress(OpenPort.loopback(), Serves.ALL, Encryption.DEFAULT),
@@ -188,7 +189,10 @@ class ListenersTests {
 		X509Bundle revoked = CERTIFICATES.client("revoked");
 		Path list = this.directory.resolve("list.crl");
 		CERTIFICATES.revoke(list, revoked);
-		TlsOptions tls = CERTIFICATES.options().clientAuth(ClientAuthentication.REQUIRE).revocationList(list).build();
+		TlsOptions tls = ServerTls.options(CERTIFICATES)
+			.clientAuth(ClientAuthentication.REQUIRE)
+			.revocationList(list)
+			.build();
 		TlsClient good = new TlsClient(CERTIFICATES.authority(), CERTIFICATES.client("good"));
 		TlsClient bad = new TlsClient(CERTIFICATES.authority(), revoked);
 		try (OpenPort server = open((options) -> options.tls(tls)); CapturedLog log = CapturedLog.ofRejections()) {

@@ -9,7 +9,8 @@ import java.util.List;
 
 import dev.kvserver.server.internal.transport.PortLeakCheck;
 import dev.kvserver.server.tls.CapturedLog;
-import dev.kvserver.server.tls.TestCertificates;
+import dev.kvserver.server.tls.ServerTls;
+import dev.kvserver.testing.Certificates;
 import io.grpc.Channel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -30,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @ExtendWith(PortLeakCheck.class)
 class TlsAbuseTests {
 
-	private static final TestCertificates CERTIFICATES = new TestCertificates();
+	private static final Certificates CERTIFICATES = new Certificates();
 
 	private static final String CLIENT_HELLO = "\u0016\u0003\u0001\u0002\u0000\u0001\u0000\u0001\u00fc\u0003\u0003";
 
@@ -38,7 +39,7 @@ class TlsAbuseTests {
 
 	private static OpenPort open(boolean allowPlaintext, int timeoutMillis) {
 		return new OpenPort((options) -> options.handshakeTimeout(Duration.ofMillis(timeoutMillis))
-			.tls(CERTIFICATES.options().allowPlaintext(allowPlaintext).build()));
+			.tls(ServerTls.options(CERTIFICATES).allowPlaintext(allowPlaintext).build()));
 	}
 
 	private static ServingStatus health(Channel channel) {

@@ -18,10 +18,11 @@ import java.util.stream.Stream;
 import dev.kvserver.server.internal.transport.PortLeakCheck;
 import dev.kvserver.server.tls.CapturedLog;
 import dev.kvserver.server.tls.ClientAuthentication;
-import dev.kvserver.server.tls.TestCertificates;
+import dev.kvserver.server.tls.ServerTls;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsProvider;
 import dev.kvserver.server.tls.TlsVersion;
+import dev.kvserver.testing.Certificates;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -51,7 +52,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 @ExtendWith(PortLeakCheck.class)
 class TlsClientCertificateTests {
 
-	private static final TestCertificates CERTIFICATES = new TestCertificates();
+	private static final Certificates CERTIFICATES = new Certificates();
 
 	private static final X509Bundle GOOD = CERTIFICATES.client("good",
 			(builder) -> builder.addSanDnsName("good.example.com").addSanIpAddress("10.0.0.1"));
@@ -129,21 +130,22 @@ class TlsClientCertificateTests {
 	@ParameterizedTest
 	@MethodSource("versions")
 	void badCertificatesAreRefusedAndTheGoodOneIsNot(TlsProvider provider, TlsVersion version) throws IOException {
-		OpenPort port = start(CERTIFICATES.options()
+		OpenPort port = start(ServerTls.options(CERTIFICATES)
 			.provider(provider)
 			.minVersion(version)
 			.maxVersion(version)
 			.clientAuth(ClientAuthentication.REQUIRE));
 		assertRefused(port, client(null), "(?i)certificate");
 		assertRefused(port, client(CERTIFICATES.expiredClient("late")), "NotAfter");
-		assertRefused(port, client(new TestCertificates().client("stranger")), "(?i)certif|trust anchor|signature");
+		assertRefused(port, client(new Certificates().client("stranger")), "(?i)certif|trust anchor|signature");
 		assertRefused(port, client(CERTIFICATES.server()), "(?i)certificate|client authentication");
 	}
 
 	@ParameterizedTest
 	@EnumSource(TlsProvider.class)
 	void whereCertificatesAreOptionalOnlyBadOnesAreRefused(TlsProvider provider) throws IOException {
-		OpenPort port = start(CERTIFICATES.options().provider(provider).clientAuth(ClientAuthentication.OPTIONAL));
+		OpenPort port = start(
+				ServerTls.options(CERTIFICATES).provider(provider).clientAuth(ClientAuthentication.OPTIONAL));
 		assertThat(isServed(port, client(null))).isTrue();
 		assertThat(grpc(port, client(null))).isEqualTo(Status.Code.OK);
 		assertRefused(port, client(CERTIFICATES.expiredClient("late")), "NotAfter");
@@ -151,14 +153,14 @@ class TlsClientCertificateTests {
 
 	@Test
 	void badCertificatesAreIgnoredWithoutClientAuthentication() throws IOException {
-		OpenPort port = start(CERTIFICATES.options());
+		OpenPort port = start(ServerTls.options(CERTIFICATES));
 		assertThat(isServed(port, client(CERTIFICATES.expiredClient("late")))).isTrue();
 	}
 
 	@ParameterizedTest
 	@EnumSource(TlsProvider.class)
 	void onlyAllowedCommonNamesAreAccepted(TlsProvider provider) throws IOException {
-		OpenPort port = start(CERTIFICATES.options()
+		OpenPort port = start(ServerTls.options(CERTIFICATES)
 			.provider(provider)
 			.clientAuth(ClientAuthentication.REQUIRE)
 			.allowedCommonNames(List.of("other", "good")));
@@ -168,7 +170,7 @@ class TlsClientCertificateTests {
 	@ParameterizedTest
 	@EnumSource(TlsProvider.class)
 	void onlyCertificatesForAllowedHostsAreAccepted(TlsProvider provider) throws IOException {
-		OpenPort port = start(CERTIFICATES.options()
+		OpenPort port = start(ServerTls.options(CERTIFICATES)
 			.provider(provider)
 			.clientAuth(ClientAuthentication.REQUIRE)
 			.allowedHostnames(List.of("other.example.com", "good.example.com")));
@@ -183,7 +185,7 @@ class TlsClientCertificateTests {
 		X509Bundle revoked = CERTIFICATES.client("revoked");
 		Path list = this.directory.resolve("list.crl");
 		CERTIFICATES.revoke(list, CERTIFICATES.client("another"));
-		OpenPort port = start(CERTIFICATES.options()
+		OpenPort port = start(ServerTls.options(CERTIFICATES)
 			.provider(provider)
 			.clientAuth(ClientAuthentication.REQUIRE)
 			.revocationList(list));
@@ -212,7 +214,7 @@ class TlsClientCertificateTests {
 		X509Bundle revoked = CERTIFICATES.client("revoked");
 		Path list = this.directory.resolve("list.crl");
 		CERTIFICATES.revoke(list);
-		OpenPort port = start(CERTIFICATES.options()
+		OpenPort port = start(ServerTls.options(CERTIFICATES)
 			.provider(provider)
 			.minVersion(version)
 			.maxVersion(version)
@@ -238,7 +240,7 @@ class TlsClientCertificateTests {
 		Path list = this.directory.resolve("list.crl");
 		CERTIFICATES.revoke(list);
 		byte[] nobody = Files.readAllBytes(list);
-		TlsOptions tls = CERTIFICATES.options()
+		TlsOptions tls = ServerTls.options(CERTIFICATES)
 			.provider(provider)
 			.clientAuth(ClientAuthentication.REQUIRE)
 			.revocationList(list)
@@ -275,7 +277,10 @@ class TlsClientCertificateTests {
 		assumeTrue(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor() == 0);
 		Path list = this.directory.resolve("list.crl");
 		CERTIFICATES.revoke(list);
-		TlsOptions tls = CERTIFICATES.options().clientAuth(ClientAuthentication.REQUIRE).revocationList(list).build();
+		TlsOptions tls = ServerTls.options(CERTIFICATES)
+			.clientAuth(ClientAuthentication.REQUIRE)
+			.revocationList(list)
+			.build();
 		TlsClient resuming = client(GOOD);
 		try (OpenPort port = new OpenPort((options) -> options.tls(tls).handshakeTimeout(Duration.ofSeconds(5)));
 				CapturedLog log = CapturedLog.ofRejections()) {

@@ -4,7 +4,8 @@ import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.server.internal.support.tls.TlsContext;
 import dev.kvserver.server.tls.CapturedLog;
-import dev.kvserver.server.tls.TestCertificates;
+import dev.kvserver.server.tls.ServerTls;
+import dev.kvserver.testing.Certificates;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
@@ -27,7 +28,7 @@ class TlsCloseTests {
 			}
 		});
 		channel.freezeTime();
-		try (PortTls tls = new PortTls(new TestCertificates().options().build(), TimeUnit.HOURS.toNanos(1),
+		try (PortTls tls = new PortTls(ServerTls.options(new Certificates()).build(), TimeUnit.HOURS.toNanos(1),
 				PortRole.CLIENTS); CapturedLog log = CapturedLog.of(SslHandler.class)) {
 			tls.addAfter(channel.pipeline().firstContext(), TlsContext.Protocols.GRPC, (context, session, http2) -> {
 			});

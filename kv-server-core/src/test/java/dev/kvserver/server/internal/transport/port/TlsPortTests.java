@@ -23,10 +23,11 @@ import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.transport.PortLeakCheck;
 import dev.kvserver.server.options.HttpAccess;
 import dev.kvserver.server.tls.CapturedLog;
-import dev.kvserver.server.tls.TestCertificates;
+import dev.kvserver.server.tls.ServerTls;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsProvider;
 import dev.kvserver.server.tls.TlsVersion;
+import dev.kvserver.testing.Certificates;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -59,7 +60,7 @@ class TlsPortTests {
 
 	private static final String VERSION = "{\"etcdserver\":\"3.7.0\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}";
 
-	private static final TestCertificates CERTIFICATES = new TestCertificates();
+	private static final Certificates CERTIFICATES = new Certificates();
 
 	private final TlsClient client = new TlsClient(CERTIFICATES.authority(), null);
 
@@ -72,7 +73,7 @@ class TlsPortTests {
 
 	private void start(UnaryOperator<TlsOptions.Builder> tls) {
 		this.server.close();
-		this.server = new OpenPort((options) -> options.tls(tls.apply(CERTIFICATES.options()).build()));
+		this.server = new OpenPort((options) -> options.tls(tls.apply(ServerTls.options(CERTIFICATES)).build()));
 	}
 
 	private static ServingStatus health(Channel channel) {
@@ -242,8 +243,9 @@ class TlsPortTests {
 	@Test
 	void hostNamesAreNotCheckedOverTlsButOriginsAre() throws IOException {
 		this.server.close();
-		this.server = new OpenPort((options) -> options.tls(CERTIFICATES.options().allowPlaintext(true).build())
-			.httpAccess(HttpAccess.of(List.of("http://a:1"), List.of("foo.com"))));
+		this.server = new OpenPort(
+				(options) -> options.tls(ServerTls.options(CERTIFICATES).allowPlaintext(true).build())
+					.httpAccess(HttpAccess.of(List.of("http://a:1"), List.of("foo.com"))));
 		String request = "GET /version HTTP/1.1\r\nHost: evil\r\nOrigin: ";
 		try (RawConnection plain = this.server.connect();
 				RawConnection tls = new RawConnection(this.client.connect(this.server.port.port()))) {
@@ -334,7 +336,7 @@ class TlsPortTests {
 	void aServerForAnotherHostOrOfAnotherAuthorityIsRefusedByClients() throws IOException {
 		start(UnaryOperator.identity());
 		try (CapturedLog log = CapturedLog.ofRejections()) {
-			TlsClient unauthenticated = new TlsClient(new TestCertificates().authority(), null);
+			TlsClient unauthenticated = new TlsClient(new Certificates().authority(), null);
 			assertThat(unauthenticated.ask(this.server.port.port())).isEmpty();
 			await("logged").until(() -> log.messages().size() == 1);
 			assertThat(log.messages().get(0))

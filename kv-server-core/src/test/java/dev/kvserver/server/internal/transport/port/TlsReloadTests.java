@@ -17,10 +17,11 @@ import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.shared.tls.PemFiles;
 import dev.kvserver.server.internal.transport.PortLeakCheck;
 import dev.kvserver.server.tls.ClientAuthentication;
-import dev.kvserver.server.tls.TestCertificates;
+import dev.kvserver.server.tls.ServerTls;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsProvider;
+import dev.kvserver.testing.Certificates;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.ClientCalls;
@@ -42,7 +43,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 @ExtendWith(PortLeakCheck.class)
 class TlsReloadTests {
 
-	private final TestCertificates certificates = new TestCertificates();
+	private final Certificates certificates = new Certificates();
 
 	private final X509Bundle first = this.certificates.server();
 
@@ -50,7 +51,7 @@ class TlsReloadTests {
 
 	private final X509Bundle own = this.certificates.client("own");
 
-	private volatile TlsMaterial material = this.certificates.material(this.first);
+	private volatile TlsMaterial material = ServerTls.material(this.certificates, this.first);
 
 	private final OpenPort server = new OpenPort((options) -> options
 		.tls(TlsOptions.builder(() -> this.material).clientAuth(ClientAuthentication.REQUIRE).build()));
@@ -81,7 +82,7 @@ class TlsReloadTests {
 		StreamObserver<byte[]> watch = Objects.requireNonNull(this.server.services.watches.poll(60, TimeUnit.SECONDS));
 		try (RawConnection http = new RawConnection(this.client.connect(this.server.port.port()))) {
 			assertThat(shown()).isEqualTo(this.first.getCertificate().getSerialNumber());
-			this.material = this.certificates.material(this.second);
+			this.material = ServerTls.material(this.certificates, this.second);
 			assertThat(shown()).isEqualTo(this.first.getCertificate().getSerialNumber());
 			this.server.port.reloadTls();
 			assertThat(shown()).isEqualTo(this.second.getCertificate().getSerialNumber());
@@ -96,11 +97,11 @@ class TlsReloadTests {
 
 	@Test
 	void trustedAuthoritiesAreReloaded() throws IOException {
-		TestCertificates others = new TestCertificates();
+		Certificates others = new Certificates();
 		TlsClient other = new TlsClient(this.certificates.authority(), others.client("other"));
 		assertThat(other.ask(this.server.port.port())).isEmpty();
 		assertThat(this.client.ask(this.server.port.port())).isNotEmpty();
-		this.material = TlsMaterial.of(this.certificates.material(this.second).keys(),
+		this.material = TlsMaterial.of(ServerTls.material(this.certificates, this.second).keys(),
 				others.authority().toTrustManagerFactory());
 		this.server.port.reloadTls();
 		assertThat(other.ask(this.server.port.port())).isNotEmpty();
@@ -109,7 +110,7 @@ class TlsReloadTests {
 
 	@Test
 	void aFailedReloadChangesNothing() throws IOException {
-		this.material = TlsMaterial.of(this.certificates.material(this.second).keys(), null);
+		this.material = TlsMaterial.of(ServerTls.material(this.certificates, this.second).keys(), null);
 		assertThatExceptionOfType(TlsException.class).isThrownBy(this.server.port::reloadTls)
 			.withMessageContaining("no trusted CA certificates");
 		assertThat(shown()).isEqualTo(this.first.getCertificate().getSerialNumber());

@@ -70,8 +70,8 @@ class KvServerTlsTests {
 		.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0",
 				"spring.ssl.bundle.pem.kv.keystore.certificate=" + SERVER.getCertificatePathPEM(),
 				"spring.ssl.bundle.pem.kv.keystore.private-key=" + SERVER.getPrivateKeyPEM(),
-				"spring.ssl.bundle.pem.kv.truststore.certificate=" + CERTIFICATES.authority(),
-				"spring.ssl.bundle.pem.keyless.truststore.certificate=" + CERTIFICATES.authority(),
+				"spring.ssl.bundle.pem.kv.truststore.certificate=" + CERTIFICATES.authorityPem(),
+				"spring.ssl.bundle.pem.keyless.truststore.certificate=" + CERTIFICATES.authorityPem(),
 				"spring.ssl.bundle.pem.trustless.keystore.certificate=" + SERVER.getCertificatePathPEM(),
 				"spring.ssl.bundle.pem.trustless.keystore.private-key=" + SERVER.getPrivateKeyPEM());
 
@@ -141,7 +141,7 @@ class KvServerTlsTests {
 		return SslBundle.of(new PemSslStoreBundle(
 				PemSslStoreDetails.forCertificate(server.getCertificatePathPEM())
 					.withPrivateKey(server.getPrivateKeyPEM()),
-				PemSslStoreDetails.forCertificate(CERTIFICATES.authority())));
+				PemSslStoreDetails.forCertificate(CERTIFICATES.authorityPem())));
 	}
 
 	@Test

@@ -19,11 +19,11 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.testing.Certificates;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -131,12 +131,13 @@ class ConsoleAccessTests {
 	@Test
 	@Tag("integration")
 	void clientCertificateDoesNotCountAsALogin() throws Exception {
-		X509Bundle ca = new CertificateBuilder().subject("CN=ca").setIsCertificateAuthority(true).buildSelfSigned();
-		X509Bundle root = new CertificateBuilder().subject("CN=root").addSanIpAddress("127.0.0.1").buildIssuedBy(ca);
-		TlsMaterial material = TlsMaterial.of(root.toKeyManagerFactory(), ca.toTrustManagerFactory());
+		Certificates ca = new Certificates();
+		X509Bundle root = ca.issueFor("CN=root", "127.0.0.1");
+		TlsMaterial material = TlsMaterial.of(root.toKeyManagerFactory(), ca.authority().toTrustManagerFactory());
 		TlsOptions tls = TlsOptions.builder(() -> material).clientAuth(ClientAuthentication.REQUIRE).build();
 		SSLContext client = SSLContext.getInstance("TLS");
-		client.init(root.toKeyManagerFactory().getKeyManagers(), ca.toTrustManagerFactory().getTrustManagers(), null);
+		client.init(root.toKeyManagerFactory().getKeyManagers(),
+				ca.authority().toTrustManagerFactory().getTrustManagers(), null);
 		try (ConsoleServer opened = ConsoleServer.open(
 				KvServerOptions.builder().port(ConsoleServer.port().tls(tls).build()).auth(ConsoleServer.USERS), false,
 				KvServerExtensions.NONE)) {

@@ -56,7 +56,7 @@ class ClientTlsTests {
 		this.flags.set(EtcdFlag.LISTEN_PEER_URLS, "http://127.0.0.1:0");
 		this.flags.set(EtcdFlag.CERT_FILE, write("cert.pem", server.getCertificatePEM()));
 		this.flags.set(EtcdFlag.KEY_FILE, write("key.pem", server.getPrivateKeyPEM()));
-		this.flags.set(EtcdFlag.TRUSTED_CA_FILE, write("ca.pem", this.certificates.authority()));
+		this.flags.set(EtcdFlag.TRUSTED_CA_FILE, write("ca.pem", this.certificates.authorityPem()));
 		this.flags.set(EtcdFlag.BCRYPT_COST, "4");
 		this.flags.set(EtcdFlag.LOG_OUTPUTS, this.directory.resolve("log").toString());
 		LogOutputs.configure(this.flags);

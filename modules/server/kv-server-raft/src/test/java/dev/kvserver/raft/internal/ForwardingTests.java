@@ -81,6 +81,7 @@ import dev.kvserver.server.report.KvMember;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.testing.Certificates;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
@@ -97,7 +98,6 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.jspecify.annotations.Nullable;
@@ -157,16 +157,15 @@ class ForwardingTests {
 
 	private ServerCluster cluster;
 
-	private X509Bundle ca;
+	private final Certificates ca = new Certificates();
 
 	/** To the replica, as root. */
 	private Channel root;
 
 	@BeforeAll
 	void start(@TempDir Path directory) throws Exception {
-		this.ca = new CertificateBuilder().subject("CN=ca").setIsCertificateAuthority(true).buildSelfSigned();
 		TlsMaterial material = TlsMaterial.of(certificate("localhost").toKeyManagerFactory(),
-				this.ca.toTrustManagerFactory());
+				this.ca.authority().toTrustManagerFactory());
 		TlsOptions tls = TlsOptions.builder(() -> material)
 			.clientAuth(ClientAuthentication.REQUIRE)
 			.allowPlaintext(true)
@@ -262,7 +261,7 @@ class ForwardingTests {
 		Channel certified = channel(replica,
 				TlsChannelCredentials.newBuilder()
 					.keyManager(certificate("alice").toKeyManagerFactory().getKeyManagers())
-					.trustManager(this.ca.toTrustManager())
+					.trustManager(this.ca.trust())
 					.build());
 		for (Channel alice : List.of(certified, loggedIn(anonymous), with(anonymous, KNOWN, "alice"))) {
 			assertThat(outcome(() -> put(alice, "a/key"))).isEqualTo("OK");
@@ -650,8 +649,8 @@ class ForwardingTests {
 			.method(body.isEmpty() ? "GET" : "POST", HttpRequest.BodyPublishers.ofString(body));
 	}
 
-	private X509Bundle certificate(String name) throws Exception {
-		return new CertificateBuilder().subject("CN=" + name).addSanDnsName(name).buildIssuedBy(this.ca);
+	private X509Bundle certificate(String name) {
+		return this.ca.issue("CN=" + name, (builder) -> builder.addSanDnsName(name));
 	}
 
 	private Channel plain(int replica) {

@@ -9,6 +9,8 @@ import java.util.List;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 
+import dev.kvserver.testing.Certificates;
+
 /**
  * The certificate authority of a test class, and the files with the certificates of a
  * local server and of clients.
@@ -17,7 +19,7 @@ final class TlsFiles {
 
 	private final Path directory;
 
-	private final X509Bundle authority;
+	private final Certificates certificates = new Certificates();
 
 	private final Path authorityFile;
 
@@ -29,19 +31,14 @@ final class TlsFiles {
 	 */
 	TlsFiles(Path directory) {
 		this.directory = directory;
-		this.authority = make(() -> new CertificateBuilder().ecp256()
-			.subject("CN=authority of a test")
-			.setIsCertificateAuthority(true)
-			.buildSelfSigned());
-		this.authorityFile = write("ca.crt", this.authority.getCertificatePEM());
+		this.authorityFile = write("ca.crt", this.certificates.authorityPem());
 		// Also for clients, since etcd's gateway uses it to call its own server.
 		this.server = identity("server",
-				new CertificateBuilder().ecp256()
-					.subject("CN=server")
-					.addSanDnsName("localhost")
-					.addSanIpAddress("127.0.0.1")
-					.addExtendedKeyUsageServerAuth()
-					.addExtendedKeyUsageClientAuth());
+				this.certificates.issue("CN=server",
+						(builder) -> builder.addSanDnsName("localhost")
+							.addSanIpAddress("127.0.0.1")
+							.addExtendedKeyUsageServerAuth()
+							.addExtendedKeyUsageClientAuth()));
 	}
 
 	/** Returns the certificate of the authority. */
@@ -55,18 +52,16 @@ final class TlsFiles {
 
 	/** Creates the certificate of a client with a common name. */
 	Identity client(String commonName) {
-		return identity("client-" + commonName,
-				new CertificateBuilder().ecp256().subject("CN=" + commonName).addExtendedKeyUsageClientAuth());
+		return identity("client-" + commonName, this.certificates.client(commonName));
 	}
 
 	/** Creates the certificate of a client without a common name. */
 	Identity namelessClient() {
 		return identity("nameless",
-				new CertificateBuilder().ecp256().subject("O=organization").addExtendedKeyUsageClientAuth());
+				this.certificates.issue("O=organization", CertificateBuilder::addExtendedKeyUsageClientAuth));
 	}
 
-	private Identity identity(String file, CertificateBuilder builder) {
-		X509Bundle bundle = make(() -> builder.buildIssuedBy(this.authority));
+	private Identity identity(String file, X509Bundle bundle) {
 		return new Identity(write(file + ".crt", bundle.getCertificatePEM()),
 				write(file + ".key", bundle.getPrivateKeyPEM()));
 	}
@@ -78,22 +73,6 @@ final class TlsFiles {
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
-	}
-
-	private static X509Bundle make(Recipe recipe) {
-		try {
-			return recipe.make();
-		}
-		catch (Exception ex) {
-			throw new AssertionError(ex);
-		}
-	}
-
-	@FunctionalInterface
-	private interface Recipe {
-
-		X509Bundle make() throws Exception;
-
 	}
 
 	/**

@@ -9,6 +9,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -24,8 +25,8 @@ import dev.kvserver.spring.boot.server.KvServerFactory;
 import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvDevtoolsAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.testing.Certificates;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -81,10 +82,7 @@ class KvDevtoolsAutoConfigurationTests {
 	void dataIsKeptWithTlsAndTheNewBundleIsUsed() throws Exception {
 		restartable();
 		for (String subject : List.of("CN=before", "CN=after")) {
-			X509Bundle certificate = new CertificateBuilder().ecp256()
-				.subject(subject)
-				.setIsCertificateAuthority(true)
-				.buildSelfSigned();
+			X509Bundle certificate = Certificates.selfSigned(subject, UnaryOperator.identity());
 			this.contextRunner.withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class))
 				.withPropertyValues("kv.server.tls.bundle=kv",
 						"spring.ssl.bundle.pem.kv.keystore.certificate=" + certificate.getCertificatePathPEM(),

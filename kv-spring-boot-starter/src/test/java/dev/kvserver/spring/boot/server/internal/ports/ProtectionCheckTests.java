@@ -2,7 +2,6 @@ package dev.kvserver.spring.boot.server.internal.ports;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 import io.grpc.BindableService;
@@ -72,7 +71,7 @@ class ProtectionCheckTests {
 		String prefix = "spring.ssl.bundle.pem." + name;
 		return new String[] { prefix + ".keystore.certificate=" + SERVER.getCertificatePathPEM(),
 				prefix + ".keystore.private-key=" + SERVER.getPrivateKeyPEM(),
-				prefix + ".truststore.certificate=" + trusted.authority() };
+				prefix + ".truststore.certificate=" + trusted.authorityPem() };
 	}
 
 	@ParameterizedTest
@@ -133,12 +132,13 @@ class ProtectionCheckTests {
 	@Test
 	void revocationOnlyAffectsNewConnectionsAsOnTheClientPort(@TempDir Path files) throws Exception {
 		X509Bundle own = OURS.issue("CN=a");
-		Path list = Files.write(files.resolve("revoked.crl"), OURS.revocationList());
+		Path list = files.resolve("revoked.crl");
+		OURS.revoke(list);
 		this.asAdvised.withPropertyValues("kv.server.tls.crl=" + list).run((context) -> {
 			int port = context.getBean(GrpcServerLifecycle.class).getPort();
 			try (GrpcClient early = client(port, own); GrpcClient late = client(port, own)) {
 				early.put("a", "1");
-				Files.write(list, OURS.revocationList(own));
+				OURS.revoke(list, own);
 				assertThatThrownBy(() -> late.get("a")).hasMessageStartingWith("PERMISSION_DENIED");
 				assertThat(early.get("a")).isEqualTo("1");
 			}

@@ -34,6 +34,7 @@ import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsVersion;
+import dev.kvserver.testing.Certificates;
 import dev.kvserver.testing.RsaKeys;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -47,24 +48,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("integration")
 class KeyUsageTests {
 
-	private final X509Bundle authority = authority();
+	private final Certificates authority = new Certificates();
 
-	private final X509Bundle rsa = forBothSides("localhost").rsa2048()
-		.keyPair(RsaKeys.FIRST)
-		.buildIssuedBy(this.authority);
-
-	KeyUsageTests() throws Exception {
-	}
+	private final X509Bundle rsa = this.authority.issue("CN=member",
+			(builder) -> forBothSides(builder, "localhost").rsa2048().keyPair(RsaKeys.FIRST));
 
 	@ParameterizedTest
 	@EnumSource
 	void clientsAndMembersConnect(TlsVersion version) throws Exception {
-		for (X509Bundle own : List.of(this.rsa, forBothSides("localhost").buildIssuedBy(this.authority))) {
+		for (X509Bundle own : List.of(this.rsa,
+				this.authority.issue("CN=member", (builder) -> forBothSides(builder, "localhost")))) {
 			try (KvServer server = open(tls(own).maxVersion(version));
 					GrpcKvStore store = GrpcKvStore.builder(List.of("https://localhost:" + server.port()))
 						.credentials(TlsChannelCredentials.newBuilder()
 							.keyManager(own.toKeyManagerFactory().getKeyManagers())
-							.trustManager(this.authority.toTrustManager())
+							.trustManager(this.authority.trust())
 							.build())
 						.connectTimeout(Duration.ofMinutes(1))
 						.requestTimeout(Duration.ofMinutes(1))
@@ -79,11 +77,13 @@ class KeyUsageTests {
 	@Test
 	void clientStillNeedsItsAuthorityItsDatesAndItsExtendedUsage() throws Exception {
 		try (KvServer server = open(tls(this.rsa))) {
-			for (X509Bundle invalid : List.of(forBothSides("localhost").buildIssuedBy(authority()),
-					forBothSides("localhost").notAfter(Instant.EPOCH.plusSeconds(1))
-						.notBefore(Instant.EPOCH)
-						.buildIssuedBy(this.authority),
-					certificate("localhost").addExtendedKeyUsageServerAuth().buildIssuedBy(this.authority))) {
+			for (X509Bundle invalid : List.of(
+					new Certificates().issue("CN=member", (builder) -> forBothSides(builder, "localhost")),
+					this.authority.issue("CN=member",
+							(builder) -> forBothSides(builder, "localhost").notAfter(Instant.EPOCH.plusSeconds(1))
+								.notBefore(Instant.EPOCH)),
+					this.authority.issue("CN=member",
+							(builder) -> certificate(builder, "localhost").addExtendedKeyUsageServerAuth()))) {
 				assertThat(memberConnects(server, invalid)).isFalse();
 			}
 		}
@@ -91,32 +91,27 @@ class KeyUsageTests {
 
 	@Test
 	void serverStillNeedsItsAuthorityItsNameAndItsExtendedUsage() throws Exception {
-		for (X509Bundle invalid : List.of(forBothSides("localhost").buildIssuedBy(authority()),
-				forBothSides("other").buildIssuedBy(this.authority),
-				certificate("localhost").addExtendedKeyUsageClientAuth().buildIssuedBy(this.authority))) {
+		for (X509Bundle invalid : List.of(
+				new Certificates().issue("CN=member", (builder) -> forBothSides(builder, "localhost")),
+				this.authority.issue("CN=member", (builder) -> forBothSides(builder, "other")), this.authority.issue(
+						"CN=member", (builder) -> certificate(builder, "localhost").addExtendedKeyUsageClientAuth()))) {
 			try (KvServer server = open(tls(invalid))) {
 				assertThat(memberConnects(server, this.rsa)).isFalse();
 			}
 		}
 	}
 
-	/** All authorities have the same name, so that only their signatures differ. */
-	private static X509Bundle authority() throws Exception {
-		return new CertificateBuilder().subject("CN=authority").setIsCertificateAuthority(true).buildSelfSigned();
+	private static CertificateBuilder certificate(CertificateBuilder builder, String host) {
+		return builder.addSanDnsName(host).setKeyUsage(true, KeyUsage.keyEncipherment);
 	}
 
-	private static CertificateBuilder certificate(String host) {
-		return new CertificateBuilder().subject("CN=member")
-			.addSanDnsName(host)
-			.setKeyUsage(true, KeyUsage.keyEncipherment);
-	}
-
-	private static CertificateBuilder forBothSides(String host) {
-		return certificate(host).addExtendedKeyUsageClientAuth().addExtendedKeyUsageServerAuth();
+	private static CertificateBuilder forBothSides(CertificateBuilder builder, String host) {
+		return certificate(builder, host).addExtendedKeyUsageClientAuth().addExtendedKeyUsageServerAuth();
 	}
 
 	private TlsOptions.Builder tls(X509Bundle own) throws Exception {
-		TlsMaterial material = TlsMaterial.of(own.toKeyManagerFactory(), this.authority.toTrustManagerFactory());
+		TlsMaterial material = TlsMaterial.of(own.toKeyManagerFactory(),
+				this.authority.authority().toTrustManagerFactory());
 		return TlsOptions.builder(() -> material).clientAuth(ClientAuthentication.REQUIRE);
 	}
 

@@ -75,7 +75,7 @@ class PeerBundleTests {
 		return SslBundle.of(new PemSslStoreBundle(
 				PemSslStoreDetails.forCertificate(member.getCertificatePathPEM())
 					.withPrivateKey(member.getPrivateKeyPEM()),
-				PemSslStoreDetails.forCertificate(this.certificates.authority())));
+				PemSslStoreDetails.forCertificate(this.certificates.authorityPem())));
 	}
 
 }

@@ -305,7 +305,7 @@ class KvConfigImportTests {
 			secure.server().store().put("config/orders/a", ByteString.copyFromUtf8("1"), Duration.ofSeconds(30));
 			try (ConfigurableApplicationContext context = ImportingApplication.run("spring.config.import=kv:", ALLOW,
 					"kv.server.mode=external", "kv.client.endpoints=" + secure.endpoint(), "kv.client.tls.bundle=kv",
-					"spring.ssl.bundle.pem.kv.truststore.certificate=" + certificates.authority())) {
+					"spring.ssl.bundle.pem.kv.truststore.certificate=" + certificates.authorityPem())) {
 				assertThat(context.getEnvironment().getProperty("a")).isEqualTo("1");
 			}
 		}

@@ -58,14 +58,14 @@ class ClientTlsReloadTests {
 				.withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class, KvClientAutoConfiguration.class))
 				.withPropertyValues("kv.client.endpoints=" + remote.endpoint(), "kv.client.request-timeout=30s",
 						"kv.client.tls.bundle=kv",
-						"spring.ssl.bundle.pem.kv.truststore.certificate=" + this.first.authority())
+						"spring.ssl.bundle.pem.kv.truststore.certificate=" + this.first.authorityPem())
 				.run((context) -> {
 					KvClient client = context.getBean(KvClient.class);
 					client.watch(KvWatchRequest.key("a"), this.events::addAll).started().get(30, TimeUnit.SECONDS);
 					this.current = this.second;
 					remote.server().reloadTls();
 					SslBundleRegistry bundles = context.getBean(SslBundleRegistry.class);
-					bundles.updateBundle("kv", trusting(this.second.authority()));
+					bundles.updateBundle("kv", trusting(this.second.authorityPem()));
 					assertThatAnEventIsReceived(remote.server(), "1");
 					assertThat(startedWatches(remote.server())).isEqualTo(1);
 					ServerInternals.of(remote.server()).controls().cutConnections();
@@ -83,13 +83,13 @@ class ClientTlsReloadTests {
 	@Test
 	@Tag("integration")
 	void contextCanBeGarbageCollected() {
-		DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("kv", trusting(this.first.authority()));
+		DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("kv", trusting(this.first.authorityPem()));
 		WeakReference<SslContext> client = new WeakReference<>(ReloadingSslContext.of("kv", bundles));
 		await().until(() -> {
 			System.gc();
 			return client.get() == null;
 		});
-		bundles.updateBundle("kv", trusting(this.second.authority()));
+		bundles.updateBundle("kv", trusting(this.second.authorityPem()));
 	}
 
 	private void assertThatAnEventIsReceived(KvServer server, String value) throws InterruptedException {

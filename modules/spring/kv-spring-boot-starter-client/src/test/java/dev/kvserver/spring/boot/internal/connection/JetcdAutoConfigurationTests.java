@@ -60,7 +60,7 @@ class JetcdAutoConfigurationTests {
 			this.clientRunner.withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class))
 				.withPropertyValues("kv.server.mode=external", "kv.client.endpoints=" + remote.endpoint(),
 						"kv.client.tls.bundle=client",
-						"spring.ssl.bundle.pem.client.truststore.certificate=" + certificates.authority())
+						"spring.ssl.bundle.pem.client.truststore.certificate=" + certificates.authorityPem())
 				.run((context) -> putAndRead(context.getBean(Client.class)));
 		}
 	}

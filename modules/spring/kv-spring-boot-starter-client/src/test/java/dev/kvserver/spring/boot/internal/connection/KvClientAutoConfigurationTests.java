@@ -205,7 +205,7 @@ class KvClientAutoConfigurationTests {
 			this.contextRunner
 				.withPropertyValues("kv.client.endpoints=" + secure.endpoint(), "kv.client.request-timeout=30s",
 						"kv.client.tls.bundle=kv",
-						"spring.ssl.bundle.pem.kv.truststore.certificate=" + certificates.authority())
+						"spring.ssl.bundle.pem.kv.truststore.certificate=" + certificates.authorityPem())
 				.run((context) -> {
 					context.getBean(KvClient.class).put("a", "1");
 					assertThat(secure.server().store().get("a", TIMEOUT)).isNotNull();

@@ -65,7 +65,7 @@ class PeerSecurityTests {
 		.withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class))
 		.withPropertyValues("spring.ssl.bundle.pem.kv.keystore.certificate=" + MEMBER.getCertificatePathPEM(),
 				"spring.ssl.bundle.pem.kv.keystore.private-key=" + MEMBER.getPrivateKeyPEM(),
-				"spring.ssl.bundle.pem.kv.truststore.certificate=" + CERTIFICATES.authority(),
+				"spring.ssl.bundle.pem.kv.truststore.certificate=" + CERTIFICATES.authorityPem(),
 				"spring.ssl.bundle.pem.trustless.keystore.certificate=" + MEMBER.getCertificatePathPEM(),
 				"spring.ssl.bundle.pem.trustless.keystore.private-key=" + MEMBER.getPrivateKeyPEM());
 
