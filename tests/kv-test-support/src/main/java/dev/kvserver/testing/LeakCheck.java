@@ -136,6 +136,8 @@ public final class LeakCheck {
 							.collect(Collectors.joining("\n", "The clients have gone, but have left behind:\n", "")));
 					}
 				}
+				// On Java 17, a test's HttpClient only disconnects when it is collected.
+				System.gc();
 				Waiting.pause(PAUSE);
 			}
 		}
