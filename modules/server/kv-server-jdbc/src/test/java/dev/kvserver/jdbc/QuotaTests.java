@@ -9,6 +9,7 @@ import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.failure.DatabaseStoreException;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -173,8 +174,10 @@ class QuotaTests extends OnPostgres {
 			.hasMessageNotContaining("-Xmx");
 
 		compact(raised);
+		// All attempts share one pool, since the database has a limit of connections.
+		KvServerOptions.Builder small = instance(SMALL, 20, true);
 		await().ignoreException(DatabaseStoreException.class)
-			.untilAsserted(() -> put(startCompacting(SMALL, 20), "also", "accepted"));
+			.untilAsserted(() -> put(this.cluster.join(small), "also", "accepted"));
 	}
 
 	@Test
@@ -260,15 +263,15 @@ class QuotaTests extends OnPostgres {
 	}
 
 	private KvServer start(long memoryMegabytes, long quotaMegabytes) {
-		return start(memoryMegabytes, quotaMegabytes, false);
+		return this.cluster.join(instance(memoryMegabytes, quotaMegabytes, false));
 	}
 
 	private KvServer startCompacting(long memoryMegabytes, long quotaMegabytes) {
-		return start(memoryMegabytes, quotaMegabytes, true);
+		return this.cluster.join(instance(memoryMegabytes, quotaMegabytes, true));
 	}
 
-	private KvServer start(long memoryMegabytes, long quotaMegabytes, boolean earlyCompaction) {
-		return startInstance((database, options) -> options.memoryBytes(memoryMegabytes << 20)
+	private KvServerOptions.Builder instance(long memoryMegabytes, long quotaMegabytes, boolean earlyCompaction) {
+		return this.database.instance((database, options) -> options.memoryBytes(memoryMegabytes << 20)
 			.earlyCompaction(earlyCompaction)
 			.store(options.build().store().toBuilder().quotaBytes(quotaMegabytes << 20).build()));
 	}
