@@ -234,7 +234,10 @@ class TimelineChoiceTests extends BackupFixture {
 	@Test
 	void aDeletedManifestDoesNotHideTheNewestTimeline() throws IOException {
 		write(startVerified("blue"), "old");
-		write(restoring("green"), "new");
+		KvServer green = restoring("green");
+		// Without a manifest, only a segment after the first snapshot shows the write.
+		awaitArchived(green);
+		write(green, "new");
 		Files.delete(bucket().resolve(Manifest.FOLDER + backups().list().get(1).name()));
 		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start("blue"))
 			.withMessageContaining("manifest is missing");
