@@ -13,9 +13,9 @@ public final class Keys {
 	private Keys() {
 	}
 
-	/** Encodes a key as UTF-8. */
+	/** Encodes a key as UTF-8, and refuses half of a surrogate pair. */
 	public static ByteString of(String key) {
-		return ByteString.copyFromUtf8(key);
+		return Text.utf8("key", key);
 	}
 
 	/** Returns the start of the range that covers all keys with the given prefix. */

@@ -1,17 +1,15 @@
 package dev.kvserver.server.internal.service.interceptor;
 
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
-import dev.kvserver.server.internal.store.key.Bytes;
 
 /**
  * Formats requests for the audit log and {@link SlowCallLogger}, without values and
@@ -21,10 +19,6 @@ import dev.kvserver.server.internal.store.key.Bytes;
 public final class RequestText {
 
 	private static final int MAX_LENGTH = 4_096;
-
-	private static final int MAX_QUOTED_BYTES = 256;
-
-	private static final int HASH_DIGITS = 16;
 
 	private static final Set<String> KEYS = Set.of("key", "range_end", "leader", "success", "failure");
 
@@ -57,28 +51,9 @@ public final class RequestText {
 		return text.isFull() ? text.text + "..." : text.text.toString();
 	}
 
-	/**
-	 * Quotes and escapes untrusted bytes, so that they stay on one line. If there are
-	 * more than 256 bytes, the result shows the first 256, the total size, and the start
-	 * of the SHA-256 hash.
-	 */
+	/** Quotes untrusted bytes with the marks of the audit log. */
 	public static String quote(ByteString bytes) {
-		StringBuilder quoted = new StringBuilder().append('"');
-		for (int i = 0; i < Math.min(bytes.size(), MAX_QUOTED_BYTES); i++) {
-			int octet = bytes.byteAt(i) & 0xff;
-			if (octet < ' ' || octet > '~' || octet == '"' || octet == '\\') {
-				quoted.append("\\x").append(HexFormat.of().toHexDigits((byte) octet));
-			}
-			else {
-				quoted.append((char) octet);
-			}
-		}
-		quoted.append('"');
-		if (bytes.size() > MAX_QUOTED_BYTES) {
-			String hash = Hashing.sha256().hashBytes(Bytes.of(bytes)).toString();
-			quoted.append("(bytes=").append(bytes.size()).append(",sha256=").append(hash, 0, HASH_DIGITS).append(')');
-		}
-		return quoted.toString();
+		return Text.quote(bytes, "\"");
 	}
 
 	private void fields(Message message, Set<String> omitted) {

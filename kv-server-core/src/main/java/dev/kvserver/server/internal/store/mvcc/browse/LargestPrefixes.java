@@ -6,10 +6,10 @@ import java.util.StringJoiner;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.proto.inspectpb.Child;
 import dev.kvserver.proto.inspectpb.ChildrenRequest;
 import dev.kvserver.proto.inspectpb.ChildrenResponse;
-import dev.kvserver.server.internal.shared.flags.GoText;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.key.KeyRanges;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
@@ -63,7 +63,7 @@ public final class LargestPrefixes {
 		for (Child folder : prefixes.largestIn(ByteString.EMPTY)) {
 			Child named = prefixes.narrow(folder);
 			ByteString name = named.getKey().substring(0, Math.min(named.getKey().size(), MAX_NAME_BYTES));
-			text.add(GoText.quote(name.toStringUtf8()) + " has " + size(named.getKeyCount(), named.getDataBytes()));
+			text.add(Text.quote(name, "\"") + " has " + size(named.getKeyCount(), named.getDataBytes()));
 		}
 		HistorySize history = store.historySize();
 		return text + "All in all, it has " + size(store.view().keyCount(), history.liveBytes()) + ", and "

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.KvServer;
@@ -55,8 +55,6 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 		@Nullable KvBackupStatus backup, @Nullable CoordinationReport coordination,
 		List<KvConfigRefusal> refusedConfiguration, List<Address> addresses, List<String> interceptors, Store store,
 		Keepalive keepalive) {
-
-	private static final int MAX_KEY_CHARACTERS = 100;
 
 	static KvReport of(KvServerStatus status, KvServerHealth health, @Nullable KvClusterStatus cluster,
 			List<SlowWatcher> slowest, KvServer server, Application application) {
@@ -295,8 +293,8 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 			long revisionsBehind) {
 
 		static SlowWatcherReport of(SlowWatcher slow) {
-			return new SlowWatcherReport(slow.stream(), slow.id(), printable(slow.key()), printable(slow.rangeEnd()),
-					slow.nextRevision(), slow.revisionsBehind());
+			return new SlowWatcherReport(slow.stream(), slow.id(), Text.quote(slow.key(), ""),
+					Text.quote(slow.rangeEnd(), ""), slow.nextRevision(), slow.revisionsBehind());
 		}
 
 	}
@@ -314,16 +312,6 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 			return new Space(space.size(), space.inUse(), (space.quota() != Long.MAX_VALUE) ? space.quota() : null);
 		}
 
-	}
-
-	private static String printable(ByteString key) {
-		StringBuilder text = new StringBuilder();
-		for (int i = 0; i < key.size() && text.length() < MAX_KEY_CHARACTERS; i++) {
-			int value = key.byteAt(i) & 0xff;
-			boolean plain = value > ' ' && value < 0x7f && value != '\\';
-			text.append(plain ? String.valueOf((char) value) : String.format("\\x%02x", value));
-		}
-		return text.toString();
 	}
 
 }

@@ -1,0 +1,95 @@
+package dev.kvserver.api.internal;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+import com.google.protobuf.ByteString;
+
+/** Converts users' text for the store, and for logs and exceptions. */
+public final class Text {
+
+	private static final int MAX_SHOWN_BYTES = 256;
+
+	private static final int HASH_BYTES = 8;
+
+	private static final HexFormat ESCAPES = HexFormat.of().withPrefix("\\x");
+
+	private Text() {
+	}
+
+	/**
+	 * Encodes text as UTF-8.
+	 * @param name what the text is, such as "key"
+	 * @throws IllegalArgumentException if it has half of a surrogate pair, which would
+	 * become a question mark
+	 */
+	public static ByteString utf8(String name, String text) {
+		for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
+			if (Character.getType(text.codePointAt(i)) == Character.SURROGATE) {
+				throw new IllegalArgumentException(
+						name + ": half of a surrogate pair at index " + i + " (expected: whole characters)");
+			}
+		}
+		return ByteString.copyFromUtf8(text);
+	}
+
+	/** Quotes text as {@link #quote(ByteString, String)} does, with apostrophes. */
+	public static String quote(String text) {
+		return quote(ByteString.copyFromUtf8(text));
+	}
+
+	/** Quotes bytes as {@link #quote(ByteString, String)} does, with apostrophes. */
+	public static String quote(ByteString bytes) {
+		return quote(bytes, "'");
+	}
+
+	/**
+	 * Quotes untrusted bytes, so that they can neither forge a line nor end the
+	 * quotation. Invisible characters, the backslash, the mark and bytes that are not
+	 * UTF-8 are written like {@code \x0a}. Of more than 256 bytes, the result shows the
+	 * first 256, the total size, and the start of the SHA-256 hash.
+	 * @param mark the quotation mark, or empty for none
+	 */
+	public static String quote(ByteString bytes, String mark) {
+		ByteString shown = bytes.substring(0, Math.min(bytes.size(), MAX_SHOWN_BYTES));
+		StringBuilder quoted = new StringBuilder(mark);
+		int at = 0;
+		while (at < shown.size()) {
+			// The leading ones of a character's first byte give its length.
+			int length = Math.max(1, Integer.numberOfLeadingZeros(~shown.byteAt(at) << 24));
+			ByteString character = shown.substring(at, Math.min(at + length, shown.size()));
+			String text = character.toStringUtf8();
+			boolean plain = character.isValidUtf8() && isVisible(text.codePointAt(0)) && !text.equals("\\")
+					&& !text.equals(mark);
+			quoted.append(plain ? text : ESCAPES.formatHex(new byte[] { shown.byteAt(at) }));
+			at += plain ? character.size() : 1;
+		}
+		quoted.append(mark);
+		return (bytes.size() <= MAX_SHOWN_BYTES) ? quoted.toString()
+				: quoted + "(bytes=" + bytes.size() + ",sha256=" + hash(bytes) + ")";
+	}
+
+	/** Quotes text as {@link #quote(ByteString, String)} does, without a mark. */
+	public static String escape(String text) {
+		return quote(ByteString.copyFromUtf8(text), "");
+	}
+
+	private static boolean isVisible(int character) {
+		int type = Character.getType(character);
+		return type != Character.CONTROL && type != Character.FORMAT && type != Character.LINE_SEPARATOR
+				&& type != Character.PARAGRAPH_SEPARATOR;
+	}
+
+	private static String hash(ByteString bytes) {
+		try {
+			MessageDigest digest = MessageDigest.getInstance("SHA-256");
+			digest.update(bytes.asReadOnlyByteBuffer());
+			return HexFormat.of().formatHex(digest.digest(), 0, HASH_BYTES);
+		}
+		catch (NoSuchAlgorithmException ex) {
+			throw new IllegalStateException("Every JDK has SHA-256", ex);
+		}
+	}
+
+}
