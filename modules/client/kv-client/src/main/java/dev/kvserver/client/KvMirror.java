@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.watch.KvEvent;
@@ -97,7 +98,7 @@ public final class KvMirror implements KvWatch {
 	 */
 	public synchronized @Nullable KvEntry get(String key) {
 		requireCopy();
-		return this.entries.get(ByteString.copyFromUtf8(key));
+		return this.entries.get(Keys.of(key));
 	}
 
 	/**

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
  * The methods of the client, with an embedded and an external server.
@@ -55,6 +56,20 @@ class KvClientTests {
 			assertThat(entry).isEqualTo(KvEntry.of(bytes("a"), bytes("1"), revision, revision, 1, 0));
 			assertThat(client.delete("a")).isTrue();
 			assertThat(client.delete("a")).isFalse();
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void halfOfASurrogatePairIsNotTakenForAQuestionMark(boolean embedded) {
+		try (KvClient client = client(embedded)) {
+			client.put("bob?", "1");
+			String half = "bob" + Character.MIN_HIGH_SURROGATE;
+			assertThatIllegalArgumentException().isThrownBy(() -> client.get(half));
+			assertThatIllegalArgumentException().isThrownBy(() -> client.put(half, "2"));
+			assertThatIllegalArgumentException().isThrownBy(() -> client.put("a", half));
+			assertThatIllegalArgumentException().isThrownBy(() -> client.delete(half));
+			assertThat(client.getAll("")).singleElement().returns("1", KvEntry::text);
 		}
 	}
 
@@ -170,9 +185,9 @@ class KvClientTests {
 		ByteString binary = ByteString.copyFrom(new byte[] { (byte) 0xff, 'a' });
 		ByteString large = bytes("\u00e9".repeat(500_000));
 		assertThat(KvEntry.of(binary, large, 2, 3, 2, 0).toString())
-			.startsWith("KvEntry[key=\\377a, value=\u00e9\u00e9")
-			.contains("\u00e9... (1000000 bytes)")
-			.hasSizeLessThan(250);
+			.startsWith("KvEntry[key=\\xffa, value=\u00e9\u00e9")
+			.contains("\u00e9(bytes=1000000,")
+			.hasSizeLessThan(300);
 	}
 
 }

@@ -14,6 +14,7 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.read.StoreReader;
 import dev.kvserver.client.internal.runtime.ClientScheduler;
@@ -214,8 +215,8 @@ final class CellWriter implements KeyQueues.Memory {
 				boolean fits = (delta > 0) ? value <= Long.MAX_VALUE - delta : value >= Long.MIN_VALUE - delta;
 				addition.overflow = fits ? null
 						: new KvException(Status.Code.OUT_OF_RANGE,
-								"The counter '%s' is %d, and would overflow by adding %d"
-									.formatted(this.key.toStringUtf8(), value, delta),
+								"The counter %s is %d, and would overflow by adding %d".formatted(Text.quote(this.key),
+										value, delta),
 								null);
 				value += fits ? delta : 0;
 				addition.result = value;
@@ -317,8 +318,8 @@ final class CellWriter implements KeyQueues.Memory {
 			return cells.thenApply((after) -> toKnown(after, true)).exceptionally((failure) -> {
 				RuntimeException cause = Futures.unwrap(failure);
 				throw new KvException(Status.Code.UNKNOWN,
-						"The number was added to '%s', but the result cannot be read: %s"
-							.formatted(this.key.toStringUtf8(), cause.getMessage()),
+						"The number was added to %s, but the result cannot be read: %s".formatted(Text.quote(this.key),
+								cause.getMessage()),
 						cause);
 			});
 		}

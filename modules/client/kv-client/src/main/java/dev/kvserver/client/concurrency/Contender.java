@@ -17,6 +17,7 @@ import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.PredecessorWait;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.RequestTimeout;
@@ -186,8 +187,8 @@ final class Contender {
 
 	/** Leaves the queue, but does not release an ownership that is already acquired. */
 	void cancel() {
-		this.outcome
-			.completeExceptionally(new CancellationException("The wait for '" + this.spec.name() + "' was cancelled"));
+		this.outcome.completeExceptionally(
+				new CancellationException("The wait for " + Text.quote(this.spec.name()) + " was cancelled"));
 	}
 
 	/**
@@ -211,7 +212,7 @@ final class Contender {
 		if (ends) {
 			this.outcome.completeExceptionally((this.wait == Wait.NONE || this.wait == Wait.LIMITED)
 					? new TimeoutException() : new CancellationException(
-							"The test server was reset during the wait for '" + this.spec.name() + "'"));
+							"The test server was reset during the wait for " + Text.quote(this.spec.name())));
 		}
 	}
 
@@ -425,8 +426,8 @@ final class Contender {
 			String permits = LockSpec.permitsOf(older.getKvs(0).getValue());
 			reject(session,
 					new KvException(Status.Code.FAILED_PRECONDITION,
-							"The semaphore '%s' was requested with %d permits, but is in use with '%s'"
-								.formatted(this.spec.name(), this.spec.permits(), permits),
+							"The semaphore %s was requested with %d permits, but is in use with %s".formatted(
+									Text.quote(this.spec.name()), this.spec.permits(), Text.quote(permits)),
 							null));
 		}
 		else if (queued) {

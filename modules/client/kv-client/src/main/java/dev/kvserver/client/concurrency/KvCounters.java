@@ -1,5 +1,6 @@
 package dev.kvserver.client.concurrency;
 
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.key.KeyNames;
@@ -58,8 +59,8 @@ public final class KvCounters {
 	 */
 	public KvCounter counter(String name) {
 		if (Cells.collidesWithCells(name)) {
-			throw new IllegalArgumentException("name: '" + name
-					+ "' (expected: no /cell- followed by a digit, which the cells of a counter have)");
+			throw new IllegalArgumentException("name: " + Text.quote(name)
+					+ " (expected: no /cell- followed by a digit, " + "which the cells of a counter have)");
 		}
 		this.features.use("counters");
 		return new KvCounter(this.reader, this.writer, this.keyQueues, this.scheduler,

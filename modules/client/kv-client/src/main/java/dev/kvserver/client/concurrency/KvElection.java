@@ -17,6 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.access.ClientInternals;
@@ -294,7 +295,8 @@ public final class KvElection implements AutoCloseable {
 			this.listener.onGranted(won);
 		}
 		catch (Throwable ex) {
-			logger.error("The leader of '{}' has failed to start its work, and steps down", this.spec.name(), ex);
+			logger.error("The leader of {} has failed to start its work, and steps down", Text.quote(this.spec.name()),
+					ex);
 			stepDownAfterFailure(won);
 		}
 	}
@@ -317,7 +319,7 @@ public final class KvElection implements AutoCloseable {
 				return;
 			}
 		}
-		logger.warn("The server rejects the candidate for '{}'. It is retried", this.spec.name(), failure);
+		logger.warn("The server rejects the candidate for {}. It is retried", Text.quote(this.spec.name()), failure);
 		this.scheduler.timer().schedule(this::campaign, this.scheduler.maxBackoff());
 	}
 
@@ -360,8 +362,8 @@ public final class KvElection implements AutoCloseable {
 		return workEnded.thenCompose((inTime) -> {
 			cancel.run();
 			if (!inTime) {
-				logger.warn("The leadership of '{}' is released although its work has not ended within {}",
-						this.spec.name(), this.handOverTimeout);
+				logger.warn("The leadership of {} is released although its work has not ended within {}",
+						Text.quote(this.spec.name()), this.handOverTimeout);
 			}
 			return ownership.release();
 		});

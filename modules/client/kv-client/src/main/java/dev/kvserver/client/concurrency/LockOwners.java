@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.lease.KvOwnership;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +49,7 @@ final class LockOwners {
 	ReentrantOwnership require(String name) {
 		ReentrantOwnership held = get(name);
 		if (held == null) {
-			throw new IllegalMonitorStateException("This thread does not hold the lock '" + name + "'");
+			throw new IllegalMonitorStateException("This thread does not hold the lock " + Text.quote(name));
 		}
 		return held;
 	}
@@ -114,8 +115,8 @@ final class LockOwners {
 				this.locks.remove(owner, lock);
 			}
 			if (ended && lock.expiry() == null) {
-				logger.warn("The lock '{}' is released, since its thread '{}' has ended without unlocking it",
-						owner.name(), owner.thread().getName());
+				logger.warn("The lock {} is released, since its thread {} has ended without unlocking it",
+						Text.quote(owner.name()), Text.quote(owner.thread().getName()));
 				lock.ownership().close();
 			}
 		}

@@ -7,6 +7,7 @@ import java.util.concurrent.locks.Condition;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.concurrency.LockOwners.ReentrantOwnership;
 import dev.kvserver.client.internal.lease.ExpiringLock;
 import dev.kvserver.client.internal.lease.OwnedKey;
@@ -46,7 +47,7 @@ final class ThreadBoundLock implements ExpiringLock {
 		}
 		if (held.expiry() == null) {
 			throw new ConcurrentModificationException(
-					"The lock '" + this.name + "' was lost, and this thread has not released it yet");
+					"The lock " + Text.quote(this.name) + " was lost, and this thread has not released it yet");
 		}
 		return false;
 	}
@@ -102,7 +103,8 @@ final class ThreadBoundLock implements ExpiringLock {
 		this.owners.remove(this.name);
 		boolean kept = held.keep();
 		if (!((OwnedKey) held.ownership()).releaseAndWait() || !kept) {
-			throw new ConcurrentModificationException("The lock '" + this.name + "' was lost before it was released");
+			throw new ConcurrentModificationException(
+					"The lock " + Text.quote(this.name) + " was lost before it was released");
 		}
 	}
 

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import io.grpc.NameResolver;
 
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.call.RequestTimeout;
@@ -190,7 +191,7 @@ public final class KvServices {
 
 	private static String checked(String service) {
 		if (service.isEmpty() || service.endsWith("/")) {
-			throw new IllegalArgumentException("service: '" + service + "' (expected: a name)");
+			throw new IllegalArgumentException("service: " + Text.quote(service) + " (expected: a name)");
 		}
 		return service;
 	}

@@ -9,6 +9,7 @@ import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.lease.OwnKeyWatch;
@@ -163,7 +164,7 @@ final class Registration implements KvRegistration, Recoverable {
 			}
 		}
 		else if (end(own)) {
-			logger.warn("{} was deleted or overwritten, and is registered again", this.key);
+			logger.warn("{} was deleted or overwritten, and is registered again", Text.quote(this.key));
 			register();
 		}
 	}
@@ -206,7 +207,7 @@ final class Registration implements KvRegistration, Recoverable {
 	private synchronized void replaced(KvLease own) {
 		if (this.lease == own && !this.replaced) {
 			this.replaced = true;
-			logger.warn("{} was replaced by another instance with the same id", this.key);
+			logger.warn("{} was replaced by another instance with the same id", Text.quote(this.key));
 		}
 	}
 
@@ -233,7 +234,7 @@ final class Registration implements KvRegistration, Recoverable {
 		Duration delay;
 		synchronized (this) {
 			if (this.backoff.isFirstAttempt() && !this.closed) {
-				logger.warn("{} cannot be registered now. This is retried until it succeeds: {}", this.key,
+				logger.warn("{} cannot be registered now. This is retried until it succeeds: {}", Text.quote(this.key),
 						Futures.unwrap(failure).toString());
 			}
 			delay = this.backoff.next();

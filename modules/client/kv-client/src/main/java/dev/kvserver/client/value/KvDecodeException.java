@@ -1,6 +1,7 @@
 package dev.kvserver.client.value;
 
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.data.KvEntry;
 import io.grpc.Status;
 
@@ -22,8 +23,9 @@ public final class KvDecodeException extends KvException {
 	 * @param cause the failure of the codec
 	 */
 	public KvDecodeException(KvEntry entry, RuntimeException cause) {
-		super(Status.Code.FAILED_PRECONDITION, "The value of '%s' at revision %d cannot be decoded: %s"
-			.formatted(entry.keyText(), entry.modRevision(), (cause.getMessage() != null) ? cause.getMessage() : cause),
+		super(Status.Code.FAILED_PRECONDITION,
+				"The value of %s at revision %d cannot be decoded: %s".formatted(Text.quote(entry.key()),
+						entry.modRevision(), (cause.getMessage() != null) ? cause.getMessage() : cause),
 				cause);
 		this.key = entry.keyText();
 		this.revision = entry.modRevision();

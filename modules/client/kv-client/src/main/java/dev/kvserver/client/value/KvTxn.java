@@ -16,6 +16,7 @@ import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.access.ClientInternals;
@@ -382,8 +383,8 @@ public final class KvTxn {
 		public <T> @Nullable T get(KvValues<T> values, String key) {
 			ByteString name = values.name(this.client, key);
 			if (!this.read.containsKey(name)) {
-				throw new IllegalArgumentException("The branch '%s' does not read '%s'"
-					.formatted(this.succeeded ? "then" : "otherwise", name.toStringUtf8()));
+				throw new IllegalArgumentException("The branch '%s' does not read %s"
+					.formatted(this.succeeded ? "then" : "otherwise", Text.quote(name)));
 			}
 			KvEntry entry = this.read.get(name);
 			return (entry != null) ? values.typed(entry).value() : null;

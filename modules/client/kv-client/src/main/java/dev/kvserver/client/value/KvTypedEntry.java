@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.NoSuchElementException;
 
 import dev.kvserver.api.internal.DeadlineLeases;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.data.KvEntry;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,7 @@ public final class KvTypedEntry<T> {
 	 */
 	public T value() {
 		if (isDeleted()) {
-			throw new NoSuchElementException("'" + this.entry.keyText() + "' was deleted, and has no value");
+			throw new NoSuchElementException(Text.quote(this.entry.key()) + " was deleted, and has no value");
 		}
 		return this.codec.decodeValueOf(this.entry);
 	}

@@ -23,6 +23,7 @@ import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvConflictException;
 import dev.kvserver.client.data.KvEntry;
@@ -452,7 +453,7 @@ public final class KvValues<T> {
 	}
 
 	private KvWatch watch(KvWatchRequest request, Consumer<KvTypedEntry<T>> listener) {
-		KvWatchListener changes = new Changes<>(this, listener, request.includesInitialValues());
+		KvWatchListener changes = new Changes<>(this, listener);
 		KvWatch watch = this.watcher.watch(request, this.encrypted ? this.encryption.decrypting(changes) : changes);
 		try {
 			Futures.await(new RequestTimeout(this.scheduler.requestTimeout(), false).withTimeout(watch.started()));
@@ -545,7 +546,7 @@ public final class KvValues<T> {
 
 	@Override
 	public String toString() {
-		return "KvValues[" + this.prefix.toStringUtf8() + "]";
+		return "KvValues[" + Text.quote(this.prefix, "") + "]";
 	}
 
 	private static final class Changes<T> implements KvWatchListener {
@@ -554,12 +555,10 @@ public final class KvValues<T> {
 
 		private final Consumer<KvTypedEntry<T>> listener;
 
-		private final boolean readsAgain;
-
-		Changes(KvValues<T> values, Consumer<KvTypedEntry<T>> listener, boolean readsAgain) {
+		Changes(KvValues<T> values, Consumer<KvTypedEntry<T>> listener) {
 			this.values = values;
 			this.listener = listener;
-			this.readsAgain = readsAgain;
+
 		}
 
 		@Override
@@ -569,8 +568,8 @@ public final class KvValues<T> {
 					this.listener.accept(this.values.ofPlaintext(event.entry()));
 				}
 				catch (RuntimeException ex) {
-					logger.error("A listener has failed with '{}' at revision {}", event.keyText(), event.revision(),
-							ex);
+					logger.error("A listener has failed with {} at revision {}", Text.quote(event.key()),
+							event.revision(), ex);
 				}
 			}
 		}
@@ -578,15 +577,6 @@ public final class KvValues<T> {
 		@Override
 		public boolean acceptsPartialRevisions() {
 			return true;
-		}
-
-		@Override
-		public long onCompacted(long compactRevision) {
-			if (!this.readsAgain) {
-				logger.warn("A watch of {} has missed changes before revision {}, which the server no longer has",
-						this.values, compactRevision);
-			}
-			return compactRevision;
 		}
 
 		@Override

@@ -1,7 +1,7 @@
 package dev.kvserver.client.internal.key;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.TextFormat;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 
@@ -25,8 +25,7 @@ public final class KeyFormats {
 	 */
 	public static void require(int known, int found, String what, ByteString key) {
 		if (found != known) {
-			throw new UnsupportedFormatException(what + " '" + TextFormat.escapeBytes(key) + "'", found, "",
-					Build.CURRENT);
+			throw new UnsupportedFormatException(what + " " + Text.quote(key), found, "", Build.CURRENT);
 		}
 	}
 

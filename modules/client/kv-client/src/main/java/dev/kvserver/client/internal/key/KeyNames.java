@@ -1,5 +1,7 @@
 package dev.kvserver.client.internal.key;
 
+import dev.kvserver.api.internal.Text;
+
 /** The names of locks and counters, which become parts of keys. */
 public final class KeyNames {
 
@@ -11,6 +13,7 @@ public final class KeyNames {
 		if (name.isEmpty()) {
 			throw new IllegalArgumentException("name: '' (expected: not empty)");
 		}
+		Text.utf8("name", name);
 		return name;
 	}
 

@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.read.StoreWatcher;
 import dev.kvserver.client.internal.runtime.ClientScheduler;
@@ -81,7 +82,7 @@ public final class OwnKeyWatch {
 			watch = this.watcher.watch(KvWatchRequest.range(this.key, ByteString.EMPTY).initialValues(), changes);
 		}
 		catch (IllegalStateException ex) {
-			logger.debug("{} is not watched, since the client is closed", this.key.toStringUtf8(), ex);
+			logger.debug("{} is not watched, since the client is closed", Text.quote(this.key), ex);
 			return;
 		}
 		if (!keep(watch)) {
@@ -129,7 +130,7 @@ public final class OwnKeyWatch {
 		/** Retries even permanent errors, since an administrator may resolve them. */
 		@Override
 		public void onFailed(RuntimeException cause) {
-			logger.debug("The server rejects the watch of {}", OwnKeyWatch.this.key.toStringUtf8(), cause);
+			logger.debug("The server rejects the watch of {}", Text.quote(OwnKeyWatch.this.key), cause);
 			openIn(OwnKeyWatch.this.scheduler.maxBackoff());
 		}
 

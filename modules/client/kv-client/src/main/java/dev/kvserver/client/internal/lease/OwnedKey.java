@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.read.StoreWatcher;
@@ -83,7 +84,7 @@ public final class OwnedKey implements KvOwnership {
 		if (this.state != State.HELD || (entry != null && matchesOwnership(entry))) {
 			return;
 		}
-		logger.warn("'{}' is lost: its key {} was {}", this.name, this.key.toStringUtf8(),
+		logger.warn("{} is lost: its key {} was {}", Text.quote(this.name), Text.quote(this.key),
 				(entry != null) ? "overwritten" : "deleted");
 		lose();
 		if (entry != null) {
@@ -170,7 +171,7 @@ public final class OwnedKey implements KvOwnership {
 				action.run();
 			}
 			catch (Throwable ex) {
-				logger.error("An action for the loss of '{}' has failed", this.name, ex);
+				logger.error("An action for the loss of {} has failed", Text.quote(this.name), ex);
 			}
 		}
 		this.session.end();

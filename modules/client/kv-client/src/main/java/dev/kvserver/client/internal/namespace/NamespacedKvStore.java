@@ -16,6 +16,7 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvStore.Watch;
 import dev.kvserver.api.KvStore.WatchListener;
 import dev.kvserver.api.internal.ForwardingKvStore;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
@@ -39,7 +40,7 @@ public final class NamespacedKvStore extends ForwardingKvStore {
 	NamespacedKvStore(KvStore store, String prefix) {
 		this.store = store;
 		this.prefix = prefix;
-		this.namespace = new Namespace(ByteString.copyFromUtf8(prefix));
+		this.namespace = new Namespace(Keys.of(prefix));
 	}
 
 	/** Returns the store itself if the prefix is empty. */

@@ -17,6 +17,7 @@ import io.grpc.SynchronizationContext;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.internal.endpoint.HostsResolver;
 import dev.kvserver.client.naming.KvServiceInstance;
 import dev.kvserver.client.naming.KvServiceListener;
@@ -128,8 +129,9 @@ final class ServiceResolver extends HostsResolver<List<KvServiceInstance>> {
 	}
 
 	private StatusOr<List<EquivalentAddressGroup>> unavailable(String reason, @Nullable Throwable cause) {
-		return StatusOr.fromStatus(
-				Status.UNAVAILABLE.withDescription("The service '" + this.service + "' " + reason).withCause(cause));
+		return StatusOr
+			.fromStatus(Status.UNAVAILABLE.withDescription("The service " + Text.quote(this.service) + " " + reason)
+				.withCause(cause));
 	}
 
 	/** Called on threads of the client. */

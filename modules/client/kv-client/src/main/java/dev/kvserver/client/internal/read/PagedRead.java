@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.HeapLimit;
@@ -73,7 +74,7 @@ public final class PagedRead {
 		PagedRead read = new PagedRead(reader, range);
 		return read.next(Long.MAX_VALUE, HeapLimit.BYTES).thenApply((entries) -> {
 			if (read.hasMore()) {
-				throw new HeapLimit.Exceeded("The keys from '" + range.getKey().toStringUtf8() + "' on",
+				throw new HeapLimit.Exceeded("The keys from " + Text.quote(range.getKey()) + " on",
 						"Read them in pages, as KvValues.list does");
 			}
 			return List.copyOf(entries);

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvStore.Watch;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.CallFailures;
@@ -92,6 +93,9 @@ final class ResumingWatch implements KvWatch, Recoverable {
 
 	/** The current values that must be delivered first, if any. */
 	private @Nullable InitialValues initial;
+
+	/** The puts of compacted revisions that must be delivered first, if any. */
+	private @Nullable MissedPuts missed;
 
 	/**
 	 * Used to find missed deletions; {@code null} if they are not needed.
@@ -183,6 +187,9 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		if (this.initial != null) {
 			load(this.initial);
 		}
+		else if (this.missed != null) {
+			load(this.missed);
+		}
 		else {
 			subscribe();
 		}
@@ -220,6 +227,20 @@ final class ResumingWatch implements KvWatch, Recoverable {
 			else if (failure != null) {
 				interrupted(Futures.unwrap(failure));
 			}
+		}));
+	}
+
+	private void load(MissedPuts puts) {
+		Futures.onDone(puts.nextPart(), (events, failure) -> this.serial.execute(() -> {
+			if (failure != null && !PagedRead.isRevisionLost(failure)) {
+				interrupted(Futures.unwrap(failure));
+				return;
+			}
+			if (events != null) {
+				deliver(events, false);
+				this.missed = puts.hasMore() ? puts : null;
+			}
+			begin();
 		}));
 	}
 
@@ -346,7 +367,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 			else if (response != null && !check.matches(response)) {
 				logger.warn("The server does not have the keys that a watch received up to revision {}: "
 						+ "it has lost its data or was restored", revision);
-				compacted(response.getHeader().getRevision() + 1);
+				compacted(1, response.getHeader().getRevision() + 1);
 			}
 			else {
 				checked.compared();
@@ -376,7 +397,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 				long revision = response.getHeader().getRevision();
 				logger.warn("A watch has received revision {}, but the server is at {}: it has lost its data, "
 						+ "or is a different server", lastSeen(), revision);
-				compacted(revision + 1);
+				compacted(1, revision + 1);
 			}
 		}));
 	}
@@ -453,14 +474,18 @@ final class ResumingWatch implements KvWatch, Recoverable {
 
 	private void cancelled(WatchResponse response) {
 		if (response.getCompactRevision() > 0) {
-			compacted(response.getCompactRevision());
+			compacted(this.next, response.getCompactRevision());
 		}
 		else {
 			interrupted(CallFailures.ofCancelReason(response.getCancelReason()));
 		}
 	}
 
-	private void compacted(long compactRevision) {
+	/**
+	 * Continues after revisions that the server does not have.
+	 * @param firstMissed the first of them; 1 if the server has another history
+	 */
+	private void compacted(long firstMissed, long compactRevision) {
 		closeStream();
 		if (!this.running) {
 			return;
@@ -473,7 +498,18 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		catch (Throwable ex) {
 			logger.error("A watch listener has failed; the watch continues", ex);
 		}
-		this.initial = this.followsValues ? currentValues() : null;
+		if (this.followsValues) {
+			this.initial = currentValues();
+		}
+		else if (this.next == compactRevision && firstMissed < compactRevision) {
+			logger.warn(
+					"The watch of {} has missed revisions {} to {}, which the server no longer has. It gets the "
+							+ "keys that have changed, but no deletions",
+					Text.quote(this.request.key()), firstMissed, compactRevision - 1);
+			if (this.request.types().contains(KvEvent.Type.PUT)) {
+				this.missed = new MissedPuts(this.reader, this.request, this.unused, firstMissed, compactRevision - 1);
+			}
+		}
 		begin();
 	}
 
@@ -502,7 +538,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 
 	private void fail(RuntimeException cause) {
 		if (cause instanceof HeapLimit.Exceeded) {
-			logger.error("The watch of '{}' has ended. {}", this.request.key().toStringUtf8(), cause.getMessage());
+			logger.error("The watch of {} has ended. {}", Text.quote(this.request.key()), cause.getMessage());
 		}
 		this.initial = null;
 		end(cause);

@@ -79,7 +79,7 @@ public final class ClientStore extends ForwardingKvStore {
 
 	@Override
 	public @Nullable ByteString get(String key, Duration timeout) {
-		return this.<@Nullable ByteString>block(KVGrpc.getRangeMethod(), Requests.range(ByteString.copyFromUtf8(key)),
+		return this.<@Nullable ByteString>block(KVGrpc.getRangeMethod(), Requests.range(Keys.of(key)),
 				(store) -> store.get(key, timeout));
 	}
 
@@ -91,7 +91,7 @@ public final class ClientStore extends ForwardingKvStore {
 
 	@Override
 	public boolean delete(String key, Duration timeout) {
-		return block(KVGrpc.getDeleteRangeMethod(), Requests.delete(ByteString.copyFromUtf8(key)),
+		return block(KVGrpc.getDeleteRangeMethod(), Requests.delete(Keys.of(key)),
 				(store) -> store.delete(key, timeout));
 	}
 

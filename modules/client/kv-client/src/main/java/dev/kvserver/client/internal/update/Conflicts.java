@@ -7,6 +7,7 @@ import java.util.function.LongSupplier;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.data.KvConflictException;
 
 /**
@@ -53,8 +54,8 @@ public final class Conflicts {
 		if (++this.count == 1 || this.countedNanos < this.timeoutNanos) {
 			return null;
 		}
-		return new KvConflictException("Nothing was written, since others have changed '%s' in each of %d attempts"
-			.formatted(key.toStringUtf8(), this.count));
+		return new KvConflictException("Nothing was written, since others have changed %s in each of %d attempts"
+			.formatted(Text.quote(key), this.count));
 	}
 
 	/** The number of attempts that had a conflict. */

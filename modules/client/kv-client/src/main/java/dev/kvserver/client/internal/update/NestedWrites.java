@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import org.jspecify.annotations.Nullable;
@@ -93,8 +94,8 @@ public final class NestedWrites {
 
 	/** Returns the exception for a nested write of a key. */
 	public static IllegalStateException refusal(ByteString key) {
-		return new IllegalStateException("The function of an update or a transaction reads '" + key.toStringUtf8()
-				+ "', and also writes that key in a nested call. Return the new value from the function of an "
+		return new IllegalStateException("The function of an update or a transaction reads " + Text.quote(key)
+				+ ", and also writes that key in a nested call. " + "Return the new value from the function of an "
 				+ "update, and write through the argument of a transaction");
 	}
 

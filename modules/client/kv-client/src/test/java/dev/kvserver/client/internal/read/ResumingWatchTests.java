@@ -38,6 +38,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
 import dev.kvserver.client.UnreliableStore;
 import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.transport.GrpcKvStoreBuilder;
 import dev.kvserver.client.watch.KvEvent;
@@ -326,6 +327,55 @@ class ResumingWatchTests {
 		put("p/a", "5");
 		assertThat(this.log.next().text()).isEqualTo("5");
 		assertThat(watch.isRunning()).isTrue();
+	}
+
+	@Test
+	void keysThatChangedInCompactedRevisionsAreDeliveredOnceAndInOrder() throws Exception {
+		put("p/unchanged", "0");
+		awaitStart(this.client.watch(KvWatchRequest.prefix("p/"), this.log));
+		goAway();
+		put("p/a", "replaced");
+		put("p/z", "1");
+		put("p/a", "2");
+		put("p/later", "replaced");
+		put("p/gone", "replaced");
+		long compacted = put("other", "");
+		put("p/later", "3");
+		this.direct.delete("p/gone", TIMEOUT);
+		this.direct.compact(CompactionRequest.newBuilder().setRevision(compacted).setPhysical(true).build()).get();
+		this.server.server().listen();
+		assertThat(List.of(this.log.next().text(), this.log.next().text(), this.log.next().text())).containsExactly("1",
+				"2", "3");
+		assertThat(this.log.next()).matches(KvEvent::isDelete).returns("p/gone", KvEvent::keyText);
+		put("p/a", "4");
+		assertThat(this.log.next().text()).isEqualTo("4");
+	}
+
+	@Test
+	void missedPutsComeInParts() throws Exception {
+		long first = put("other", "");
+		int keys = (int) (3 * HeapLimit.PART_BYTES >> 20);
+		for (int i = 0; i < keys; i++) {
+			put("p/" + i, "x".repeat(1 << 20));
+		}
+		this.direct.compact(CompactionRequest.newBuilder().setRevision(put("other", "")).build()).get();
+		BlockingQueue<Integer> calls = new LinkedBlockingQueue<>();
+		this.client.watch(KvWatchRequest.prefix("p/").fromRevision(first), (events) -> calls.add(events.size()));
+		int received = EventLog.next(calls);
+		assertThat(received).isLessThan(keys);
+		while (received < keys) {
+			received += EventLog.next(calls);
+		}
+		assertThat(received).isEqualTo(keys);
+	}
+
+	@Test
+	void watchOfDeletionsGetsNoMissedPuts() throws Exception {
+		long first = put("p/a", "1");
+		this.direct.compact(CompactionRequest.newBuilder().setRevision(put("other", "")).build()).get();
+		this.client.watch(KvWatchRequest.prefix("p/").onlyDeletes().fromRevision(first), this.log);
+		this.direct.delete("p/a", TIMEOUT);
+		assertThat(this.log.next().isDelete()).isTrue();
 	}
 
 	@Test
