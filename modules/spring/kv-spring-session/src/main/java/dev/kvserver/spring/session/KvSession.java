@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionException;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.BlockingCall;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.spring.session.SessionRecord.Assigned;
 import org.jspecify.annotations.Nullable;
 
@@ -310,7 +311,7 @@ public final class KvSession implements Session {
 		}
 		catch (RuntimeException ex) {
 			throw new IllegalArgumentException(
-					"The session attribute '" + name + "' cannot be stored: " + ex.getMessage(), ex);
+					"The session attribute " + Text.quote(name) + " cannot be stored: " + ex.getMessage(), ex);
 		}
 	}
 

@@ -22,6 +22,7 @@ import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.access.ClientInternals;
@@ -207,7 +208,7 @@ final class SessionStore {
 		}
 		catch (RuntimeException | LinkageError ex) {
 			if (this.attributeWarnings.tryAcquire(name)) {
-				logger.warn("The session attribute '{}' cannot be read and counts as absent: {}", name,
+				logger.warn("The session attribute {} cannot be read and counts as absent: {}", Text.quote(name),
 						ex.getMessage());
 			}
 			return null;

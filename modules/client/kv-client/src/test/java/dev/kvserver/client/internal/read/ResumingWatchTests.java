@@ -354,7 +354,7 @@ class ResumingWatchTests {
 	@Test
 	void missedPutsComeInParts() throws Exception {
 		long first = put("other", "");
-		int keys = (int) (3 * HeapLimit.PART_BYTES >> 20);
+		int keys = 3 * (int) (HeapLimit.PART_BYTES >> 20);
 		for (int i = 0; i < keys; i++) {
 			put("p/" + i, "x".repeat(1 << 20));
 		}

@@ -26,6 +26,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
@@ -60,8 +61,8 @@ public final class KvListenerAutoConfiguration {
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 	@ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
 	KvListenerLifecycle kvListenerLifecycle(KvListenerBeanPostProcessor listeners, ObjectProvider<KvClient> clients,
-			ObjectProvider<KvValueConverter> converters) {
-		return new KvListenerLifecycle(listeners, clients, converters);
+			ObjectProvider<KvValueConverter> converters, ApplicationEventPublisher events) {
+		return new KvListenerLifecycle(listeners, clients, converters, events);
 	}
 
 	@Bean

@@ -9,6 +9,7 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.access.ClientInternals;
@@ -167,7 +168,7 @@ public class KvMetadataStore implements ListenableMetadataStore, AutoCloseable {
 					deliver(event);
 				}
 				catch (RuntimeException ex) {
-					logger.error("A listener of the metadata store has failed with '" + event.keyText() + "'", ex);
+					logger.error("A listener of the metadata store has failed with " + Text.quote(event.key()), ex);
 				}
 			}
 		}
@@ -190,12 +191,6 @@ public class KvMetadataStore implements ListenableMetadataStore, AutoCloseable {
 			else {
 				this.listener.onUpdate(key, event.entry().text());
 			}
-		}
-
-		@Override
-		public long onCompacted(long compactRevision) {
-			logger.warn("A listener of the metadata store has missed changes before revision " + compactRevision);
-			return compactRevision;
 		}
 
 		@Override

@@ -14,6 +14,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  * the leader does the work. In the other instances, a call does nothing, and returns
  * {@code null}, an empty {@code Optional} or an empty publisher.
  * <p>
+ * A scheduled method whose last turn was skipped runs once when its instance becomes the
+ * leader, unless it has a cron expression.
+ * <p>
  * If the leadership is lost while the method runs, the method's thread is interrupted
  * before another instance can become the leader. A method that ignores the interruption
  * can overlap with the next leader, and so can a method whose process was paused. Use

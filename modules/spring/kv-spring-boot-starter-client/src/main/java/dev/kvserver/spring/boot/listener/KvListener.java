@@ -78,7 +78,8 @@ public @interface KvListener {
 	 * listener has missed. That is the case after a compaction, and after a restart of a
 	 * server whose data was in memory. A listener with initial values then receives a
 	 * deletion for each key that is gone, and all existing keys again. A listener without
-	 * initial values misses those changes.
+	 * initial values receives the keys that have changed, with their current values, and
+	 * a {@link KvDeletionsMissedEvent} reports that deletions may be missing.
 	 * @return {@code false} to receive only changes after the listener has started
 	 */
 	boolean initialValues() default false;

@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.lock;
 
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Text;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,7 @@ public class KvLockLostException extends KvException {
 	 * @param cause what the method has thrown, {@code null} for nothing
 	 */
 	public KvLockLostException(String name, @Nullable Throwable cause) {
-		super(Status.Code.UNKNOWN, "The lock '" + name + "' was lost before it was released", cause);
+		super(Status.Code.UNKNOWN, "The lock " + Text.quote(name) + " was lost before it was released", cause);
 	}
 
 }

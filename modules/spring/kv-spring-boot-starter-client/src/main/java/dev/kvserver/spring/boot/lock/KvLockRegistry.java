@@ -11,6 +11,7 @@ import java.util.concurrent.locks.Lock;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.key.KeyNames;
 import dev.kvserver.client.internal.lease.ExpiringLock;
@@ -100,7 +101,8 @@ public class KvLockRegistry implements ExpirableLockRegistry<DistributedLock>, R
 
 	private void renew(Object lockKey, @Nullable Duration timeToLive) {
 		if (!expireAfter(name(lockKey), timeToLive)) {
-			throw new IllegalStateException("The lock '" + lockKey + "' cannot be renewed, since it was lost");
+			throw new IllegalStateException(
+					"The lock " + Text.quote(lockKey.toString()) + " cannot be renewed, since it was lost");
 		}
 	}
 
@@ -144,7 +146,7 @@ public class KvLockRegistry implements ExpirableLockRegistry<DistributedLock>, R
 				return acquired;
 			}
 			catch (RuntimeException ex) {
-				throw new CannotAcquireLockException("The lock '" + this.name + "' cannot be acquired", ex);
+				throw new CannotAcquireLockException("The lock " + Text.quote(this.name) + " cannot be acquired", ex);
 			}
 		}
 

@@ -26,8 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.call.Backoff;
@@ -115,7 +117,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 	/** Does not write anything if the lock is taken. */
 	private Optional<SimpleLock> acquire(LockConfiguration configuration) {
 		this.features.use("ShedLock");
-		ByteString name = ByteString.copyFromUtf8(this.prefix + KeyNames.escape(configuration.getName()));
+		ByteString name = Keys.of(this.prefix + KeyNames.escape(configuration.getName()));
 		ByteString queue = LockKeys.prefix(name);
 		if (isTaken(queue)) {
 			return Optional.empty();
@@ -282,7 +284,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 		}
 
 		private void warnOfRemaining() {
-			logger.warn("The lock '" + this.lockConfiguration.getName() + "' remains until "
+			logger.warn("The lock " + Text.quote(this.lockConfiguration.getName()) + " remains until "
 					+ this.lockConfiguration.getLockAtMostUntil() + ", since its job has not ended");
 		}
 
@@ -294,8 +296,8 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 				repeatAfterFailure(released, this::release, this.lockConfiguration.getLockAtMostUntil(),
 						ShedLockProvider.this.scheduler.newBackoff());
 				if (!await(released, "The lock cannot be released now. This is retried") && !isOver()) {
-					throw new LockException("The lock '" + this.lockConfiguration.getName()
-							+ "' was lost before it was released: its key was deleted");
+					throw new LockException("The lock " + Text.quote(this.lockConfiguration.getName())
+							+ " was lost before it was released: its key was deleted");
 				}
 			}
 			finally {

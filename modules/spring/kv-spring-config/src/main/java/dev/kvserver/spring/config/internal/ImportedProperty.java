@@ -1,7 +1,7 @@
 package dev.kvserver.spring.config.internal;
 
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.spring.boot.internal.config.KvConfigRefusal;
 
 import org.springframework.boot.origin.OriginTrackedValue;
 
@@ -20,8 +20,7 @@ record ImportedProperty(String name, OriginTrackedValue value, KvEntry entry) {
 
 	/** Names the property and its key for a message. */
 	String describe() {
-		return "'" + KvConfigRefusal.printable(this.name) + "' in the key '"
-				+ KvConfigRefusal.printable(this.entry.keyText()) + "'";
+		return Text.quote(this.name) + " in the key " + Text.quote(this.entry.key());
 	}
 
 }

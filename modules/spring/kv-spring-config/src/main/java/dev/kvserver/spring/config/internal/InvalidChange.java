@@ -2,7 +2,6 @@ package dev.kvserver.spring.config.internal;
 
 import java.util.stream.Collectors;
 
-import dev.kvserver.spring.boot.internal.config.KvConfigRefusal;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.BindException;
@@ -12,6 +11,8 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.convert.ConversionException;
 import org.springframework.validation.FieldError;
 import org.springframework.validation.ObjectError;
+
+import dev.kvserver.api.internal.Text;
 
 /**
  * Why a change is not valid.
@@ -53,12 +54,11 @@ record InvalidChange(String reason, @Nullable Throwable details) {
 	private static String describe(ObjectError error) {
 		String name = error.getObjectName() + ((error instanceof FieldError field) ? "." + field.getField() : "");
 		String message = error.getDefaultMessage();
-		return quote(name) + ": "
-				+ KvConfigRefusal.printable(String.valueOf((message != null) ? message : error.getCode()));
+		return quote(name) + ": " + Text.escape(String.valueOf((message != null) ? message : error.getCode()));
 	}
 
 	private static String quote(Object name) {
-		return "'" + KvConfigRefusal.printable(name.toString()) + "'";
+		return Text.quote(name.toString());
 	}
 
 }

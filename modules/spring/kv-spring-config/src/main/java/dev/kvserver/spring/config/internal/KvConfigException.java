@@ -4,8 +4,9 @@ import java.util.Collection;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.spring.boot.internal.config.KvConfigRefusal;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.internal.Text;
 
 /**
  * Thrown when configuration cannot be imported. Contains a suggested action.
@@ -31,12 +32,12 @@ class KvConfigException extends RuntimeException {
 	}
 
 	static KvConfigException unreadable(String key, String problem) {
-		return new KvConfigException("The key '" + key + "' cannot be read: " + problem, WAY_OUT, null);
+		return new KvConfigException("The key " + Text.quote(key) + " cannot be read: " + problem, WAY_OUT, null);
 	}
 
 	/** Returns up to {@link #MAX_NAMES} keys in printable form, for use in a message. */
 	static List<String> firstNames(Collection<ByteString> keys) {
-		return keys.stream().limit(MAX_NAMES).map(ByteString::toStringUtf8).map(KvConfigRefusal::printable).toList();
+		return keys.stream().limit(MAX_NAMES).map(ByteString::toStringUtf8).map(Text::escape).toList();
 	}
 
 	String action() {

@@ -154,9 +154,9 @@ class KvConfigRefusalTests {
 			put("text", "Hello");
 			assertThat(application.nextChange()).containsExactly("text");
 			assertThat(refusals(context)).extracting(KvConfigRefusal::property)
-				.containsExactly("forged?line", "kv.config.allow", "refused-at-start", "server.port");
+				.containsExactly("forged\\x0aline", "kv.config.allow", "refused-at-start", "server.port");
 			assertThat(output).containsOnlyOnce("'config/orders/server/port' is refused")
-				.contains("forged?line")
+				.contains("forged\\x0aline")
 				.doesNotContain("Hello");
 		}
 	}

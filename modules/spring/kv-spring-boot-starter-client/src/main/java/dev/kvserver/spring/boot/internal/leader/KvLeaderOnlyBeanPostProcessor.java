@@ -16,13 +16,16 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.util.Assert;
 
 /**
  * Creates proxies for beans with methods that are annotated with {@link KvLeaderOnly}.
  */
 public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProcessor
-		implements SmartInitializingSingleton, DisposableBean {
+		implements SmartInitializingSingleton, SchedulingConfigurer, DisposableBean {
 
 	private static final long serialVersionUID = 1L;
 
@@ -31,7 +34,11 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 	/** The role of each annotated bean method. */
 	private final transient Map<Method, String> roles = new ConcurrentHashMap<>();
 
+	private final transient SkippedTurns turns = new SkippedTurns();
+
 	private transient @Nullable ObjectProvider<LeadershipLifecycle> leadership;
+
+	private transient @Nullable ObjectProvider<ScheduledTaskHolder> tasks;
 
 	private transient volatile @Nullable LeadershipLifecycle found;
 
@@ -54,7 +61,15 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 	protected MethodInterceptor interceptor(BeanFactory beans) {
 		ObjectProvider<LeadershipLifecycle> known = beans.getBeanProvider(LeadershipLifecycle.class);
 		this.leadership = known;
-		return new LeaderOnlyInterceptor((method) -> leadership(known).role(role(method)));
+		this.tasks = beans.getBeanProvider(ScheduledTaskHolder.class);
+		return new LeaderOnlyInterceptor((method) -> leadership(known).role(role(method)), this.turns);
+	}
+
+	@Override
+	public void configureTasks(ScheduledTaskRegistrar registrar) {
+		if (this.tasks != null) {
+			this.turns.scheduleWith(registrar, this.tasks.stream().toList());
+		}
 	}
 
 	/** Caches the bean, since a job can still be called while its context closes. */

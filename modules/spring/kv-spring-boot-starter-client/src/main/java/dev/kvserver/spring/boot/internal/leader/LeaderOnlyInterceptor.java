@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.spring.boot.internal.support.MethodAdvisingPostProcessor;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -36,29 +37,37 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 
 	private final Function<Method, LeaderRole> roles;
 
-	LeaderOnlyInterceptor(Function<Method, LeaderRole> roles) {
+	private final SkippedTurns turns;
+
+	LeaderOnlyInterceptor(Function<Method, LeaderRole> roles, SkippedTurns turns) {
 		this.roles = roles;
+		this.turns = turns;
 	}
 
 	@Override
 	public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
 		Method method = MethodAdvisingPostProcessor.targetMethod(invocation);
 		LeaderRole role = this.roles.apply(method);
+		ProxyMethodInvocation call = (ProxyMethodInvocation) invocation;
+		SkippedTurns.Job job = this.turns.job(call, role);
 		Class<?> type = method.getReturnType();
 		if (REACTIVE && LeaderPublisher.isSupported(type)) {
 			// Defer the call, since the method may begin its work before it returns.
-			ProxyMethodInvocation call = (ProxyMethodInvocation) invocation;
-			return LeaderPublisher.defer(role, type, () -> call.invocableClone().proceed());
+
+			return LeaderPublisher.defer(role, job, type, () -> call.invocableClone().proceed());
 		}
 		@Nullable Object[] result = new Object[1];
 		// A nested call propagates an interruption, so that the outer call also ends.
 		boolean nested = role.work().isRunningHere();
-		boolean done = role.run(() -> result[0] = nested ? invocation.proceed() : proceed(invocation, method, role));
+		boolean done = job.call(() -> role.run(() -> {
+			job.started();
+			result[0] = nested ? invocation.proceed() : proceed(invocation, method, role);
+		}));
 		Object value = result[0];
 		if (REACTIVE && value != null && KotlinDetector.isSuspendingFunction(method)) {
 			// Spring has turned the function into a publisher, which has not started yet.
 			return LeaderPublisher.isSupported(value.getClass())
-					? LeaderPublisher.defer(role, value.getClass(), () -> value) : value;
+					? LeaderPublisher.defer(role, job, value.getClass(), () -> value) : value;
 		}
 		return done ? value : emptyResult(type);
 	}
@@ -76,8 +85,8 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 			if (!role.work().wasInterruptedHere() || !isInterruption(ex) || !isJob(method)) {
 				throw ex;
 			}
-			logger.info("Interrupted " + ClassUtils.getQualifiedMethodName(method) + ", since the leadership of '"
-					+ role.name() + "' ends");
+			logger.info("Interrupted " + ClassUtils.getQualifiedMethodName(method) + ", since the leadership of "
+					+ Text.quote(role.name()) + " ends");
 			Thread.currentThread().interrupt();
 			return emptyResult(method.getReturnType());
 		}

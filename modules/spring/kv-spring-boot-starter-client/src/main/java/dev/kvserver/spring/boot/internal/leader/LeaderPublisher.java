@@ -8,6 +8,11 @@ import org.reactivestreams.Subscriber;
 import org.reactivestreams.Subscription;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.util.ClassUtils;
+import reactor.core.CoreSubscriber;
+import reactor.core.publisher.Flux;
+
+import dev.kvserver.api.internal.Text;
 
 import static java.util.Objects.requireNonNull;
 
@@ -20,14 +25,20 @@ import static java.util.Objects.requireNonNull;
  */
 final class LeaderPublisher implements Publisher<Object> {
 
+	private static final boolean REACTOR = ClassUtils.isPresent("reactor.core.CoreSubscriber",
+			LeaderPublisher.class.getClassLoader());
+
 	private final LeaderRole role;
+
+	private final SkippedTurns.Job job;
 
 	private final ReactiveAdapter adapter;
 
 	private final Source source;
 
-	private LeaderPublisher(LeaderRole role, ReactiveAdapter adapter, Source source) {
+	private LeaderPublisher(LeaderRole role, SkippedTurns.Job job, ReactiveAdapter adapter, Source source) {
 		this.role = role;
+		this.job = job;
 		this.adapter = adapter;
 		this.source = source;
 	}
@@ -38,19 +49,20 @@ final class LeaderPublisher implements Publisher<Object> {
 	}
 
 	/** Returns an instance of a {@link #isSupported supported} type for a source. */
-	static Object defer(LeaderRole role, Class<?> type, Source source) {
+	static Object defer(LeaderRole role, SkippedTurns.Job job, Class<?> type, Source source) {
 		ReactiveAdapter adapter = requireNonNull(ReactiveAdapterRegistry.getSharedInstance().getAdapter(type));
-		return adapter.fromPublisher(new LeaderPublisher(role, adapter, source));
+		return adapter.fromPublisher(new LeaderPublisher(role, job, adapter, source));
 	}
 
 	@Override
 	public void subscribe(Subscriber<? super Object> subscriber) {
 		Guard<Object> guard = new Guard<>(this.role, subscriber);
-		if (!this.role.work().add(this.role::leadership, guard)) {
+		if (!this.job.call(() -> this.role.work().add(this.role::leadership, guard))) {
 			subscriber.onSubscribe(guard);
 			subscriber.onComplete();
 			return;
 		}
+		this.job.started();
 		Publisher<Object> publisher;
 		try {
 			publisher = this.adapter.toPublisher(this.source.get());
@@ -64,7 +76,18 @@ final class LeaderPublisher implements Publisher<Object> {
 			guard.onError(ex);
 			return;
 		}
-		publisher.subscribe(guard);
+		(REACTOR ? ReactorContext.passOn(subscriber, publisher) : publisher).subscribe(guard);
+	}
+
+	/** Is only loaded if Reactor is present. */
+	private static final class ReactorContext {
+
+		/** Gives a publisher the subscriber's context, which has its transaction. */
+		static Publisher<Object> passOn(Subscriber<?> subscriber, Publisher<Object> publisher) {
+			return (subscriber instanceof CoreSubscriber<?> core)
+					? Flux.from(publisher).contextWrite(core.currentContext()) : publisher;
+		}
+
 	}
 
 	/** Calls the method that returns the leader's publisher. */
@@ -107,7 +130,7 @@ final class LeaderPublisher implements Publisher<Object> {
 		}
 
 		CancellationException revocation() {
-			return new CancellationException("The leadership of '" + this.role.name() + "' has ended");
+			return new CancellationException("The leadership of " + Text.quote(this.role.name()) + " has ended");
 		}
 
 		@Override

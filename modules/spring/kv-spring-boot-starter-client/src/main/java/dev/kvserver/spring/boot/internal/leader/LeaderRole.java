@@ -1,7 +1,10 @@
 package dev.kvserver.spring.boot.internal.leader;
 
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvElection;
 import dev.kvserver.client.concurrency.KvElectionListener;
@@ -28,6 +31,9 @@ final class LeaderRole implements KvElectionListener {
 	private final ApplicationEventPublisher events;
 
 	private final LeaderTasks work = new LeaderTasks();
+
+	/** The jobs whose last call was skipped. */
+	private final Set<SkippedTurns.Job> skipped = ConcurrentHashMap.newKeySet();
 
 	private volatile @Nullable KvElection election;
 
@@ -72,6 +78,10 @@ final class LeaderRole implements KvElectionListener {
 		return this.work;
 	}
 
+	Set<SkippedTurns.Job> skipped() {
+		return this.skipped;
+	}
+
 	@Nullable KvElection election() {
 		return this.election;
 	}
@@ -88,9 +98,10 @@ final class LeaderRole implements KvElectionListener {
 
 	@Override
 	public void onGranted(KvOwnership leadership) {
-		logger.info("This instance is the leader of '" + this.name + "'");
+		logger.info("This instance is the leader of " + Text.quote(this.name));
 		leadership.onLost(this.work::interrupt);
 		this.events.publishEvent(KvLeadershipGrantedEvent.of(this.name, leadership));
+		this.skipped.forEach(SkippedTurns.Job::catchUp);
 	}
 
 	/**
@@ -104,7 +115,7 @@ final class LeaderRole implements KvElectionListener {
 			this.work.interrupt();
 			this.work.awaitEnd(INTERRUPT_TIMEOUT);
 		}
-		logger.info("This instance is no longer the leader of '" + this.name + "'");
+		logger.info("This instance is no longer the leader of " + Text.quote(this.name));
 		this.events.publishEvent(KvLeadershipRevokedEvent.of(this.name, leadership));
 	}
 

@@ -13,6 +13,7 @@ import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.util.StringUtils;
 
@@ -30,6 +31,8 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 
 	private final ObjectProvider<KvValueConverter> converters;
 
+	private final ApplicationEventPublisher events;
+
 	/** Guarded by this. */
 	private final List<KvWatch> watches = new ArrayList<>();
 
@@ -46,12 +49,14 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 	 * @param clients provides the client, only used if there is a listener
 	 * @param converters provides the converter for values, only used if there is a
 	 * listener
+	 * @param events publishes that a listener has missed deletions
 	 */
 	public KvListenerLifecycle(KvListenerBeanPostProcessor listeners, ObjectProvider<KvClient> clients,
-			ObjectProvider<KvValueConverter> converters) {
+			ObjectProvider<KvValueConverter> converters, ApplicationEventPublisher events) {
 		this.listeners = listeners;
 		this.clients = clients;
 		this.converters = converters;
+		this.events = events;
 	}
 
 	@Override
@@ -76,7 +81,8 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 			if (isRunning()) {
 				// Each call of the method has a span, so the watch listener needs no span
 				// of its own.
-				KvWatchListener calls = listener.listener(this.stopped, converter, parts.tracing().tracer());
+				KvWatchListener calls = listener.listener(this.stopped, converter, parts.tracing().tracer(),
+						this.events);
 				this.watches.add(parts.watcher()
 					.background()
 					.watch(listener.request(), listener.isEncrypted() ? parts.encryption().decrypting(calls) : calls));

@@ -5,16 +5,19 @@ import java.lang.reflect.Type;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.spi.KvTracer;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
+import dev.kvserver.spring.boot.listener.KvDeletionsMissedEvent;
 import dev.kvserver.spring.boot.listener.KvListener;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -80,24 +83,26 @@ final class KvListenerMethod {
 	 * that were received together, and a subscription to its result is cancelled
 	 * @param converter converts values
 	 * @param tracer creates a span for each call of the method, {@code null} for none
+	 * @param events publishes that deletions were missed
 	 * @return the listener
 	 * @throws IllegalStateException if the converter does not support the type of the
 	 * value
 	 */
-	KvWatchListener listener(CompletableFuture<?> stopped, KvValueConverter converter, @Nullable KvTracer tracer) {
+	KvWatchListener listener(CompletableFuture<?> stopped, KvValueConverter converter, @Nullable KvTracer tracer,
+			ApplicationEventPublisher events) {
 		Type type = this.parameters.value();
 		if (type != null && !converter.supports(type)) {
 			throw new IllegalStateException(this.name + " cannot be called: values cannot be converted to "
 					+ type.getTypeName() + ". Types that are not simple need a JsonMapper, or a KvValueConverter");
 		}
 		this.invoker.runsWhile(() -> !stopped.isDone());
-		return new WatchListener(stopped, converter, tracer);
+		return new WatchListener(stopped, converter, tracer, events);
 	}
 
 	/** Returns keys and revisions, but no values, which may be secret. */
 	private static String describe(List<KvEvent> events) {
 		KvEvent first = events.get(0);
-		return first.type() + " of '" + first.keyText() + "' at revision " + first.revision()
+		return first.type() + " of " + Text.quote(first.key()) + " at revision " + first.revision()
 				+ ((events.size() > 1) ? " and " + (events.size() - 1) + " more" : "");
 	}
 
@@ -110,10 +115,14 @@ final class KvListenerMethod {
 
 		private final @Nullable KvTracer tracer;
 
-		WatchListener(CompletableFuture<?> stopped, KvValueConverter converter, @Nullable KvTracer tracer) {
+		private final ApplicationEventPublisher events;
+
+		WatchListener(CompletableFuture<?> stopped, KvValueConverter converter, @Nullable KvTracer tracer,
+				ApplicationEventPublisher events) {
 			this.stopped = stopped;
 			this.converter = converter;
 			this.tracer = tracer;
+			this.events = events;
 		}
 
 		@Override
@@ -164,10 +173,10 @@ final class KvListenerMethod {
 
 		@Override
 		public long onCompacted(long compactRevision) {
-			logger
-				.warn(KvListenerMethod.this.name + " has missed events that the server no longer has, and continues at "
-						+ "revision " + compactRevision + (KvListenerMethod.this.request.includesInitialValues()
-								? " after the current values were delivered" : ""));
+			KvWatchRequest watched = KvListenerMethod.this.request;
+			if (watched.includesDeletes() && !watched.includesInitialValues() && !this.stopped.isDone()) {
+				this.events.publishEvent(KvDeletionsMissedEvent.of(invoker().id(), compactRevision));
+			}
 			return compactRevision;
 		}
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.concurrency.KvClaim;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.lease.ExpiringLock;
@@ -60,7 +61,8 @@ final class LockedCall {
 	}
 
 	private static KvLockTimeoutException timeout(KvLocks locks, String name, Duration maxWait) {
-		String message = "The lock '" + name + "' was not acquired within " + DurationStyle.SIMPLE.print(maxWait);
+		String message = "The lock " + Text.quote(name) + " was not acquired within "
+				+ DurationStyle.SIMPLE.print(maxWait);
 		List<KvClaim> queue;
 		try {
 			queue = locks.queue(name);
@@ -72,7 +74,7 @@ final class LockedCall {
 			return new KvLockTimeoutException(message + ", but is free now", null);
 		}
 		KvClaim holder = queue.get(0);
-		String identity = holder.identity().isEmpty() ? "a client without an identity" : "'" + holder.identity() + "'";
+		String identity = holder.identity().isEmpty() ? "a client without an identity" : Text.quote(holder.identity());
 		return new KvLockTimeoutException(message + ". It is held by " + identity + " with the token " + holder.token(),
 				null);
 	}

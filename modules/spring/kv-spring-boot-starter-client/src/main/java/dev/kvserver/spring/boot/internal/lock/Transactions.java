@@ -1,5 +1,6 @@
 package dev.kvserver.spring.boot.internal.lock;
 
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.spring.boot.lock.KvLockLostException;
 import org.aopalliance.intercept.MethodInvocation;
 import org.apache.commons.logging.Log;
@@ -49,7 +50,8 @@ final class Transactions {
 			@Override
 			public void afterCompletion(int status) {
 				if (!call.leave() && status != STATUS_ROLLED_BACK) {
-					logger.warn("The lock '" + call.name() + "' was lost while its transaction was being committed");
+					logger.warn("The lock " + Text.quote(call.name())
+							+ " was lost while its transaction was being committed");
 				}
 			}
 

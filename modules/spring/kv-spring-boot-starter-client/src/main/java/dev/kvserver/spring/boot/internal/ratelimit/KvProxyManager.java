@@ -23,6 +23,7 @@ import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.access.ClientInternals;
@@ -139,8 +140,8 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 		BucketContent before = (stored != null) ? BucketStates.decode(stored.state()) : null;
 		if (stored != null && before == null) {
 			warn("state",
-					"The state of a rate limit is damaged and counts as absent. Restrict who may write the keys below '"
-							+ this.prefix + "'");
+					"The state of a rate limit is damaged and counts as absent. Restrict who may write the keys below "
+							+ Text.quote(this.prefix));
 		}
 		// A slow clock must not make the bucket expire early for the other instances.
 		long time = (stored != null) ? Math.max(now, stored.changedAt()) : now;
@@ -224,7 +225,8 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 				return slot;
 			}
 			warn("value",
-					"The value of '" + entry.keyText() + "' has no rate limits and counts as absent. If the key has "
+					"The value of " + Text.quote(entry.key())
+							+ " has no rate limits and counts as absent. If the key has "
 							+ "another use, change 'kv.rate-limit.prefix'");
 		}
 		return new Slot();

@@ -54,7 +54,8 @@ class KvListenerMethodTests {
 		Listener bean = new Listener();
 		return new KvListenerMethod(bean, "bean", Listener.class.getDeclaredMethod(method, parameter),
 				KvWatchRequest.prefix(""), false)
-			.listener(this.stopped, new NoValues(), null);
+			.listener(this.stopped, new NoValues(), null, (event) -> {
+			});
 	}
 
 	private static KvEvent event(String key) {

@@ -13,11 +13,13 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvListenerAutoConfiguration;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;
 import dev.kvserver.spring.boot.fixture.RemoteServer;
+import dev.kvserver.spring.boot.listener.KvDeletionsMissedEvent;
 import dev.kvserver.spring.boot.listener.KvListener;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -37,6 +39,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
+import org.springframework.context.event.EventListener;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -131,6 +134,42 @@ class KvListenerTests {
 					assertThat(next(context.getBean(Listeners.class).events).text()).isEqualTo("while away");
 				});
 		}
+	}
+
+	@Test
+	void listenerBehindACompactionGetsTheChangedKeysAndIsToldOfDeletions() {
+		try (RemoteServer remote = new RemoteServer(null)) {
+			KvServer server = remote.server();
+			this.contextRunner.withBean(GapListener.class)
+				.withPropertyValues("kv.server.mode=external", "kv.client.endpoints=" + remote.endpoint())
+				.run((context) -> {
+					started(context);
+					server.drain();
+					server.stopListening();
+					server.store().put("flags/a", ByteString.copyFromUtf8("while away"), Duration.ofSeconds(30));
+					long revision = server.store().put("other", ByteString.EMPTY, Duration.ofSeconds(30));
+					server.store().compact(CompactionRequest.newBuilder().setRevision(revision).build()).get();
+					server.listen();
+					GapListener listener = context.getBean(GapListener.class);
+					KvDeletionsMissedEvent missed = next(listener.missed);
+					assertThat(missed.listener()).endsWith("GapListener.changed");
+					assertThat(missed.revision()).isEqualTo(revision);
+					assertThat(next(listener.values)).isEqualTo("while away");
+					assertThat(next(listener.puts)).isEqualTo("while away");
+					assertThat(listener.missed).isEmpty();
+				});
+		}
+	}
+
+	@Test
+	void keyCannotForgeALineOfTheLog(CapturedOutput output) {
+		this.contextRunner.withBean(FailingListener.class).run((context) -> {
+			KvClient client = started(context);
+			client.put("a\nINFO forged", "secret");
+			client.put("b", "2");
+			next(context.getBean(FailingListener.class).events);
+			assertThat(output).contains("PUT of 'a\\x0aINFO forged'").doesNotContain("\nINFO forged");
+		});
 	}
 
 	@Test
@@ -306,13 +345,38 @@ class KvListenerTests {
 
 	}
 
+	static class GapListener {
+
+		final BlockingQueue<String> values = new LinkedBlockingQueue<>();
+
+		final BlockingQueue<String> puts = new LinkedBlockingQueue<>();
+
+		final BlockingQueue<KvDeletionsMissedEvent> missed = new LinkedBlockingQueue<>();
+
+		@KvListener(prefix = "flags/")
+		void changed(String value) {
+			this.values.add(value);
+		}
+
+		@KvListener(prefix = "flags/", types = KvEvent.Type.PUT)
+		void put(String value) {
+			this.puts.add(value);
+		}
+
+		@EventListener
+		void missed(KvDeletionsMissedEvent event) {
+			this.missed.add(event);
+		}
+
+	}
+
 	static class FailingListener {
 
 		private final BlockingQueue<KvEvent> events = new LinkedBlockingQueue<>();
 
 		@KvListener
 		void changed(KvEvent event) {
-			if (event.keyText().equals("a")) {
+			if (event.keyText().startsWith("a")) {
 				throw new IllegalArgumentException("on purpose");
 			}
 			this.events.add(event);

@@ -1,0 +1,31 @@
+package dev.kvserver.spring.boot.listener;
+
+/**
+ * Published if a {@link KvListener} may have missed deletions, because the server no
+ * longer has the revisions that the listener needs next. The event is published on the
+ * listener's thread, before the listener receives the keys that have changed in these
+ * revisions.
+ * <p>
+ * It is not published for a listener that takes no deletions, nor for one with
+ * {@link KvListener#initialValues() initial values}, which receives the missed deletions.
+ */
+public interface KvDeletionsMissedEvent {
+
+	/**
+	 * The listener.
+	 * @return the names of its bean and its method, such as {@code indexer.index}
+	 */
+	String listener();
+
+	/**
+	 * The revision at which the listener continues.
+	 * @return the first revision whose deletions are delivered
+	 */
+	long revision();
+
+	/** Creates an event, for example for the test of a listener. */
+	static KvDeletionsMissedEvent of(String listener, long revision) {
+		return new ListenerRecords.KvDeletionsMissedEvent(listener, revision);
+	}
+
+}
