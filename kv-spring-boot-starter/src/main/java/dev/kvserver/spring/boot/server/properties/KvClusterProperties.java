@@ -42,6 +42,12 @@ public class KvClusterProperties implements KvPropertyGroup {
 	private @Nullable String discoverySrv;
 
 	/**
+	 * Suffix for the SRV service name that is looked up in 'kv.cluster.discovery-srv'
+	 * (etcd: --discovery-srv-name). The suffix follows 'etcd-server-'.
+	 */
+	private @Nullable String discoverySrvName;
+
+	/**
 	 * DNS name of the headless Service of a Kubernetes StatefulSet, used instead of
 	 * 'kv.cluster.members'. The StatefulSet's pods are the members. They use port 2380 as
 	 * the peer port and port 2381 for health probes. The peer port uses https if
@@ -213,6 +219,14 @@ public class KvClusterProperties implements KvPropertyGroup {
 
 	public void setDiscoverySrv(@Nullable String discoverySrv) {
 		this.discoverySrv = discoverySrv;
+	}
+
+	public @Nullable String getDiscoverySrvName() {
+		return this.discoverySrvName;
+	}
+
+	public void setDiscoverySrvName(@Nullable String discoverySrvName) {
+		this.discoverySrvName = discoverySrvName;
 	}
 
 	public @Nullable String getService() {

@@ -10,12 +10,25 @@ public class V2Properties {
 	 */
 	private boolean enabled;
 
+	/**
+	 * Prefix of the keys that hold the data of the v2 API. Must end with a slash.
+	 */
+	private String prefix = "/v2/";
+
 	public boolean isEnabled() {
 		return this.enabled;
 	}
 
 	public void setEnabled(boolean enabled) {
 		this.enabled = enabled;
+	}
+
+	public String getPrefix() {
+		return this.prefix;
+	}
+
+	public void setPrefix(String prefix) {
+		this.prefix = prefix;
 	}
 
 }

@@ -32,16 +32,17 @@ class V2PropertiesTests {
 	@Test
 	void isOffByDefault() {
 		this.disabled.run((context) -> assertThat(put(context.getBean(KvServer.class))).isEqualTo(404));
+		assertThat(new V2Properties().getPrefix()).isEqualTo(KvV2Api.DEFAULT_PREFIX);
 	}
 
 	@Test
 	void storesBelowThePrefixAlsoAfterARestartOfTheContext() {
-		this.enabled.run((context) -> {
+		this.enabled.withPropertyValues("kv.server.v2.prefix=old/").run((context) -> {
 			KvServer server = context.getBean(KvServer.class);
 			context.stop();
 			context.start();
 			assertThat(put(server)).isEqualTo(201);
-			assertThat(server.store().get("/v2/a", Duration.ofMinutes(1))).isEqualTo(ByteString.copyFromUtf8("1"));
+			assertThat(server.store().get("old/a", Duration.ofMinutes(1))).isEqualTo(ByteString.copyFromUtf8("1"));
 		});
 	}
 
@@ -53,6 +54,7 @@ class V2PropertiesTests {
 
 	@Test
 	void mistakesFailTheStart() {
+		assertFails(this.enabled.withPropertyValues("kv.server.v2.prefix=old"), "kv.server.v2.prefix", "slash");
 		assertFails(this.enabled.withPropertyValues("kv.server.http.enabled=false"), "kv.server.http.enabled");
 		assertFails(this.enabled.withClassLoader(new FilteredClassLoader(KvV2Api.class)), "dev.kvserver:kv-v2");
 	}

@@ -30,8 +30,6 @@ import dev.kvserver.proto.extensionpb.UnusedValues;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 
-import static dev.kvserver.spring.boot.internal.discovery.LocalInstances.HTTP_PREFIX;
-
 /**
  * Services with web servers, by their names in Spring Cloud. Reports changes of services
  * that were requested before.
@@ -47,6 +45,8 @@ final class HttpServices {
 
 	private final KvServices services;
 
+	private final String prefix;
+
 	private final Consumer<String> onChange;
 
 	/** By the names of the services. */
@@ -58,14 +58,16 @@ final class HttpServices {
 	 * Creates the services.
 	 * @param client lists the services
 	 * @param services finds their instances
+	 * @param prefix the prefix of the names of these services
 	 * @param onChange called with the name of a service if its instances have changed, or
 	 * with an empty name if any service may have changed
 	 */
-	HttpServices(KvClient client, KvServices services, Consumer<String> onChange) {
+	HttpServices(KvClient client, KvServices services, String prefix, Consumer<String> onChange) {
 		ClientParts parts = ClientInternals.of(client);
 		this.reader = parts.reader().background();
 		this.watcher = parts.watcher().background();
 		this.services = services;
+		this.prefix = prefix;
 		this.onChange = onChange;
 	}
 
@@ -74,10 +76,10 @@ final class HttpServices {
 		if (known == null) {
 			closeUnused();
 			known = this.watched.computeIfAbsent(service,
-					(name) -> new Watched(this.services.watch(HTTP_PREFIX + name, new InstanceListener(name))));
+					(name) -> new Watched(this.services.watch(this.prefix + name, new InstanceListener(name))));
 		}
 		known.usedNanos = System.nanoTime();
-		return this.services.instancesAsync(HTTP_PREFIX + service)
+		return this.services.instancesAsync(this.prefix + service)
 			.thenApply((found) -> found.stream()
 				// As in names(), the key http/orders/v2/a belongs to orders/v2.
 				.filter((instance) -> !instance.id().contains("/") && hasValidAddress(instance))
@@ -122,9 +124,9 @@ final class HttpServices {
 	 */
 	CompletableFuture<List<String>> names() {
 		if (this.namesWatched.compareAndSet(false, true)) {
-			this.watcher.watch(KvWatchRequest.prefix(HTTP_PREFIX), UnusedValues.ALL, new NameListener());
+			this.watcher.watch(KvWatchRequest.prefix(this.prefix), UnusedValues.ALL, new NameListener());
 		}
-		return PagedRead.all(this.reader, Requests.prefix(Keys.of(HTTP_PREFIX)).setKeysOnly(true).build())
+		return PagedRead.all(this.reader, Requests.prefix(Keys.of(this.prefix)).setKeysOnly(true).build())
 			.thenApply((entries) -> entries.stream()
 				.map((entry) -> name(entry.keyText()))
 				.filter(HttpServices::isValid)
@@ -140,7 +142,7 @@ final class HttpServices {
 	}
 
 	private String name(String key) {
-		return key.substring(HTTP_PREFIX.length(), Math.max(HTTP_PREFIX.length(), key.lastIndexOf('/')));
+		return key.substring(this.prefix.length(), Math.max(this.prefix.length(), key.lastIndexOf('/')));
 	}
 
 	/**

@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.naming.KvServices;
 import dev.kvserver.spring.boot.autoconfigure.KvServiceAutoConfiguration;
+import dev.kvserver.spring.boot.properties.KvRegistrationProperties;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -43,10 +44,10 @@ public final class KvDiscoveryAutoConfiguration {
 	 */
 	@Bean
 	@ConditionalOnMissingBean
-	HttpServices kvHttpServices(KvClient client, KvServices services, ObjectProvider<LoadBalancerEviction> evictions,
-			ApplicationContext context) {
+	HttpServices kvHttpServices(KvClient client, KvServices services, KvRegistrationProperties properties,
+			ObjectProvider<LoadBalancerEviction> evictions, ApplicationContext context) {
 		AtomicLong changes = new AtomicLong();
-		return new HttpServices(client, services, (service) -> {
+		return new HttpServices(client, services, properties.getHttpPrefix(), (service) -> {
 			evictions.ifAvailable((eviction) -> eviction.evict(service));
 			context.publishEvent(new HeartbeatEvent(services, changes.incrementAndGet()));
 		});

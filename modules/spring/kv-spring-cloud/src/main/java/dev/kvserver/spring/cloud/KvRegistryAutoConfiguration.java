@@ -42,8 +42,8 @@ public final class KvRegistryAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	Registrations kvRegistrations(KvServices services) {
-		return new Registrations(services);
+	Registrations kvRegistrations(KvServices services, KvRegistrationProperties properties) {
+		return new Registrations(services, properties.getHttpPrefix());
 	}
 
 	@Bean

@@ -15,8 +15,6 @@ import dev.kvserver.client.naming.KvServices;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.util.StringUtils;
 
-import static dev.kvserver.spring.boot.internal.discovery.LocalInstances.HTTP_PREFIX;
-
 /**
  * The state of the {@link KvServiceRegistry}. It is a separate bean, since a
  * post-processor may wrap the registry. Thread-safe.
@@ -24,6 +22,8 @@ import static dev.kvserver.spring.boot.internal.discovery.LocalInstances.HTTP_PR
 final class Registrations {
 
 	private final KvServices services;
+
+	private final String prefix;
 
 	/** The instances that accept traffic, by their keys. Guarded by this. */
 	private final Map<String, Registration> ready = new HashMap<>();
@@ -34,8 +34,9 @@ final class Registrations {
 	/** The instances that are ready and in service, by their keys. Guarded by this. */
 	private final Map<String, KvRegistration> active = new HashMap<>();
 
-	Registrations(KvServices services) {
+	Registrations(KvServices services, String prefix) {
 		this.services = services;
+		this.prefix = prefix;
 	}
 
 	/** Registers an instance, or stores its current values. */
@@ -76,7 +77,7 @@ final class Registrations {
 			current.update(instance(wanted));
 		}
 		else if (wanted != null) {
-			this.active.put(key, this.services.register(HTTP_PREFIX + wanted.getServiceId(), instance(wanted)));
+			this.active.put(key, this.services.register(this.prefix + wanted.getServiceId(), instance(wanted)));
 		}
 		else if (current != null) {
 			this.active.remove(key);

@@ -22,6 +22,7 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.client.DefaultServiceInstance;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.RegistrationLifecycle;
@@ -109,6 +110,21 @@ class RegistrationTests {
 	}
 
 	@Test
+	void webServersAreRegisteredAndFoundBelowTheConfiguredPrefix() {
+		this.runner.withPropertyValues("kv.registration.http-prefix=web/")
+			.withConfiguration(AutoConfigurations.of(KvDiscoveryAutoConfiguration.class))
+			.run((context) -> {
+				AvailabilityChangeEvent.publish(context.getSourceApplicationContext(),
+						ReadinessState.ACCEPTING_TRAFFIC);
+				DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
+				await().until(() -> discovery.getInstances("orders").size() == 1);
+				assertThat(discovery.getServices()).containsExactly("orders");
+				assertThat(this.client.get("web/orders/10.0.0.1:80")).isNotNull();
+				assertThat(this.client.get(KEY)).isNull();
+			});
+	}
+
+	@Test
 	void registrationOfTheApplicationReplacesTheDefault() {
 		this.runner.withBean(Own.class).run((context) -> {
 			AvailabilityChangeEvent.publish(context.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
@@ -135,7 +151,7 @@ class RegistrationTests {
 		});
 		this.runner
 			.withBean(ServiceRegistry.class,
-					() -> new KvServiceRegistry(new Registrations(new KvServices(this.client))))
+					() -> new KvServiceRegistry(new Registrations(new KvServices(this.client), "")))
 			.run((context) -> assertThat(context).hasSingleBean(ServiceRegistry.class));
 	}
 

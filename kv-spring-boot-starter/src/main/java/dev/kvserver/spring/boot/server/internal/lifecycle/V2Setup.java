@@ -45,7 +45,7 @@ public final class V2Setup implements AutoCloseable {
 			throw new InvalidConfigurationPropertyValueException(ENABLED, true,
 					"The v2 API is not on the class path. Add the dependency 'dev.kvserver:kv-v2'.");
 		}
-		return WithModule.of(server);
+		return WithModule.of(properties.getPrefix(), server);
 	}
 
 	@Override
@@ -56,10 +56,13 @@ public final class V2Setup implements AutoCloseable {
 	/** Only loaded if {@code kv-v2} is on the class path. */
 	private static final class WithModule {
 
-		static V2Setup of(KvServer server) {
+		static V2Setup of(String prefix, KvServer server) {
 			try {
-				KvV2Api api = KvV2Api.start(server, KvV2Api.DEFAULT_PREFIX);
+				KvV2Api api = KvV2Api.start(server, prefix);
 				return new V2Setup(List.of(api), api::close);
+			}
+			catch (IllegalArgumentException ex) {
+				throw new InvalidConfigurationPropertyValueException("kv.server.v2.prefix", prefix, ex.getMessage());
 			}
 			catch (IllegalStateException ex) {
 				throw new InvalidConfigurationPropertyValueException(ENABLED, true,

@@ -136,8 +136,10 @@ final class InitialMembers {
 		if (this.domain == null) {
 			return listed();
 		}
+		String serviceName = this.properties.getDiscoverySrvName();
 		try {
-			return DnsMembers.find(this.domain, "", name, this.properties.getPeerUrls());
+			return DnsMembers.find(this.domain, (serviceName != null) ? serviceName : "", name,
+					this.properties.getPeerUrls());
 		}
 		catch (IllegalArgumentException ex) {
 			if (joined) {

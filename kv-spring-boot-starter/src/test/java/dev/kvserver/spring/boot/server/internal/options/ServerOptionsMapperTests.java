@@ -56,9 +56,9 @@ class ServerOptionsMapperTests {
 			"kv.server.tls.client-auth", "kv.server.tls.allowed-common-names", "kv.server.tls.allowed-hostnames",
 			"kv.server.tls.crl", "kv.server.tls.plaintext-on-same-port", "kv.server.tls.min-version",
 			"kv.server.tls.max-version", "kv.server.tls.ciphers", "kv.cluster.start-timeout",
-			"kv.cluster.discovery-srv", "kv.cluster.secret", "kv.cluster.previous-secret", "kv.cluster.insecure",
+			"kv.cluster.discovery-srv", "kv.cluster.discovery-srv-name", "kv.cluster.secret", "kv.cluster.previous-secret", "kv.cluster.insecure",
 			"kv.cluster.tls.skip-client-san-verification", "kv.server.auth.enabled", "kv.server.auth.users",
-			"kv.server.auth.roles", "kv.server.v2.enabled");
+			"kv.server.auth.roles", "kv.server.v2.enabled", "kv.server.v2.prefix");
 
 	/** Members have the same TLS properties as clients. */
 	private static final String TLS = "kv.server.tls.";
@@ -281,10 +281,10 @@ class ServerOptionsMapperTests {
 		System.setProperty("java.naming.provider.url", "dns://127.0.0.1:1");
 		try {
 			assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
-				.isThrownBy(() -> options(Map.of("cluster.discovery-srv", "example.test")))
+				.isThrownBy(() -> options(Map.of("cluster.discovery-srv", "example.test", "cluster.discovery-srv-name", "blue")))
 				.satisfies((ex) -> {
 					assertThat(ex.getName()).isEqualTo("kv.cluster.discovery-srv");
-					assertThat(ex.getReason()).contains("lookup _etcd-server._tcp.example.test: ");
+					assertThat(ex.getReason()).contains("lookup _etcd-server-blue._tcp.example.test: ");
 				});
 		}
 		finally {

@@ -32,6 +32,12 @@ public class KvRegistrationProperties implements KvPropertyGroup {
 	private @Nullable String address;
 
 	/**
+	 * Prefix of the service name under which the web server is registered. The gRPC
+	 * server is registered without a prefix.
+	 */
+	private String httpPrefix = "http/";
+
+	/**
 	 * Time after which a failed instance is removed.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
@@ -63,6 +69,14 @@ public class KvRegistrationProperties implements KvPropertyGroup {
 
 	public void setAddress(@Nullable String address) {
 		this.address = StringUtils.hasText(address) ? address : null;
+	}
+
+	public String getHttpPrefix() {
+		return this.httpPrefix;
+	}
+
+	public void setHttpPrefix(String httpPrefix) {
+		this.httpPrefix = httpPrefix;
 	}
 
 	public Duration getTimeToLive() {

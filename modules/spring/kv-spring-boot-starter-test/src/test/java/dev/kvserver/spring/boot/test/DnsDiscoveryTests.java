@@ -30,7 +30,7 @@ class DnsDiscoveryTests {
 	void instancesOfADomainFormACluster(@TempDir Path directory) throws IOException {
 		int first = Ports.reserve();
 		int second = Ports.reserve();
-		try (SrvRecords records = new SrvRecords("_etcd-server._tcp.example.test", List.of(first, second))) {
+		try (SrvRecords records = new SrvRecords("_etcd-server-blue._tcp.example.test", List.of(first, second))) {
 			records.use();
 			instance("a", first, directory).run((a) -> instance("b", second, directory).run((b) -> {
 				a.getBean(KvStore.class).put("key", VALUE, TIMEOUT);
@@ -43,9 +43,9 @@ class DnsDiscoveryTests {
 
 	private static ApplicationContextRunner instance(String name, int port, Path directory) {
 		return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class))
-			.withPropertyValues("kv.cluster.discovery-srv=example.test", "kv.server.name=" + name,
-					"kv.cluster.peer-urls=http://localhost:" + port, "kv.cluster.election-timeout=500ms",
-					"kv.server.store.data-dir=" + directory.resolve(name));
+			.withPropertyValues("kv.cluster.discovery-srv=example.test", "kv.cluster.discovery-srv-name=blue",
+					"kv.server.name=" + name, "kv.cluster.peer-urls=http://localhost:" + port,
+					"kv.cluster.election-timeout=500ms", "kv.server.store.data-dir=" + directory.resolve(name));
 	}
 
 }

@@ -19,9 +19,6 @@ import org.springframework.core.env.Environment;
  */
 public final class LocalInstances {
 
-	/** Precedes the service name of a web server. A gRPC server has no prefix. */
-	public static final String HTTP_PREFIX = "http/";
-
 	private final Environment environment;
 
 	private final KvRegistrationProperties properties;
@@ -65,7 +62,7 @@ public final class LocalInstances {
 	}
 
 	String webService() {
-		return HTTP_PREFIX + this.service;
+		return this.properties.getHttpPrefix() + this.service;
 	}
 
 	/** Returns the web server, or {@code null} while its port is unknown. */
