@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.shared.tls;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -127,9 +126,13 @@ public record PemFiles(Path certificate, Path key, @Nullable Path authorities) i
 		return found;
 	}
 
-	/** The text around the blocks can have any encoding. */
 	private static String text(Path file) throws IOException {
-		return Files.readString(file, StandardCharsets.ISO_8859_1);
+		try {
+			return PemKeys.text(Files.readAllBytes(file));
+		}
+		catch (GeneralSecurityException ex) {
+			throw new IllegalArgumentException(file + ": " + ex.getMessage(), ex);
+		}
 	}
 
 }

@@ -1,6 +1,5 @@
 package dev.kvserver.server.internal.store.auth;
 
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyFactory;
@@ -60,12 +59,12 @@ record JwtKeys(@Nullable Key signing, Key verifying) {
 		}
 		try {
 			PrivateKey signing = checked("priv-key", algorithm,
-					PemKeys.privateKey(text(privateKey), algorithm.family()));
+					PemKeys.privateKey(PemKeys.text(privateKey), algorithm.family()));
 			return new JwtKeys(signing,
 					(publicKey.length > 0) ? publicKey(algorithm, publicKey) : publicKeyOf(signing));
 		}
 		catch (GeneralSecurityException ex) {
-			throw JwtOptions.invalid("priv-key", keyFile(algorithm), ex);
+			throw JwtOptions.invalid("priv-key", keyFile(algorithm) + ", but " + ex.getMessage(), ex);
 		}
 	}
 
@@ -80,10 +79,10 @@ record JwtKeys(@Nullable Key signing, Key verifying) {
 
 	private static PublicKey publicKey(JwtAlgorithm algorithm, byte[] pem) {
 		try {
-			return checked("pub-key", algorithm, PemKeys.publicKey(text(pem), algorithm.family()));
+			return checked("pub-key", algorithm, PemKeys.publicKey(PemKeys.text(pem), algorithm.family()));
 		}
 		catch (GeneralSecurityException ex) {
-			throw JwtOptions.invalid("pub-key", keyFile(algorithm), ex);
+			throw JwtOptions.invalid("pub-key", keyFile(algorithm) + ", but " + ex.getMessage(), ex);
 		}
 	}
 
@@ -94,10 +93,6 @@ record JwtKeys(@Nullable Key signing, Key verifying) {
 			throw JwtOptions.invalid(option, keyFile(algorithm));
 		}
 		return key;
-	}
-
-	private static String text(byte[] pem) {
-		return new String(pem, StandardCharsets.ISO_8859_1);
 	}
 
 	private static String keyFile(JwtAlgorithm algorithm) {

@@ -16,11 +16,11 @@ import com.google.common.primitives.Bytes;
  */
 public final class Der {
 
-	private static final int INTEGER = 0x02;
+	static final int INTEGER = 0x02;
 
 	private static final int BIT_STRING = 0x03;
 
-	private static final int OCTET_STRING = 0x04;
+	static final int OCTET_STRING = 0x04;
 
 	private static final int OBJECT_IDENTIFIER = 0x06;
 
@@ -30,7 +30,7 @@ public final class Der {
 
 	private static final int GENERALIZED_TIME = 0x18;
 
-	private static final int SEQUENCE = 0x30;
+	static final int SEQUENCE = 0x30;
 
 	private static final int SET = 0x31;
 

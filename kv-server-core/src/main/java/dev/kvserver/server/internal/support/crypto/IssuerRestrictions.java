@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -24,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The certificate chain checks that Go performs and the JDK lacks: a trusted authority's
- * validity period and host name constraints, each issuer's extended key usage, and the
- * rejection of SHA-1 signatures. These checks run after a trust manager's checks, and do
- * not replace them.
+ * validity period, critical extensions and host name constraints, each issuer's extended
+ * key usage, and the rejection of SHA-1 signatures. These checks run after a trust
+ * manager's checks, and do not replace them.
  * <p>
  * A single unacceptable certificate is no reason to reject a chain. An expired authority
  * may be trusted alongside its renewal, and the peer may send more certificates than
@@ -44,6 +45,10 @@ public enum IssuerRestrictions {
 	private static final String ANY_USAGE = "2.5.29.37.0";
 
 	private static final String NAME_CONSTRAINTS = "2.5.29.30";
+
+	/** The extensions that Go knows, and allows to be critical. */
+	private static final Set<String> KNOWN_EXTENSIONS = Set.of("2.5.29.15", "2.5.29.17", "2.5.29.19", NAME_CONSTRAINTS,
+			"2.5.29.31", "2.5.29.32", "2.5.29.33", "2.5.29.36", "2.5.29.37", "2.5.29.54");
 
 	private static final Integer DNS_NAME = 2;
 
@@ -70,16 +75,17 @@ public enum IssuerRestrictions {
 		if (trusted.length == 0) {
 			return;
 		}
-		if (List.of(trusted).contains(chain[0])) {
-			// A certificate that is trusted itself needs no issuer.
-			chain[0].checkValidity();
-			return;
-		}
-		String own = problemOfSent(chain[0]);
+		boolean trustedItself = List.of(trusted).contains(chain[0]);
+		String own = trustedItself ? unknownExtension(chain[0]) : problemOfSent(chain[0]);
 		if (own != null) {
 			throw new CertificateException(own);
 		}
-		checkIssuers(chain, trusted);
+		if (trustedItself) {
+			chain[0].checkValidity();
+		}
+		else {
+			checkIssuers(chain, trusted);
+		}
 	}
 
 	private void checkIssuers(X509Certificate[] chain, X509Certificate[] trusted) throws CertificateException {
@@ -163,7 +169,18 @@ public enum IssuerRestrictions {
 		}
 		List<String> usages = certificate.getExtendedKeyUsage();
 		boolean allowed = usages == null || usages.contains(this.usage) || usages.contains(ANY_USAGE);
-		return allowed ? null : describe(certificate, "lacks the extended key usage " + this.usageName);
+		return allowed ? unknownExtension(certificate)
+				: describe(certificate, "lacks the extended key usage " + this.usageName);
+	}
+
+	/** A critical extension may restrict a certificate, so it must not be ignored. */
+	private static @Nullable String unknownExtension(X509Certificate certificate) {
+		for (String extension : Objects.requireNonNullElse(certificate.getCriticalExtensionOIDs(), Set.<String>of())) {
+			if (!KNOWN_EXTENSIONS.contains(extension)) {
+				return describe(certificate, "has the unknown critical extension " + extension);
+			}
+		}
+		return null;
 	}
 
 	private static String describe(X509Certificate certificate, String problem) {

@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.support.crypto;
 
 import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
 import java.security.KeyFactory;
@@ -24,11 +25,13 @@ import org.jspecify.annotations.Nullable;
  * Reads keys and certificates in the PEM formats of OpenSSL. Of the three formats for
  * private keys, the JDK supports only the first: <pre>
  *   PRIVATE KEY       { 0, algorithm, key }
- *   RSA PRIVATE KEY   key
+ *   RSA PRIVATE KEY   { 0, modulus, ... }
  *   EC PRIVATE KEY    { 1, number, [0] curve, [1] public key }; the algorithm contains the curve
  * </pre>
  *
- * Other blocks, such as EC PARAMETERS, are skipped. Encrypted keys are not supported.
+ * As in Go, the format of a private key is recognized by its content, whatever its label
+ * says. Other blocks, such as EC PARAMETERS, are skipped. Encrypted keys are not
+ * supported.
  */
 public final class PemKeys {
 
@@ -45,24 +48,38 @@ public final class PemKeys {
 	}
 
 	/**
+	 * Returns the text of a PEM file. The text around the blocks can have any encoding.
+	 * @param file the content of the file
+	 * @return one character for each byte
+	 * @throws GeneralSecurityException if the blocks are in UTF-16
+	 */
+	public static String text(byte[] file) throws GeneralSecurityException {
+		String text = new String(file, StandardCharsets.ISO_8859_1);
+		if (text.contains("-\0B\0E\0G\0I\0N")) {
+			throw new GeneralSecurityException("the PEM file is not UTF-8");
+		}
+		return text;
+	}
+
+	/**
 	 * Reads the first private key.
 	 * @param pem the content of a file
 	 * @param algorithm the name of the key's algorithm in the JDK, such as {@code RSA}
 	 * @return the key, or {@code null} if there is none
-	 * @throws GeneralSecurityException if the key is invalid or of another algorithm
+	 * @throws GeneralSecurityException if the key is invalid, encrypted, or of another
+	 * algorithm
 	 */
 	public static @Nullable PrivateKey privateKey(String pem, String algorithm) throws GeneralSecurityException {
 		Matcher block = BLOCK.matcher(pem);
 		while (block.find()) {
-			byte[] encoded = switch (block.group(1)) {
-				case "PRIVATE KEY" -> content(block);
-				case "RSA PRIVATE KEY" -> wrap(RSA, content(block));
-				case "EC PRIVATE KEY" -> wrap(Der.sequence(EC_KEY, curve(content(block))), content(block));
-				default -> null;
-			};
+			byte[] encoded = block.group(1).endsWith("PRIVATE KEY") ? pkcs8(content(block)) : null;
 			if (encoded != null) {
 				return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
 			}
+		}
+		if (pem.contains("BEGIN ENCRYPTED PRIVATE KEY") || pem.contains("Proc-Type: 4,ENCRYPTED")) {
+			throw new InvalidKeyException(
+					"the private key is encrypted; decrypt it with 'openssl pkey -in encrypted.pem -out key.pem'");
 		}
 		return null;
 	}
@@ -119,6 +136,24 @@ public final class PemKeys {
 		catch (IllegalArgumentException ex) {
 			throw new InvalidKeyException(ex);
 		}
+	}
+
+	/**
+	 * Converts a key to the JDK's format. Each format starts with a version of one byte,
+	 * and the type of the next value tells them apart.
+	 * @return {@code null} for any other content
+	 */
+	private static byte @Nullable [] pkcs8(byte[] key) throws InvalidKeyException {
+		int version = (key.length > 1 && key[1] < 0) ? 2 + (key[1] & 0x7f) : 2;
+		if (key.length < version + 4 || key[0] != Der.SEQUENCE || key[version] != Der.INTEGER) {
+			return null;
+		}
+		return switch (key[version + 3]) {
+			case Der.SEQUENCE -> key;
+			case Der.INTEGER -> wrap(RSA, key);
+			case Der.OCTET_STRING -> wrap(Der.sequence(EC_KEY, curve(key)), key);
+			default -> null;
+		};
 	}
 
 	private static byte[] wrap(byte[] algorithm, byte[] key) {

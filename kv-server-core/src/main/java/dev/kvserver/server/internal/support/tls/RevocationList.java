@@ -1,8 +1,9 @@
 package dev.kvserver.server.internal.support.tls;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.support.crypto.FileVersion;
+import dev.kvserver.server.internal.support.crypto.PemKeys;
 
 /**
  * The serial numbers in a file of certificate revocation lists. As in etcd, a certificate
@@ -81,10 +83,11 @@ final class RevocationList {
 	}
 
 	private static Set<BigInteger> read(Path file) throws IOException, GeneralSecurityException {
-		Collection<? extends CRL> lists;
-		try (InputStream in = Files.newInputStream(file)) {
-			lists = CertificateFactory.getInstance("X.509").generateCRLs(in);
-		}
+		// The JDK skips a block unless it starts a line, for example after a byte order
+		// mark. A file in DER passes unchanged.
+		String text = PemKeys.text(Files.readAllBytes(file)).replace("-----BEGIN", "\n-----BEGIN");
+		Collection<? extends CRL> lists = CertificateFactory.getInstance("X.509")
+			.generateCRLs(new ByteArrayInputStream(text.getBytes(StandardCharsets.ISO_8859_1)));
 		if (lists.isEmpty()) {
 			throw new CertificateException("it is empty");
 		}

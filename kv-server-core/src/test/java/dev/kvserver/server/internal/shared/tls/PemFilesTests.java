@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.shared.tls;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PrivateKey;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
+import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 import dev.kvserver.server.failure.TlsException;
@@ -18,6 +20,7 @@ import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.testing.Certificates;
 import dev.kvserver.testing.RsaKeys;
+import dev.kvserver.testing.SavedFiles;
 import io.netty.pkitesting.X509Bundle;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.junit.jupiter.api.Test;
@@ -80,6 +83,39 @@ class PemFilesTests {
 			.toASN1Primitive()
 			.getEncoded();
 		assertThat(loaded(files(rsa, pem("RSA PRIVATE KEY", withoutAlgorithm)))).isEqualTo(rsaKey);
+		for (String label : List.of("PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY", "ECDSA PRIVATE KEY")) {
+			assertThat(loaded(files(rsa, pem(label, withoutAlgorithm)))).as(label).isEqualTo(rsaKey);
+			assertThat(loaded(files(ec, pem(label, ecKey.getEncoded())))).as(label).isEqualTo(ecKey);
+			assertThat(loaded(files(ec, pem(label, withCurve)))).as(label).isEqualTo(read);
+		}
+	}
+
+	@Test
+	void keyAndCertificateDoNotDependOnLineEndsMarkOrSpacing() throws Exception {
+		X509Bundle server = CERTIFICATES.server();
+		String both = (server.getCertificatePEM() + server.getPrivateKeyPEM()).replace("\r", "");
+		for (String text : SavedFiles.variants(both.replace("\n", SavedFiles.SPACING + "\n"))) {
+			Path file = write("both.pem", text);
+			assertThat(PemFiles.certificates(file)).as(text).containsExactly(server.getCertificate());
+			assertThat(PemFiles.key(file, server.getCertificate())).as(text)
+				.isEqualTo(server.getKeyPair().getPrivate());
+		}
+	}
+
+	@Test
+	void messagesSayThatAKeyIsEncryptedOrInUtf16() throws Exception {
+		X509Bundle server = CERTIFICATES.server();
+		byte[] pkcs8 = new EncryptedPrivateKeyInfo("PBEWithSHA1AndDESede", new byte[160]).getEncoded();
+		String traditional = pem("EC PRIVATE KEY", new byte[128]).replaceFirst("\n",
+				"\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00112233445566778899AABBCCDDEEFF\n\n");
+		for (String key : List.of(pem("ENCRYPTED PRIVATE KEY", pkcs8), traditional)) {
+			assertThatExceptionOfType(TlsException.class).isThrownBy(files(server, key)::load)
+				.withMessageContainingAll("key.pem", "the private key is encrypted");
+		}
+		PemFiles files = files(server, "");
+		Files.writeString(files.key(), server.getPrivateKeyPEM(), StandardCharsets.UTF_16LE);
+		assertThatExceptionOfType(TlsException.class).isThrownBy(files::load)
+			.withMessageContaining("key.pem: the PEM file is not UTF-8");
 	}
 
 	@Test

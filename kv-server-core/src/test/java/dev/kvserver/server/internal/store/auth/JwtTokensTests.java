@@ -154,8 +154,11 @@ class JwtTokensTests {
 		assertRejected("auth.token pub-key", "sign-method=RS256");
 		assertRejected("auth.token priv-key", "sign-method=HS256", "pub-key=" + other);
 		assertRejected("auth.token priv-key: /absent", "sign-method=RS256", "priv-key=/absent");
-		assertRejected("auth.token priv-key (expected: a PEM file with a key for ES256)", "sign-method=ES256",
+		assertRejected("auth.token priv-key (expected: a PEM file with a key for ES256, but ", "sign-method=ES256",
 				"priv-key=" + rsa);
+		assertRejected(
+				"auth.token priv-key (expected: a PEM file with a key for RS256, but the private key is encrypted",
+				"sign-method=RS256", "priv-key=" + pem("ENCRYPTED PRIVATE KEY", new byte[64]));
 		assertRejected("auth.token pub-key (expected: the public key of priv-key)", "sign-method=RS256",
 				"priv-key=" + rsa, "pub-key=" + other);
 		assertRejected("auth.token pub-key (expected: the public key of priv-key, which only", "sign-method=EdDSA",

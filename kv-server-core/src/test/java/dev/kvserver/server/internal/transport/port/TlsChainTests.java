@@ -99,6 +99,20 @@ class TlsChainTests {
 
 	@ParameterizedTest
 	@EnumSource
+	void trustedCertificateMustHaveNoUnknownCriticalExtension(Checked side) throws Exception {
+		byte[] nothing = { 5, 0 };
+		X509Bundle strange = authority("root").addExtensionOctetString("1.2.3.4", true, nothing).buildSelfSigned();
+		X509Bundle usual = authority("root").addExtensionOctetString("1.2.3.4", false, nothing)
+			.setKeyUsage(true, KeyUsage.keyCertSign)
+			.buildSelfSigned();
+		assertThat(isAccepted(side, List.of(leaf().buildIssuedBy(strange)), strange, usual)).isFalse();
+		assertThat(isAccepted(side, List.of(leaf().buildIssuedBy(usual)), strange, usual)).isTrue();
+		X509Bundle pinned = leaf().addExtensionOctetString("1.2.3.4", true, nothing).buildIssuedBy(usual);
+		assertThat(isAccepted(side, List.of(pinned), pinned)).isFalse();
+	}
+
+	@ParameterizedTest
+	@EnumSource
 	void certificateCanBeTrustedItself(Checked side) throws Exception {
 		X509Bundle self = authority("leaf").buildSelfSigned();
 		X509Bundle pinned = leaf().keyPair(self.getKeyPair()).buildIssuedBy(self);
