@@ -136,9 +136,10 @@ public enum EtcdError {
 	PASSWORD_TOO_LONG(Status.Code.UNKNOWN, "bcrypt: password length exceeds 72 bytes"),
 	/**
 	 * The messages in a request are nested too deeply to be read back from the log. etcd
-	 * does not have this error, since it rejects these requests while decoding them.
+	 * has a higher limit, and does not have this error.
 	 */
-	NESTED_TOO_DEEP(Status.Code.INVALID_ARGUMENT, "kvserver: the request is nested more than 100 levels deep"),
+	NESTED_TOO_DEEP(Status.Code.INVALID_ARGUMENT,
+			"kvserver: the request is nested more than 100 levels deep (at most 49 nested transactions)"),
 	/**
 	 * A single response would exceed the memory limit that all responses share. etcd has
 	 * neither this limit nor this error.

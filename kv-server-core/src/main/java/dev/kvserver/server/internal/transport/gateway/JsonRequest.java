@@ -24,7 +24,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.internal.support.proto.ExtensionFields;
+import dev.kvserver.server.internal.support.proto.NestingLimit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -49,6 +51,9 @@ final class JsonRequest {
 	private final JsonReader json;
 
 	private boolean hasExtensions;
+
+	/** The number of messages that are open. */
+	private int levels;
 
 	private JsonRequest(String text) {
 		this.json = new JsonReader(new StringReader(text));
@@ -122,6 +127,9 @@ final class JsonRequest {
 	}
 
 	private void check(Descriptor type) throws IOException {
+		if (this.levels++ > NestingLimit.MAX_LEVELS) {
+			throw EtcdError.NESTED_TOO_DEEP.status().asRuntimeException();
+		}
 		Set<FieldDescriptor> seen = new HashSet<>();
 		this.json.beginObject();
 		while (this.json.hasNext()) {
@@ -146,6 +154,7 @@ final class JsonRequest {
 			}
 		}
 		this.json.endObject();
+		this.levels--;
 	}
 
 	private static @Nullable FieldDescriptor field(Descriptor type, String name) {

@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.transport.port;
 
+import dev.kvserver.api.EtcdError;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,9 @@ final class UnreadableMessage {
 	/** The error message that protobuf-java uses for invalid UTF-8. */
 	private static final String NO_TEXT = "Protocol message had invalid UTF-8.";
 
+	/** How its message for a request beyond the nesting limit begins. */
+	private static final String TOO_DEEP = "Protocol message had too many levels of nesting.";
+
 	private UnreadableMessage() {
 	}
 
@@ -22,6 +26,9 @@ final class UnreadableMessage {
 	 * @return the status
 	 */
 	static Status status(boolean unary, @Nullable Throwable cause) {
+		if (cause != null && String.valueOf(cause.getMessage()).startsWith(TOO_DEEP)) {
+			return EtcdError.NESTED_TOO_DEEP.status();
+		}
 		boolean text = cause != null && NO_TEXT.equals(cause.getMessage());
 		return Status.INTERNAL.withDescription((unary ? "grpc: error unmarshalling request: "
 				: "grpc: failed to unmarshal the received message: ")

@@ -128,6 +128,15 @@ class JsonRequestTests {
 		}
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "50", "90", "10000" })
+	void transactionThatIsNestedTooDeeplyIsToldTheLimit(int depth) {
+		String nested = "{\"success\":[{\"request_txn\":".repeat(depth) + "{\"success\":[{}]}" + "}]}".repeat(depth);
+		assertThat(catchThrowable(
+				() -> JsonRequest.read(ByteString.copyFromUtf8(nested), TxnRequest.getDefaultInstance())))
+			.hasMessageContainingAll("INVALID_ARGUMENT", "at most 49 nested transactions");
+	}
+
 	/** An array of arrays is invalid for fields of all types. */
 	@Test
 	void allFieldsAreChecked() {

@@ -10,6 +10,8 @@ import java.util.function.UnaryOperator;
 
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.internal.transport.PortLeakCheck;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.PortOptions;
@@ -299,6 +301,19 @@ class GrpcProtocolTests {
 				assertThat(client.outcome(stream).status()).startsWith("8 ");
 				stream += 2;
 			}
+		}
+	}
+
+	@Test
+	void aTransactionThatIsNestedTooDeeplyIsToldTheLimit() throws IOException {
+		TxnRequest txn = TxnRequest.newBuilder().addSuccess(RequestOp.getDefaultInstance()).build();
+		for (int depth = 0; depth < 50; depth++) {
+			txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestTxn(txn)).build();
+		}
+		try (RawHttp2 client = connect()) {
+			assertThat(client.call(1, "/etcdserverpb.KV/Txn").message(1, txn.toByteArray(), true).outcome(1).status())
+				.startsWith("3 ")
+				.contains("at most 49 nested transactions");
 		}
 	}
 
