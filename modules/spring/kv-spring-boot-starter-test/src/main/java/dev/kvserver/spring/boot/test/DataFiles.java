@@ -1,10 +1,10 @@
 package dev.kvserver.spring.boot.test;
 
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -40,14 +40,20 @@ final class DataFiles {
 		}
 	}
 
-	private static Map<String, String> read(Resource file) {
-		try (Reader reader = new InputStreamReader(file.getInputStream(), StandardCharsets.UTF_8)) {
+	static Map<String, String> read(Resource file) {
+		try {
+			String json = StandardCharsets.UTF_8.newDecoder()
+				.decode(ByteBuffer.wrap(file.getContentAsByteArray()))
+				.toString();
 			Map<String, String> entries = new LinkedHashMap<>();
-			JsonParser.parseReader(reader)
+			JsonParser.parseString(json)
 				.getAsJsonObject()
 				.entrySet()
 				.forEach((member) -> entries.put(member.getKey(), text(member.getValue())));
 			return entries;
+		}
+		catch (CharacterCodingException ex) {
+			throw new IllegalArgumentException("@KvData: " + file.getDescription() + " is not UTF-8", ex);
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException("@KvData: " + file.getDescription() + " cannot be read", ex);

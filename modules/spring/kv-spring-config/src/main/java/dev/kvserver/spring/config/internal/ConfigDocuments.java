@@ -1,6 +1,7 @@
 package dev.kvserver.spring.config.internal;
 
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.client.data.KvEntry;
 
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
@@ -31,6 +33,10 @@ import org.springframework.core.io.support.SpringFactoriesLoader;
 final class ConfigDocuments {
 
 	private static final String DOCUMENT = "data";
+
+	private static final String NOT_UTF_8 = "it is not UTF-8";
+
+	private static final ByteString BYTE_ORDER_MARK = ByteString.copyFromUtf8("\uFEFF");
 
 	private static final Pattern POSITION = Pattern.compile("line:? \\d+, column:? \\d+");
 
@@ -68,9 +74,19 @@ final class ConfigDocuments {
 		String name = entry.keyText().substring(source.prefix().length()).replace('/', '.');
 		// Some tools create keys for folders.
 		if (!name.isEmpty() && !name.endsWith(".")) {
-			properties
-				.add(new ImportedProperty(name, OriginTrackedValue.of(entry.text(), new KeyOrigin(entry)), entry));
+			// The policy refuses bytes, so they only matter if the property is allowed.
+			Object value = entry.value().isValidUtf8() ? text(entry) : entry.value();
+			properties.add(new ImportedProperty(name, OriginTrackedValue.of(value, new KeyOrigin(entry)), entry));
 		}
+	}
+
+	/** As in Spring Boot's {@code configtree:}, a single line loses its line end. */
+	private static String text(KvEntry entry) {
+		String text = SavedText.withoutMark(entry.text());
+		if (!text.endsWith("\n") || text.indexOf('\n') < text.length() - 1) {
+			return text;
+		}
+		return text.substring(0, text.length() - (text.endsWith("\r\n") ? 2 : 1));
 	}
 
 	private static void addDocument(PropertySourceLoader loader, ConfigSource source, String name,
@@ -92,6 +108,7 @@ final class ConfigDocuments {
 				DocumentLimits.checkYaml(entry.keyText(), entry.value());
 			}
 			else if (loader instanceof PropertiesPropertySourceLoader) {
+				requireSingleBytes(entry);
 				DocumentLimits.checkProperties(entry.keyText(), entry.value());
 			}
 			return loader.load(entry.keyText(), new KeyResource(entry), encoding)
@@ -109,11 +126,21 @@ final class ConfigDocuments {
 		}
 	}
 
+	/** Unlike XML and YAML, properties in UTF-16 would be read as garbled names. */
+	private static void requireSingleBytes(KvEntry entry) {
+		if (!entry.keyText().endsWith(".xml") && !entry.value().isValidUtf8() && entry.text().indexOf(0) >= 0) {
+			throw KvConfigException.unreadable(entry.keyText(), NOT_UTF_8);
+		}
+	}
+
 	/**
 	 * Returns only the exception type and the position, since parser messages quote the
 	 * document, which may contain secrets.
 	 */
 	private static String problem(Throwable failure) {
+		if (failure.getCause() instanceof CharacterCodingException) {
+			return NOT_UTF_8;
+		}
 		return POSITION.matcher(String.valueOf(failure.getMessage()))
 			.results()
 			.map(MatchResult::group)
@@ -148,13 +175,15 @@ final class ConfigDocuments {
 
 	}
 
-	/** A value that is read as a file. */
+	/** A value that is read as a file, without the byte order mark of UTF-8. */
 	private static final class KeyResource extends ByteArrayResource {
 
 		private final String key;
 
 		KeyResource(KvEntry entry) {
-			super(entry.value().toByteArray());
+			super(entry.value()
+				.substring(entry.value().startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.size() : 0)
+				.toByteArray());
 			this.key = entry.keyText();
 		}
 

@@ -7,6 +7,7 @@ import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
+import com.google.protobuf.ByteString;
 import dev.kvserver.spring.config.KvConfigProperties;
 import org.jspecify.annotations.Nullable;
 
@@ -150,6 +151,9 @@ final class ImportPolicy {
 	}
 
 	private @Nullable String refusalOfValue(String uniform, Object value) {
+		if (value instanceof ByteString) {
+			return "its value is not UTF-8";
+		}
 		// YAML tags can create arrays, whose text Spring would convert and evaluate.
 		if (!(value instanceof CharSequence || value instanceof Number || value instanceof Boolean)) {
 			return "its value is not text, a number or a boolean";

@@ -234,6 +234,18 @@ class KvConfigRefusalTests {
 	}
 
 	@Test
+	void valueThatIsNotUtf8IsRefusedAndStopsNothing() {
+		put("city", "Bonn\n");
+		put("logo", ByteString.fromHex("89504e47"));
+		try (ConfigurableApplicationContext context = run("kv.config.allow=city")) {
+			put("city", ByteString.copyFrom("Köln", StandardCharsets.ISO_8859_1));
+			await()
+				.until(() -> refusals(context).stream().anyMatch((refusal) -> refusal.reason().contains("not UTF-8")));
+			assertThat(context.getEnvironment().getProperty("city")).isEqualTo("Bonn");
+		}
+	}
+
+	@Test
 	void changeThatTheApplicationCannotUseIsUndoneAndHoldsUpNoOther(CapturedOutput output) {
 		put("size", "1");
 		try (ConfigurableApplicationContext context = run(with(Pool.class), "kv.config.allow=name,size,other")) {
