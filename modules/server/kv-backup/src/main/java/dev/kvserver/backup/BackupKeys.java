@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 import com.google.common.hash.Hashing;
+import dev.kvserver.api.internal.SavedText;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,8 +51,9 @@ public final class BackupKeys {
 		Map<String, byte[]> keys = new HashMap<>();
 		for (String text : encoded.isEmpty() ? List.of(PLAIN) : encoded) {
 			String id = PLAIN;
-			if (!text.strip().equals(PLAIN)) {
-				byte[] key = decode(text.strip(), ids.size() + 1);
+			String stripped = SavedText.withoutMark(text).strip();
+			if (!stripped.equals(PLAIN)) {
+				byte[] key = decode(stripped, ids.size() + 1);
 				id = Hashing.sha256().hashBytes(key).toString().substring(0, 12);
 				keys.put(id, key);
 			}
@@ -61,6 +63,10 @@ public final class BackupKeys {
 	}
 
 	private static byte[] decode(String text, int number) {
+		if (SavedText.isGarbled(text)) {
+			throw new IllegalArgumentException(
+					"key %d is not UTF-8. Save its %d bytes in Base64, in a UTF-8 file".formatted(number, KEY_BYTES));
+		}
 		if (!text.matches("[A-Za-z0-9+/]{43}=?")) {
 			throw new IllegalArgumentException(
 					"key %d is not %d bytes in Base64. Create one with 'openssl rand -base64 %2$d'".formatted(number,

@@ -22,6 +22,7 @@ import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
+import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.support.crypto.CertificateNames;
 import dev.kvserver.server.tls.ClientAuthentication;
@@ -83,14 +84,14 @@ public final class ClusterSecret implements TlsSource {
 
 	/**
 	 * Creates a source for one secret. Nothing is generated yet.
-	 * @param secret at least {@link #MIN_LENGTH} random characters; white space around
-	 * them is ignored
+	 * @param secret at least {@link #MIN_LENGTH} random characters; a byte order mark and
+	 * white space around them are ignored
 	 * @return the source
 	 * @throws IllegalArgumentException if the secret is too weak; the message does not
 	 * contain it
 	 */
 	public static ClusterSecret of(String secret) {
-		return new ClusterSecret(List.of(requireStrong(secret.strip())));
+		return new ClusterSecret(List.of(requireStrong(secret)));
 	}
 
 	/**
@@ -100,10 +101,11 @@ public final class ClusterSecret implements TlsSource {
 	 * @throws IllegalArgumentException as {@link #of}
 	 */
 	public ClusterSecret withPrevious(String previous) {
-		return new ClusterSecret(List.of(this.secrets.get(0), requireStrong(previous.strip())));
+		return new ClusterSecret(List.of(this.secrets.get(0), requireStrong(previous)));
 	}
 
-	private static String requireStrong(String secret) {
+	private static String requireStrong(String text) {
+		String secret = SavedText.withoutMark(text).strip();
 		if (secret.length() < MIN_LENGTH) {
 			throw new IllegalArgumentException("it has fewer than " + MIN_LENGTH + " characters");
 		}

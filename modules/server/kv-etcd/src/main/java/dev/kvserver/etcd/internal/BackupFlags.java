@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 
+import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.backup.BackupKeys;
 import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.BackupOptions;
@@ -88,9 +89,8 @@ final class BackupFlags {
 			return BackupKeys.NONE;
 		}
 		try {
-			// ISO 8859-1 decodes any bytes, so a binary key gets the helpful error.
-			List<String> lines = Files.readString(Path.of(file), StandardCharsets.ISO_8859_1)
-				.lines()
+			List<String> lines = new String(Files.readAllBytes(Path.of(file)), StandardCharsets.UTF_8).lines()
+				.map(SavedText::withoutMark)
 				.filter((line) -> !line.isBlank())
 				.toList();
 			if (lines.isEmpty()) {
@@ -103,7 +103,7 @@ final class BackupFlags {
 			throw new FlagException("--backup-key-file: " + GoFiles.cannotOpen(file, ex));
 		}
 		catch (IllegalArgumentException ex) {
-			throw new FlagException("--backup-key-file: " + ex.getMessage());
+			throw new FlagException("--backup-key-file: " + ex.getMessage() + " (" + file + ")");
 		}
 	}
 

@@ -1,11 +1,13 @@
 package dev.kvserver.etcd.internal;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
 
+import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.etcd.internal.log.GoFiles;
@@ -57,7 +59,11 @@ final class SecretFlags {
 			throws FlagException {
 		String file = values.text(flag);
 		try {
-			return conversion.apply(Files.readString(Path.of(file)));
+			String secret = new String(Files.readAllBytes(Path.of(file)), StandardCharsets.UTF_8);
+			if (SavedText.isGarbled(secret)) {
+				throw new FlagException("--" + flag.flagName() + ": " + file + " is not UTF-8");
+			}
+			return conversion.apply(secret);
 		}
 		catch (IOException ex) {
 			throw new FlagException("--" + flag.flagName() + ": " + GoFiles.cannotOpen(file, ex));

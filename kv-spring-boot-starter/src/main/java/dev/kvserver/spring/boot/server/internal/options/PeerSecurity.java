@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
+import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.tls.ClusterSecret;
 import dev.kvserver.server.options.KvServerOptions;
@@ -15,6 +16,7 @@ import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Encryption;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.spring.boot.internal.secret.EncryptionSecrets;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import io.netty.util.NetUtil;
@@ -80,6 +82,9 @@ public final class PeerSecurity {
 		if (value.contains("${")) {
 			throw new InvalidPropertiesException("'" + property + "' contains a placeholder that has no value.",
 					"Set the property or the environment variable that it names.");
+		}
+		if (SavedText.isGarbled(value)) {
+			throw EncryptionSecrets.notUtf8(property);
 		}
 		try {
 			return conversion.apply(value);

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
@@ -16,6 +17,7 @@ import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.Throttle;
@@ -182,7 +184,7 @@ public final class ValueEncryption {
 	private EnvelopeCipher cipher() {
 		EnvelopeCipher known = this.cipher;
 		if (known == null) {
-			List<String> all = this.secrets.get().stream().map(ValueEncryption::requireStrong).distinct().toList();
+			List<String> all = this.secrets.get().stream().flatMap(ValueEncryption::forms).distinct().toList();
 			if (all.isEmpty() || all.size() > MAX_SECRETS) {
 				throw new IllegalStateException("Encrypted values need 1 to " + MAX_SECRETS
 						+ " secrets, and this KvClient has " + all.size()
@@ -193,6 +195,14 @@ public final class ValueEncryption {
 			this.cipher = known;
 		}
 		return known;
+	}
+
+	/**
+	 * A byte order mark is not part of a secret. Stored values may have been encrypted
+	 * with the mark, however, so that form serves as a previous secret.
+	 */
+	private static Stream<String> forms(String secret) {
+		return Stream.of(SavedText.withoutMark(secret), secret).map(ValueEncryption::requireStrong);
 	}
 
 	/** Returns the bytes to store at a key. They differ for each call. */

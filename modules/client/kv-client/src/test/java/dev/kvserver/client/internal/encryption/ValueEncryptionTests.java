@@ -13,6 +13,7 @@ import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvTypedEntry;
 import dev.kvserver.client.value.KvValues;
+import dev.kvserver.testing.SavedFiles;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,6 +43,26 @@ class ValueEncryptionTests {
 						+ "76cf392e80d23cbb432de94bc6678d327f70fbb0fc2df9ee4463968b446ee266dc"
 						+ "9d806a8f101002e7e4cc34764f4e227e2b46bacb9fdf289db0d4cc29f7fc85")))
 			.isEqualTo(TEXT);
+	}
+
+	@Test
+	void secretDoesNotDependOnLineEndsMarkOrSpacing() {
+		for (String saved : SavedFiles.variants(OLD + SavedFiles.SPACING)) {
+			assertThat(with(OLD).decrypt(KEY, with(saved).encrypt(KEY, TEXT))).as(saved).isEqualTo(TEXT);
+			assertThat(with(saved).decrypt(KEY, with(OLD).encrypt(KEY, TEXT))).as(saved).isEqualTo(TEXT);
+		}
+	}
+
+	/** The cipher takes a secret literally, as the first release did. */
+	@Test
+	void valuesAreSharedWithAReleaseThatKeepsTheMark() {
+		String marked = SavedFiles.MARK + OLD;
+		EnvelopeCipher literal = new EnvelopeCipher(List.of(marked));
+		ByteString bound = ByteString.copyFromUtf8("app/key");
+		assertThat(with(marked).decrypt(KEY, literal.encrypt(bound, TEXT))).isEqualTo(TEXT);
+		assertThat(with(OLD, marked).decrypt(KEY, literal.encrypt(bound, TEXT))).isEqualTo(TEXT);
+		assertThat(literal.decrypt(bound, with(marked).encrypt(KEY, TEXT))).isEqualTo(TEXT);
+		assertThat(with(marked).fingerprintsToRecord()).containsAll(literal.fingerprints());
 	}
 
 	@Test

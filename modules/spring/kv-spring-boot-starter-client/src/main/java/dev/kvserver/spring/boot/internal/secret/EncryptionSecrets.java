@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
+import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.spring.boot.internal.config.StorePropertySource;
 import dev.kvserver.spring.boot.internal.embedded.DefaultSecret;
@@ -94,6 +95,13 @@ public final class EncryptionSecrets {
 				|| StringUtils.hasText(binder.bind("kv.cluster.previous-secret", String.class).orElseGet(() -> ""));
 	}
 
+	/** Returns the failure for a property whose secret comes from a garbled file. */
+	public static InvalidPropertiesException notUtf8(String property) {
+		return new InvalidPropertiesException("The secret in '" + property + "' is not UTF-8.",
+				"Save its file as UTF-8. That makes it another secret, so if values were encrypted with it, "
+						+ "provide an unchanged copy of the file as '" + PREVIOUS + "[0]'.");
+	}
+
 	/** Binds the encryption properties, ignoring properties from the store. */
 	static KvEncryptionProperties properties(ConfigurableEnvironment environment) {
 		return StorePropertySource.binderWithoutStore(environment)
@@ -150,6 +158,11 @@ public final class EncryptionSecrets {
 		if (secret.contains("${")) {
 			throw new InvalidPropertiesException("'" + property + "' contains a placeholder that has no value.",
 					"Set the property or the environment variable that it names, outside of the store.");
+		}
+		// A previous secret is taken as it is, since values may have been encrypted with
+		// it.
+		if (secrets.isEmpty() && SavedText.isGarbled(secret)) {
+			throw notUtf8(property);
 		}
 		try {
 			secrets.add(ValueEncryption.requireStrong(secret));

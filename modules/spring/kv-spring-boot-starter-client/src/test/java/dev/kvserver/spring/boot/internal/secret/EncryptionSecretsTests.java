@@ -1,5 +1,6 @@
 package dev.kvserver.spring.boot.internal.secret;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -74,6 +75,17 @@ class EncryptionSecretsTests {
 		assertThatException().isThrownBy(() -> resolve(environment))
 			.withMessageContainingAll("kv.encryption.secret", reason)
 			.withMessageNotContaining(secret);
+	}
+
+	@Test
+	void secretThatIsNotUtf8CanOnlyBeAPreviousOne() {
+		String garbled = new String(SECRET.getBytes(StandardCharsets.UTF_16), StandardCharsets.UTF_8);
+		MockEnvironment environment = new MockEnvironment().withProperty("kv.encryption.secret", garbled);
+		assertThatException().isThrownBy(() -> resolve(environment))
+			.withMessageContaining("The secret in 'kv.encryption.secret' is not UTF-8");
+		environment.setProperty("kv.encryption.secret", SECRET);
+		environment.setProperty("kv.encryption.previous-secrets[0]", garbled);
+		assertThat(resolve(environment)).containsExactly(SECRET, garbled);
 	}
 
 	@Test
