@@ -1,7 +1,9 @@
 package dev.kvserver.server.options;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Which web pages may send requests to the server, and under which host names the server
@@ -11,6 +13,9 @@ import java.util.Set;
  * the response from the page. Cross-origin requests are therefore rejected before they
  * have an effect, unless the origin is allowed. Clients other than browsers are not
  * affected.
+ * <p>
+ * Origins and host names are converted to the form in which browsers send them: in lower
+ * case, without a final slash, and without the default port of the scheme.
  *
  * @param origins allowed origins besides the server's own; {@code *} allows all, as etcd
  * does
@@ -28,10 +33,10 @@ public record HttpAccess(Set<String> origins, Set<String> hosts) {
 	/** Allows pages from the server's own origin, and all non-browser clients. */
 	public static final HttpAccess SAME_ORIGIN = new HttpAccess(Set.of(), Set.of(ALL));
 
-	/** Copies the sets. */
+	/** Copies and converts the sets. */
 	public HttpAccess {
-		origins = Set.copyOf(origins);
-		hosts = Set.copyOf(hosts);
+		origins = asSent(origins);
+		hosts = asSent(hosts);
 	}
 
 	/**
@@ -42,6 +47,13 @@ public record HttpAccess(Set<String> origins, Set<String> hosts) {
 	 */
 	public static HttpAccess of(List<String> origins, List<String> hosts) {
 		return new HttpAccess(Set.copyOf(origins), Set.copyOf(hosts));
+	}
+
+	private static Set<String> asSent(Set<String> names) {
+		return names.stream()
+			.map((name) -> name.strip().toLowerCase(Locale.ROOT).replaceFirst("/$", ""))
+			.map((name) -> name.replaceFirst("^(http://.+):80$|^(https://.+):443$", "$1$2"))
+			.collect(Collectors.toUnmodifiableSet());
 	}
 
 }

@@ -47,7 +47,7 @@ final class AccessCheck {
 	@Nullable KvHttpResponse checkHost(HttpRequest head) {
 		String host = host(authority(head));
 		Set<String> hosts = this.access.hosts();
-		if (hosts.isEmpty() || hosts.contains(HttpAccess.ALL) || hosts.contains(host)) {
+		if (hosts.isEmpty() || hosts.contains(HttpAccess.ALL) || isListedHost(host)) {
 			return null;
 		}
 		return KvHttpResponse.error(421, """
@@ -130,7 +130,7 @@ final class AccessCheck {
 	}
 
 	private boolean isListed(String origin) {
-		return !origin.equals(HttpAccess.ALL) && this.access.origins().contains(origin);
+		return !origin.equals(HttpAccess.ALL) && this.access.origins().contains(origin.toLowerCase(Locale.ROOT));
 	}
 
 	/** The value of {@code Access-Control-Allow-Origin}, {@code null} for none. */
@@ -172,7 +172,11 @@ final class AccessCheck {
 	 */
 	private boolean isOwnHost(String host) {
 		return host.equals("localhost") || host.endsWith(".localhost") || NetUtil.isValidIpV4Address(host)
-				|| NetUtil.isValidIpV6Address(host) || this.access.hosts().contains(host);
+				|| NetUtil.isValidIpV6Address(host) || isListedHost(host);
+	}
+
+	private boolean isListedHost(String host) {
+		return this.access.hosts().contains(host.toLowerCase(Locale.ROOT));
 	}
 
 	/** The host that the client has addressed, with the port unless it is the default. */

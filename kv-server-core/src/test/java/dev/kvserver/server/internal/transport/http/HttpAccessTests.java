@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Host names and origins (etcd-contract section 4.1), compared with etcd 3.7 with {@code
  * --host-whitelist=foo.com,bar,::1 --cors=http://a:1,http://b:2}, except that etcd also
- * serves web pages of other origins.
+ * serves web pages of other origins, and compares the case of names.
  */
 class HttpAccessTests {
 
@@ -37,14 +37,14 @@ class HttpAccessTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "foo.com", "foo.com:99", "bar", "[::1]:2379" })
+	@ValueSource(strings = { "foo.com", "FOO.com", "foo.com:99", "bar", "[::1]:2379" })
 	void hostsOnTheListAreServed(String host) {
 		assertThat(statusOf(get(host, ""))).isEqualTo("HTTP/1.1 200 OK");
 	}
 
 	/** Row 13: CVE-2018-1098 and CVE-2018-1099. */
 	@ParameterizedTest
-	@CsvSource({ "127.0.0.1:23790, 127.0.0.1", "FOO.com, FOO.com", "bar.evil.com, bar.evil.com", "[::2]:99, ::2",
+	@CsvSource({ "127.0.0.1:23790, 127.0.0.1", "EVIL.com, EVIL.com", "bar.evil.com, bar.evil.com", "[::2]:99, ::2",
 			"bar:1:2, bar:1:2" })
 	void unlistedHostsAreRefusedAsMisdirected(String host, String named) {
 		String response = get(host, "Origin: http://a:1\r\n");
@@ -76,6 +76,19 @@ class HttpAccessTests {
 				"Access-Control-Allow-Methods: POST, GET, OPTIONS, PUT, DELETE\r\n");
 		assertThat(get("bar", "Origin: http://c\r\n")).contains("403 Forbidden").doesNotContain("Access-Control");
 		assertThat(get("bar", "")).contains("200 OK").doesNotContain("Access-Control");
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "http://localhost:3000/, http://localhost:3000", "HTTPS://Admin.Example, https://admin.example",
+			"https://a.example:443/, https://a.example", "http://a.example:80, http://a.example",
+			"http://a.example:443, http://a.example:443", "http://a.example:8080, http://a.example:8080" })
+	void listedNamesMatchWhatBrowsersSend(String listed, String origin) {
+		try (TestHttp1Connection typed = new TestHttp1Connection(HttpAccess.of(List.of(listed), List.of("KV.Example/")),
+				HttpRoute.get("/x", (query) -> CompletableFuture.completedFuture(KvHttpResponse.text(200, "x"))))) {
+			String request = "GET /x HTTP/1.1\r\nHost: kv.example:2379\r\nOrigin: %s\r\n\r\n";
+			assertThat(typed.send(request.formatted(origin))).contains("200 OK", "Allow-Origin: " + origin + "\r\n");
+			assertThat(typed.send(request.formatted(origin + "1"))).contains("403 Forbidden");
+		}
 	}
 
 	/** With the default settings, and the headers that browsers send. */

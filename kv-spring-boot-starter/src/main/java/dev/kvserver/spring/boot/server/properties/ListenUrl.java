@@ -50,7 +50,7 @@ final class ListenUrl {
 
 	private static EtcdUrl parse(String text, boolean tls, String tlsProperties) {
 		String address = text.strip();
-		boolean scheme = address.matches("[a-z]+://.*|unixs?:.*");
+		boolean scheme = address.matches("(?i)[a-z]+://.*|unixs?:.*");
 		EtcdUrl url;
 		try {
 			url = EtcdUrl.parse(scheme ? address : "https://" + address);

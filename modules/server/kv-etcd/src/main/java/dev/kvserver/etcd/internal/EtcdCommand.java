@@ -152,14 +152,18 @@ final class EtcdCommand {
 			file = this.environment.getOrDefault(EtcdFlag.CONFIG_FILE.variable(), "");
 		}
 		FlagValues values;
+		List<String> warnings = new ArrayList<>();
 		if (file.isEmpty()) {
 			values = line.values();
 			EnvironmentVariables.read(this.environment, values);
 		}
 		else {
-			values = FileSettings.read(file);
+			values = FileSettings.read(file, warnings::add);
 		}
 		LogOutputs.configure(values);
+		for (String warning : warnings) {
+			logger.atWarn().addKeyValue("path", file).log(warning);
+		}
 		EnvironmentVariables.warnAboutRootPassword(this.environment);
 		for (EtcdFlag flag : values.given()) {
 			if (flag.deprecation() != null) {

@@ -298,7 +298,7 @@ final class ServerOptions {
 
 	private PortOptions port() throws FlagException {
 		long streams = this.values.number(EtcdFlag.MAX_CONCURRENT_STREAMS);
-		List<String> origins = EtcdUrl.texts(this.values.urls(EtcdFlag.CORS));
+		List<String> origins = this.values.texts(EtcdFlag.CORS);
 		List<PortAddress> addresses = new ArrayList<>(
 				PortAddresses.of(this.values.urls(EtcdFlag.LISTEN_CLIENT_URLS), Serves.ALL));
 		addresses.addAll(PortAddresses.of(this.values.urls(EtcdFlag.LISTEN_CLIENT_HTTP_URLS), Serves.HTTP));
@@ -309,13 +309,19 @@ final class ServerOptions {
 			.maxRequestBytes((int) Math.min(Integer.MAX_VALUE - PortOptions.MESSAGE_OVERHEAD_BYTES,
 					this.values.number(EtcdFlag.MAX_REQUEST_BYTES)))
 			.maxConcurrentStreams((streams > MAX_STREAMS) ? 0 : (int) streams)
-			.keepalive(KeepaliveOptions.builder()
-				.permitTime(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_MIN_TIME))
-				.time(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_INTERVAL))
-				.timeout(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_TIMEOUT))
-				.build())
+			.keepalive(keepalive())
 			.httpAccess(HttpAccess.of(origins, this.values.texts(EtcdFlag.HOST_WHITELIST)))
 			.tls(TlsFlags.ofClients(this.values, (this.directories != null) ? this.directories.directory() : null))
+			.build();
+	}
+
+	/** As in etcd, a timeout of zero disables the pings. */
+	private KeepaliveOptions keepalive() {
+		boolean pings = !this.values.duration(EtcdFlag.GRPC_KEEPALIVE_TIMEOUT).isZero();
+		return KeepaliveOptions.builder()
+			.permitTime(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_MIN_TIME))
+			.time(pings ? this.values.duration(EtcdFlag.GRPC_KEEPALIVE_INTERVAL) : Duration.ZERO)
+			.timeout(notZero(EtcdFlag.GRPC_KEEPALIVE_TIMEOUT))
 			.build();
 	}
 

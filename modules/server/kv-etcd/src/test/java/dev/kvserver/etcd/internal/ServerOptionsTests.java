@@ -8,6 +8,7 @@ import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.options.CompactionPolicy;
+import dev.kvserver.server.options.HttpAccess;
 import dev.kvserver.server.options.KvServerOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,6 +80,28 @@ class ServerOptionsTests {
 			.withMessageContainingAll("Set --memory-bytes to at least", "or lower --max-request-bytes");
 		this.values.set(EtcdFlag.MAX_REQUEST_BYTES, "3000000");
 		assertThat(options().memoryBytes()).isEqualTo(100_000_000);
+	}
+
+	@Test
+	void otherOriginsAreOnlyAllowedByTheFlag() throws FlagException {
+		assertThat(options().port().httpAccess()).isEqualTo(HttpAccess.SAME_ORIGIN);
+		this.values.set(EtcdFlag.CORS, "*");
+		assertThat(options().port().httpAccess()).isEqualTo(HttpAccess.ANY);
+		this.values.set(EtcdFlag.CORS, "https://admin.example.com, HTTP://Localhost:3000/,http://[::1]:80");
+		assertThat(options().port().httpAccess().origins()).containsOnly("https://admin.example.com",
+				"http://localhost:3000", "http://[::1]");
+		this.values.set(EtcdFlag.CORS, "");
+		assertThat(options().port().httpAccess()).isEqualTo(HttpAccess.SAME_ORIGIN);
+	}
+
+	@Test
+	void emptyFlagsOfTemplatesSelectTheDefault() throws FlagException {
+		KvServerOptions defaults = options();
+		this.values.set(EtcdFlag.AUTH_TOKEN, "");
+		this.values.set(EtcdFlag.AUTO_COMPACTION_RETENTION, "");
+		assertThat(options()).isEqualTo(defaults);
+		this.values.set(EtcdFlag.GRPC_KEEPALIVE_TIMEOUT, "0");
+		assertThat(options().port().keepalive().time()).isZero();
 	}
 
 	private KvServerOptions options() throws FlagException {

@@ -30,7 +30,7 @@ public record ServedAddress(SocketAddress socket, String server, String protocol
 
 	/** Whether a client's endpoint names this address, or its port on this machine. */
 	public boolean isAt(String endpoint) {
-		String address = endpoint.replaceAll("^https?://|/$", "");
+		String address = endpoint.replaceAll("(?i)^https?://|/$", "");
 		return address.equals(text()) || (this.socket instanceof InetSocketAddress network
 				&& address.matches("(localhost|127\\.0\\.0\\.1|\\[::1]):" + network.getPort()));
 	}

@@ -32,6 +32,7 @@ import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.PortTransport;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.SyncPolicy;
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.autoconfigure.MetadataJson;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
@@ -56,9 +57,10 @@ class ServerOptionsMapperTests {
 			"kv.server.tls.client-auth", "kv.server.tls.allowed-common-names", "kv.server.tls.allowed-hostnames",
 			"kv.server.tls.crl", "kv.server.tls.plaintext-on-same-port", "kv.server.tls.min-version",
 			"kv.server.tls.max-version", "kv.server.tls.ciphers", "kv.cluster.start-timeout",
-			"kv.cluster.discovery-srv", "kv.cluster.discovery-srv-name", "kv.cluster.secret", "kv.cluster.previous-secret", "kv.cluster.insecure",
-			"kv.cluster.tls.skip-client-san-verification", "kv.server.auth.enabled", "kv.server.auth.users",
-			"kv.server.auth.roles", "kv.server.v2.enabled", "kv.server.v2.prefix");
+			"kv.cluster.discovery-srv", "kv.cluster.discovery-srv-name", "kv.cluster.secret",
+			"kv.cluster.previous-secret", "kv.cluster.insecure", "kv.cluster.tls.skip-client-san-verification",
+			"kv.server.auth.enabled", "kv.server.auth.users", "kv.server.auth.roles", "kv.server.v2.enabled",
+			"kv.server.v2.prefix");
 
 	/** Members have the same TLS properties as clients. */
 	private static final String TLS = "kv.server.tls.";
@@ -281,7 +283,8 @@ class ServerOptionsMapperTests {
 		System.setProperty("java.naming.provider.url", "dns://127.0.0.1:1");
 		try {
 			assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
-				.isThrownBy(() -> options(Map.of("cluster.discovery-srv", "example.test", "cluster.discovery-srv-name", "blue")))
+				.isThrownBy(() -> options(
+						Map.of("cluster.discovery-srv", "example.test", "cluster.discovery-srv-name", "blue")))
 				.satisfies((ex) -> {
 					assertThat(ex.getName()).isEqualTo("kv.cluster.discovery-srv");
 					assertThat(ex.getReason()).contains("lookup _etcd-server-blue._tcp.example.test: ");
@@ -343,9 +346,16 @@ class ServerOptionsMapperTests {
 	}
 
 	@Test
+	void secretThatIsNotUtf8IsRefused() {
+		assertThatExceptionOfType(InvalidPropertiesException.class)
+			.isThrownBy(() -> options(Map.of("cluster.secret", "0123456789abcdef0123456789abcde\uFFFD")))
+			.withMessageContaining("The secret in 'kv.cluster.secret' is not UTF-8");
+	}
+
+	@Test
 	void schemeDecidesWhetherAnAddressUsesTls() {
 		KvServerOptions options = options(
-				Map.of("listen.addresses", "http://127.0.0.1:1,unix:/run/kv.sock,unix://a:1,127.0.0.1:2"));
+				Map.of("listen.addresses", "HTTP://127.0.0.1:1,Unix:/run/kv.sock,unix://a:1,127.0.0.1:2"));
 		assertThat(options.port().listenAddresses()).extracting(PortAddress::address)
 			.containsExactly(loopback(1), UnixDomainSocketAddress.of("/run/kv.sock"), UnixDomainSocketAddress.of("a:1"),
 					loopback(2));

@@ -5,8 +5,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
@@ -15,11 +17,11 @@ import dev.kvserver.server.internal.shared.flags.FlagException;
 
 /**
  * etcd's configuration file (etcd-contract section 6.1), parsed from YAML or JSON by the
- * caller. Keys are the names of flags, except in four sections: <pre>
+ * caller. Keys are the names of flags in any case, except in four sections: <pre>
  *   client-transport-security:  { cert-file, key-file, client-cert-auth, ... }
  *   peer-transport-security:    the same for other members
  *   socket-options:             { reuse-port, reuse-address }
- *   discovery-config:           { token, client: { endpoints, ... } }
+ *   discovery-config:           { token, client: { endpoints, secure, auth, ... } }
  * </pre> A value of the wrong type is rejected with the message of Go's JSON decoder.
  */
 public final class ConfigFile {
@@ -31,6 +33,12 @@ public final class ConfigFile {
 	private static final String SOCKET = "socket-options";
 
 	private static final String DISCOVERY = "discovery-config";
+
+	private static final String DISCOVERY_CLIENT = DISCOVERY + ".client";
+
+	private static final String DISCOVERY_TLS = DISCOVERY_CLIENT + ".secure";
+
+	private static final String DISCOVERY_LOGIN = DISCOVERY_CLIENT + ".auth";
 
 	private static final Set<String> TLS_KEYS = Set.of("cert-file", "key-file", "client-cert-file", "client-key-file",
 			"client-cert-auth", "trusted-ca-file", "auto-tls", "allowed-cn", "allowed-hostname");
@@ -54,7 +62,8 @@ public final class ConfigFile {
 	 * Returns the settings of a file, without those that have no value.
 	 * @param content the parsed content, which consists of maps, lists, strings, numbers
 	 * and booleans; {@code null} for an empty file
-	 * @return the settings in the order of the file
+	 * @return the settings, sorted as in etcd: if keys differ only in their case, the one
+	 * in lower case is the last
 	 * @throws FlagException if a section is not a map
 	 */
 	public static List<Setting> settings(@Nullable Object content) throws FlagException {
@@ -69,8 +78,10 @@ public final class ConfigFile {
 	}
 
 	private static void add(Map<?, ?> map, String path, List<Setting> settings) throws FlagException {
-		for (Map.Entry<?, ?> entry : map.entrySet()) {
-			String key = path + entry.getKey();
+		Map<String, @Nullable Object> sorted = new TreeMap<>();
+		map.forEach((name, value) -> sorted.put(String.valueOf(name), value));
+		for (Map.Entry<String, @Nullable Object> entry : sorted.entrySet()) {
+			String key = path + entry.getKey().toLowerCase(Locale.ROOT);
 			Object value = entry.getValue();
 			String type = sectionType(key);
 			if (value == null) {
@@ -93,7 +104,9 @@ public final class ConfigFile {
 			case CLIENT, PEER -> "embed.securityConfig";
 			case SOCKET -> "transport.SocketOpts";
 			case DISCOVERY -> "v3discovery.DiscoveryConfig";
-			case DISCOVERY + ".client" -> "clientv3.ConfigSpec";
+			case DISCOVERY_CLIENT -> "clientv3.ConfigSpec";
+			case DISCOVERY_TLS -> "clientv3.SecureConfig";
+			case DISCOVERY_LOGIN -> "clientv3.AuthConfig";
 			default -> null;
 		};
 	}
@@ -106,7 +119,12 @@ public final class ConfigFile {
 			case CLIENT -> TLS_KEYS.contains(name) ? clientFlag(name) : null;
 			case PEER -> EtcdFlag.of((name.startsWith("allowed-") ? "peer-cert-" : "peer-") + name);
 			case SOCKET -> EtcdFlag.of("socket-" + name);
-			case DISCOVERY, DISCOVERY + ".client" -> EtcdFlag.of("discovery-" + name);
+			case DISCOVERY, DISCOVERY_CLIENT, DISCOVERY_TLS -> EtcdFlag.of("discovery-" + name);
+			case DISCOVERY_LOGIN -> switch (name) {
+				case "username" -> EtcdFlag.DISCOVERY_USER;
+				case "password" -> EtcdFlag.DISCOVERY_PASSWORD;
+				default -> null;
+			};
 			default -> null;
 		};
 	}
@@ -130,6 +148,8 @@ public final class ConfigFile {
 			case CLIENT, PEER -> "securityConfig.";
 			case SOCKET -> "SocketOpts.";
 			case DISCOVERY -> "DiscoveryConfig.";
+			case DISCOVERY_TLS -> "SecureConfig.";
+			case DISCOVERY_LOGIN -> "AuthConfig.";
 			default -> "ConfigSpec.";
 		};
 		return struct + parent + key;
@@ -156,11 +176,32 @@ public final class ConfigFile {
 	/**
 	 * A setting.
 	 *
-	 * @param key the keys that lead to it, separated by dots
+	 * @param key the keys that lead to it, in lower case and separated by dots
 	 * @param flag the corresponding flag, or {@code null} if etcd ignores the key
 	 * @param content the value in the file
 	 */
 	public record Setting(String key, @Nullable EtcdFlag flag, Object content) {
+
+		/**
+		 * Whether the value is empty in a way that leaves the flag unset, as templates
+		 * write it.
+		 * @return {@code false} for an empty value that has a meaning or is invalid
+		 */
+		public boolean selectsDefault() {
+			EtcdFlag known = this.flag;
+			if (known == null) {
+				return false;
+			}
+			if (known == EtcdFlag.SELF_SIGNED_CERT_VALIDITY) {
+				return this.content instanceof Number years && years.doubleValue() == 0;
+			}
+			return switch (known.kind()) {
+				case TEXTS, NAMES -> this.content.equals(TEXTS.contains(known) ? "" : List.of());
+				case URLS -> this.content.equals("");
+				default ->
+					this.content.equals("") && (known.isDefaultIfEmpty() || known == EtcdFlag.INITIAL_CLUSTER_STATE);
+			};
+		}
 
 		/**
 		 * Reads the value.
@@ -201,7 +242,7 @@ public final class ConfigFile {
 			require(this.content instanceof Collection, this.content, kind.goType());
 			List<String> texts = new ArrayList<>();
 			for (Object element : (Collection<?>) this.content) {
-				texts.add((String) require(element instanceof String, element, "string"));
+				texts.add((element != null) ? (String) require(element instanceof String, element, "string") : "");
 			}
 			return List.copyOf(texts);
 		}

@@ -142,7 +142,7 @@ public enum EtcdFlag {
 	SELF_SIGNED_CERT_VALIDITY(SECURITY, UINT, "1", "Validity of generated certificates in years."),
 	PEER_CRL_FILE(SECURITY, TEXT, "", "Certificate revocation list for other members."),
 	CIPHER_SUITES(SECURITY, TEXTS, "", "Comma-separated list of cipher suites for TLS 1.2, with Go's names."),
-	CORS(SECURITY, ORIGINS, "*", "Comma-separated list of allowed origins for CORS; * for all."),
+	CORS(SECURITY, ORIGINS, "", "Comma-separated list of other origins whose web pages may send requests; * for all."),
 	HOST_WHITELIST(SECURITY, NAMES, "*",
 			"Comma-separated list of accepted host names in HTTP requests without TLS; * for all."),
 	TLS_MIN_VERSION(SECURITY, TEXT, "TLS1.2", "Minimum TLS version: TLS1.2 or TLS1.3."),
@@ -342,6 +342,11 @@ public enum EtcdFlag {
 	 */
 	public String description() {
 		return this.description;
+	}
+
+	/** Whether an empty text leaves the flag unset, wherever it is given. */
+	boolean isDefaultIfEmpty() {
+		return this == AUTH_TOKEN || this == AUTO_COMPACTION_RETENTION || this == LOG_LEVEL || this == LOG_OUTPUTS;
 	}
 
 	/**

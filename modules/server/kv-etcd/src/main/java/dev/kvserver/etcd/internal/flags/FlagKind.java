@@ -1,8 +1,10 @@
 package dev.kvserver.etcd.internal.flags;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import dev.kvserver.server.internal.shared.flags.FlagException;
@@ -37,10 +39,13 @@ public enum FlagKind {
 	DURATION("time.Duration"),
 	/** Comma-separated URLs, read as a sorted {@link List} of {@link EtcdUrl}. */
 	URLS("string"),
-	/** The same as {@link #URLS}, or {@code *}, which is read as an empty list. */
+	/** Comma-separated origins or {@code *}, read as a {@link List} of texts. */
 	ORIGINS("string"),
 	/** Feature gates, read as {@link FeatureGates}. */
 	GATES("string");
+
+	/** Unlike etcd's URLs, an origin may lack the port, and end with a slash. */
+	private static final Pattern ORIGIN = Pattern.compile("\\*|(?i)https?://[\\w.-]+(:\\d+)?/?");
 
 	private final String goType;
 
@@ -70,13 +75,22 @@ public enum FlagKind {
 			case UINT32 -> unsigned32(text);
 			case DURATION -> duration(text);
 			case URLS -> text.isEmpty() ? List.of() : EtcdUrl.parseAll(text);
-			case ORIGINS -> text.equals("*") ? List.of() : EtcdUrl.parseAll(text);
+			case ORIGINS -> origins(text);
 			case GATES -> FeatureGates.parse(text);
 		};
 	}
 
 	private static List<String> split(String text) {
 		return text.isEmpty() ? List.of() : List.of(text.split(",", -1));
+	}
+
+	private static List<String> origins(String text) throws FlagException {
+		List<String> origins = new ArrayList<>();
+		for (String part : split(text)) {
+			String origin = part.strip();
+			origins.add(ORIGIN.matcher(origin).matches() ? origin : EtcdUrl.parse(origin).text());
+		}
+		return List.copyOf(origins);
 	}
 
 	/** Parses a boolean as Go does. */

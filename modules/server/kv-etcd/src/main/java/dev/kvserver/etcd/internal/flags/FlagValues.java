@@ -26,6 +26,10 @@ public final class FlagValues {
 	 * @throws FlagException if etcd rejects the value
 	 */
 	public void set(EtcdFlag flag, String text) throws FlagException {
+		if (text.isEmpty() && flag.isDefaultIfEmpty()) {
+			this.set.remove(flag);
+			return;
+		}
 		boolean name = flag == EtcdFlag.FORCE_NEW_CLUSTER && isSet(EtcdFlag.AUTOPILOT);
 		this.set.put(flag, name ? text : flag.read(text));
 	}
@@ -106,7 +110,7 @@ public final class FlagValues {
 	/**
 	 * The value of a flag that is a list of URLs.
 	 * @param flag the flag
-	 * @return the value, sorted; empty for the {@code *} of {@link FlagKind#ORIGINS}
+	 * @return the value, sorted
 	 */
 	public List<EtcdUrl> urls(EtcdFlag flag) {
 		return ((List<?>) value(flag)).stream().map(EtcdUrl.class::cast).toList();

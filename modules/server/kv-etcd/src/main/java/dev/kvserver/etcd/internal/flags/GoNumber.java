@@ -7,7 +7,7 @@ import java.util.Locale;
  * Parses integers as Go's flags do: decimal, or with a prefix {@code 0x}, {@code 0b},
  * {@code 0o} or {@code 0}, and with single underscores between digits.
  */
-final class GoNumber {
+public final class GoNumber {
 
 	private static final BigInteger MAX_LONG = BigInteger.valueOf(Long.MAX_VALUE);
 
@@ -24,15 +24,26 @@ final class GoNumber {
 	 * @throws ArithmeticException if the number exceeds the size
 	 */
 	static long parse(String text, boolean signed, int bits) {
-		boolean negative = signed && text.startsWith("-");
-		boolean sign = negative || (signed && text.startsWith("+"));
-		BigInteger magnitude = magnitude(sign ? text.substring(1) : text);
-		BigInteger number = negative ? magnitude.negate() : magnitude;
+		BigInteger number = value(text, signed);
 		// bitLength() does not include the sign.
 		if (number.bitLength() > (signed ? bits - 1 : bits)) {
 			throw new ArithmeticException("value out of range");
 		}
 		return number.min(MAX_LONG).longValue();
+	}
+
+	/**
+	 * Parses an integer of any size.
+	 * @param text the text
+	 * @param signed whether a sign is allowed
+	 * @return the number
+	 * @throws NumberFormatException if the text is invalid
+	 */
+	public static BigInteger value(String text, boolean signed) {
+		boolean negative = signed && text.startsWith("-");
+		boolean sign = negative || (signed && text.startsWith("+"));
+		BigInteger magnitude = magnitude(sign ? text.substring(1) : text);
+		return negative ? magnitude.negate() : magnitude;
 	}
 
 	private static BigInteger magnitude(String text) {

@@ -49,7 +49,7 @@ class EtcdFlagTests {
 			AUTO_TLS | T | true
 			CIPHER_SUITES | b,a,b | [b, a, b]
 			LOG_OUTPUTS | b,a,b | [a, b]
-			CORS | * | []
+			CORS | * | [*]
 			LISTEN_CLIENT_URLS | '' | []
 			LISTEN_CLIENT_URLS | http://b:1, http://a:1,http://b:1 | [http://a:1, http://b:1]
 			LISTEN_CLIENT_URLS | HTTP://a: | [http://a:]
