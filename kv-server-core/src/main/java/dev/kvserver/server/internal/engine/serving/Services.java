@@ -33,6 +33,8 @@ import dev.kvserver.server.internal.service.rpc.OpenCalls;
 import dev.kvserver.server.internal.service.watch.grpc.CallWatchAuthorizer;
 import dev.kvserver.server.internal.service.watch.grpc.WatchMessages;
 import dev.kvserver.server.internal.service.watch.grpc.WatchService;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.KvServerOptions;
@@ -78,7 +80,8 @@ public final class Services {
 		this.cluster = new ClusterService(engine.headers(), engine.membership(), engine.consensus(), engine.barrier(),
 				engine.auth().authorizer(), engine.largeResponses());
 		this.leases = new LeaseService(engine.lessor(), engine.proposer(), engine.headers(), engine.leaseTimes(),
-				engine.quota(), engine.workers().readers(), engine.memory(), engine.auth().authorizer());
+				engine.quota(), engine.workers().readers(), engine.memory(),
+				MemoryPlan.of(options).bytes(MemoryShare.PROPOSALS), engine.auth().authorizer());
 		this.watch = new WatchService(engine.watches(), CallWatchAuthorizer.of(engine.auth().authorizer()));
 	}
 

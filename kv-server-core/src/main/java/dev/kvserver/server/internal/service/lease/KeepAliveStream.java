@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.service.lease;
 
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -23,15 +25,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * One LeaseKeepAlive call. Each request gets a response, in order.
  * <p>
- * The next request is not read until the previous response has been sent and the client
- * is ready for more. So a stream holds one request at most. The response for an expired
- * lease is sent when the lease has been revoked; no thread waits for that.
+ * A renewal may have to wait for a commit, for the leader, or for the revocation of an
+ * expired lease. A client renews all its leases on one stream, so the stream reads on in
+ * the meantime, and many renewals share one wait. It stops reading while the client is
+ * not ready for responses, or while it has too many pending renewals.
  * <p>
- * The call's thread, the lease thread and the thread that calls {@link #drain} may use
- * the stream concurrently. The lock protects the state and the order of responses. No
- * method blocks.
+ * The call's thread, the threads that complete renewals and the thread that calls
+ * {@link #drain} may use the stream concurrently. The lock protects the state and the
+ * order of responses. No method blocks.
  */
 final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
+
+	/** Messages are requested in batches, since each batch may cost a thread switch. */
+	private static final int READ_BATCH = 16;
 
 	private final Lessor lessor;
 
@@ -50,24 +56,28 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
 	private final Credentials credentials;
 
-	/**
-	 * Whether a message has been requested from gRPC and no response to that message has
-	 * been sent yet.
-	 */
-	private boolean busy;
+	/** Counts a renewal until it has completed and has left {@link #pending}. */
+	private final RenewalLimit limit;
 
-	private boolean responding;
+	/** The renewals whose responses have not been sent, oldest first. */
+	private final Queue<Renewal> pending = new ArrayDeque<>(1);
+
+	/** The number of messages that were requested from gRPC and have not arrived. */
+	private int requested;
+
+	/** The number of permission checks that the readers have not finished. */
+	private int checking;
+
+	/** Whether a renewal has failed. The call ends after the earlier responses. */
+	private boolean failed;
 
 	private boolean halfClosed;
 
 	private boolean ended;
 
-	/** The current request, if its response may be delayed. */
-	private @Nullable LateResponse late;
-
 	KeepAliveStream(Lessor lessor, ResponseHeaders headers, LeaseTimes times,
 			ServerCallStreamObserver<LeaseKeepAliveResponse> responses, Consumer<KeepAliveStream> onEnd,
-			Authorizer authorizer, Executor readers) {
+			Authorizer authorizer, Executor readers, RenewalLimit limit) {
 		this.lessor = lessor;
 		this.headers = headers;
 		this.times = times;
@@ -75,6 +85,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 		this.onEnd = onEnd;
 		this.authorizer = authorizer;
 		this.readers = readers;
+		this.limit = limit;
 		this.credentials = AuthInterceptor.credentials();
 	}
 
@@ -83,9 +94,9 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 	 */
 	void open() {
 		this.responses.disableAutoRequest();
-		this.responses.setOnReadyHandler(this::takeNext);
+		this.responses.setOnReadyHandler(this::readMore);
 		this.responses.setOnCancelHandler(this::end);
-		this.busy = true;
+		this.requested = 1;
 		this.responses.request(1);
 	}
 
@@ -93,45 +104,56 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 	public void onNext(LeaseKeepAliveRequest request) {
 		// Create the header before the renewal, which may not complete until the lease is
 		// revoked (etcd-contract section 2.10).
-		ResponseHeader header = this.headers.current();
-		LateResponse lateResponse = taken(request.getID(), header);
-		if (lateResponse == null) {
+		Renewal renewal = add(request.getID(), this.headers.current());
+		if (renewal == null) {
 			return;
 		}
 		Lease lease = this.lessor.find(request.getID());
 		if (lease != null && lease.keyCount() > LeaseService.MAX_SMALL_RESPONSE && this.authorizer.state().enabled()) {
-			try {
-				this.readers.execute(() -> renew(lease, lateResponse));
-			}
-			catch (RejectedExecutionException ex) {
-				refuse(EtcdError.STOPPED.exception());
-			}
+			renewOnReader(lease, renewal);
 		}
 		else {
-			renew(lease, lateResponse);
+			renew(lease, renewal);
+			readMore();
 		}
+	}
+
+	private void renewOnReader(Lease lease, Renewal renewal) {
+		countChecks(1);
+		try {
+			this.readers.execute(() -> {
+				renew(lease, renewal);
+				countChecks(-1);
+			});
+		}
+		catch (RejectedExecutionException ex) {
+			renewal.renewed(0, EtcdError.STOPPED.exception());
+		}
+	}
+
+	private synchronized void countChecks(int change) {
+		this.checking += change;
+		readMore();
 	}
 
 	/**
 	 * Checks the permission for every key attached to the lease, and then renews the
 	 * lease.
 	 */
-	private void renew(@Nullable Lease lease, LateResponse lateResponse) {
+	private void renew(@Nullable Lease lease, Renewal renewal) {
 		try {
 			this.authorizer.checkRenew(this.credentials, lease);
-			this.times.renew(lateResponse.id, lateResponse);
+			this.times.renew(renewal.id, renewal);
 		}
 		catch (Throwable ex) {
-			refuse(ex);
+			renewal.renewed(0, ex);
 		}
 	}
 
 	@Override
 	public synchronized void onCompleted() {
 		this.halfClosed = true;
-		if (!this.responding) {
-			complete();
-		}
+		respond();
 	}
 
 	@Override
@@ -150,69 +172,98 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 		}
 	}
 
-	private synchronized @Nullable LateResponse taken(long id, ResponseHeader header) {
-		if (this.ended) {
+	private synchronized @Nullable Renewal add(long id, ResponseHeader header) {
+		this.requested--;
+		if (this.ended || this.failed) {
 			return null;
 		}
-		LateResponse lateResponse = new LateResponse(this, id, header);
-		this.responding = true;
-		this.late = lateResponse;
-		return lateResponse;
+		Renewal renewal = new Renewal(this, id, header);
+		this.pending.add(renewal);
+		this.limit.add();
+		return renewal;
 	}
 
-	private synchronized void respond(long id, ResponseHeader header, long ttl) {
+	private synchronized void complete(Renewal renewal, long ttlSeconds, @Nullable Throwable failure) {
 		if (this.ended) {
+			this.limit.release();
 			return;
 		}
-		this.responding = false;
-		this.late = null;
-		this.busy = false;
-		this.responses.onNext(LeaseKeepAliveResponse.newBuilder().setHeader(header).setID(id).setTTL(ttl).build());
-		if (this.halfClosed) {
-			complete();
-		}
-		else {
-			takeNext();
-		}
+		renewal.done = true;
+		renewal.ttlSeconds = ttlSeconds;
+		renewal.failure = failure;
+		this.failed |= failure != null;
+		respond();
 	}
 
-	private synchronized void takeNext() {
-		if (!this.busy && !this.ended && this.responses.isReady()) {
-			this.busy = true;
-			this.responses.request(1);
+	/** Sends the responses that are next in order. */
+	private void respond() {
+		for (Renewal first = this.pending.peek(); first != null && first.done; first = this.pending.peek()) {
+			this.pending.remove();
+			this.limit.release();
+			if (first.failure != null) {
+				refuse(first.failure);
+			}
+			else {
+				this.responses.onNext(first.response());
+			}
 		}
-	}
-
-	private void complete() {
-		if (!this.ended) {
+		if (this.halfClosed && this.pending.isEmpty() && !this.ended) {
 			end();
 			this.responses.onCompleted();
+		}
+		readMore();
+	}
+
+	private synchronized void readMore() {
+		if (this.requested > 0 || this.checking > 0 || this.ended || this.failed || !this.responses.isReady()) {
+			return;
+		}
+		if (this.limit.hasRoom(this.pending.size())) {
+			this.requested = READ_BATCH;
+			this.responses.request(READ_BATCH);
+		}
+		else if (this.pending.isEmpty()) {
+			this.requested = 1;
+			this.responses.request(1);
 		}
 	}
 
 	private synchronized void end() {
 		this.ended = true;
-		if (this.late != null) {
-			this.late.stream = null;
+		for (Renewal renewal : this.pending) {
+			renewal.stream = null;
+			if (renewal.done) {
+				this.limit.release();
+			}
 		}
+		this.pending.clear();
 		this.onEnd.accept(this);
 	}
 
 	/**
-	 * Sends the response when the lease has been revoked or its renewal is durable. If
-	 * the stream ends first, the reference to the stream is cleared, so that the lease
-	 * does not keep streams of disconnected clients in memory.
+	 * A request, until its response is sent. If the stream ends first, the reference to
+	 * the stream is cleared, so that a lease does not keep streams of disconnected
+	 * clients in memory. The outcome is guarded by the stream.
 	 */
-	private static final class LateResponse implements RenewalCallback {
+	private static final class Renewal implements RenewalCallback {
 
 		private final long id;
 
 		private final ResponseHeader header;
 
+		private final RenewalLimit limit;
+
 		private volatile @Nullable KeepAliveStream stream;
 
-		LateResponse(KeepAliveStream stream, long id, ResponseHeader header) {
+		private boolean done;
+
+		private long ttlSeconds;
+
+		private @Nullable Throwable failure;
+
+		Renewal(KeepAliveStream stream, long id, ResponseHeader header) {
 			this.stream = stream;
+			this.limit = stream.limit;
 			this.id = id;
 			this.header = header;
 		}
@@ -220,15 +271,20 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 		@Override
 		public void renewed(long ttlSeconds, @Nullable Throwable failure) {
 			KeepAliveStream waiting = this.stream;
-			if (waiting == null) {
-				return;
-			}
-			if (failure != null) {
-				waiting.refuse(failure);
+			if (waiting != null) {
+				waiting.complete(this, ttlSeconds, failure);
 			}
 			else {
-				waiting.respond(this.id, this.header, ttlSeconds);
+				this.limit.release();
 			}
+		}
+
+		LeaseKeepAliveResponse response() {
+			return LeaseKeepAliveResponse.newBuilder()
+				.setHeader(this.header)
+				.setID(this.id)
+				.setTTL(this.ttlSeconds)
+				.build();
 		}
 
 	}

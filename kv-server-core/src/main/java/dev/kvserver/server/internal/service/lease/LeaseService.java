@@ -75,6 +75,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	/** The open keep-alive streams. */
 	private final OpenCalls streams = new OpenCalls();
 
+	private final RenewalLimit renewals;
+
 	/**
 	 * Creates the service.
 	 * @param lessor the leases
@@ -84,10 +86,11 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	 * @param quota the store's size limit
 	 * @param readers builds large responses; bounded, may reject tasks
 	 * @param memory the memory budget for responses
+	 * @param proposalBytes the memory for writes that wait for the log
 	 * @param authorizer checks permissions
 	 */
 	public LeaseService(Lessor lessor, Proposer proposer, ResponseHeaders headers, LeaseTimes times, SpaceQuota quota,
-			Executor readers, MemoryBudget memory, Authorizer authorizer) {
+			Executor readers, MemoryBudget memory, long proposalBytes, Authorizer authorizer) {
 		this.lessor = lessor;
 		this.proposer = proposer;
 		this.headers = headers;
@@ -95,6 +98,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 		this.quota = quota;
 		this.readers = readers;
 		this.large = new LargeResponses(memory, readers);
+		this.renewals = new RenewalLimit(proposalBytes);
 		this.authorizer = authorizer;
 	}
 
@@ -164,7 +168,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> observer) {
 		KeepAliveStream stream = new KeepAliveStream(this.lessor, this.headers, this.times,
 				(ServerCallStreamObserver<LeaseKeepAliveResponse>) observer, this.streams::remove, this.authorizer,
-				this.readers);
+				this.readers, this.renewals);
 		this.streams.add(stream, stream::drain);
 		stream.open();
 		return stream;
@@ -269,7 +273,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 			RequestStep.now(completion, step);
 		}
 		else {
-			RequestStep.on(this.readers, completion, step);
+			RequestStep.unlessAbandoned(this.readers, completion, step);
 		}
 	}
 

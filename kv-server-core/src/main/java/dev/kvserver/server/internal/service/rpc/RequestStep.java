@@ -54,6 +54,19 @@ public final class RequestStep {
 	}
 
 	/**
+	 * Like {@link #on}, but skips the step if the caller has stopped waiting by the time
+	 * that it would start.
+	 */
+	public static void unlessAbandoned(Executor executor, Completion completion, Runnable step) {
+		on(executor, completion, () -> {
+			if (completion.isAbandoned()) {
+				throw EtcdError.TIMEOUT.exception();
+			}
+			step.run();
+		});
+	}
+
+	/**
 	 * Proposes a write only if the caller is permitted, so that unauthorized callers add
 	 * nothing to the log. This member may lag behind the latest auth change, so a failed
 	 * check is repeated after the read barrier. The caller is only rejected if the second

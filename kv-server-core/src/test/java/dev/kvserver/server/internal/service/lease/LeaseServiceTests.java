@@ -87,7 +87,7 @@ class LeaseServiceTests {
 	private final LeaseService service = new LeaseService(this.lessor, this.proposer,
 			new ResponseHeaders(CLUSTER_ID, MEMBER_ID, this::revision, () -> TERM),
 			new LeaseTimes(this.lessor, this.clock, null), new SpaceQuota(-1, () -> 0, () -> {
-			}, new HeapQuota(1 << 30)), (task) -> this.readers.execute(task), new MemoryBudget(1 << 20),
+			}, new HeapQuota(1 << 30)), (task) -> this.readers.execute(task), new MemoryBudget(1 << 20), 4 << 20,
 			new Authorizer(new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)));
 
 	private LocalServer server;
@@ -254,6 +254,7 @@ class LeaseServiceTests {
 	void keepAliveOfAnExpiredLeaseWaitsForTheRevokeAndReturnsZero() throws InterruptedException {
 		KeepAliveCall call = waitingForTheRevokeOf(1);
 		call.send(2);
+		assertThat(this.headersMade.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
 		assertThat(call.hasArrived()).isFalse();
 		this.clock.advance(Duration.ofMillis(20));
 		this.expiry.doWork();
@@ -261,7 +262,50 @@ class LeaseServiceTests {
 		this.expiry.doWork();
 		// The header was created before the renewal (section 2.10).
 		assertThat(call.next()).isEqualTo(keptAlive(1, 0, 2));
-		assertThat(call.next()).isEqualTo(keptAlive(2, 100, 3));
+		assertThat(call.next()).isEqualTo(keptAlive(2, 100, 2));
+	}
+
+	/** Of the 1,024 renewals that the memory allows, one stream gets half. */
+	@Test
+	void streamReadsAheadWhileARenewalWaits() throws InterruptedException {
+		KeepAliveCall call = waitingForTheRevokeOf(1);
+		for (int i = 0; i < 1_000; i++) {
+			call.send(2 + i % 2);
+		}
+		assertThat(this.headersMade.tryAcquire(500, 60, TimeUnit.SECONDS)).isTrue();
+
+		// The second stream sends as much, so the first one has been served by then.
+		KeepAliveCall other = new KeepAliveCall(this.server, true);
+		for (int i = 0; i < 1_000; i++) {
+			other.send(2);
+		}
+		for (int i = 0; i < 1_000; i++) {
+			other.next();
+		}
+		assertThat(this.headersMade.availablePermits() - 1_000).isLessThan(50);
+		assertThat(call.hasArrived()).isFalse();
+
+		revoke(1);
+		this.expiry.doWork();
+		assertThat(call.next().getID()).isOne();
+		for (int i = 0; i < 1_000; i++) {
+			assertThat(call.next().getTTL()).isEqualTo((i % 2 == 0) ? 100 : 0);
+		}
+	}
+
+	@Test
+	void cancelledStreamsLeaveTheirRoomToOthers() throws InterruptedException {
+		for (long expired = 1; expired < 10; expired += 2) {
+			KeepAliveCall call = waitingForTheRevokeOf(expired);
+			for (int i = 0; i < 500; i++) {
+				call.send(expired + i % 2);
+			}
+			assertThat(this.headersMade.tryAcquire(500, 60, TimeUnit.SECONDS)).isTrue();
+			call.cancel();
+			await("the stream has ended").until(() -> this.service.openStreams() == 0);
+			revoke(expired);
+			this.expiry.doWork();
+		}
 	}
 
 	@Test

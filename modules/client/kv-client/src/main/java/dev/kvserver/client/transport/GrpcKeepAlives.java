@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class GrpcKeepAlives {
 
+	/** Requesting responses one by one would cost two thread switches for each. */
+	private static final int READ_AHEAD = 1024;
+
 	private final Channel channel;
 
 	private final RequestTimeout timeouts;
@@ -66,11 +69,28 @@ final class GrpcKeepAlives {
 	}
 
 	CompletableFuture<LeaseKeepAliveResponse> renew(long id) {
-		CompletableFuture<LeaseKeepAliveResponse> renewal = renewOnce(id);
+		return repeatIfSilent(id, renewOnce(id));
+	}
+
+	/**
+	 * Repeats a late renewal, unless it is only waiting for its turn on a stream that
+	 * responds. Repetitions would make that queue even longer.
+	 */
+	private CompletableFuture<LeaseKeepAliveResponse> repeatIfSilent(long id,
+			CompletableFuture<LeaseKeepAliveResponse> renewal) {
 		return renewal.copy()
 			.orTimeout(this.responseTimeout.toNanos(), TimeUnit.NANOSECONDS)
-			.exceptionallyCompose((failure) -> (failure instanceof TimeoutException)
-					? renewal.applyToEither(renewOnce(id), Function.identity()) : renewal);
+			.exceptionallyCompose((failure) -> {
+				if (!(failure instanceof TimeoutException)) {
+					return renewal;
+				}
+				return isQueued(id) ? repeatIfSilent(id, renewal)
+						: renewal.applyToEither(renewOnce(id), Function.identity());
+			});
+	}
+
+	private synchronized boolean isQueued(long id) {
+		return this.stream != null && this.stream.isQueued(id);
 	}
 
 	/**
@@ -126,7 +146,7 @@ final class GrpcKeepAlives {
 			this.call = GrpcKeepAlives.this.channel.newCall(LeaseGrpc.getLeaseKeepAliveMethod(),
 					CallOptions.DEFAULT.withWaitForReady());
 			this.call.start(this, AuthTokens.headers(token));
-			this.call.request(1);
+			this.call.request(READ_AHEAD);
 		}
 
 		/** Whether the stream accepts no more requests. Responses may still arrive. */
@@ -137,6 +157,10 @@ final class GrpcKeepAlives {
 					.of(Status.UNAVAILABLE.withDescription("The server does not respond to renewals"));
 			}
 			return this.end != null;
+		}
+
+		synchronized boolean isQueued(long id) {
+			return !isEnded() && this.pending.containsKey(id);
 		}
 
 		CompletableFuture<LeaseKeepAliveResponse> renew(long id) {

@@ -8,12 +8,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
+import dev.kvserver.testing.Waiting;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.Status;
@@ -118,6 +120,24 @@ class GrpcKeepAlivesTests {
 		assertThat(renewed.get(30, TimeUnit.SECONDS).getTTL()).isEqualTo(10);
 	}
 
+	/** If the machine pauses, the renewal may be repeated, but only on another stream. */
+	@Test
+	@Tag("integration")
+	void lateRenewalIsNotRepeatedOnAStreamThatResponds() throws Exception {
+		GrpcKeepAlives renewals = renewals(TIMEOUT, Duration.ofMillis(500));
+		CompletableFuture<LeaseKeepAliveResponse> late = renewals.renew(1);
+		StreamObserver<LeaseKeepAliveResponse> stream = this.service.next();
+
+		for (int i = 0; i < 20; i++) {
+			stream.onNext(response(2, 10));
+			Waiting.pause(Duration.ofMillis(50));
+		}
+		stream.onNext(response(1, 10));
+
+		assertThat(late.get(30, TimeUnit.SECONDS).getTTL()).isEqualTo(10);
+		assertThat(this.service.repetitions).hasValue(0);
+	}
+
 	private static LeaseKeepAliveResponse response(long id, long ttlSeconds) {
 		return LeaseKeepAliveResponse.newBuilder().setID(id).setTTL(ttlSeconds).build();
 	}
@@ -128,6 +148,9 @@ class GrpcKeepAlivesTests {
 		private final BlockingQueue<StreamObserver<LeaseKeepAliveResponse>> streams = new LinkedBlockingQueue<>();
 
 		private final BlockingQueue<StreamObserver<LeaseKeepAliveResponse>> ended = new LinkedBlockingQueue<>();
+
+		/** The number of requests that were not the first one of their stream. */
+		private final AtomicInteger repetitions = new AtomicInteger();
 
 		StreamObserver<LeaseKeepAliveResponse> next() throws InterruptedException {
 			return requireNonNull(this.streams.poll(30, TimeUnit.SECONDS));
@@ -146,6 +169,9 @@ class GrpcKeepAlivesTests {
 					if (!this.requested) {
 						this.requested = true;
 						Renewals.this.streams.add(responses);
+					}
+					else {
+						Renewals.this.repetitions.incrementAndGet();
 					}
 				}
 

@@ -1,0 +1,40 @@
+package dev.kvserver.server.internal.service.lease;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Limits the renewals that all keep-alive streams have read and not answered. A stream
+ * may read ahead while it has fewer renewals than remain free, so busy streams get equal
+ * shares and leave room for others. Thread-safe.
+ */
+final class RenewalLimit {
+
+	/** The memory of a renewal that waits for the log. */
+	private static final int RENEWAL_BYTES = 1024;
+
+	/** More renewals would only delay the writes that share their commit. */
+	private static final int MAX_RENEWALS = 4096;
+
+	private final long max;
+
+	private final AtomicInteger pending = new AtomicInteger();
+
+	/** Lets renewals take up to a quarter of the given memory for pending writes. */
+	RenewalLimit(long proposalBytes) {
+		this.max = Math.min(MAX_RENEWALS, proposalBytes / 4 / RENEWAL_BYTES);
+	}
+
+	/** Whether a stream that has this many pending renewals may read ahead. */
+	boolean hasRoom(int own) {
+		return own < this.max - this.pending.get();
+	}
+
+	void add() {
+		this.pending.incrementAndGet();
+	}
+
+	void release() {
+		this.pending.decrementAndGet();
+	}
+
+}
