@@ -1,12 +1,10 @@
 package dev.kvserver.server.internal.transport.port;
 
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 
 import com.google.protobuf.MessageLite;
 import io.grpc.Codec;
@@ -23,8 +21,15 @@ import dev.kvserver.server.internal.service.watch.ResponsePart;
 /**
  * Encodes a call's responses, including their gRPC length prefixes. Used by one thread at
  * a time.
+ * <p>
+ * gRPC allows uncompressed messages in a compressed call. Large responses use that, since
+ * compressing them needs copies that are not counted, and keeps the garbage collector
+ * from running before Java 22 (JDK-8192647). So do the responses of watches, which one
+ * thread would have to compress for each watcher.
  */
 final class MessageEncoder {
+
+	private static final int MAX_COMPRESSED_BYTES = 64 << 10;
 
 	private @Nullable Compressor compressor;
 
@@ -62,24 +67,21 @@ final class MessageEncoder {
 	 */
 	<S> Object encode(MethodDescriptor<?, S> method, S message) {
 		Compressor current = this.enabled ? this.compressor : null;
-		if (message instanceof MessageLite known && current == null) {
+		if (message instanceof MessageLite known
+				&& (current == null || known.getSerializedSize() > MAX_COMPRESSED_BYTES)) {
 			return known;
 		}
 		if (message instanceof EncodedMessages many) {
-			return (current != null) ? new EncodedMessages(compressed(many, current), many.count()) : many;
+			return many;
 		}
 		if (message instanceof ResponsePart part) {
 			return part.isFirst() ? withPrefix(part) : part.bytes();
 		}
-		ByteArrayOutputStream target = new ByteArrayOutputStream();
-		add(method.streamResponse(message), current, target);
-		return target.toByteArray();
+		// Only Watch has encoded responses.
+		return withPrefix(method.streamResponse(message), (message instanceof InputStream) ? null : current);
 	}
 
-	/**
-	 * Adds the gRPC prefix to the first part of a message. A message that is sent in
-	 * parts is never compressed, since the prefix must already contain its final size.
-	 */
+	/** Adds the gRPC prefix to the first part of a message. */
 	private static byte[] withPrefix(ResponsePart first) {
 		byte[] bytes = new byte[MessageReader.PREFIX_BYTES + first.bytes().length];
 		GrpcStream.writePrefix(false, first.responseBytes(), bytes, 0);
@@ -99,7 +101,7 @@ final class MessageEncoder {
 				: ((byte[]) encoded).length;
 	}
 
-	private static void add(InputStream message, @Nullable Compressor compressor, ByteArrayOutputStream target) {
+	private static byte[] withPrefix(InputStream message, @Nullable Compressor compressor) {
 		Message buffer = new Message();
 		try (message; OutputStream out = (compressor != null) ? compressor.compress(buffer) : buffer) {
 			if (message instanceof Drainable drainable) {
@@ -112,19 +114,7 @@ final class MessageEncoder {
 		catch (IOException ex) {
 			throw new UncheckedIOException("Unexpected failure of an in-memory stream", ex);
 		}
-		target.writeBytes(buffer.withPrefix(compressor != null));
-	}
-
-	private static byte[] compressed(EncodedMessages many, Compressor compressor) {
-		ByteArrayOutputStream target = new ByteArrayOutputStream();
-		byte[] bytes = many.bytes();
-		for (int at = 0; at < bytes.length;) {
-			int length = ByteBuffer.wrap(bytes, at + 1, Integer.BYTES).getInt();
-			int from = at + EncodedMessages.PREFIX_BYTES;
-			add(new ByteArrayInputStream(bytes, from, length), compressor, target);
-			at = from + length;
-		}
-		return target.toByteArray();
+		return buffer.withPrefix(compressor != null);
 	}
 
 	/** A buffer with space for the prefix before the message. */

@@ -106,22 +106,6 @@ class WatchFramesTests {
 	}
 
 	@Test
-	void compressedResponsesHaveTheirOwnFrames() throws IOException {
-		try (RawHttp2 zipped = new RawHttp2(this.server.port())) {
-			zipped.call(1, "/etcdserverpb.Watch/Watch", "grpc-encoding", "gzip");
-			for (int i = 0; i < WATCHERS; i++) {
-				zipped.message(1, CREATE.toByteArray(), false).await(RawHttp2.DATA);
-			}
-			put(100);
-			for (int i = 0; i < WATCHERS; i++) {
-				ByteBuffer frame = zipped.await(RawHttp2.DATA).payload().asReadOnlyByteBuffer();
-				assertThat(frame.get()).isOne();
-				assertThat(frame.getInt()).isEqualTo(frame.remaining());
-			}
-		}
-	}
-
-	@Test
 	void flowControlWindowIsRespected() throws IOException {
 		setWindow(WINDOW);
 		for (int i = 0; i < 5; i++) {

@@ -34,8 +34,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Sends random requests to all methods, over gRPC and the gateway: valid messages with
  * random content, invalid ones, several messages on a stream, and calls that are
- * canceled. Each request must have a response, which must not be an unexpected failure of
- * the server.
+ * canceled. Half of the gRPC calls use gzip. Each request must have a response, which
+ * must not be an unexpected failure of the server.
  */
 final class RandomClient implements AutoCloseable {
 
@@ -76,6 +76,8 @@ final class RandomClient implements AutoCloseable {
 	private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
 	private final ServerSetup setup;
+
+	private long calls;
 
 	RandomClient(ServerSetup setup, int port, long seed) {
 		this.setup = setup;
@@ -124,6 +126,8 @@ final class RandomClient implements AutoCloseable {
 
 	private CompletableFuture<String> call(MethodDescriptor method) {
 		boolean ends = ends(method);
+		CallOptions options = (this.calls++ % 2 == 0) ? CallOptions.DEFAULT.withCompression("gzip")
+				: CallOptions.DEFAULT;
 		ClientCall<byte[], byte[]> call = this.connection.channel()
 			.newCall(
 					io.grpc.MethodDescriptor.<byte[], byte[]>newBuilder()
@@ -132,7 +136,7 @@ final class RandomClient implements AutoCloseable {
 						.setRequestMarshaller(BYTES)
 						.setResponseMarshaller(BYTES)
 						.build(),
-					CallOptions.DEFAULT.withDeadlineAfter((ends ? PATIENCE : SHORT).toMillis(), TimeUnit.MILLISECONDS));
+					options.withDeadlineAfter((ends ? PATIENCE : SHORT).toMillis(), TimeUnit.MILLISECONDS));
 		Answer answer = new Answer(method, ends);
 		call.start(answer, new Metadata());
 		call.request(Integer.MAX_VALUE);

@@ -37,8 +37,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Responses are compressed if the request is, as in grpc-go. It is not sufficient that
- * the client accepts compressed responses.
+ * The responses of a call declare gzip if its request does, as in grpc-go. It is not
+ * sufficient that the client accepts compressed responses.
  */
 @Tag("real-etcd")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

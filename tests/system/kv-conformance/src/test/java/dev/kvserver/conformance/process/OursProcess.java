@@ -179,10 +179,6 @@ public final class OursProcess extends RestartableProcess {
 		}
 		command.addAll(List.of(ChildProcess.JAVA, "-Xmx" + this.heap, "-XX:MaxDirectMemorySize=" + this.heap,
 				"-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError"));
-		// Before Java 22, the JVM reports an OutOfMemoryError with a half-empty heap if
-		// threads that compress keep the collector from running (JDK-8192647).
-		command.addAll(List.of("-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UnlockDiagnosticVMOptions",
-				"-XX:GCLockerRetryAllocationCount=100"));
 		if (this.oneProcessor) {
 			command.add("-XX:ActiveProcessorCount=1");
 		}
