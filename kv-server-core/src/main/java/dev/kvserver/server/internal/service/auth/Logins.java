@@ -25,7 +25,8 @@ import dev.kvserver.server.internal.store.auth.Passwords;
  * checked again.
  * <p>
  * A small pool with a bounded queue hashes passwords, so that many logins do not delay
- * other requests. Passwords that were checked recently do not need the pool.
+ * other requests. Passwords that were checked recently do not need the pool, and neither
+ * do calls that their clients have abandoned.
  */
 public final class Logins {
 
@@ -66,7 +67,7 @@ public final class Logins {
 
 	/** Hashes a password on the pool and passes the hash on. */
 	void hash(String password, Completion completion, Consumer<String> next) {
-		RequestStep.on(this.pool, completion, () -> next.accept(this.passwords.hash(password)));
+		RequestStep.unlessAbandoned(this.pool, completion, () -> next.accept(this.passwords.hash(password)));
 	}
 
 	private void check(AuthenticateRequest request, Completion completion) {
@@ -84,7 +85,7 @@ public final class Logins {
 			proceed(known, state, request, completion);
 		}
 		else {
-			RequestStep.on(this.pool, completion,
+			RequestStep.unlessAbandoned(this.pool, completion,
 					() -> proceed(this.passwords.check(hash, request.getPassword()), state, request, completion));
 		}
 	}
@@ -104,13 +105,13 @@ public final class Logins {
 	private void logged(AuthenticateRequest request, AuthState state, AuthenticateResponse logged,
 			Completion completion) {
 		if (this.auth.state().revision() != state.revision()) {
-			RequestStep.on(this.pool, completion, () -> check(request, completion));
+			RequestStep.unlessAbandoned(this.pool, completion, () -> check(request, completion));
 		}
 		else if (!logged.getToken().isEmpty()) {
 			completion.done(logged);
 		}
 		else {
-			RequestStep.on(this.pool, completion, () -> issue(request, logged, state, completion));
+			RequestStep.unlessAbandoned(this.pool, completion, () -> issue(request, logged, state, completion));
 		}
 	}
 

@@ -107,10 +107,7 @@ public final class LargeResponses {
 	 * @throws dev.kvserver.api.EtcdException {@code RESPONSE_TOO_LARGE}
 	 */
 	public void read(long bytes, Completion completion, Consumer<Completion> read) {
-		whenFree(bytes, completion, (counted) -> RequestStep.on(this.readers, counted, () -> {
-			if (completion.isAbandoned()) {
-				throw EtcdError.TIMEOUT.exception();
-			}
+		whenFree(bytes, completion, (counted) -> RequestStep.unlessAbandoned(this.readers, counted, () -> {
 			try {
 				read.accept(counted);
 			}

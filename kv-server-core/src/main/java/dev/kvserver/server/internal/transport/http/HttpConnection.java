@@ -40,8 +40,8 @@ import static java.util.Objects.requireNonNull;
  * {@link Exchange}, and decides when the connection is closed.
  * <p>
  * Requests are processed one at a time, in their order. Further requests wait in a queue,
- * which holds at most the content of one read, and then in the socket. Only a handler
- * that reads the body itself receives input while it runs.
+ * and then in the socket. Only a handler that reads the body itself receives input while
+ * it runs.
  * <p>
  * If a response is sent before the body of its request was read, the connection is closed
  * (see {@link LingeringClose}).
@@ -66,6 +66,11 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	 * would later be processed without yielding the event loop.
 	 */
 	private static final int MAX_QUEUED = 25_000;
+
+	/**
+	 * No more is read while the pipelined requests in the queue take this much memory.
+	 */
+	private static final int READ_AHEAD_BYTES = 256 << 10;
 
 	private final HttpRoutes routes;
 
@@ -267,7 +272,8 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	 * streamed body, and detects a disconnect, which only epoll reports without a read.
 	 */
 	private boolean readsAhead() {
-		return this.exchange != null && this.exchange.isRunning() && this.queue.isEmpty() && !this.inputEnded;
+		return this.exchange != null && this.exchange.isRunning() && !this.inputEnded
+				&& (this.queue.isEmpty() || (this.exchange.isBodyComplete() && this.queuedBytes < READ_AHEAD_BYTES));
 	}
 
 	/** Whether the next message in the queue can be processed. */

@@ -79,10 +79,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	/** The complete frames of an incomplete message. */
 	private ByteString message = ByteString.EMPTY;
 
-	/**
-	 * Lines of the body that the handler has not requested yet, at most the content of
-	 * one read.
-	 */
+	/** Lines of the body that the handler has not requested yet. */
 	private final ArrayDeque<ByteString> received = new ArrayDeque<>();
 
 	/** The size of the message and of the lines. */
@@ -254,14 +251,17 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 		context.flush();
 		this.account.touch(System.nanoTime());
 		count();
-		if (this.admission == null && !this.disconnected
-				&& this.receivedBytes + this.frames.readableBytes() > SMALL_BYTES) {
+		if (this.admission == null && !this.disconnected && unreadBytes() > SMALL_BYTES) {
 			this.admission = new BodyAdmission(context.executor(), this.account,
 					MemoryAccount.arrayBytes(this.maxBytes));
 			this.admission.begin(this::readMore);
 		}
 		readMore();
 		this.account.evictIfNeeded();
+	}
+
+	private long unreadBytes() {
+		return this.receivedBytes + (long) LINE_BYTES * this.received.size() + this.frames.readableBytes();
 	}
 
 	private void endReservation() {
@@ -284,10 +284,13 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 
 	/**
 	 * Stops reading from a client that does not read, even if it would only get pongs.
+	 * While the handler is busy, a little is read ahead to detect a disconnect, but not a
+	 * further large message, since a reservation only covers one.
 	 */
 	private void readMore() {
 		boolean waitsForMemory = this.admission != null && this.admission.isWaiting();
-		if (this.received.isEmpty() && this.channel.isWritable() && !waitsForMemory) {
+		boolean busy = !this.received.isEmpty() || (this.streaming && this.passedBytes > 0);
+		if ((!busy || unreadBytes() <= SMALL_BYTES) && this.channel.isWritable() && !waitsForMemory) {
 			this.channel.read();
 		}
 	}
@@ -442,6 +445,15 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 				WebSocketConnection.this.admission.onReceived(((ByteBuf) bytes).readableBytes());
 			}
 			super.channelRead(context, bytes);
+			shrink();
+		}
+
+		/** Netty keeps the buffer of a large frame if the next frame has begun in it. */
+		private void shrink() {
+			ByteBuf buffer = internalBuffer();
+			if (buffer.readerIndex() > SMALL_BYTES) {
+				buffer.discardReadBytes().capacity(buffer.readableBytes());
+			}
 		}
 
 		/** Unlike Netty's decoders, leaves it to the connection whether to read on. */

@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 
+import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.AuthUserAddRequest;
 import dev.kvserver.proto.etcdserverpb.AuthenticateRequest;
@@ -60,6 +62,34 @@ class LoginsTests {
 		assertThat(this.refused).isEmpty();
 		this.hashing.remove().run();
 		assertThat(this.refused).singleElement().hasToString(EtcdError.AUTH_FAILED.exception().toString());
+	}
+
+	/** Hashing the password would show that it is wrong. */
+	@Test
+	void aLoginThatWasAbandonedInTheQueueIsNotHashed() {
+		AtomicBoolean abandoned = new AtomicBoolean();
+		this.logins.authenticate(AuthenticateRequest.newBuilder().setName("root").setPassword("guess").build(),
+				new Completion() {
+					@Override
+					public void done(Message response) {
+						throw new AssertionError(response);
+					}
+
+					@Override
+					public void failed(Throwable failure) {
+						LoginsTests.this.refused.add(failure);
+					}
+
+					@Override
+					public boolean isAbandoned() {
+						return abandoned.get();
+					}
+				});
+		abandoned.set(true);
+
+		this.hashing.remove().run();
+
+		assertThat(this.refused).singleElement().hasToString(EtcdError.TIMEOUT.exception().toString());
 	}
 
 	@Test

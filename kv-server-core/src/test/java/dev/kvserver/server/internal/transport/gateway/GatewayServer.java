@@ -148,6 +148,12 @@ final class GatewayServer implements AutoCloseable {
 			this.reader = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
 		}
 
+		/** Sends further bytes without waiting for the response. */
+		Open send(String ascii) throws IOException {
+			this.socket.getOutputStream().write(ascii.getBytes(StandardCharsets.US_ASCII));
+			return this;
+		}
+
 		/** The next line with JSON in it. */
 		String next() throws IOException {
 			String line = line();

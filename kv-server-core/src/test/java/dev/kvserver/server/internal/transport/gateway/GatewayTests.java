@@ -231,6 +231,10 @@ class GatewayTests {
 			String waiter = "{\"name\":\"bA==\",\"lease\":2}";
 			assertThatClosingRemovesTheWaiter(own, own.open("/v3/lock/lock", waiter));
 			assertThatClosingRemovesTheWaiter(own, own.openInTwoSteps("/v3/lock/lock", waiter));
+			for (String pipelined : List.of("GET /version HTTP/1.1\r\nHost: x\r\n\r\n".repeat(10),
+					"POST /v3/kv/range HTTP/1.1\r\nHost: x\r\nContent-Length: 50000\r\n\r\n" + " ".repeat(50_000))) {
+				assertThatClosingRemovesTheWaiter(own, own.open("/v3/lock/lock", waiter).send(pipelined));
+			}
 		}
 	}
 

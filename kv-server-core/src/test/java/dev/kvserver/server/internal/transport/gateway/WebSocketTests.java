@@ -17,6 +17,7 @@ import java.util.function.UnaryOperator;
 
 import com.google.gson.JsonParser;
 import dev.kvserver.server.internal.transport.PortLeakCheck;
+import dev.kvserver.server.options.PortTransport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -94,6 +95,23 @@ class WebSocketTests {
 			this.server.awaitKeys(2);
 			connection.socket.abort();
 			this.server.awaitKeys(1);
+		}
+	}
+
+	@Test
+	void aDisconnectIsNoticedBehindAFurtherMessage() throws Exception {
+		try (GatewayServer own = new GatewayServer(PortTransport.NIO);
+				Connection connection = connection(own, "/v3/lock/lock")) {
+			own.post("/v3/lease/grant", "{\"ID\":1,\"TTL\":3600}");
+			own.post("/v3/lease/grant", "{\"ID\":2,\"TTL\":3600}");
+			own.post("/v3/lock/lock", "{\"name\":\"bA==\",\"lease\":1}");
+			connection.send("{\"name\":\"bA==\",\"lease\":2}");
+			own.awaitKeys(2);
+			connection.send("{}");
+			connection.socket.sendPing(ByteBuffer.allocate(0)).get(60, TimeUnit.SECONDS);
+			assertThat(connection.receive()).isEqualTo("pong 0");
+			connection.socket.abort();
+			own.awaitKeys(1);
 		}
 	}
 

@@ -107,6 +107,16 @@ class WebSocketConnectionTests {
 	}
 
 	@Test
+	void theBufferOfALargeMessageIsNotKeptForTheNextOne() {
+		this.connection.send(head(TEXT, LARGE) + "a".repeat(LARGE - 1));
+		this.connection.send("a" + head(TEXT, LARGE) + "a");
+		assertThat(this.connection.memoryLimiter.bytes()).isLessThan(LARGE / 4);
+
+		this.connection.send("a".repeat(LARGE - 1));
+		assertThat(this.lines).containsExactly(LARGE, LARGE);
+	}
+
+	@Test
 	void aMessageThatDoesNotFitClosesTheConnection() {
 		int others = (4 << 20) - LARGE / 2;
 		this.connection.account.keep(others);

@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -169,6 +170,16 @@ class ParallelImportTests {
 			.orElseThrow(), protocol, "");
 	}
 
+	@Test
+	void largeMessagesOfWebSocketsWaitForEachOther() throws Exception {
+		String watch = "{\"create_request\":{\"key\":\"YQ==\"" + " ".repeat(1 << 20) + "}}";
+		Callable<String> client = () -> webSocket("ws://localhost:" + this.single.port() + "/v3/watch", watch, 5, "");
+
+		for (Future<String> responses : this.threads.invokeAll(Collections.nCopies(16, client))) {
+			assertThat(responses.get()).contains("\"watch_id\":\"4\"");
+		}
+	}
+
 	private void importInParallel(KvServer server, Protocol protocol, String token) throws Exception {
 		String json = JsonFormat.printer().omittingInsignificantWhitespace().print(this.txn);
 		String address = "://localhost:" + server.port();
@@ -178,7 +189,7 @@ class ParallelImportTests {
 			case HTTP_1 ->
 				() -> http("POST", "http" + address + "/v3/kv/txn", json, HttpClient.Version.HTTP_1_1, token);
 			case HTTP_2 -> () -> http("POST", "https" + address + "/v3/kv/txn", json, HttpClient.Version.HTTP_2, token);
-			case WEB_SOCKET -> () -> webSocket("ws" + address + "/v3/kv/txn", json, token);
+			case WEB_SOCKET -> () -> webSocket("ws" + address + "/v3/kv/txn", json, 1, token);
 			case CONSOLE ->
 				() -> http("POST", "http" + address + "/console/api/kv/txn", json, HttpClient.Version.HTTP_1_1, token);
 			case V2 -> () -> http("PUT", "http" + address + "/v2/keys/a?noValueOnSuccess=true",
@@ -209,7 +220,8 @@ class ParallelImportTests {
 		return newClient().send(request, HttpResponse.BodyHandlers.ofString()).body();
 	}
 
-	private static String webSocket(String url, String json, String token) throws Exception {
+	/** Sends a message repeatedly without waiting, and returns all responses. */
+	private static String webSocket(String url, String json, int count, String token) throws Exception {
 		CompletableFuture<String> response = new CompletableFuture<>();
 		WebSocket.Builder upgrade = newClient().newWebSocketBuilder();
 		if (!token.isEmpty()) {
@@ -219,9 +231,14 @@ class ParallelImportTests {
 
 			private final StringBuilder text = new StringBuilder();
 
+			private int received;
+
 			@Override
 			public @Nullable CompletionStage<?> onText(WebSocket from, CharSequence part, boolean last) {
 				this.text.append(part);
+				if (last && ++this.received == count) {
+					response.complete(this.text.toString());
+				}
 				from.request(1);
 				return null;
 			}
@@ -238,8 +255,15 @@ class ParallelImportTests {
 			}
 
 		}).get();
-		socket.sendText(json, true).get();
-		return response.get();
+		try {
+			for (int i = 0; i < count; i++) {
+				socket.sendText(json, true).get();
+			}
+			return response.get();
+		}
+		finally {
+			socket.abort();
+		}
 	}
 
 	/** Each client has its own connection. */
