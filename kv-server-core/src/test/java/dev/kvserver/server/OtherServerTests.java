@@ -3,17 +3,22 @@ package dev.kvserver.server;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.Stream;
 
+import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
@@ -52,6 +57,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -80,6 +86,43 @@ class OtherServerTests {
 		RangeRequest request = RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[3 << 20])).build();
 		assertThat(range(withLargeValue(), request).getDescription())
 			.isEqualTo("grpc: received message larger than max (3145733 vs. 2097152)");
+	}
+
+	/** The server has the memory of an application with a heap of 256 MB. */
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void largeRequestsAndResponsesWaitForMemory(boolean intercepted, @TempDir Path directory) throws Exception {
+		if (intercepted) {
+			this.interceptors.add(OtherServerTests::pass);
+		}
+		int port = serve(KvServerOptions.builder().memoryBytes(128 << 20).dataDirectory(directory),
+				InsecureServerCredentials.create());
+		List<KVGrpc.KVFutureStub> clients = Stream
+			.generate(() -> KVGrpc.newFutureStub(connect(port, InsecureChannelCredentials.create())))
+			.limit(64)
+			.toList();
+		PutRequest put = PutRequest.newBuilder().setKey(KEY).setValue(ByteString.copyFrom(new byte[1_500_000])).build();
+		TxnRequest txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(put)).build();
+
+		assertThat(Futures.allAsList(clients.stream().map((client) -> client.txn(txn)).toList()).get())
+			.allMatch(TxnResponse::getSucceeded);
+		for (var read : clients.stream()
+			.map((client) -> Futures.transform(client.range(RANGE), (response) -> response.getKvs(0).getValue().size(),
+					Runnable::run))
+			.toList()) {
+			assertThat(read.get()).isEqualTo(1_500_000);
+		}
+	}
+
+	@Test
+	void writesThatNeverArriveDoNotStopOthers() throws Exception {
+		Channel channel = withLargeValue();
+		for (int i = 0; i < 200; i++) {
+			var unused = new TestCall<>(channel.newCall(KVGrpc.getPutMethod(), CallOptions.DEFAULT));
+		}
+
+		assertThat(AuthServer.call(channel, KVGrpc.getPutMethod(), PutRequest.newBuilder().setKey(KEY).build()).isOk())
+			.isTrue();
 	}
 
 	@ParameterizedTest

@@ -41,8 +41,9 @@ import org.jspecify.annotations.Nullable;
  * gRPC's API cannot discard responses that a client does not read. If they counted toward
  * the engine's budget, one suspended client could block the application indefinitely.
  * Unread responses therefore have a separate budget, for which nothing waits: while it is
- * used up, a large response ends its call with a status that makes clients retry.
- * Watchers are throttled before that happens ({@link WatchThrottle}).
+ * used up, a large response ends its call with a status that makes clients retry. Before
+ * that happens, watchers are throttled ({@link WatchThrottle}), and single responses wait
+ * for a limited time ({@link ResponseAdmission}).
  */
 final class OtherServerInterceptor implements ServerInterceptor {
 
@@ -80,8 +81,11 @@ final class OtherServerInterceptor implements ServerInterceptor {
 	 * application's gRPC servers.
 	 */
 	static UnaryOperator<ServerServiceDefinition> adapter(KvServerOptions options) {
+		MemoryPlan plan = MemoryPlan.of(options);
+		// Watchers may use half of the memory for unread responses.
 		List<ServerInterceptor> interceptors = List.of(new OtherServerInterceptor(options),
-				new ClosedCallInterceptor());
+				new WriteAdmission(plan.bytes(MemoryShare.REQUESTS), options.port().maxRequestBytes()),
+				new ResponseAdmission(plan.bytes(MemoryShare.RESPONSES) / 3), new ClosedCallInterceptor());
 		return (service) -> ServerInterceptors.interceptForward(WatchMessages.declared(service), interceptors);
 	}
 

@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.service.rpc;
 
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
-import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import io.grpc.Context;
 
 /**
@@ -9,16 +8,10 @@ import io.grpc.Context;
  * yet. The tracker is passed in the call's gRPC context, since services only see gRPC's
  * own types.
  */
-public interface CallMemoryTracker {
+public interface CallMemoryTracker extends ResponseHolder {
 
 	/** The tracker of the current call, or {@code null} if its transport has none. */
 	Context.Key<CallMemoryTracker> CURRENT = Context.key("dev.kvserver.server.internal.service.rpc.CallMemoryTracker");
-
-	/**
-	 * Takes ownership of a response's memory before the response is sent. Any thread.
-	 * @param taken the memory, which this tracker releases
-	 */
-	void hold(ResponseMemory taken);
 
 	/** The account for memory that is retained until the call ends. Any thread. */
 	MemoryAccount account();

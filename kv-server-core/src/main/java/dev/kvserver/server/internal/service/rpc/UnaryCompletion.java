@@ -20,7 +20,7 @@ public final class UnaryCompletion<T extends Message> implements Completion {
 
 	private final Context context = Context.current();
 
-	private final @Nullable CallMemoryTracker tracker = CallMemoryTracker.CURRENT.get(this.context);
+	private final @Nullable ResponseHolder holder = ResponseHolder.current();
 
 	/** Must be called in the gRPC context of the call. */
 	public UnaryCompletion(StreamObserver<T> caller) {
@@ -45,11 +45,11 @@ public final class UnaryCompletion<T extends Message> implements Completion {
 
 	@Override
 	public void done(Message response, ResponseMemory taken) {
-		if (this.tracker == null) {
+		if (this.holder == null) {
 			Completion.super.done(response, taken);
 			return;
 		}
-		this.tracker.hold(taken);
+		this.holder.hold(taken);
 		done(response);
 	}
 

@@ -28,6 +28,7 @@ import dev.kvserver.server.internal.service.cluster.LeaderInterceptor;
 import dev.kvserver.server.internal.service.guard.MethodEffects;
 import dev.kvserver.server.internal.service.rpc.CallMemory;
 import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
+import dev.kvserver.server.internal.service.rpc.ResponseHolder;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.service.watch.grpc.ResponseParts;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
@@ -69,6 +70,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 	private final Context context = Context.current();
 
 	private final @Nullable CallMemoryTracker tracker = CallMemoryTracker.CURRENT.get();
+
+	private final @Nullable ResponseHolder holder = ResponseHolder.current();
 
 	private final Executor serial = MoreExecutors.newSequentialExecutor(Runnable::run);
 
@@ -376,7 +379,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 			run(() -> {
 				ForwardedCall.this.awaitsResponse = false;
 				ForwardedCall.this.responseBytes = (encoded != null) ? encoded.length : size(message);
-				CallMemoryTracker port = ForwardedCall.this.tracker;
+				ResponseHolder port = ForwardedCall.this.holder;
 				if (port != null && ForwardedCall.this.reserved != null) {
 					port.hold(ForwardedCall.this.reserved);
 					ForwardedCall.this.reserved = null;
