@@ -19,6 +19,8 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.api.KvException;
 import dev.kvserver.jdbc.internal.pool.StorePool;
@@ -37,6 +39,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class PooledConnectionTests extends OnPostgres {
 
 	private static final String FAILURES = "kvserver_database_failures_total";
+
+	@ParameterizedTest
+	@ValueSource(strings = { "prepareThreshold=-1", "prepareThreshold=0", "prepareThreshold=1", "binaryTransfer=false",
+			"preferQueryMode=extendedForPrepared", "autosave=conservative", "defaultRowFetchSize=1",
+			"stringtype=unspecified", "reWriteBatchedInserts=true" })
+	void theStoreWorksWithTheTuningOfTheApplicationsDriver(String parameter) {
+		this.database.rewriteUrls((url) -> url + "?" + parameter);
+		KvServer first = startInstance();
+		for (int i = 0; i < 8; i++) {
+			put(first, "key", "value " + i);
+		}
+		assertThat(value(startInstance(), "key")).isEqualTo("value 7");
+	}
 
 	@Test
 	void rotatedPasswordIsRefusedUntilTheTemplateHasIt() {

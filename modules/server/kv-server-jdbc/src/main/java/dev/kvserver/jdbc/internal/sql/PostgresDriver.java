@@ -11,6 +11,7 @@ import java.util.Map;
 import com.google.common.collect.MapMaker;
 import org.postgresql.PGConnection;
 import org.postgresql.PGStatement;
+import org.postgresql.jdbc.PgConnection;
 import org.postgresql.util.PSQLWarning;
 import org.postgresql.util.ServerErrorMessage;
 
@@ -29,11 +30,32 @@ final class PostgresDriver {
 	 */
 	static PreparedStatement prepare(Connection connection, String sql) throws SQLException {
 		boolean direct = isDirect(connection);
-		PreparedStatement statement = connection.prepareStatement(sql);
+		PreparedStatement statement = (connection.unwrap(PGConnection.class).getPrepareThreshold() < 0)
+				? prepareWithoutForcedBinary(connection, sql) : connection.prepareStatement(sql);
 		if (!direct) {
 			statement.unwrap(PGStatement.class).setPrepareThreshold(0);
 		}
 		return statement;
+	}
+
+	/**
+	 * With {@code prepareThreshold=-1}, the driver confuses the results of several
+	 * statements in one text. A statement copies that mode from its connection, and
+	 * cannot leave it afterwards.
+	 */
+	private static PreparedStatement prepareWithoutForcedBinary(Connection connection, String sql) throws SQLException {
+		PgConnection driver = connection.unwrap(PgConnection.class);
+		int threshold = driver.getPrepareThreshold();
+		boolean forced = driver.getForceBinary();
+		driver.setPrepareThreshold(1);
+		driver.setForceBinary(false);
+		try {
+			return connection.prepareStatement(sql);
+		}
+		finally {
+			driver.setPrepareThreshold(threshold);
+			driver.setForceBinary(forced);
+		}
 	}
 
 	/**

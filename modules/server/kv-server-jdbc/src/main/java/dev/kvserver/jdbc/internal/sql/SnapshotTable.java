@@ -147,12 +147,12 @@ public final class SnapshotTable {
 	public @Nullable Snapshot newest() throws SQLException {
 		return Iterables.getFirst(this.connection.query("""
 				SELECT id, seq, row_id, total_bytes, checksum,
-				(SELECT p.payload FROM kv_snapshot p WHERE p.id = h.id AND p.part = 0), created, %s
+				(SELECT p.payload FROM kv_snapshot p WHERE p.id = h.id AND p.part = 0), %s
 				FROM (SELECT id, seq, row_id, checksum, created,
 				(SELECT l.total_bytes FROM kv_log l WHERE l.seq = s.seq AND l.id = s.row_id) AS total_bytes
 				FROM kv_snapshot s WHERE part = 0) AS h
-				WHERE total_bytes IS NOT NULL ORDER BY seq DESC LIMIT 1""".formatted(this.connection.dialect().now()),
-				this::snapshot), null);
+				WHERE total_bytes IS NOT NULL ORDER BY seq DESC LIMIT 1""".formatted(ageMillis()), this::snapshot),
+				null);
 	}
 
 	private Snapshot snapshot(ResultSet row) throws SQLException {
@@ -162,12 +162,19 @@ public final class SnapshotTable {
 	}
 
 	/**
-	 * Returns the time between the timestamp in a column and the current time in the next
-	 * column.
+	 * Returns SQL for the age of a row. The database computes it, since a driver reads a
+	 * timestamp in the time zone of the JVM or the URL, in which that time may not exist.
 	 */
+	private String ageMillis() throws SQLException {
+		Dialect dialect = this.connection.dialect();
+		return ((dialect == Dialect.POSTGRESQL) ? "(EXTRACT(EPOCH FROM %s - created) * 1000)::BIGINT"
+				: "TIMESTAMPDIFF(SECOND, created, %s) * 1000")
+			.formatted(dialect.now());
+	}
+
 	private static Duration age(ResultSet row, int column) throws SQLException {
 		// The age is negative if the clock of the database was set back.
-		return Duration.between(row.getTimestamp(column).toInstant(), row.getTimestamp(column + 1).toInstant()).abs();
+		return Duration.ofMillis(row.getLong(column)).abs();
 	}
 
 	/**
@@ -189,8 +196,7 @@ public final class SnapshotTable {
 
 	/** Whether an instance is still loading an earlier snapshot than this one. */
 	public boolean isOlderSnapshotHeld(Snapshot newer) throws SQLException {
-		String query = "SELECT created, " + this.connection.dialect().now()
-				+ " FROM kv_snapshot WHERE part = ? AND seq < ?";
+		String query = "SELECT " + ageMillis() + " FROM kv_snapshot WHERE part = ? AND seq < ?";
 		return this.connection.query(query, (row) -> age(row, 1), HOLD, newer.position().seq())
 			.stream()
 			.anyMatch((age) -> age.compareTo(HOLD_TIME) < 0);
