@@ -24,15 +24,20 @@ import dev.kvserver.proto.mvccpb.KeyValue;
  * lease can be a lock, too, so a key is never detached from a lease that a client can
  * renew. Likewise, a counter that is rolled back would issue the same ids again. A
  * counter is recognized by its {@link Marker}, in either the earlier or the current
- * state.
+ * state. The same goes for a {@linkplain SessionKey web session}, which would return
+ * after its logout.
  */
 public final class RestoreRule {
 
 	/**
-	 * Values of at least this size are only compared for equality, so callers can replace
-	 * them with a hash, unless the key contains a null byte.
+	 * Apart from their first {@link #HEADER_BYTES}, values of at least this size are only
+	 * compared for equality, so callers can replace the rest with a hash, unless the key
+	 * contains a null byte.
 	 */
 	public static final int OPAQUE_VALUE_BYTES = 32;
+
+	/** The number of bytes by which an encrypted value is recognized. */
+	public static final int HEADER_BYTES = 2;
 
 	private static final ByteString SLASH = ByteString.copyFromUtf8("/");
 
@@ -67,6 +72,14 @@ public final class RestoreRule {
 	}
 
 	/**
+	 * Whether a key can show that other keys belong to a counter or a session. Both
+	 * states must provide such a key even if it is not among the keys to restore.
+	 */
+	public static boolean protectsOthers(ByteString key) {
+		return Marker.isPossibleAt(key) || SessionKey.parse(key) != null;
+	}
+
+	/**
 	 * Decides how to restore a key.
 	 * @param key the key
 	 * @param now the current time
@@ -88,6 +101,9 @@ public final class RestoreRule {
 		if (wanted.hasContentOf(found)) {
 			return Nothing.UNCHANGED;
 		}
+		if (isSession(key)) {
+			return new Skip(SkipReason.SESSION);
+		}
 		if (this.onlyMissing && found.stored() != null) {
 			return new Skip(SkipReason.EXISTS);
 		}
@@ -105,6 +121,11 @@ public final class RestoreRule {
 
 	private static boolean isContender(@Nullable KeyValue key) {
 		return key != null && key.getLease() != 0 && key.getKey().endsWith(LockKeys.key(SLASH, key.getLease()));
+	}
+
+	private boolean isSession(ByteString key) {
+		SessionKey session = SessionKey.parse(key);
+		return session != null && (session.existsIn(this.earlier) || session.existsIn(this.current));
 	}
 
 	private boolean isCounter(ByteString key) {

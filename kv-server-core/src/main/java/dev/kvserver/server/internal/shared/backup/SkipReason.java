@@ -11,6 +11,9 @@ public enum SkipReason {
 	/** The key belongs to a counter, which would issue the same ids again. */
 	COUNTER("counter"),
 
+	/** The key belongs to a web session, whose logout must not be undone. */
+	SESSION("session"),
+
 	/** The key is now attached to a different lease, which a client may be renewing. */
 	HELD("held by a client"),
 

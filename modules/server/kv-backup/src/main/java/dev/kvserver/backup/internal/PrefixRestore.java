@@ -21,7 +21,6 @@ import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
-import dev.kvserver.api.internal.Marker;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -32,6 +31,7 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.internal.access.KvSnapshotFiles;
 import dev.kvserver.server.internal.shared.backup.RestoreRule;
+import dev.kvserver.server.internal.shared.backup.SessionKey;
 import dev.kvserver.server.internal.shared.backup.SkipReason;
 
 /**
@@ -59,7 +59,7 @@ final class PrefixRestore {
 
 	private final Map<ByteString, KeyValue> current = new HashMap<>();
 
-	private final Map<ByteString, Optional<KeyValue>> outsideMarkers = new HashMap<>();
+	private final Map<ByteString, Optional<KeyValue>> outside = new HashMap<>();
 
 	private final Map<Long, Boolean> existingLeases = new HashMap<>();
 
@@ -89,7 +89,7 @@ final class PrefixRestore {
 
 	RestoredPrefix restore(Path file, RestoredState state) {
 		KvSnapshotFiles.readKeys(file, (key) -> {
-			if (key.getKey().startsWith(this.prefix) || Marker.isPossibleAt(key.getKey())) {
+			if (key.getKey().startsWith(this.prefix) || mayProtectPrefix(key.getKey())) {
 				this.earlier.put(key.getKey(), shrink(key));
 			}
 		});
@@ -110,6 +110,12 @@ final class PrefixRestore {
 		return new RestoredPrefix(state, this.written, this.deleted, this.unchanged, this.skipped);
 	}
 
+	/** Leaves out the sessions that the prefix does not touch, to save memory. */
+	private boolean mayProtectPrefix(ByteString key) {
+		SessionKey session = SessionKey.parse(key);
+		return (session != null) ? this.prefix.startsWith(session.prefix()) : RestoreRule.protectsOthers(key);
+	}
+
 	private void readCurrent() {
 		ByteString from = this.prefix;
 		RangeResponse page;
@@ -128,21 +134,21 @@ final class PrefixRestore {
 	}
 
 	/**
-	 * Also reads markers outside the prefix, since the prefix can cover part of a counter
-	 * without covering its marker.
+	 * Also reads keys outside the prefix, since the prefix can cover only a part of a
+	 * counter or a session.
 	 */
 	private @Nullable KeyValue findCurrent(ByteString key) {
-		if (key.startsWith(this.prefix) || !Marker.isPossibleAt(key)) {
+		if (key.startsWith(this.prefix) || !RestoreRule.protectsOthers(key)) {
 			return this.current.get(key);
 		}
-		return this.outsideMarkers.computeIfAbsent(key, this::readMarker).orElse(null);
+		return this.outside.computeIfAbsent(key, this::readOutside).orElse(null);
 	}
 
-	private Optional<KeyValue> readMarker(ByteString key) {
+	private Optional<KeyValue> readOutside(ByteString key) {
 		CompletableFuture<RangeResponse> read = Futures.recover(this.store.range(Requests.range(key)),
 				EtcdError.PERMISSION_DENIED,
 				() -> CompletableFuture.completedFuture(RangeResponse.getDefaultInstance()));
-		return KvStore.await(read, TIMEOUT).getKvsList().stream().findFirst();
+		return KvStore.await(read, TIMEOUT).getKvsList().stream().findFirst().map(PrefixRestore::shrink);
 	}
 
 	private RangeRequest.Builder range(ByteString from) {
@@ -156,7 +162,8 @@ final class PrefixRestore {
 			return key;
 		}
 		byte[] hash = Hashing.sha256().hashBytes(key.getValue().asReadOnlyByteBuffer()).asBytes();
-		return key.toBuilder().setValue(ByteString.copyFrom(hash)).build();
+		byte[] header = key.getValue().substring(0, RestoreRule.HEADER_BYTES).toByteArray();
+		return key.toBuilder().setValue(ByteString.copyFrom(Bytes.concat(header, hash))).build();
 	}
 
 	private boolean leaseExists(KeyValue key) {
@@ -228,10 +235,15 @@ final class PrefixRestore {
 				|| !txn.getSuccess(0).hasRequestPut()) {
 			return succeeded;
 		}
-		// Fall back to a plain put, since the largest values leave no room for the
-		// comparison.
-		return Futures.recover(succeeded, EtcdError.REQUEST_TOO_LARGE,
-				() -> this.store.put(txn.getSuccess(0).getRequestPut()).thenApply((response) -> true));
+		return Futures.recover(succeeded, EtcdError.REQUEST_TOO_LARGE, () -> compareThenPut(txn));
+	}
+
+	/** The largest values leave no room for the comparison in the same request. */
+	private CompletableFuture<Boolean> compareThenPut(TxnRequest txn) {
+		return this.store.txn(txn.toBuilder().clearSuccess().build())
+			.thenCompose((compared) -> compared.getSucceeded()
+					? this.store.put(txn.getSuccess(0).getRequestPut()).thenApply((response) -> true)
+					: CompletableFuture.completedFuture(false));
 	}
 
 	/** Keys share leases, so a concurrent write may have granted this lease already. */

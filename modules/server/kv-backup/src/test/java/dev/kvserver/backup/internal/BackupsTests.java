@@ -143,6 +143,26 @@ class BackupsTests extends BackupFixture {
 	}
 
 	@Test
+	void aKeyThatIsChangedDuringTheRestoreOfTheLargestValueStays() {
+		KvServer server = startVerified(null);
+		String key = "a".repeat(1_000);
+		String largest = "x".repeat((3 << 19) - 1_200);
+		RestorePoint point = RestorePoints.at(archive(server, key, largest));
+		server.store().delete(key, TIMEOUT);
+		try (Backups backups = new Backups(this.location, this.options.keys(), (step, done, total) -> {
+			if (step.equals(BackupProgress.WRITING_KEYS)) {
+				put(server, key, "new");
+			}
+		})) {
+			assertThat(backups.restore(point, ByteString.copyFromUtf8("a"), server.store(), Set.of()).skipped())
+				.containsValue(SkipReason.CHANGED);
+		}
+		assertThat(get(server, key)).isEqualTo("new");
+		backups().restore(point, ByteString.copyFromUtf8("a"), server.store(), Set.of());
+		assertThat(get(server, key)).hasSameSizeAs(largest);
+	}
+
+	@Test
 	void badInputSaysWhatCanBeRestoredAndChangesNothing() throws IOException {
 		erase("bucket");
 		assertThatThrownBy(() -> backups().list()).hasMessageContaining("is not a backup location");

@@ -89,6 +89,23 @@ class InspectServiceTests {
 	}
 
 	@Test
+	void anUndoSkipsSessionsEvenIfTheCallerReadsOnlyAPartOfThem() {
+		try (InspectedServer server = open()) {
+			String hash = "pWFFJwzms769HdAStzlIZ33W";
+			List.of("web/access/", "web/data/").forEach((folder) -> server.put(folder + hash, "\1\1encrypted", 0));
+			DifferenceRequest undo = SINCE_START.toBuilder().setUndo(true).build();
+			assertThat(server.anonymous().difference(undo).getDifferencesList())
+				.extracting((each) -> each.getUndo().getSkipped())
+				.containsExactly("session", "session");
+
+			server.enableAuth(List.of(List.of("web/data/", "web/data0")));
+			assertThat(server.login("reader").difference(undo).getDifferencesList())
+				.extracting((each) -> each.getUndo().getSkipped())
+				.containsExactly("session");
+		}
+	}
+
+	@Test
 	void allMethodsNeedALoginAndLoadNeedsRoot() {
 		try (InspectedServer server = open()) {
 			server.put("a", "", 0);

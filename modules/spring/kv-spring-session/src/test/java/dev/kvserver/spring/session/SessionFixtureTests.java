@@ -3,15 +3,22 @@ package dev.kvserver.spring.session;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.call.KvTimer;
+import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.shared.backup.RestoreRule;
+import dev.kvserver.server.internal.shared.backup.SkipReason;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.testing.FormatFixtures;
@@ -47,8 +54,19 @@ class SessionFixtureTests {
 				assertThat(found.getCreationTime()).isEqualTo(NOW);
 				assertThat(found.getMaxInactiveInterval()).hasMinutes(30);
 				assertThat(sessions.findByPrincipalName("ann")).containsOnlyKeys("id");
+				assertNotRestored(server);
 			});
 		}
+	}
+
+	/** A restore must recognize the sessions of each level after their logout. */
+	private static void assertNotRestored(KvServer server) {
+		Map<ByteString, KeyValue> earlier = Maps.uniqueIndex(
+				server.store().range(Requests.prefix(Keys.of("sessions/")).build()).join().getKvsList(),
+				KeyValue::getKey);
+		RestoreRule rule = new RestoreRule(earlier::get, (key) -> null, (key) -> true, false, false);
+		assertThat(earlier.keySet()).hasSize(3)
+			.allMatch((key) -> rule.decide(key, NOW).equals(new RestoreRule.Skip(SkipReason.SESSION)));
 	}
 
 	/** An access key ends with the digest of an encrypted, and so random, value. */

@@ -7,7 +7,6 @@ import java.util.function.Predicate;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.api.internal.Marker;
 import dev.kvserver.proto.inspectpb.DifferenceRequest;
 import dev.kvserver.proto.inspectpb.DifferenceResponse;
 import dev.kvserver.proto.inspectpb.KeyDifference;
@@ -35,10 +34,10 @@ public final class UndoReader {
 	private final VisibleKeys keys;
 
 	/**
-	 * An unrestricted view for reading {@link Marker} keys. A marker must protect its
-	 * counter's keys even if the caller may not read the marker.
+	 * An unrestricted view for the keys that {@linkplain RestoreRule#protectsOthers
+	 * protect others}. They must do so even if the caller may not read them.
 	 */
-	private final VisibleKeys markers;
+	private final VisibleKeys allKeys;
 
 	private final ValueReader values;
 
@@ -47,7 +46,7 @@ public final class UndoReader {
 
 	private UndoReader(StoreView view, KeyRanges readable) {
 		this.keys = new VisibleKeys(view, readable);
-		this.markers = new VisibleKeys(view, new KeyRanges(List.of(KeyRange.all())));
+		this.allKeys = new VisibleKeys(view, new KeyRanges(List.of(KeyRange.all())));
 		this.values = view.values();
 	}
 
@@ -94,7 +93,7 @@ public final class UndoReader {
 	}
 
 	private @Nullable KeyValue get(ByteString key, long revision) {
-		VisibleKeys visible = Marker.isPossibleAt(key) ? this.markers : this.keys;
+		VisibleKeys visible = RestoreRule.protectsOthers(key) ? this.allKeys : this.keys;
 		KeyIndex index = visible.first(KeyRange.single(Bytes.of(key)), revision);
 		if (index == null) {
 			return null;
