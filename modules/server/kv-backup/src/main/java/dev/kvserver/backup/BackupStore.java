@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ObjLongConsumer;
 
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,19 @@ public interface BackupStore extends AutoCloseable {
 	 * @return the object sizes in bytes, keyed by full name
 	 */
 	Map<String, Long> list(String folder);
+
+	/**
+	 * Passes the objects that {@link #list} returns to a visitor, in any order. A year of
+	 * backups has millions of objects, so an implementation should not collect them, as
+	 * this default does.
+	 * @param folder empty for all objects, or a name that ends with a slash
+	 * @param visitor receives each full name and the size in bytes, on the calling
+	 * thread. It may read objects, and delete the one that it has received. A
+	 * {@link BackupException} that it throws ends the listing
+	 */
+	default void forEach(String folder, ObjLongConsumer<String> visitor) {
+		list(folder).forEach(visitor::accept);
+	}
 
 	/**
 	 * Lists the top-level folders, without visiting all of their objects.

@@ -20,6 +20,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.ObjLongConsumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import dev.kvserver.api.internal.DirectorySync;
@@ -38,6 +41,8 @@ import static java.util.Objects.requireNonNull;
 final class DirectoryStore implements BackupStore {
 
 	private static final String UNFINISHED = ".part";
+
+	private static final Pattern UNFINISHED_NAME = Pattern.compile("\\.\\d+\\" + UNFINISHED);
 
 	/** Syncs in small steps, so as not to delay a write-ahead log on the same disk. */
 	private static final int SYNC_BYTES = 8 << 20;
@@ -131,17 +136,22 @@ final class DirectoryStore implements BackupStore {
 	@Override
 	public Map<String, Long> list(String folder) {
 		Map<String, Long> sizes = new HashMap<>();
-		files(folder).forEach((file, attributes) -> {
-			if (!file.toString().endsWith(UNFINISHED)) {
-				sizes.put(this.root.relativize(file).toString().replace(File.separatorChar, '/'), attributes.size());
-			}
-		});
+		forEach(folder, sizes::put);
 		return sizes;
 	}
 
-	private Map<Path, BasicFileAttributes> files(String folder) {
+	@Override
+	public void forEach(String folder, ObjLongConsumer<String> visitor) {
+		walk(folder, (file, attributes) -> {
+			if (!file.toString().endsWith(UNFINISHED)) {
+				visitor.accept(this.root.relativize(file).toString().replace(File.separatorChar, '/'),
+						attributes.size());
+			}
+		});
+	}
+
+	private void walk(String folder, BiConsumer<Path, BasicFileAttributes> visitor) {
 		requireLocation();
-		Map<Path, BasicFileAttributes> files = new HashMap<>();
 		try {
 			Files.walkFileTree(this.root.resolve(folder), Set.of(FileVisitOption.FOLLOW_LINKS), 3,
 					new SimpleFileVisitor<>() {
@@ -149,7 +159,7 @@ final class DirectoryStore implements BackupStore {
 						@Override
 						public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
 							if (attributes.isRegularFile()) {
-								files.put(file, attributes);
+								visitor.accept(file, attributes);
 							}
 							return FileVisitResult.CONTINUE;
 						}
@@ -165,7 +175,6 @@ final class DirectoryStore implements BackupStore {
 					});
 			// The listing is incomplete if the volume disappeared during the walk.
 			requireLocation();
-			return files;
 		}
 		catch (IOException ex) {
 			throw failure("read", ex);
@@ -203,8 +212,8 @@ final class DirectoryStore implements BackupStore {
 
 	@Override
 	public void deleteUnfinished(Instant before) {
-		files("").forEach((file, attributes) -> {
-			if (String.valueOf(file.getFileName()).matches("\\.\\d+\\" + UNFINISHED)
+		walk("", (file, attributes) -> {
+			if (UNFINISHED_NAME.matcher(String.valueOf(file.getFileName())).matches()
 					&& attributes.lastModifiedTime().toInstant().isBefore(before)) {
 				delete(this.root.relativize(file).toString());
 			}

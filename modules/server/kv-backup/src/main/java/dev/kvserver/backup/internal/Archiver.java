@@ -194,6 +194,24 @@ final class Archiver {
 		run(true);
 	}
 
+	/**
+	 * Whether this member's timeline began with a restore, and its parent has all writes
+	 * of clients.
+	 */
+	boolean isUnused(String timeline) {
+		Manifest own = this.current;
+		EpochHistory history = this.source.history();
+		if (own == null || !own.name().equals(timeline) || history == null || !history.isUnused()
+				|| history.id() != own.history().id()) {
+			return false;
+		}
+		// Only an unused store waits for a round, since it loses nothing by that.
+		synchronized (this) {
+			Manifest parent = this.known.get(own.origin().parent());
+			return parent == null || !parent.history().lacksClientWritesOf(history);
+		}
+	}
+
 	private EpochHistory history() {
 		return requireNonNull(this.source.history());
 	}

@@ -64,9 +64,6 @@ final class BackupChain {
 	 */
 	private @Nullable TimedPosition next;
 
-	/** The states of the downloaded segments. */
-	private final List<TimedPosition> positions = new ArrayList<>();
-
 	private long contentBytes;
 
 	/** The highest format level in the manifest and the segments. */
@@ -117,7 +114,7 @@ final class BackupChain {
 			chain.downloadSegments(point);
 			return chain;
 		}
-		List<TimelineSummary.Range> ranges = timeline.summary().ranges();
+		List<TimelineSummary.Range> ranges = timeline.ranges();
 		throw (damage != null)
 				? BackupException.damaged(damage.getMessage() + ", and there is no other snapshot for " + point)
 				: BackupException.invalid("The timeline %s does not have %s. It has %s".formatted(timeline.name(),
@@ -171,22 +168,23 @@ final class BackupChain {
 	}
 
 	private void downloadSegments(RestorePoint point) throws IOException {
-		List<BackupObject> needed = new ArrayList<>();
-		for (BackupObject segment : this.timeline.segmentsAfter(this.snapshot)) {
-			needed.add(segment);
-			if (isAfter(segment.end(), point) && (point.time() == null || !isFuture(segment.end().time()))) {
+		List<Segments.Sized> needed = new ArrayList<>();
+		for (Segments.Sized each : this.repository.patience()
+			.retry((attempt) -> this.timeline.segments().after(this.snapshot.index(), searchEnd(point)))) {
+			needed.add(each);
+			if (isCertainlyAfter(each.segment(), point)) {
 				break;
 			}
 		}
-		long totalBytes = needed.stream().mapToLong(this.timeline::sizeBytes).sum();
+		long totalBytes = needed.stream().mapToLong(Segments.Sized::sizeBytes).sum();
 		long doneBytes = 0;
 		String reason = "";
 		try {
-			for (BackupObject segment : needed) {
+			for (Segments.Sized each : needed) {
 				this.progress.update("Downloading the changes", doneBytes, totalBytes);
-				add(this.repository.download(segment, this.workspace, (bytes) -> {
+				add(this.repository.download(each.segment(), this.workspace, (bytes) -> {
 				}), point);
-				doneBytes += this.timeline.sizeBytes(segment);
+				doneBytes += each.sizeBytes();
 			}
 		}
 		catch (BackupException ex) {
@@ -202,12 +200,30 @@ final class BackupChain {
 		requireComplete(point, reason);
 	}
 
+	/**
+	 * Returns the index up to which segments are selected: that of the second snapshot
+	 * after the target, so that an unused overlap at the end of the selection is far from
+	 * the target.
+	 */
+	private long searchEnd(RestorePoint point) {
+		return this.timeline.snapshots()
+			.stream()
+			.filter((each) -> each.index() >= this.snapshot.index() && isCertainlyAfter(each, point))
+			.skip(1)
+			.mapToLong(BackupObject::index)
+			.findFirst()
+			.orElse(Long.MAX_VALUE);
+	}
+
+	private static boolean isCertainlyAfter(BackupObject object, RestorePoint point) {
+		return isAfter(object.end(), point) && (point.time() == null || !isFuture(object.end().time()));
+	}
+
 	private void add(Repository.Packed segment, RestorePoint point) {
 		SegmentFormat.Header header = read(segment, (change) -> this.contentBytes += change.key().length
 				+ (long) ((change.value() != null) ? change.value().length : 0));
 		this.segments.add(segment);
 		this.formatLevel = Math.max(this.formatLevel, header.format().level());
-		this.positions.addAll(header.positions());
 		for (TimedPosition timedPosition : header.positions()) {
 			if (timedPosition.position().index() <= this.reached.position().index()) {
 				continue;
@@ -227,7 +243,7 @@ final class BackupChain {
 	 * are in order with all other timestamps. A timestamp in the future is certainly
 	 * wrong, so it casts no doubt on the others.
 	 */
-	private void requireKnownTimes(RestorePoint point) {
+	private void requireKnownTimes(RestorePoint point) throws IOException {
 		TimedPosition after = this.next;
 		StorePosition position = this.reached.position();
 		if (after != null && !after.exact() && after.position().revision() > position.revision()) {
@@ -235,17 +251,26 @@ final class BackupChain {
 					+ "so their times are not known. Use --revision")
 				.formatted(point, position.revision(), after.position().revision()));
 		}
-		List<TimedPosition> all = new ArrayList<>(this.positions);
-		all.add(new TimedPosition(new StorePosition(0, 0), Manifest.start(this.timeline.name())));
-		this.timeline.segments().forEach((segment) -> all.add(segment.end()));
-		for (TimedPosition each : all) {
-			if ((each.position().index() <= position.index())
-					? isLater(each.time(), this.reached.time()) && !isFuture(each.time())
-					: after != null && (isLater(after.time(), each.time()) || isFuture(after.time()))) {
-				throw BackupException.invalid(("%s is ambiguous: the clock of a server has jumped, so the times "
-						+ "around revision %d are not in order. Use --revision")
-					.formatted(point.time(), position.revision()));
-			}
+		requireInOrder(new TimedPosition(new StorePosition(0, 0), Manifest.start(this.timeline.name())), point);
+		for (Repository.Packed segment : this.segments) {
+			read(segment, (change) -> {
+			}).positions().forEach((each) -> requireInOrder(each, point));
+		}
+		this.repository.patience().retry((attempt) -> {
+			this.timeline.segments().forEach((segment, bytes) -> requireInOrder(segment.end(), point));
+			return true;
+		});
+	}
+
+	private void requireInOrder(TimedPosition other, RestorePoint point) {
+		TimedPosition after = this.next;
+		StorePosition position = this.reached.position();
+		if ((other.position().index() <= position.index())
+				? isLater(other.time(), this.reached.time()) && !isFuture(other.time())
+				: after != null && (isLater(after.time(), other.time()) || isFuture(after.time()))) {
+			throw BackupException.invalid(("%s is ambiguous: the clock of a server has jumped, so the times "
+					+ "around revision %d are not in order. Use --revision")
+				.formatted(point.time(), position.revision()));
 		}
 	}
 

@@ -47,6 +47,8 @@ final class BackupMaintenance {
 
 	private final Archiver archiver;
 
+	private final Retention retention;
+
 	/** The time of this member's last verification, which the manifest may not record. */
 	private volatile Instant verified = Instant.MIN;
 
@@ -70,6 +72,7 @@ final class BackupMaintenance {
 		this.repository = repository;
 		this.source = source;
 		this.archiver = archiver;
+		this.retention = new Retention(repository, archiver, options);
 	}
 
 	/**
@@ -103,7 +106,7 @@ final class BackupMaintenance {
 		}
 		if (this.retentionDue) {
 			this.retentionDue = false;
-			new Retention(this.repository, this.archiver, now(), this.options).apply(manifest);
+			this.retention.apply(manifest, now());
 		}
 	}
 
@@ -183,8 +186,11 @@ final class BackupMaintenance {
 			Repository.Packed snapshot;
 			try (BackupSource.State state = this.source.pin()) {
 				TimedPosition timedPosition = BackupObject.inMillis(new TimedPosition(state.position(), now()));
-				snapshot = this.repository.pack(new BackupObject(timeline, true, state.position().index(),
-						timedPosition, this.repository.keys().currentId(), ""), workspace, state::writeSnapshot);
+				// Ask after the state is pinned, so that the answer covers all its
+				// writes.
+				long afterIndex = this.archiver.isUnused(timeline) ? 0 : state.position().index();
+				snapshot = this.repository.pack(new BackupObject(timeline, true, afterIndex, timedPosition,
+						this.repository.keys().currentId(), ""), workspace, state::writeSnapshot);
 			}
 			this.repository.upload(snapshot);
 			return snapshot;
@@ -240,7 +246,7 @@ final class BackupMaintenance {
 			throws IOException {
 		try (Workspace workspace = Workspace.of(this.source.owner())) {
 			StateHash restored = BackupChain
-				.download(this.repository, Timeline.read(this.repository, manifest), snapshot, workspace)
+				.download(this.repository, Timeline.of(this.repository, manifest), snapshot, workspace)
 				.restore(position, position.revision(), null, workspace.newFile());
 			if (!restored.equals(live)) {
 				throw BackupException.damaged("At revision %d, the backup has %s, but this member has %s"

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * restore:
  *
  * <pre>
- *   TIMELINE/snapshots/TIME_rREVISION_INDEX-INDEX_KEY_CHECKSUM.db.zst
+ *   TIMELINE/snapshots/TIME_rREVISION_AFTER-INDEX_KEY_CHECKSUM.db.zst
  *   TIMELINE/changes/TIME_rREVISION_AFTER-INDEX_KEY_CHECKSUM.zst
  * </pre>
  *
@@ -27,14 +27,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param timeline the name of its timeline
  * @param snapshot whether it is a snapshot
- * @param afterIndex the index after which a segment begins; for a snapshot, the
- * snapshot's index
+ * @param afterIndex the index after which a segment begins. For a snapshot, its own
+ * index, or 0 if it {@linkplain #isUnused() is unused}
  * @param end the position and time of a snapshot, or of the end of a segment
  * @param keyId the id of its key
  * @param checksum the hash of its {@link #label()} and its stored bytes
  */
 record BackupObject(String timeline, boolean snapshot, long afterIndex, TimedPosition end, String keyId,
 		String checksum) {
+
+	static final String SNAPSHOTS = "/snapshots/";
+
+	static final String SEGMENTS = "/changes/";
 
 	static final Comparator<BackupObject> BY_INDEX = Comparator.comparingLong(BackupObject::index)
 		.thenComparing(BackupObject::name);
@@ -78,10 +82,18 @@ record BackupObject(String timeline, boolean snapshot, long afterIndex, TimedPos
 		return this.end.position().revision();
 	}
 
+	/**
+	 * Whether this is a snapshot of restored data without a client write that earlier
+	 * timelines lack. The name preserves that fact if the manifest is lost.
+	 */
+	boolean isUnused() {
+		return this.snapshot && this.afterIndex < index();
+	}
+
 	/** Returns the name without the checksum. */
 	String label() {
-		return this.timeline + (this.snapshot ? "/snapshots/" : "/changes/") + TIME.format(this.end.time()) + "_r"
-				+ revision() + "_" + this.afterIndex + "-" + index() + "_" + this.keyId;
+		return this.timeline + (this.snapshot ? SNAPSHOTS : SEGMENTS) + TIME.format(this.end.time()) + "_r" + revision()
+				+ "_" + this.afterIndex + "-" + index() + "_" + this.keyId;
 	}
 
 	String name() {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.DirectorySync;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
@@ -44,7 +45,7 @@ public final class Backups implements AutoCloseable {
 	 * @param progress receives the progress of each verification and restore
 	 */
 	public Backups(BackupLocation location, BackupKeys keys, BackupProgress progress) {
-		this.repository = new Repository(location, keys);
+		this.repository = new Repository(location, keys, new Patience(Clock.system(), "Trying again"));
 		this.progress = progress;
 	}
 
@@ -73,50 +74,28 @@ public final class Backups implements AutoCloseable {
 		});
 	}
 
-	private List<String> faults(Timeline timeline, Workspace workspace) throws IOException {
+	private List<String> faults(Timeline timeline, Workspace workspace) {
 		List<String> faults = new ArrayList<>();
 		if (timeline.manifest() == null) {
 			faults.add(Manifest.FOLDER + timeline.name() + " is missing or damaged");
 		}
-		List<BackupObject> objects = new ArrayList<>(timeline.snapshots());
-		if (!objects.isEmpty()) {
-			StorePosition reached = objects.get(0).end().position();
-			for (BackupObject segment : timeline.segments()) {
-				if (segment.index() > reached.index()) {
-					if (segment.afterIndex() > reached.index()) {
+		if (!timeline.snapshots().isEmpty()) {
+			StorePosition reached = timeline.snapshots().get(0).end().position();
+			for (Segments.Run run : timeline.segments().runs()) {
+				if (run.index() > reached.index()) {
+					if (run.afterIndex() > reached.index()) {
 						faults.add("The changes after revision %d are missing".formatted(reached.revision()));
 					}
-					objects.add(segment);
-					reached = segment.end().position();
+					reached = run.end().position();
 				}
 			}
-			if (timeline.manifest() != null && reached.index() < timeline.manifest().head().position().index()) {
+			Manifest manifest = timeline.manifest();
+			if (manifest != null && reached.index() < manifest.head().position().index()) {
 				faults.add("The changes after revision %d are missing".formatted(reached.revision()));
 			}
+			faults.addAll(new ObjectCheck(this.repository, timeline, workspace, this.progress).findDamage());
 		}
-		faults.addAll(damage(timeline, objects, workspace));
 		return faults;
-	}
-
-	private List<String> damage(Timeline timeline, List<BackupObject> objects, Workspace workspace) throws IOException {
-		List<String> damage = new ArrayList<>();
-		long totalBytes = objects.stream().mapToLong(timeline::sizeBytes).sum();
-		long doneBytes = 0;
-		for (BackupObject object : objects) {
-			long before = doneBytes;
-			try {
-				Files.delete(this.repository
-					.download(object, workspace,
-							(bytes) -> this.progress.update("Checking all objects", before + bytes, totalBytes))
-					.file());
-			}
-			catch (BackupException ex) {
-				Repository.requireDamage(ex);
-				damage.add(ex.getMessage());
-			}
-			doneBytes += timeline.sizeBytes(object);
-		}
-		return damage;
 	}
 
 	private String describeNewest(Timeline timeline, Workspace workspace) throws IOException {
@@ -228,7 +207,7 @@ public final class Backups implements AutoCloseable {
 			throw unsupported(ex);
 		}
 		catch (IOException ex) {
-			throw new BackupException(BackupException.Kind.INVALID, "A local file cannot be written: " + ex, ex);
+			throw Workspace.unwritable(ex);
 		}
 	}
 

@@ -144,11 +144,9 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 		TimedPosition end = requireNonNull(last.end());
 		EpochHistory unknown = EpochHistory.BLANK.then(last.name().hashCode(), end.position().revision(), 0);
 		EpochHistory history = heads().stream().map(Manifest::history).reduce(unknown, EpochHistory::replacing);
-		List<TimelineHead> earlier = last.segments().isEmpty()
+		List<TimelineHead> earlier = last.isUnused()
 				? new Catalog(this.location, this.timelines.subList(0, this.timelines.size() - 1)).owners() : List.of();
-		// A bumped revision without later changes indicates a restore, not client writes.
-		boolean unused = earlier.size() == 1
-				&& unknown.revision() - earlier.get(0).history().revision() >= EpochHistory.REVISION_MARGIN;
+		boolean unused = earlier.size() == 1;
 		if (unused && earlier.get(0).damaged()) {
 			return earlier;
 		}
@@ -242,7 +240,9 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 	BackupException refusal(String reason) {
 		List<String> lines = new ArrayList<>();
 		for (Timeline timeline : Lists.reverse(this.timelines)) {
-			timeline.summary().ranges().forEach((range) -> lines.add(range + " in the timeline " + timeline.name()));
+			if (lines.size() <= MAX_DESCRIBED) {
+				timeline.ranges().forEach((range) -> lines.add(range + " in the timeline " + timeline.name()));
+			}
 		}
 		return BackupException.invalid(lines.isEmpty() ? reason
 				: reason + ". The backups have "

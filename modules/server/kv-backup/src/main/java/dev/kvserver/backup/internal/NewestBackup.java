@@ -2,9 +2,7 @@ package dev.kvserver.backup.internal;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,14 +26,6 @@ import static java.util.Objects.requireNonNull;
 final class NewestBackup implements BackupDriver.Fetched {
 
 	private static final Logger logger = LoggerFactory.getLogger(NewestBackup.class);
-
-	/**
-	 * How long a single server waits for the location at startup. A cluster retries by
-	 * itself.
-	 */
-	private static final Duration TIMEOUT = Duration.ofMinutes(1);
-
-	private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 	private final Path file;
 
@@ -73,28 +63,15 @@ final class NewestBackup implements BackupDriver.Fetched {
 	/** See {@link BackupDriver#fetch}. */
 	static @Nullable NewestBackup fetch(BackupOptions options, BackupOwner owner) {
 		Workspace.clean(owner);
-		long begin = owner.clock().nanoTime();
-		String logged = "";
-		while (true) {
-			try (Repository repository = new Repository(options.location(), options.keys())) {
-				return fetch(repository, owner, options.readOnly());
-			}
-			catch (BackupException ex) {
-				if (ex.kind() != BackupException.Kind.UNAVAILABLE || !owner.single()
-						|| Thread.currentThread().isInterrupted()
-						|| owner.clock().nanoTime() - begin > TIMEOUT.toNanos()) {
-					throw failure(options, String.valueOf(ex.getMessage()), ex);
-				}
-				if (!logged.equals(ex.getMessage())) {
-					logged = String.valueOf(ex.getMessage());
-					logger.warn("This server has no data, and waits for its backups: {}", logged);
-				}
-			}
-			catch (IOException ex) {
-				throw failure(options, "The temporary files cannot be written: " + ex, ex);
-			}
-			LockSupport.parkNanos(PAUSE_NANOS);
-			JvmShutdown.checkStart();
+		Patience patience = new Patience(owner.clock(), "This server has no data, and waits for its backups");
+		try (Repository repository = new Repository(options.location(), options.keys(), patience)) {
+			return fetch(repository, owner, options.readOnly());
+		}
+		catch (BackupException ex) {
+			throw failure(options, String.valueOf(ex.getMessage()), ex);
+		}
+		catch (IOException ex) {
+			throw failure(options, "The temporary files cannot be written: " + ex, ex);
 		}
 	}
 
@@ -108,7 +85,9 @@ final class NewestBackup implements BackupDriver.Fetched {
 
 	private static @Nullable NewestBackup fetch(Repository repository, BackupOwner owner, boolean readOnly)
 			throws IOException {
-		Catalog catalog = new Catalog(repository);
+		// A cluster tries again by itself, and reports the reason in the meantime.
+		Catalog catalog = (owner.single() ? repository.patience() : Patience.NONE)
+			.retry((progress) -> new Catalog(repository));
 		Timeline timeline = catalog.findFor(readOnly ? null : owner);
 		if (timeline == null) {
 			logger.info("There is no backup at {}, so the store starts empty", repository.location());

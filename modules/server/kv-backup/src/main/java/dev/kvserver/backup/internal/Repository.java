@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
@@ -51,7 +52,15 @@ final class Repository implements AutoCloseable {
 
 	private final BackupKeys keys;
 
+	private final Patience patience;
+
 	Repository(BackupLocation location, BackupKeys keys) {
+		this(location, keys, Patience.NONE);
+	}
+
+	/** Creates a repository that repeats the downloads of objects. */
+	Repository(BackupLocation location, BackupKeys keys, Patience patience) {
+		this.patience = patience;
 		this.location = location;
 		this.store = location.open();
 		this.keys = keys;
@@ -67,6 +76,20 @@ final class Repository implements AutoCloseable {
 
 	BackupKeys keys() {
 		return this.keys;
+	}
+
+	Patience patience() {
+		return this.patience;
+	}
+
+	/** Visits the snapshots and segments in a folder with their sizes, in any order. */
+	void forEachObject(String folder, ObjLongConsumer<BackupObject> visitor) {
+		this.store.forEach(folder, (name, bytes) -> {
+			BackupObject object = BackupObject.parse(name);
+			if (object != null) {
+				visitor.accept(object, bytes);
+			}
+		});
 	}
 
 	/** Writes an object into a file. The checksum of the description is ignored. */
@@ -95,6 +118,11 @@ final class Repository implements AutoCloseable {
 	Packed download(BackupObject object, Workspace workspace, LongConsumer progress) throws IOException {
 		BackupEncryption.requireKey(this.keys, object);
 		Path file = workspace.newFile();
+		return this.patience.retry((attempt) -> download(object, file, workspace, attempt.andThen(progress)));
+	}
+
+	private Packed download(BackupObject object, Path file, Workspace workspace, LongConsumer progress)
+			throws IOException {
 		MessageDigest digest = digest(object);
 		try (InputStream in = this.store.get(object.name());
 				OutputStream out = new DigestOutputStream(workspace.create(file), digest)) {

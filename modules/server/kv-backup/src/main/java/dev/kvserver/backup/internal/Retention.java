@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -29,27 +28,26 @@ final class Retention {
 	/** The writer of the manifest. */
 	private final Archiver archiver;
 
-	/** The present time. */
-	private final Instant now;
-
 	/** The retention, and the interval of snapshots. */
 	private final BackupOptions options;
 
-	Retention(Repository repository, Archiver archiver, Instant now, BackupOptions options) {
+	/** The snapshot before which all segments are known to be deleted. */
+	private @Nullable BackupObject pruned;
+
+	Retention(Repository repository, Archiver archiver, BackupOptions options) {
 		this.repository = repository;
 		this.archiver = archiver;
-		this.now = now;
 		this.options = options;
 	}
 
 	/** Blocks. Only logs a warning if the location forbids deletion. */
-	void apply(Manifest own) throws IOException {
+	void apply(Manifest own, Instant now) throws IOException {
 		List<Manifest> ancestors = new ArrayList<>();
 		for (Manifest parent = parent(own); parent != null; parent = parent(parent)) {
 			ancestors.add(0, parent);
 		}
 		Duration window = this.options.retention();
-		RetentionPlan plan = RetentionPlan.of(ancestors, own, this.now, window,
+		RetentionPlan plan = RetentionPlan.of(ancestors, own, now, window,
 				Comparators.max(window, this.options.snapshotInterval()).multipliedBy(2));
 		// Update the manifest first, so that it never lists a deleted object.
 		Manifest manifest = this.archiver.update(own.name(), (each) -> each
@@ -57,32 +55,41 @@ final class Retention {
 		BackupObject first = manifest.snapshots().get(0);
 		try {
 			for (Manifest ended : plan.timelines()) {
-				delete(ended, (object) -> true);
+				// Segments are of no use without a snapshot, so they are deleted last.
+				delete(ended.name() + BackupObject.SNAPSHOTS, (object) -> true);
+				delete(ended.name() + BackupObject.SEGMENTS, (object) -> true);
 				this.repository.store().delete(Manifest.FOLDER + ended.name());
 				logger.info("Deleted the timeline {}, which has ended before the retention", ended.name());
 			}
-			int count = delete(manifest, (object) -> RetentionPlan.isObsolete(object, manifest.snapshots()));
+			Predicate<BackupObject> obsolete = (object) -> RetentionPlan.isObsolete(object, manifest.snapshots());
+			// Listing all segments takes long, so it waits until some of them have
+			// expired.
+			boolean expired = !first.equals(this.pruned);
+			long count = delete(manifest.name() + BackupObject.SNAPSHOTS, obsolete)
+					+ (expired ? delete(manifest.name() + BackupObject.SEGMENTS, obsolete) : 0);
 			if (count > 0) {
 				logger.info("Deleted {} old objects of the timeline {}, which can be restored from revision {} ({}) on",
 						count, manifest.name(), first.revision(), first.end().time());
 			}
-			this.repository.store().deleteUnfinished(first.end().time().minus(RetentionPlan.DAY));
+			if (expired) {
+				this.repository.store().deleteUnfinished(first.end().time().minus(RetentionPlan.DAY));
+				this.pruned = first;
+			}
 		}
 		catch (BackupException ex) {
 			logger.warn("Old backups were not deleted: {}", ex.getMessage());
 		}
 	}
 
-	/** Segments are of no use without a snapshot, so they are deleted last. */
-	private int delete(Manifest manifest, Predicate<BackupObject> filter) {
-		List<BackupObject> objects = Timeline.read(this.repository, manifest)
-			.objects()
-			.stream()
-			.filter(filter)
-			.sorted(Comparator.comparing((object) -> !object.snapshot()))
-			.toList();
-		objects.forEach((object) -> this.repository.store().delete(object.name()));
-		return objects.size();
+	private long delete(String folder, Predicate<BackupObject> filter) {
+		long[] count = { 0 };
+		this.repository.forEachObject(folder, (object, bytes) -> {
+			if (filter.test(object)) {
+				this.repository.store().delete(object.name());
+				count[0]++;
+			}
+		});
+		return count[0];
 	}
 
 	/**

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.google.common.collect.Comparators;
+import com.google.common.primitives.Longs;
 import dev.kvserver.backup.BackupException;
 import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.server.internal.shared.backup.BackupDriver;
@@ -31,6 +32,9 @@ final class RunningBackups implements BackupDriver.Running {
 
 	/** A backlog of this size is archived at once, before compaction can remove it. */
 	private static final long URGENT_BYTES = 8 << 20;
+
+	/** How many times longer than the last round an upload may take. */
+	private static final int ROUNDS_RESERVED = 4;
 
 	private static final Duration MAX_TICK = Duration.ofMillis(250);
 
@@ -61,6 +65,8 @@ final class RunningBackups implements BackupDriver.Running {
 	private volatile long roundTerm = -1;
 
 	private long roundNanos = System.nanoTime();
+
+	private long roundTookNanos;
 
 	private long probeNanos = System.nanoTime();
 
@@ -110,6 +116,7 @@ final class RunningBackups implements BackupDriver.Running {
 		if (retry || term != this.roundTerm || isDue(backlog(open.archiver().current()))) {
 			this.roundNanos = System.nanoTime();
 			open.archiver().run(term != 0);
+			this.roundTookNanos = System.nanoTime() - this.roundNanos;
 			this.roundTerm = term;
 		}
 		if (term != 0 && System.nanoTime() - this.probeNanos >= probeInterval().toNanos()) {
@@ -157,11 +164,17 @@ final class RunningBackups implements BackupDriver.Running {
 		return open;
 	}
 
-	/** With a backlog, starts after half the interval, to leave time for the upload. */
+	/**
+	 * Each upload adds an object and a version of the manifest, so a backlog waits as
+	 * long as the interval allows. The time that is left for the upload is a fifth of the
+	 * interval, and up to half of it if the last round was slow.
+	 */
 	private boolean isDue(BackupSource.@Nullable Backlog backlog) {
 		long passedNanos = System.nanoTime() - this.roundNanos;
 		long intervalNanos = this.options.interval().toNanos();
-		return (backlog != null) ? passedNanos >= intervalNanos / 2 || backlog.bytes() >= URGENT_BYTES
+		long uploadNanos = Longs.constrainToRange(ROUNDS_RESERVED * this.roundTookNanos, intervalNanos / 5,
+				intervalNanos / 2);
+		return (backlog != null) ? passedNanos >= intervalNanos - uploadNanos || backlog.bytes() >= URGENT_BYTES
 				: passedNanos >= intervalNanos;
 	}
 

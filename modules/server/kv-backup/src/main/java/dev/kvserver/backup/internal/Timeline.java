@@ -1,13 +1,10 @@
 package dev.kvserver.backup.internal;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -15,30 +12,35 @@ import java.util.stream.Stream;
 import dev.kvserver.server.internal.shared.backup.TimedPosition;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A timeline as it was found at the location. Immutable.
- * <p>
- * Members can upload overlapping segments, and the manifest that arrives last need not be
- * the one that reaches furthest. The segments for a restore are therefore selected
- * backward, starting with the last segment. In this example, a former leader's segment
- * 10-14 is not used:
- *
- * <pre>
- *   0-10, 10-14, 10-17, 17-20   gives   0-10, 10-17, 17-20
- * </pre>
- *
- * @param name the name
- * @param manifest the manifest, {@code null} if it is missing or damaged
- * @param sizes the objects that exist, with their sizes in bytes
- * @param snapshots the snapshots that exist or should exist, oldest first
- * @param segments the segments in order; some can be missing between them
- */
-record Timeline(String name, @Nullable Manifest manifest, Map<BackupObject, Long> sizes, List<BackupObject> snapshots,
-		List<BackupObject> segments) {
+/** A timeline as it was found at the location. Immutable. */
+final class Timeline {
 
-	/** Lists the objects of a timeline whose manifest is known. Blocks. */
-	static Timeline read(Repository repository, Manifest manifest) {
-		return of(manifest.name(), manifest, parse(repository.store().list(manifest.name() + "/")));
+	private final String name;
+
+	private final @Nullable Manifest manifest;
+
+	private final Inventory found;
+
+	private final List<BackupObject> snapshots;
+
+	private final Segments segments;
+
+	Timeline(Repository repository, String name, @Nullable Manifest manifest, Inventory found) {
+		this.name = name;
+		this.manifest = manifest;
+		this.found = found;
+		this.snapshots = Stream
+			.concat(found.snapshots().keySet().stream(),
+					(manifest != null) ? manifest.snapshots().stream() : Stream.empty())
+			.distinct()
+			.sorted(BackupObject.BY_INDEX)
+			.toList();
+		this.segments = new Segments(repository, name);
+	}
+
+	/** Returns a timeline as its manifest describes it, without a listing. */
+	static Timeline of(Repository repository, Manifest manifest) {
+		return new Timeline(repository, manifest.name(), manifest, new Inventory());
 	}
 
 	/** Reads all timelines, oldest first. Blocks. */
@@ -47,79 +49,44 @@ record Timeline(String name, @Nullable Manifest manifest, Map<BackupObject, Long
 		// objects would appear to be missing.
 		Map<String, Optional<Manifest>> manifests = new TreeMap<>();
 		repository.timelines().forEach((name) -> manifests.put(name, Optional.ofNullable(repository.read(name))));
-		Map<String, Map<BackupObject, Long>> objects = parse(repository.store().list(""));
-		objects.keySet()
+		Map<String, Inventory> found = new HashMap<>();
+		repository.forEachObject("", (object,
+				bytes) -> found.computeIfAbsent(object.timeline(), (absent) -> new Inventory()).add(object, bytes));
+		found.keySet()
 			.forEach((name) -> manifests.computeIfAbsent(name, (late) -> Optional.ofNullable(repository.read(late))));
 		return manifests.entrySet()
 			.stream()
-			.map((each) -> of(each.getKey(), each.getValue().orElse(null), objects))
+			.map((each) -> new Timeline(repository, each.getKey(), each.getValue().orElse(null),
+					found.getOrDefault(each.getKey(), new Inventory())))
 			.toList();
 	}
 
-	private static Timeline of(String name, @Nullable Manifest manifest, Map<String, Map<BackupObject, Long>> objects) {
-		Map<BackupObject, Long> sizes = objects.getOrDefault(name, Map.of());
-		List<BackupObject> snapshots = Stream
-			.concat(sizes.keySet().stream().filter(BackupObject::snapshot),
-					(manifest != null) ? manifest.snapshots().stream() : Stream.empty())
-			.distinct()
-			.sorted(BackupObject.BY_INDEX)
-			.toList();
-		List<BackupObject> segments = sizes.keySet()
-			.stream()
-			.filter((each) -> !each.snapshot())
-			.sorted(BackupObject.BY_INDEX)
-			.toList();
-		return new Timeline(name, manifest, sizes, snapshots, line(segments));
+	String name() {
+		return this.name;
 	}
 
-	private static Map<String, Map<BackupObject, Long>> parse(Map<String, Long> listing) {
-		Map<String, Map<BackupObject, Long>> objects = new HashMap<>();
-		listing.forEach((name, size) -> {
-			BackupObject object = BackupObject.parse(name);
-			if (object != null) {
-				objects.computeIfAbsent(object.timeline(), (absent) -> new HashMap<>()).put(object, size);
-			}
-		});
-		return objects;
+	/** Returns {@code null} if the manifest is missing or damaged. */
+	@Nullable Manifest manifest() {
+		return this.manifest;
 	}
 
-	private static List<BackupObject> line(List<BackupObject> all) {
-		NavigableMap<Long, BackupObject> byEnd = new TreeMap<>();
-		for (BackupObject segment : all) {
-			if (segment.afterIndex() < segment.index()) {
-				byEnd.put(segment.index(), segment);
-			}
-		}
-		Deque<BackupObject> line = new ArrayDeque<>();
-		for (var last = byEnd.lastEntry(); last != null; last = byEnd.floorEntry(last.getValue().afterIndex())) {
-			line.addFirst(last.getValue());
-		}
-		return List.copyOf(line);
+	/** Returns the snapshots that exist or should exist, oldest first. */
+	List<BackupObject> snapshots() {
+		return this.snapshots;
 	}
 
-	/** Returns the objects that exist, sorted by end index. */
-	List<BackupObject> objects() {
-		return this.sizes.keySet().stream().sorted(BackupObject.BY_INDEX).toList();
+	Segments segments() {
+		return this.segments;
 	}
 
-	/** Returns 0 for an object that is missing. */
-	long sizeBytes(BackupObject object) {
-		return this.sizes.getOrDefault(object, 0L);
+	/** Returns the size of all objects. */
+	long sizeBytes() {
+		return this.found.sizeBytes();
 	}
 
-	/**
-	 * Returns the segments that follow a snapshot, up to the first one that is missing.
-	 */
-	List<BackupObject> segmentsAfter(BackupObject snapshot) {
-		List<BackupObject> chain = new ArrayList<>();
-		long reached = snapshot.index();
-		for (BackupObject segment : this.segments) {
-			if (segment.afterIndex() <= reached && segment.index() > reached) {
-				chain.add(segment);
-				reached = segment.index();
-			}
-		}
-		return chain;
+	/** Returns 0 for a snapshot that is missing. */
+	long sizeBytes(BackupObject snapshot) {
+		return this.found.snapshots().getOrDefault(snapshot, 0L);
 	}
 
 	/**
@@ -128,31 +95,45 @@ record Timeline(String name, @Nullable Manifest manifest, Map<BackupObject, Long
 	@Nullable TimedPosition end() {
 		return Stream
 			.concat(Stream.ofNullable(this.manifest).map((each) -> each.head().end()),
-					Stream.concat(this.snapshots.stream(), this.segments.stream()).map(BackupObject::end))
+					Stream.concat(this.snapshots.stream(), Stream.ofNullable(this.found.lastSegment()))
+						.map(BackupObject::end))
 			.max(Comparator.comparingLong((each) -> each.position().index()))
 			.orElse(null);
 	}
 
-	/** Summarizes the timeline based on the names of its objects. */
-	TimelineSummary summary() {
+	/** Whether the names of the objects prove that no client has written. */
+	boolean isUnused() {
+		TimedPosition end = end();
+		return end != null && this.snapshots.stream()
+			.anyMatch((each) -> each.isUnused() && each.index() == end.position().index());
+	}
+
+	/** Returns what can be restored, based on the names of the objects. Blocks. */
+	List<TimelineSummary.Range> ranges() {
+		List<Segments.Run> runs = (this.found.segmentCount() > 0) ? this.segments.runs() : List.of();
 		List<TimelineSummary.Range> ranges = new ArrayList<>();
 		long reached = -1;
 		for (BackupObject snapshot : this.snapshots) {
-			if (this.sizes.containsKey(snapshot) && snapshot.index() > reached) {
-				List<BackupObject> chain = segmentsAfter(snapshot);
-				BackupObject last = chain.isEmpty() ? snapshot : chain.get(chain.size() - 1);
-				ranges.add(new TimelineSummary.Range(snapshot.revision(), snapshot.end().time(), last.revision(),
-						last.end().time()));
-				reached = last.index();
+			if (this.found.snapshots().containsKey(snapshot) && snapshot.index() > reached) {
+				TimedPosition last = runs.stream()
+					.filter((run) -> run.afterIndex() <= snapshot.index() && run.index() > snapshot.index())
+					.map(Segments.Run::end)
+					.findFirst()
+					.orElse(snapshot.end());
+				ranges.add(new TimelineSummary.Range(snapshot.revision(), snapshot.end().time(),
+						last.position().revision(), last.time()));
+				reached = last.position().index();
 			}
 		}
+		return ranges;
+	}
+
+	/** Summarizes the timeline based on the names of its objects. Blocks. */
+	TimelineSummary summary() {
 		Manifest.Verified verified = (this.manifest != null) ? this.manifest.verified() : null;
-		List<BackupObject> objects = objects();
-		int snapshotCount = (int) objects.stream().filter(BackupObject::snapshot).count();
 		return new TimelineSummary(this.name, (this.manifest != null) ? this.manifest.writer().clusterId() : 0,
-				(this.manifest != null) ? this.manifest.origin().parent() : "", ranges, snapshotCount,
-				objects.size() - snapshotCount, this.sizes.values().stream().mapToLong(Long::longValue).sum(),
-				objects.stream().map(BackupObject::keyId).distinct().toList(),
+				(this.manifest != null) ? this.manifest.origin().parent() : "", ranges(), this.found.snapshots().size(),
+				this.found.segmentCount(), sizeBytes(), this.found.keyIds(),
 				(verified != null) ? verified.time() : null);
 	}
 

@@ -91,6 +91,11 @@ final class Workspace implements AutoCloseable {
 		delete(this.directory);
 	}
 
+	/** Returns the failure of a command whose temporary files cannot be written. */
+	static BackupException unwritable(IOException cause) {
+		return new BackupException(BackupException.Kind.INVALID, "A local file cannot be written: " + cause, cause);
+	}
+
 	/** Deletes the leftovers of an earlier process. */
 	static void clean(BackupOwner owner) {
 		if (owner.workDirectory() != null && Files.exists(owner.workDirectory())) {

@@ -81,7 +81,8 @@ class ArchiverTests {
 		Node follower = new Node(OLD).follow().round();
 		assertThat(this.objects).isEmpty();
 		Node leader = new Node(OLD).round().reach(LATER).round();
-		assertThat(Timeline.read(this.repository, leader.own()).segments()).map(BackupObject::index)
+		assertThat(new Segments(this.repository, leader.own().name()).after(10, Long.MAX_VALUE))
+			.map((each) -> each.segment().index())
 			.containsExactly(20L);
 		assertThat(leader.own().head().bytesUntilSnapshot()).isNegative();
 		assertThat(leader.released).isEqualTo(20);

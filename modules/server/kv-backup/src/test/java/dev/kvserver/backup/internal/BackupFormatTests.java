@@ -221,7 +221,9 @@ class BackupFormatTests extends BackupFixture {
 			Timeline timeline = Timeline.readAll(repository).get(0);
 			assertThat(bucket().resolve(Manifest.FOLDER + timeline.name()))
 				.hasContent(requireNonNull(timeline.manifest()).toText());
-			for (BackupObject segment : timeline.segments()) {
+			for (BackupObject segment : objects().stream()
+				.filter((each) -> !each.snapshot() && each.timeline().equals(timeline.name()))
+				.toList()) {
 				try (InputStream in = repository.unpack(repository.download(segment, workspace, (bytes) -> {
 				}))) {
 					byte[] frozen = in.readAllBytes();

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -157,8 +156,7 @@ class CatalogTests {
 	void aRefusalListsTheTenNewestRanges() {
 		List<Timeline> timelines = new ArrayList<>();
 		for (int hour = 1; hour <= 11; hour++) {
-			BackupObject snapshot = snapshot(name(hour), 5);
-			timelines.add(new Timeline(name(hour), null, Map.of(snapshot, 1L), List.of(snapshot), List.of()));
+			timelines.add(lost(hour, 5));
 			assertThat(catalog(timelines.toArray(Timeline[]::new)).refusal("No")).hasMessageContaining(name(hour))
 				.hasMessageEndingWith((hour <= 10) ? name(1) : name(2) + "; and older ones");
 		}
@@ -175,14 +173,17 @@ class CatalogTests {
 	void aLostTimelineMayHaveWritesUnlessItOnlyShowsARestore() {
 		Timeline first = timeline(manifest(1, LATER, 0), 5);
 		long raised = 20 + EpochHistory.REVISION_MARGIN;
-		assertThat(readHeads(first, lost(2, raised))).singleElement()
+		BackupObject unused = new BackupObject(name(2), true, 0, position(raised, at(2)), BackupKeys.PLAIN, "0");
+		Timeline restored = timeline(name(2), null, List.of(unused));
+		assertThat(readHeads(first, restored)).singleElement()
 			.matches((head) -> !head.damaged() && !head.isAheadOf(LATER) && head.isAheadOf(OLD));
-		assertThat(readHeads(first, lost(2, raised - 1))).map(TimelineHead::damaged).containsExactly(true);
+		assertThat(readHeads(lost(1, 20), restored)).map(TimelineHead::name).containsExactly(name(1));
+		assertThat(readHeads(first, lost(2, raised))).map(TimelineHead::damaged).containsExactly(true);
 		BackupObject segment = new BackupObject(name(2), false, raised, position(raised + 1, at(2)), BackupKeys.PLAIN,
 				"0");
-		Timeline written = new Timeline(name(2), null, Map.of(), lost(2, raised).snapshots(), List.of(segment));
-		assertThat(readHeads(first, written)).map(TimelineHead::damaged).containsExactly(true);
-		assertThat(readHeads(lost(1, 20), lost(2, raised))).map(TimelineHead::name).containsExactly(name(1));
+		for (BackupObject later : List.of(segment, snapshot(name(2), raised + 1))) {
+			assertThat(readHeads(List.of(later), first, restored)).map(TimelineHead::damaged).containsExactly(true);
+		}
 	}
 
 	@Test
@@ -213,10 +214,14 @@ class CatalogTests {
 	}
 
 	private List<TimelineHead> readHeads(Timeline... timelines) {
+		return readHeads(List.of(), timelines);
+	}
+
+	private List<TimelineHead> readHeads(List<BackupObject> further, Timeline... timelines) {
 		NavigableMap<String, byte[]> objects = new TreeMap<>();
+		further.forEach((each) -> objects.put(each.name(), new byte[0]));
 		for (Timeline timeline : timelines) {
 			timeline.snapshots().forEach((each) -> objects.put(each.name(), new byte[0]));
-			timeline.segments().forEach((each) -> objects.put(each.name(), new byte[0]));
 			Manifest manifest = timeline.manifest();
 			if (manifest != null) {
 				objects.put(Manifest.FOLDER + manifest.name(), manifest.toText().getBytes(StandardCharsets.UTF_8));
@@ -239,13 +244,18 @@ class CatalogTests {
 	}
 
 	private static Timeline timeline(Manifest manifest, long... snapshotRevisions) {
-		return new Timeline(manifest.name(), manifest, Map.of(),
-				LongStream.of(snapshotRevisions).mapToObj((each) -> snapshot(manifest.name(), each)).toList(),
-				List.of());
+		return timeline(manifest.name(), manifest,
+				LongStream.of(snapshotRevisions).mapToObj((each) -> snapshot(manifest.name(), each)).toList());
 	}
 
 	private static Timeline lost(int hour, long revision) {
-		return new Timeline(name(hour), null, Map.of(), List.of(snapshot(name(hour), revision)), List.of());
+		return timeline(name(hour), null, List.of(snapshot(name(hour), revision)));
+	}
+
+	private static Timeline timeline(String name, @Nullable Manifest manifest, List<BackupObject> snapshots) {
+		Inventory found = new Inventory();
+		snapshots.forEach((each) -> found.add(each, 1));
+		return new Timeline(new Repository(BackupLocation.of("file:/backups"), BackupKeys.NONE), name, manifest, found);
 	}
 
 	private static BackupObject snapshot(String timeline, long revision) {

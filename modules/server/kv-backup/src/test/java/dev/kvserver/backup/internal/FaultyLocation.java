@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 import dev.kvserver.backup.BackupException;
 import dev.kvserver.backup.BackupLocation;
@@ -31,6 +33,9 @@ final class FaultyLocation implements BackupLocation {
 	/** The same after an object was written. */
 	volatile Consumer<String> afterPut = (name) -> {
 	};
+
+	/** Can replace the content of a download. */
+	volatile BiFunction<String, InputStream, InputStream> transfer = (name, content) -> content;
 
 	private final Path directory;
 
@@ -80,7 +85,8 @@ final class FaultyLocation implements BackupLocation {
 			@Override
 			public @Nullable InputStream get(String name) {
 				FaultyLocation.this.before.accept("get", name);
-				return real.get(name);
+				InputStream content = real.get(name);
+				return (content != null) ? FaultyLocation.this.transfer.apply(name, content) : null;
 			}
 
 			@Override
@@ -88,6 +94,12 @@ final class FaultyLocation implements BackupLocation {
 				FaultyLocation.this.listings.addAndGet(folder.equals(Manifest.FOLDER) ? 1 : 0);
 				FaultyLocation.this.before.accept("list", folder);
 				return real.list(folder);
+			}
+
+			@Override
+			public void forEach(String folder, ObjLongConsumer<String> visitor) {
+				FaultyLocation.this.before.accept("list", folder);
+				real.forEach(folder, visitor);
 			}
 
 			@Override

@@ -109,7 +109,11 @@ public final class SteppedBackups {
 
 	private static Choice choose(Catalog catalog, Timeline timeline, Instant now) {
 		BackupObject snapshot = timeline.snapshots().get(timeline.snapshots().size() - 1);
-		BackupObject last = timeline.segmentsAfter(snapshot).stream().reduce(snapshot, (earlier, later) -> later);
+		BackupObject last = timeline.segments()
+			.after(snapshot.index(), Long.MAX_VALUE)
+			.stream()
+			.map(Segments.Sized::segment)
+			.reduce(snapshot, (earlier, later) -> later);
 		return new Choice(timeline.name(), last.name(), catalog.safeRevision(now), catalog.successor());
 	}
 

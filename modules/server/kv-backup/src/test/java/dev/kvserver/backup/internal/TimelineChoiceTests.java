@@ -234,14 +234,46 @@ class TimelineChoiceTests extends BackupFixture {
 	@Test
 	void aDeletedManifestDoesNotHideTheNewestTimeline() throws IOException {
 		write(startVerified("blue"), "old");
-		KvServer green = restoring("green");
-		// Without a manifest, only a segment after the first snapshot shows the write.
-		awaitArchived(green);
-		write(green, "new");
+		write(restoring("green"), "new");
 		Files.delete(bucket().resolve(Manifest.FOLDER + backups().list().get(1).name()));
 		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start("blue"))
 			.withMessageContaining("manifest is missing");
 		assertThat(get(start("green"), "k")).isEqualTo("new");
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void aWriteThatIsOnlyInASnapshotCountsWithoutAManifest(boolean lease) throws IOException {
+		write(startVerified("blue"), "old");
+		Path file = newFile();
+		backups().restore(RestorePoint.LATEST, file, false);
+		try (KvServer green = start(server("green", null).restore(RestoreOptions.of(file)))) {
+			if (lease) {
+				grant(green, 1);
+			}
+			else {
+				put(green, "k", "new");
+			}
+		}
+		startVerified("green").close();
+		TimelineSummary timeline = backups().list().get(1);
+		assertThat(timeline.segments()).isZero();
+		Files.delete(bucket().resolve(Manifest.FOLDER + timeline.name()));
+		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start("blue"))
+			.withMessageContaining("manifest is missing");
+		assertThat(get(start("green"), "k")).isEqualTo(lease ? "old" : "new");
+	}
+
+	@Test
+	void writesFromBeforeARecoveryCountWithoutAManifest() throws IOException {
+		write(startVerified("blue"), "old");
+		copy("blue", "green");
+		write(start("blue"), "blue");
+		write(start(server("green", null)), "green");
+		startDiscarding(() -> server("green", this.options)).close();
+		Files.delete(bucket().resolve(Manifest.FOLDER + backups().list().get(1).name()));
+		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start("blue"))
+			.withMessageContaining("manifest is missing");
 	}
 
 	@Test

@@ -39,7 +39,9 @@ class BackupFuzzTests extends FuzzTarget {
 
 	private final Timeline timeline = backUp();
 
-	private final BackupObject segment = requireNonNull(Iterables.getLast(this.timeline.segments()));
+	private final BackupObject segment = requireNonNull(
+			Iterables.getLast(this.timeline.segments().after(this.timeline.snapshots().get(0).index(), Long.MAX_VALUE)))
+		.segment();
 
 	private final byte[] seed;
 
