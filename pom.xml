@@ -66,7 +66,7 @@
 		<bucket4j.version>8.21.0</bucket4j.version>
 		<bucket4j-lettuce.version>8.19.0</bucket4j-lettuce.version>
 		<aws-jdbc-wrapper.version>4.3.0</aws-jdbc-wrapper.version>
-		<aws-sdk.version>2.61.7</aws-sdk.version>
+		<aws-sdk.version>2.59.7</aws-sdk.version>
 		<bcrypt.version>0.10.2</bcrypt.version>
 		<blockhound.version>1.0.18.RELEASE</blockhound.version>
 		<gateway.version>5.1.1</gateway.version>

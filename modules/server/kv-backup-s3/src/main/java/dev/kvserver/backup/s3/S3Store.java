@@ -16,6 +16,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import com.google.common.base.Joiner;
@@ -41,6 +44,7 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
 
@@ -68,6 +72,12 @@ final class S3Store implements BackupStore {
 	private static final String CREDENTIALS = "Check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or "
 			+ "'kv.backup.s3.access-key' and 'secret-key', or the role of this machine";
 
+	/**
+	 * The parts of the SDK's message that repeat its providers, or differ for each
+	 * attempt and would have it logged again.
+	 */
+	private static final Pattern NOISE = Pattern.compile("(?s)^.*?\\]\\) : |, Request ID: [^,)]*");
+
 	private final S3Location location;
 
 	private final String bucket;
@@ -76,6 +86,8 @@ final class S3Store implements BackupStore {
 	private final String root;
 
 	private final S3Client client;
+
+	private final VersioningCheck versioning;
 
 	S3Store(S3Location location) {
 		this.location = location;
@@ -88,6 +100,7 @@ final class S3Store implements BackupStore {
 			throw new BackupException(BackupException.Kind.INVALID,
 					"The AWS settings of the environment are invalid: " + ex.getMessage(), ex);
 		}
+		this.versioning = new VersioningCheck(this.client, location, this.root);
 	}
 
 	private static S3Client client(S3Location location) {
@@ -131,7 +144,10 @@ final class S3Store implements BackupStore {
 			}
 			byte[] bytes = in.readAllBytes();
 			String md5 = Md5Utils.md5AsBase64(bytes);
-			this.client.putObject((put) -> put.bucket(this.bucket).key(key).contentMD5(md5), body(bytes, bytes.length));
+			PutObjectResponse stored = this.client.putObject((put) -> put.bucket(this.bucket).key(key).contentMD5(md5),
+					body(bytes, bytes.length));
+			requireTag(stored.eTag());
+			this.versioning.uploaded(stored.versionId());
 		}
 		catch (IOException | SdkException | UncheckedIOException ex) {
 			throw failure("written", ex);
@@ -152,12 +168,15 @@ final class S3Store implements BackupStore {
 							(part) -> part.bucket(this.bucket).key(key).uploadId(id).partNumber(number).contentMD5(md5),
 							body(bytes, length))
 					.eTag();
-				parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
+				parts.add(CompletedPart.builder().partNumber(number).eTag(requireTag(tag)).build());
 			}
-			this.client.completeMultipartUpload(
-					(end) -> end.bucket(this.bucket).key(key).uploadId(id).multipartUpload((all) -> all.parts(parts)));
+			// S3 sends the status before it joins the parts, so only the body shows
+			// success.
+			requireTag(this.client.completeMultipartUpload(
+					(end) -> end.bucket(this.bucket).key(key).uploadId(id).multipartUpload((all) -> all.parts(parts)))
+				.eTag());
 		}
-		catch (S3Exception ex) {
+		catch (S3Exception | IOException ex) {
 			// Abort the upload, so that its parts do not use up the bucket's quota.
 			try {
 				abort(key, id);
@@ -167,6 +186,13 @@ final class S3Store implements BackupStore {
 			}
 			throw ex;
 		}
+	}
+
+	private static String requireTag(@Nullable String tag) throws IOException {
+		if (tag == null || tag.isBlank()) {
+			throw new IOException("the response has no ETag, so it does not confirm the upload");
+		}
+		return tag;
 	}
 
 	private static RequestBody body(byte[] bytes, int length) {
@@ -193,33 +219,37 @@ final class S3Store implements BackupStore {
 
 	@Override
 	public List<String> folders() {
-		try {
-			return this.client
-				.listObjectsV2Paginator((list) -> list.bucket(this.bucket).prefix(this.root).delimiter("/"))
-				.commonPrefixes()
-				.stream()
-				.map((each) -> each.prefix().substring(this.root.length(), each.prefix().length() - 1))
-				.toList();
-		}
-		catch (SdkException | UncheckedIOException ex) {
-			throw failure("listed", ex);
-		}
+		List<String> folders = new ArrayList<>();
+		readPages("", "/", (page) -> page.commonPrefixes()
+			.forEach((each) -> folders.add(each.prefix().substring(this.root.length(), each.prefix().length() - 1))));
+		return folders;
 	}
 
 	@Override
 	public Map<String, Long> list(String folder) {
 		Map<String, Long> sizes = new HashMap<>();
+		forEach(folder, sizes::put);
+		return sizes;
+	}
+
+	@Override
+	public void forEach(String folder, ObjLongConsumer<String> visitor) {
+		readPages(folder, null, (page) -> page.contents()
+			.forEach((object) -> visitor.accept(object.key().substring(this.root.length()), object.size())));
+	}
+
+	private void readPages(String folder, @Nullable String delimiter, Consumer<ListObjectsV2Response> reader) {
 		try {
-			for (ListObjectsV2Response page : this.client
-				.listObjectsV2Paginator((list) -> list.bucket(this.bucket).prefix(this.root + folder))) {
-				// The SDK parses any web page as an empty list of objects.
-				if (page.name() == null) {
+			for (ListObjectsV2Response page : this.client.listObjectsV2Paginator(
+					(list) -> list.bucket(this.bucket).prefix(this.root + folder).delimiter(delimiter))) {
+				// The SDK parses any web page as an empty list of objects, and takes a
+				// page without a token for the last one.
+				if (page.name() == null || (Boolean.TRUE.equals(page.isTruncated())
+						&& Strings.isNullOrEmpty(page.nextContinuationToken()))) {
 					throw new IOException("the response is not one of S3. Check the endpoint");
 				}
-				page.contents()
-					.forEach((object) -> sizes.put(object.key().substring(this.root.length()), object.size()));
+				reader.accept(page);
 			}
-			return sizes;
 		}
 		catch (IOException | SdkException | UncheckedIOException ex) {
 			throw failure("listed", ex);
@@ -274,7 +304,8 @@ final class S3Store implements BackupStore {
 		}
 		else if (reason.contains("Unable to load credentials")) {
 			// This can be transient, if the credentials provider is unavailable.
-			reason = "no credentials were found. " + CREDENTIALS;
+			reason = "no credentials could be obtained. %s. The AWS SDK has tried %s".formatted(CREDENTIALS,
+					NOISE.matcher(reason).replaceAll(""));
 		}
 		return new BackupException(kind, "%s cannot be %s: %s".formatted(this.location, action, reason), cause);
 	}

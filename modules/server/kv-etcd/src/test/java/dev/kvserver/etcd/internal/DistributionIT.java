@@ -56,9 +56,11 @@ class DistributionIT {
 	/** Thousands of generated classes, which take long and lead to no further jar. */
 	private static final Pattern AWS_MESSAGE = Pattern.compile("awssdk\\.services\\.\\w+\\.(model|transform)\\.");
 
-	/** The AWS SDK loads it by reflection, for the service account of a pod. */
-	private static final String WEB_IDENTITY = "software.amazon.awssdk.services.sts.internal."
-			+ "StsWebIdentityCredentialsProviderFactory";
+	/** The AWS SDK loads these by reflection, for a pod's role and for single sign-on. */
+	private static final List<String> AWS_IDENTITIES = List.of(
+			"software.amazon.awssdk.services.sts.internal.StsWebIdentityCredentialsProviderFactory",
+			"software.amazon.awssdk.services.sso.auth.SsoProfileCredentialsProviderFactory",
+			"software.amazon.awssdk.services.ssooidc.SsoOidcProfileTokenProviderFactory");
 
 	@Test
 	@Tag("integration")
@@ -196,7 +198,8 @@ class DistributionIT {
 		Set<String> jars = new TreeSet<>();
 		Set<String> seen = new HashSet<>();
 		Deque<String> names = new ArrayDeque<>(
-				List.of(Main.class.getName(), CdsTrainingRun.class.getName(), WEB_IDENTITY, "org.postgresql.Driver"));
+				List.of(Main.class.getName(), CdsTrainingRun.class.getName(), "org.postgresql.Driver"));
+		names.addAll(AWS_IDENTITIES);
 		while (!names.isEmpty()) {
 			String name = names.pop().replace('/', '.');
 			URL file = (seen.add(name) && !AWS_MESSAGE.matcher(name).find())
