@@ -39,6 +39,8 @@ public final class HttpRoutes {
 
 	private static final Pattern METRICS = Pattern.compile("/metrics|/health|/(livez|readyz)(/.*)?");
 
+	private static final Pattern PUBLIC = Pattern.compile("/version|/health|/(livez|readyz)(/.*)?");
+
 	/** Replaced as a whole when routes are added. */
 	private volatile Table table;
 
@@ -139,8 +141,8 @@ public final class HttpRoutes {
 	}
 
 	/**
-	 * Returns the routes for monitoring: metrics and health. As in etcd,
-	 * {@link HttpAccess} does not apply to them, since scrapers use any host name.
+	 * Returns the routes for monitoring: metrics and health. As in etcd, scrapers may use
+	 * any host name, whatever {@link HttpAccess} lists.
 	 * @return a smaller table
 	 */
 	public HttpRoutes forMetrics() {
@@ -155,6 +157,15 @@ public final class HttpRoutes {
 	/** Whether a request is for the server's own web pages. */
 	boolean isPageRequest(RequestTarget target) {
 		return this.pages != null && this.pages.contains(target.routed());
+	}
+
+	/**
+	 * Whether a request is for a single route that a browser may not reach under an
+	 * unknown host name, such as the metrics or a handler of the application.
+	 */
+	boolean isHiddenFromRebinding(RequestTarget target) {
+		String path = target.routed();
+		return this.table.routes().containsKey(path) && !path.startsWith(GATEWAY) && !PUBLIC.matcher(path).matches();
 	}
 
 	/** See {@link HttpTree#checksHost}. */

@@ -63,15 +63,20 @@ public final class RequestFilter {
 	/** The response to a rejected request, {@code null} if the request is accepted. */
 	@Nullable KvHttpResponse refusal(HttpRequest head, RequestTarget target) {
 		if (!this.routes.allowsBrowsers()) {
-			return null;
+			return this.secure ? null : checkDnsRebinding(head, target);
 		}
 		KvHttpResponse refused = this.secure ? this.routes.refusal(target, this.commonName)
 				: this.access.checkHost(head);
 		if (refused == null && !this.secure) {
-			refused = this.access.checkDnsRebinding(head, this.loopback,
-					(host) -> this.routes.checksHost(target, host));
+			refused = checkDnsRebinding(head, target);
 		}
 		return (refused != null) ? refused : access(target).crossOrigin(head, this.secure);
+	}
+
+	private @Nullable KvHttpResponse checkDnsRebinding(HttpRequest head, RequestTarget target) {
+		// Scrapers use any name, also through a proxy on this machine.
+		return this.routes.isHiddenFromRebinding(target) ? this.access.checkDnsRebinding(head, false, (host) -> true)
+				: this.access.checkDnsRebinding(head, this.loopback, (host) -> this.routes.checksHost(target, host));
 	}
 
 	/** The value of {@code Access-Control-Allow-Origin}, {@code null} for none. */
