@@ -21,17 +21,4 @@
 			<artifactId>rocksdbjni</artifactId>
 		</dependency>
 	</dependencies>
-
-	<build>
-		<resources>
-			<resource>
-				<!-- The module has no code. Without a file, Maven would warn, and would make no jar of the sources. -->
-				<directory>../../..</directory>
-				<includes>
-					<include>LICENSE</include>
-				</includes>
-				<targetPath>META-INF</targetPath>
-			</resource>
-		</resources>
-	</build>
 </project>

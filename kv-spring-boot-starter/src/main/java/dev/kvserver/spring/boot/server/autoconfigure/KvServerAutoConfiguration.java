@@ -16,6 +16,7 @@ import dev.kvserver.spring.boot.server.internal.embedded.DefaultEmbeddedServer;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ManagedServer;
 import dev.kvserver.spring.boot.server.internal.options.DatabaseStarter;
 import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
+import dev.kvserver.spring.boot.server.internal.options.MemoryFallback;
 import dev.kvserver.spring.boot.server.internal.options.OptionsBeansCheck;
 import dev.kvserver.spring.boot.server.internal.options.PeerSecurity;
 import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
@@ -23,7 +24,6 @@ import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -91,6 +91,9 @@ public final class KvServerAutoConfiguration {
 			// A server that is open already checks this itself, with better advice.
 			requireLocation(options, properties, context);
 		}
+		if (!IsolationDefaults.appliesTo(context.getEnvironment())) {
+			MemoryFallback.requireDirectory(options, properties.getStore(), context);
+		}
 		if (DefaultEmbeddedServer.isPrivate(options)) {
 			check.ifAvailable(SharedStoreCheck::beforePrivateServerOpens);
 		}
@@ -121,7 +124,7 @@ public final class KvServerAutoConfiguration {
 			ConfigurableApplicationContext context) {
 		if (!IsolationDefaults.appliesTo(context.getEnvironment())) {
 			OptionsBeansCheck.requireLocation(options.store(), properties.getStore(),
-					context.getBeanNamesForType(DatabaseStarter.class, false, false).length > 0);
+					context.getBeanProvider(DatabaseStarter.class).getIfAvailable());
 			OptionsBeansCheck.requireCopies(options, context.getBean(KvClusterProperties.class),
 					context.getBean(KvBackupProperties.class));
 		}

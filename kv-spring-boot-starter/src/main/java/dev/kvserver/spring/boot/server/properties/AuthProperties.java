@@ -6,19 +6,23 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
+import dev.kvserver.spring.boot.internal.support.PathProperty;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.convert.DurationUnit;
 
 /**
  * Authentication properties of the embedded server.
  */
 public class AuthProperties {
+
+	private static final Pattern KEY_FILE = Pattern.compile("(?<=,(?:priv|pub)-key=)[^,]+");
 
 	/**
 	 * Whether clients have to authenticate, either as a declared user or as a user that
@@ -134,12 +138,17 @@ public class AuthProperties {
 
 	AuthOptions options() {
 		return OptionsMapper.of("kv.server.auth", AuthOptions.builder())
-			.set("token", this.token, (options, value) -> verified(options.token(value)))
+			.set("token", this.token, (options, value) -> verified(options.token(withPaths(value))))
 			.set("token-time-to-live", this.tokenTimeToLive, AuthOptions.Builder::tokenTimeToLive)
 			.set("bcrypt-cost", this.bcryptCost, AuthOptions.Builder::bcryptCost)
 			.get()
 			.declaration(declaration())
 			.build();
+	}
+
+	private static String withPaths(String token) {
+		return KEY_FILE.matcher(token)
+			.replaceAll((file) -> Matcher.quoteReplacement(PathProperty.parse(file.group()).toString()));
 	}
 
 	/** Reads the key files, so that an error is reported with the property. */

@@ -3,15 +3,16 @@ package dev.kvserver.spring.boot.server.internal.options;
 import java.nio.file.Path;
 
 import dev.kvserver.server.options.KeepaliveOptions;
+import dev.kvserver.server.options.KvDatabase;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.internal.support.PathProperty;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.StoreProperties;
 import dev.kvserver.spring.boot.server.properties.StoreProperties.StoreType;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.util.StringUtils;
 
@@ -41,17 +42,42 @@ public final class OptionsBeansCheck {
 	 * Fails if a bean puts the data somewhere else than the properties or the starters
 	 * ask.
 	 * @param store the options that are in force
-	 * @param databaseStarter whether the application has a {@link DatabaseStarter}
+	 * @param databaseStarter {@code null} if the application lacks that starter
 	 */
-	public static void requireLocation(StoreOptions store, StoreProperties configured, boolean databaseStarter) {
+	public static void requireLocation(StoreOptions store, StoreProperties configured,
+			@Nullable DatabaseStarter databaseStarter) {
 		String asked = unmetDemand(store, configured, databaseStarter);
 		if (asked != null) {
 			throw new InvalidPropertiesException(
 					"A bean has the KV store in " + describe(store) + ", but " + asked + ".",
-					"Check your bean of the type StoreOptions, KvServerOptions, KvServerFactory or KvServer. "
-							+ "Give it the same location, or make 'kv.server.store.type' (memory, rocksdb or jdbc) and "
-							+ "'kv.server.store.data-dir' agree with it. " + QUOTA_ONLY);
+					keepData(store, configured) + " The bean has the type StoreOptions, KvServerOptions, "
+							+ "KvServerFactory or KvServer. " + QUOTA_ONLY);
 		}
+	}
+
+	/** Says where the data is, since the other location would start an empty store. */
+	private static String keepData(StoreOptions store, StoreProperties configured) {
+		String other = configured.getDataDir();
+		Path data = store.dataDirectory();
+		boolean otherHasData = other != null && differs(other, data)
+				&& PathProperty.hasFiles(PathProperty.parse(other));
+		if (otherHasData) {
+			return (data != null && PathProperty.hasFiles(data))
+					? "Both " + data + " and " + other + " contain data. Name the one that is current in both the "
+							+ "bean and 'kv.server.store.data-dir'."
+					: "The data is in " + other + ". To keep it, give the bean that directory, or remove the bean.";
+		}
+		if (store.database() != null) {
+			return "Whatever was stored with this bean is in " + describe(store) + ". To keep it, remove the "
+					+ "property, or make it agree. In another location, the store would start empty.";
+		}
+		if (data != null && PathProperty.hasFiles(data)) {
+			return "The data is in " + data + ". To keep it, set 'kv.server.store.type=rocksdb' and "
+					+ "'kv.server.store.data-dir=" + data + "', and make 'wal-dir' agree with the bean. In another "
+					+ "location, the store would start empty.";
+		}
+		return "The bean's location has no data. Give the bean the location that is asked for, or make "
+				+ "'kv.server.store.type' (memory, rocksdb or jdbc) and 'kv.server.store.data-dir' agree with it.";
 	}
 
 	/**
@@ -80,7 +106,7 @@ public final class OptionsBeansCheck {
 	}
 
 	private static @Nullable String unmetDemand(StoreOptions store, StoreProperties configured,
-			boolean databaseStarter) {
+			@Nullable DatabaseStarter databaseStarter) {
 		StoreType type = configured.getType();
 		if (type == StoreType.MEMORY) {
 			return store.isDurable() ? "'kv.server.store.type' is 'memory'" : null;
@@ -89,8 +115,14 @@ public final class OptionsBeansCheck {
 				&& (type == StoreType.JDBC || (type == null && StringUtils.hasText(configured.getJdbc().getUrl())))) {
 			return "'kv.server.store.type' or 'kv.server.store.jdbc.url' asks for a database";
 		}
-		if (store.database() == null && type == null && databaseStarter) {
+		if (store.database() == null && type == null && databaseStarter != null) {
 			return "'kv-spring-boot-starter-jdbc' asks for a database";
+		}
+		KvDatabase database = store.database();
+		String otherDatabase = (database != null && databaseStarter != null) ? databaseStarter.contradiction(database)
+				: null;
+		if (otherDatabase != null) {
+			return otherDatabase;
 		}
 		if (differs(configured.getDataDir(), store.dataDirectory())) {
 			return "'kv.server.store.data-dir' is '" + configured.getDataDir() + "'";
@@ -106,8 +138,10 @@ public final class OptionsBeansCheck {
 	}
 
 	private static boolean differs(@Nullable String configured, @Nullable Path directory) {
-		return configured != null && (directory == null
-				|| !Path.of(configured).toAbsolutePath().normalize().equals(directory.toAbsolutePath().normalize()));
+		return configured != null && (directory == null || !PathProperty.parse(configured)
+			.toAbsolutePath()
+			.normalize()
+			.equals(directory.toAbsolutePath().normalize()));
 	}
 
 	/** Describes where the data is, such as {@code the directory /var/lib/kv}. */

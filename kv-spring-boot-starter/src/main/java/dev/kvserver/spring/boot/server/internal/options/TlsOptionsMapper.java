@@ -17,10 +17,10 @@ import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsSource;
+import dev.kvserver.spring.boot.internal.support.PathProperty;
 import dev.kvserver.spring.boot.server.properties.PeerTlsProperties;
 import dev.kvserver.spring.boot.server.properties.TlsProperties;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.context.properties.source.MutuallyExclusiveConfigurationPropertiesException;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
@@ -128,7 +128,7 @@ final class TlsOptionsMapper {
 		}
 		set("allowed-common-names", this.properties.getAllowedCommonNames(), this.options::allowedCommonNames);
 		set("allowed-hostnames", this.properties.getAllowedHostnames(), this.options::allowedHostnames);
-		set("crl", this.properties.getCrl(), (file) -> this.options.revocationList(Path.of(file)));
+		set("crl", this.properties.getCrl(), (file) -> this.options.revocationList(PathProperty.parse(file)));
 		set("plaintext-on-same-port", this.properties.isPlaintextOnSamePort(), this.options::allowPlaintext);
 		set("min-version", this.properties.getMinVersion(), this.options::minVersion);
 		set("max-version", this.properties.getMaxVersion(), this.options::maxVersion);

@@ -39,6 +39,13 @@ public final class KvIntegrationAutoConfiguration {
 	}
 
 	@Bean
+	@ConditionalOnMissingBean(name = "kvMetadataFeature")
+	static SharedFeature kvMetadataFeature() {
+		return new SharedFeature("Spring Integration's metadata",
+				(beans) -> beans.has(KvMetadataStore.class) && beans.applicationInjects(MetadataStore.class));
+	}
+
+	@Bean
 	@ConditionalOnMissingBean(name = "kvLockRegistryFeature")
 	static SharedFeature kvLockRegistryFeature() {
 		return new SharedFeature("Spring Integration's locks",

@@ -7,6 +7,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.jdbc.internal.DataSourceChoice;
+import dev.kvserver.spring.boot.jdbc.internal.DatabaseDemand;
 import dev.kvserver.spring.boot.jdbc.internal.StoreConnections;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.internal.options.DatabaseStarter;
@@ -14,7 +15,6 @@ import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
 import dev.kvserver.spring.boot.server.internal.options.StoreOptionsMapper;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import dev.kvserver.spring.boot.server.properties.StoreProperties;
-
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.annotation.RegisterReflection;
 import org.springframework.beans.factory.ObjectProvider;
@@ -63,8 +63,8 @@ public final class KvJdbcAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	DatabaseStarter kvDatabaseStarter() {
-		return new DatabaseStarter();
+	DatabaseStarter kvDatabaseStarter(KvServerProperties properties, ObjectProvider<StoreConnections> connections) {
+		return new DatabaseDemand(properties.getStore().getJdbc(), connections);
 	}
 
 }

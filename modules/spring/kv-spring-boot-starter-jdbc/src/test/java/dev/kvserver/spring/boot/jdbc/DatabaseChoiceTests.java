@@ -19,6 +19,7 @@ import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.internal.options.DatabaseStarter;
 import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
 import dev.kvserver.spring.boot.server.internal.options.StoreOptionsMapper;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
@@ -26,12 +27,12 @@ import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import dev.kvserver.spring.boot.server.properties.StoreProperties;
 import org.h2.jdbcx.JdbcConnectionPool;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -58,6 +59,8 @@ class DatabaseChoiceTests {
 
 	private static final String OWN = "jdbc:postgresql://own/kv";
 
+	private static final String DEPLOYED = "spring.main.cloud-platform=heroku";
+
 	private static final String OWN_URL = "kv.server.store.jdbc.url=" + OWN;
 
 	private final ApplicationContextRunner withoutSql = new ApplicationContextRunner()
@@ -79,6 +82,49 @@ class DatabaseChoiceTests {
 				.hasMessageContainingAll("in memory", "'kv-spring-boot-starter-jdbc' asks for a database"));
 			each.withPropertyValues("kv.server.store.type=memory").run((context) -> assertThat(context).hasNotFailed());
 		}
+	}
+
+	@Test
+	void optionsOnAnotherDatabaseFailTheStartAndSayWhereTheDataIs() {
+		StoreOptions store = StoreOptions.builder().database(JdbcDatabase.builder(pool(SHOP)).build()).build();
+		for (String property : List.of(OWN_URL, "kv.server.store.jdbc.table-prefix=shop_")) {
+			this.withSql.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class))
+				.withBean(StoreOptions.class, () -> store)
+				.withPropertyValues(property)
+				.run((context) -> assertThat(context).getFailure()
+					.rootCause()
+					.hasMessageContainingAll(property.replace("=", "' is '"), "remove the property"));
+		}
+		this.withSql.withBean(StoreOptions.class, () -> store)
+			.withPropertyValues("kv.server.store.jdbc.url=" + SHOP + "?ssl=true")
+			.run((context) -> assertThat(contradiction(context)).isNull());
+		this.withSql.withUserConfiguration(Qualified.class)
+			.withPropertyValues("kv.server.store.jdbc.url=jdbc:postgresql://ignored/kv")
+			.run((context) -> assertThat(contradiction(context)).isNull());
+	}
+
+	private static @Nullable String contradiction(ApplicationContext context) {
+		return context.getBean(DatabaseStarter.class)
+			.contradiction(requireNonNull(context.getBean(StoreOptions.class).database()));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "spring.datasource.url=jdbc:h2:./shop", "spring.datasource.url=jdbc:h2:file:/data/memo",
+			"kv.server.store.jdbc.url=jdbc:hsqldb:file:shop", "kv.server.store.jdbc.url=jdbc:derby:shop" })
+	void databaseInAFileFailsADeploymentUnlessMemoryIsChosen(String url) {
+		for (ApplicationContextRunner runner : List.of(this.withSql, this.withoutSql)) {
+			ApplicationContextRunner deployed = runner.withPropertyValues(DEPLOYED, url);
+			assertRefused(deployed, "'kv.server.store.type=memory'");
+			deployed.withPropertyValues("kv.server.store.type=memory")
+				.run((context) -> assertThat(options(context).store().isDurable()).isFalse());
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "", "jdbc:h2:mem:shop", "jdbc:h2:mem:" })
+	void databaseInMemoryMayBeDeployed(String url) {
+		this.withSql.withPropertyValues(DEPLOYED, "spring.datasource.url=" + url)
+			.run((context) -> assertThat(options(context).store().isDurable()).isFalse());
 	}
 
 	@Test

@@ -2,14 +2,24 @@ package dev.kvserver.spring.boot.internal.sharing;
 
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 import dev.kvserver.spring.boot.internal.support.AnnotatedMethods;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Inspects the beans of a context without creating them. Until a bean exists, only the
@@ -43,6 +53,41 @@ public final class DeclaredBeans {
 	}
 
 	/**
+	 * Whether one of the application's own beans has a parameter or a field of a type, or
+	 * of a provider of that type.
+	 */
+	public boolean applicationInjects(Class<?> type) {
+		return has(type) && names(Object.class).filter(this.beans::containsBeanDefinition)
+			.filter((name) -> !isFromLibrary(name))
+			.flatMap(this::injectionPoints)
+			.map(ResolvableType::forType)
+			.flatMap((point) -> Stream.of(point, point.getGeneric()))
+			.anyMatch((point) -> type.isAssignableFrom(point.toClass()));
+	}
+
+	private Stream<Type> injectionPoints(String name) {
+		List<Type> types = new ArrayList<>();
+		try {
+			creators(name).forEach((creator) -> types.addAll(List.of(creator.getGenericParameterTypes())));
+			applicationClass(name)
+				.forEach((bean) -> ReflectionUtils.doWithFields(bean, (field) -> types.add(field.getGenericType())));
+		}
+		catch (TypeNotPresentException | IllegalStateException | LinkageError ex) {
+			// The class of a library refers to an optional dependency that is absent.
+		}
+		return types.stream();
+	}
+
+	/** Returns the class that enables auto-configuration, or {@code null}. */
+	@Nullable Class<?> application() {
+		return names(Object.class).flatMap(this::applicationClass)
+			.map(ClassUtils::getUserClass)
+			.filter((type) -> AnnotatedElementUtils.hasAnnotation(type, EnableAutoConfiguration.class))
+			.findFirst()
+			.orElse(null);
+	}
+
+	/**
 	 * Whether every bean of a type takes another bean of that type as a parameter. Also
 	 * true if there are no beans of the type.
 	 */
@@ -57,6 +102,17 @@ public final class DeclaredBeans {
 		return has(type) && names(type).allMatch((name) -> creators(name).map(Executable::getDeclaringClass)
 			.anyMatch((owner) -> owner.getName().startsWith("dev.kvserver.")
 					&& owner.isAnnotationPresent(AutoConfiguration.class)));
+	}
+
+	/**
+	 * Whether an auto-configuration defines a bean. The configurations that Spring Boot
+	 * imports, and those of {@code net.devh}, lack the annotation.
+	 */
+	public boolean isFromLibrary(String name) {
+		return this.beans.containsBeanDefinition(name) && creators(name).map(Executable::getDeclaringClass)
+			.flatMap((owner) -> Stream.<Class<?>>iterate(owner, Objects::nonNull, Class::getEnclosingClass))
+			.anyMatch((owner) -> owner.isAnnotationPresent(AutoConfiguration.class)
+					|| Stream.of("org.springframework.boot.", "net.devh.boot.").anyMatch(owner.getName()::startsWith));
 	}
 
 	private Stream<String> names(Class<?> type) {

@@ -23,9 +23,10 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
- * Checks that features that need a shared store are not used with a private store. On a
- * cloud platform, declaring a {@link SharedFeature} causes startup to fail. In all other
- * cases, one warning is logged when the client reports the first use of a shared feature.
+ * Checks that features that need a shared store are not used with a private store. In a
+ * {@link Deployment}, declaring a {@link SharedFeature} causes startup to fail. In all
+ * other cases, one warning is logged when the client reports the first use of a shared
+ * feature.
  * <p>
  * The check runs when all beans exist, but before requests and jobs are accepted. By
  * then, a single server has written its data directory, and the replicas could no longer
@@ -82,8 +83,8 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 	 * @throws InvalidPropertiesException if the application must not start
 	 */
 	public void beforePrivateServerOpens() {
-		String platform = Platforms.current(this.environment);
-		if (platform == null || isStandalone() || !usesConnectionDetails()
+		String deployment = Deployment.evidence(this.factory, this.environment);
+		if (deployment == null || isStandalone() || !usesConnectionDetails()
 				|| !this.beans.isAutoConfigured(KvConnectionDetails.class)) {
 			return;
 		}
@@ -92,7 +93,7 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 		if (areLocal(Binder.get(this.environment)
 			.bind("kv.client.endpoints", Bindable.listOf(String.class))
 			.orElseGet(List::of))) {
-			reject(declaredFeatures(), platform);
+			reject(declaredFeatures(), deployment);
 		}
 	}
 
@@ -107,13 +108,13 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 		if (sharing == Sharing.SHARED) {
 			return;
 		}
-		String platform = Platforms.current(this.environment);
-		if (sharing == Sharing.SIDECAR && platform == null) {
+		if (sharing == Sharing.SIDECAR && Deployment.platform(this.environment) == null) {
 			return;
 		}
 		String declared = declaredFeatures();
-		if (sharing == Sharing.PRIVATE && platform != null) {
-			reject(declared, platform);
+		String deployment = Deployment.evidence(this.factory, this.environment);
+		if (sharing == Sharing.PRIVATE && deployment != null) {
+			reject(declared, deployment);
 		}
 		if (!declared.isEmpty()) {
 			parts.features().use(declared);
@@ -153,11 +154,10 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 			.collect(Collectors.joining(", "));
 	}
 
-	private static void reject(String features, String platform) {
+	private static void reject(String features, String deployment) {
 		if (!features.isEmpty()) {
 			throw new InvalidPropertiesException(
-					problem(features) + " It runs on the platform " + platform + ", where several instances are usual.",
-					CHOICES);
+					problem(features) + " It " + deployment + ", so a second instance can start at any time.", CHOICES);
 		}
 	}
 

@@ -25,10 +25,13 @@ import io.github.bucket4j.distributed.proxy.ProxyManager;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
@@ -39,6 +42,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.integration.metadata.ConcurrentMetadataStore;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -83,9 +87,13 @@ class SharedStoreCheckTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "DYNO=web.1", "ECS_CONTAINER_METADATA_URI_V4=http://169.254.170.2", "K_SERVICE=shop" })
-	void platformIsDetected(String variable) {
-		assertRejected(this.runner.withBean(Job.class).withPropertyValues(variable));
+	@ValueSource(classes = { LocksUser.class, CountersUser.class, LeadershipUser.class, ServicesUser.class,
+			MetadataUser.class })
+	void injectionCountsAsUse(Class<?> bean) {
+		assertRejected(this.pod.withBean(bean));
+		this.pod.withBean(bean)
+			.withPropertyValues("kv.server.mode=standalone")
+			.run((context) -> assertThat(context).hasNotFailed());
 	}
 
 	@Test
@@ -197,6 +205,25 @@ class SharedStoreCheckTests {
 
 	record RegistryUser(LockRegistry<?> locks) {
 
+	}
+
+	record LocksUser(KvLocks locks) {
+	}
+
+	record CountersUser(ObjectProvider<KvCounters> counters) {
+	}
+
+	static class LeadershipUser {
+
+		@Autowired
+		@Nullable KvLeadership leadership;
+
+	}
+
+	record ServicesUser(KvServices services) {
+	}
+
+	record MetadataUser(ConcurrentMetadataStore store) {
 	}
 
 	static class OwnClient {

@@ -4,16 +4,17 @@ import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.server.internal.options.MemoryFallback;
+import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
+import dev.kvserver.spring.boot.server.properties.JdbcStoreProperties;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
-import dev.kvserver.spring.boot.server.properties.JdbcStoreProperties;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
@@ -45,32 +46,39 @@ public final class DataSourceChoice {
 	 */
 	public StoreConnections choose(ObjectProvider<DataSource> qualified,
 			ObjectProvider<DataSource> applicationSources) {
-		DataSource source = dataSource(qualified, applicationSources);
-		if (source == null) {
-			logger.info("The KV store is in memory, since the database is embedded");
-		}
-		return new StoreConnections(source);
-	}
-
-	private @Nullable DataSource dataSource(ObjectProvider<DataSource> qualified,
-			ObjectProvider<DataSource> applicationSources) {
 		DataSource dedicated = qualified.getIfAvailable();
 		if (dedicated != null) {
-			return DataSourceBeans.isEmbedded(dedicated) ? null : dedicated;
+			return DataSourceBeans.isEmbedded(dedicated) ? inMemory(dedicated) : new StoreConnections(dedicated);
 		}
 		if (!StringUtils.hasText(this.properties.getUrl())) {
 			DataSource bean = applicationSources.getIfUnique();
 			if (bean != null) {
 				// A routing data source is rejected even if its current target is
 				// embedded.
-				return DataSourceBeans.isEmbedded(DataSourceBeans.origin(bean)) ? null
-						: new FollowingPool(bean, this.properties);
+				DataSource origin = DataSourceBeans.origin(bean);
+				return DataSourceBeans.isEmbedded(origin) ? inMemory(origin)
+						: new StoreConnections(new FollowingPool(bean, this.properties));
 			}
 			if (applicationSources.stream().findAny().isPresent()) {
 				throw DataSourceBeans.cannotFollow("there are several, and none is primary");
 			}
 		}
-		return DeclaredDataSource.pool(declared(), this.properties);
+		HikariDataSource declared = declared();
+		FollowingPool pool = DeclaredDataSource.pool(declared, this.properties);
+		return (pool != null) ? new StoreConnections(pool) : inMemory(declared);
+	}
+
+	private StoreConnections inMemory(DataSource embedded) {
+		if (DataSourceBeans.hasFiles(embedded)
+				&& !(this.context.getEnvironment() instanceof ConfigurableEnvironment environment
+						&& IsolationDefaults.appliesTo(environment))) {
+			MemoryFallback.object("it cannot use an embedded database",
+					"Use PostgreSQL, MySQL or MariaDB. Or add 'dev.kvserver:kv-spring-boot-starter-rocksdb', and set "
+							+ "'kv.server.store.type=rocksdb' and 'kv.server.store.data-dir'.",
+					this.context);
+		}
+		logger.info("The KV store is in memory, since the database is embedded");
+		return StoreConnections.NONE;
 	}
 
 	/**

@@ -29,6 +29,10 @@ public final class StoreConnections implements AutoCloseable {
 		return (this.source != null) ? builder(this.source, properties).build() : null;
 	}
 
+	boolean provide(JdbcDatabase database) {
+		return database.dataSource().equals(this.source);
+	}
+
 	static JdbcDatabase.Builder builder(DataSource source, JdbcStoreProperties properties) {
 		return OptionsMapper.of("kv.server.store.jdbc", JdbcDatabase.builder(source))
 			.set("table-prefix", properties.getTablePrefix(), JdbcDatabase.Builder::tablePrefix)

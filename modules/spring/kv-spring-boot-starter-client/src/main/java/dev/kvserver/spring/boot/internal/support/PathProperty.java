@@ -1,0 +1,81 @@
+package dev.kvserver.spring.boot.internal.support;
+
+import java.io.File;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
+import org.springframework.util.Assert;
+import org.springframework.util.ObjectUtils;
+import org.springframework.util.StringUtils;
+
+/**
+ * Reads a property that names a file or a directory, as a path or as a {@code file:} URL.
+ * The methods throw {@link IllegalArgumentException}, for {@link OptionsMapper}.
+ */
+public final class PathProperty {
+
+	private static final String FILE = "file:";
+
+	/** Matches neither a drive, nor a name such as {@code backup-10:30.db}. */
+	private static final Pattern SCHEME = Pattern.compile("(?i)[a-z][a-z0-9]+\\*?:|[a-z][a-z0-9+.-]+:/");
+
+	private PathProperty() {
+	}
+
+	/** Returns the path that a value names. */
+	public static Path parse(String value) {
+		String text = value.strip();
+		// Spring Boot binds an unresolved placeholder as literal text.
+		Assert.isTrue(!text.contains("${"), "It contains a placeholder that has no value");
+		if (!StringUtils.startsWithIgnoreCase(text, FILE)) {
+			Assert.isTrue(!SCHEME.matcher(text).lookingAt(),
+					"Expected a path or a 'file:' URL. If the colon is part of a name, put './' in front");
+			return Path.of(text);
+		}
+		String path = text.substring(FILE.length()).replaceFirst("^//(localhost)?/", "/");
+		Assert.isTrue(!path.isEmpty() && !path.startsWith("//"), "Expected a path after 'file:', such as file:/data");
+		// Unlike Path, File accepts the slash before the drive in file:///C:/data.
+		return new File(decode(path)).toPath();
+	}
+
+	/** As in Spring, a path with invalid escapes is left unchanged. */
+	private static String decode(String path) {
+		try {
+			return StringUtils.uriDecode(path, StandardCharsets.UTF_8);
+		}
+		catch (IllegalArgumentException ex) {
+			return path;
+		}
+	}
+
+	/**
+	 * Like {@link #parse}, for a directory of the store. Fails if there is data in a
+	 * folder that is literally named like the value, such as {@code ./file:/data}, since
+	 * the server would start without that data.
+	 */
+	public static Path parseStoreDirectory(String value) {
+		File literal = new File(value).getAbsoluteFile();
+		if (ObjectUtils.isEmpty(literal.list())) {
+			return parse(value);
+		}
+		String misplaced = "The data is in the folder '" + literal + "'. Stop the application, and move that folder ";
+		Path meant;
+		try {
+			meant = parse(value);
+		}
+		catch (IllegalArgumentException ex) {
+			throw new IllegalArgumentException(misplaced + "to a path that you set here. " + ex.getMessage(), ex);
+		}
+		Path target = meant.toAbsolutePath();
+		Assert.isTrue(target.toFile().equals(literal),
+				() -> misplaced + "or all its content to '" + target + "', which this value means");
+		return meant;
+	}
+
+	/** Whether a directory exists and is not empty. */
+	public static boolean hasFiles(Path directory) {
+		return !ObjectUtils.isEmpty(directory.toFile().list());
+	}
+
+}
