@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.access;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.server.internal.engine.serving.AuthRequirement;
 import dev.kvserver.server.internal.engine.serving.TlsRequirement;
 import dev.kvserver.server.internal.service.interceptor.FailedLogins;
 import dev.kvserver.server.internal.service.interceptor.RateLimit;
@@ -26,6 +27,16 @@ public final class SecurityInterceptors {
 	 */
 	public static ServerInterceptor requireTls(TlsOptions demanded) {
 		return new TlsRequirement(demanded);
+	}
+
+	/**
+	 * Returns an interceptor that rejects other processes with PERMISSION_DENIED while
+	 * the store's authentication is disabled, unless they have a trusted certificate.
+	 * @param reason what the rejected caller is told
+	 * @return the interceptor
+	 */
+	public static ServerInterceptor requireAuthentication(String reason) {
+		return new AuthRequirement(reason);
 	}
 
 	/**

@@ -42,7 +42,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @ExtendWith(OutputCaptureExtension.class)
 class DevhSecurityTests {
 
-	private static final String WARNING = "Spring Security does not guard etcd's services on net.devh's gRPC server";
+	private static final String WARNING = "serves only health, version and metrics";
 
 	private final SpringApplicationBuilder application = new SpringApplicationBuilder(Application.class)
 		.web(WebApplicationType.NONE)
@@ -50,8 +50,8 @@ class DevhSecurityTests {
 				"kv.server.grpc.expose-on-application-server=true");
 
 	@Test
-	void authenticationAloneCausesTheWarning(CapturedOutput output) {
-		assertThat(anonymousPut()).isEqualTo(Status.Code.OK);
+	void authenticationAloneLeavesTheStoreClosed(CapturedOutput output) {
+		assertThat(anonymousPut()).isEqualTo(Status.Code.PERMISSION_DENIED);
 		assertThat(output).contains(WARNING);
 	}
 

@@ -123,7 +123,7 @@ class DevhServerTests {
 		ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
 			.web(WebApplicationType.NONE)
 			.properties("grpc.server.address=127.0.0.1", "grpc.server.port=0", "kv.server.listen.enabled=false",
-					"kv.server.grpc.expose-on-application-server=true")
+					"kv.server.auth.enabled=false", "kv.server.grpc.expose-on-application-server=true")
 			.properties(properties)
 			.run();
 		this.port = context.getBean(GrpcServerProperties.class).getPort();

@@ -67,7 +67,8 @@ class OlderGrpcStarterTests {
 	@BeforeEach
 	void start() {
 		this.context = new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-			.properties("grpc.server.address=127.0.0.1", "grpc.server.port=0", "kv.server.listen.addresses=127.0.0.1:0")
+			.properties("grpc.server.address=127.0.0.1", "grpc.server.port=0", "kv.server.listen.addresses=127.0.0.1:0",
+					"kv.server.auth.enabled=false")
 			.run();
 		this.theirs = channel(this.context.getBean(Started.class).port);
 		this.ours = channel(this.context.getEnvironment().getRequiredProperty("local.kv.server.port", Integer.class));

@@ -1,6 +1,5 @@
 package dev.kvserver.security;
 
-import io.grpc.ServerInterceptor;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -12,6 +11,20 @@ import java.util.List;
 import java.util.Map;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.proto.etcdserverpb.AuthEnableRequest;
+import dev.kvserver.proto.etcdserverpb.AuthGrpc;
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.v3electionpb.ElectionGrpc;
+import dev.kvserver.proto.v3electionpb.LeaderKey;
+import dev.kvserver.proto.v3electionpb.LeaderRequest;
+import dev.kvserver.proto.v3electionpb.ProclaimRequest;
+import dev.kvserver.proto.v3lockpb.LockGrpc;
+import dev.kvserver.proto.v3lockpb.UnlockRequest;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvGuard;
+import io.grpc.ServerInterceptor;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +33,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
 import org.springframework.aop.Advisor;
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.aop.framework.autoproxy.InfrastructureAdvisorAutoProxyCreator;
@@ -43,20 +55,6 @@ import org.springframework.security.config.Customizer;
 import org.springframework.security.core.Authentication;
 import org.springframework.security.core.authority.AuthorityUtils;
 import org.springframework.security.core.context.SecurityContextHolder;
-
-import dev.kvserver.proto.etcdserverpb.AuthEnableRequest;
-import dev.kvserver.proto.etcdserverpb.AuthGrpc;
-import dev.kvserver.proto.etcdserverpb.CompactionRequest;
-import dev.kvserver.proto.etcdserverpb.KVGrpc;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.proto.v3electionpb.ElectionGrpc;
-import dev.kvserver.proto.v3electionpb.LeaderKey;
-import dev.kvserver.proto.v3electionpb.LeaderRequest;
-import dev.kvserver.proto.v3electionpb.ProclaimRequest;
-import dev.kvserver.proto.v3lockpb.LockGrpc;
-import dev.kvserver.proto.v3lockpb.UnlockRequest;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.extension.KvGuard;
 
 import static dev.kvserver.security.Applications.as;
 import static dev.kvserver.security.Applications.put;
@@ -137,7 +135,8 @@ class GuardTests {
 				"kv.server.interceptors.exclude=security")) {
 			assertThat(attempts(context, WayIn.APPLICATION_SERVER, "alice", "other"))
 				.allMatch((outcome) -> outcome.startsWith("PERMISSION_DENIED"));
-			assertThat(attempts(context, WayIn.CLIENT_PORT, "alice", "other")).containsOnly("OK");
+			assertThat(attempts(context, WayIn.CLIENT_PORT, "bob", "other"))
+				.allMatch((outcome) -> outcome.contains("has not said who may use"));
 		}
 	}
 
@@ -152,19 +151,17 @@ class GuardTests {
 		}
 	}
 
-	/** The manual names this limit, and recommends a rule for all requests. */
 	@Test
 	@Tag("integration")
-	void thatRuleLeavesLocksAndElectionsOpenIfTheInterceptorIsWrapped() {
-		try (ConfigurableApplicationContext context = Applications.start(Wrapped.class)) {
-			WayIn way = WayIn.CLIENT_PORT;
-			PutRequest put = put("name/key");
-			assertThat(way.call(context, KVGrpc.getPutMethod(), put, Map.of())).startsWith("UNAUTHENTICATED");
-			assertThat(way.call(context, KVGrpc.getPutMethod(), put, as("bob"))).isEqualTo("OK");
-			LeaderRequest read = LeaderRequest.newBuilder().setName(ByteString.copyFromUtf8("name")).build();
-			assertThat(way.call(context, ElectionGrpc.getLeaderMethod(), read, Map.of())).isEqualTo("OK");
-			UnlockRequest delete = UnlockRequest.newBuilder().setKey(put.getKey()).build();
-			assertThat(way.call(context, LockGrpc.getUnlockMethod(), delete, Map.of())).isEqualTo("OK");
+	void thatRuleHoldsIfTheInterceptorIsWrapped() {
+		try (ConfigurableApplicationContext context = Applications.start(Wrapped.class, Applications.EXPOSE)) {
+			for (WayIn way : WayIn.values()) {
+				assertThat(attempts(context, way, "alice", "other"))
+					.allMatch((outcome) -> outcome.startsWith("PERMISSION_DENIED"));
+				assertThat(attempts(context, way, "bob", "other")).containsOnly("OK");
+				assertThat(way.call(context, LockGrpc.getUnlockMethod(), UnlockRequest.getDefaultInstance(), Map.of()))
+					.startsWith("UNAUTHENTICATED");
+			}
 		}
 	}
 

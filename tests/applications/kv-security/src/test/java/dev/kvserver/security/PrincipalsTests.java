@@ -71,7 +71,7 @@ class PrincipalsTests {
 		String name = "kv.server.auth.principals[0].name=alice";
 		String user = "kv.server.auth.principals[0].user=writter";
 		Applications.start(Application.class, name, user).close();
-		assertThat(output).contains("has no effect while authentication is disabled");
+		assertThat(output).contains("which has no effect without authentication");
 		Applications
 			.start(Application.class, name, user, "kv.server.auth.enabled=true",
 					"kv.server.auth.users.root.password=other")

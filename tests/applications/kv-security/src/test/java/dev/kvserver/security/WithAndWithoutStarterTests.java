@@ -69,15 +69,15 @@ class WithAndWithoutStarterTests {
 
 	@Test
 	void webApplicationWithALogin() throws Exception {
-		assertThat(changes(OAUTH, ALL_THAT_WE_BRING)).containsExactly("client port", "anonymous put 200");
-		assertThat(this.log).content().contains("Spring Security does not guard the client port");
+		assertThat(changes(OAUTH, ALL_THAT_WE_BRING)).containsExactly("client port", "anonymous put 403");
+		assertThat(this.log).content().contains("serves only health, version and metrics");
 	}
 
 	@Test
 	void resourceServer() throws Exception {
 		assertThat(changes(NOTHING, OURS + "|" + GRPC_STARTER, sources(ObservedApplication.OwnInterceptors.class),
 				"--spring.security.oauth2.resourceserver.jwt.jwk-set-uri=http://localhost/keys"))
-			.containsExactly("client port", "anonymous put 401");
+			.containsExactly("client port", "anonymous put 403");
 	}
 
 	@Test
@@ -111,7 +111,7 @@ class WithAndWithoutStarterTests {
 				"--kv.server.interceptors.deny.methods=etcdserverpb.KV/Compact",
 				"--kv.server.interceptors.rate-limit.calls-per-second=10"))
 			.contains("serves etcdserverpb.KV", "intercepts Put", "anonymous put 403");
-		assertThat(this.log).content().contains("Spring Security does not guard the client port");
+		assertThat(this.log).content().doesNotContain("who may use");
 	}
 
 	/**

@@ -1,5 +1,6 @@
 package dev.kvserver.security;
 
+import java.util.List;
 import java.util.Map;
 
 import dev.kvserver.client.KvClient;
@@ -12,7 +13,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -42,7 +42,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("integration")
 class WithoutOwnServerTests {
 
-	private static final String WARNING = "Spring Security does not guard the client port";
+	private static final String WARNING = "serves only health, version and metrics";
+
+	private static final String OPEN = "kv.server.auth.enabled=false";
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
@@ -62,7 +64,7 @@ class WithoutOwnServerTests {
 	@ValueSource(
 			strings = { "spring.grpc.server.enabled=true", "spring.grpc.server.enabled=false", Applications.EXPOSE })
 	void resourceServerRequiresItsTokensAsSpringBootDoes(String property) {
-		try (ConfigurableApplicationContext context = Applications.start(ResourceServer.class, property)) {
+		try (ConfigurableApplicationContext context = Applications.start(ResourceServer.class, property, OPEN)) {
 			assertThat(call(context, Map.of())).startsWith("UNAUTHENTICATED");
 			assertThat(call(context, Map.of("authorization", "Bearer forged"))).startsWith("UNAUTHENTICATED");
 			assertThat(call(context, Map.of("authorization", "Bearer valid"))).isEqualTo("OK");
@@ -80,7 +82,7 @@ class WithoutOwnServerTests {
 	@Test
 	void resourceServerWithOpaqueTokensRequiresThem() {
 		String opaque = "spring.security.oauth2.resourceserver.opaquetoken.";
-		try (ConfigurableApplicationContext context = Applications.start(Unguarded.class,
+		try (ConfigurableApplicationContext context = Applications.start(Unguarded.class, OPEN,
 				opaque + "introspection-uri=http://localhost/", opaque + "client-id=a", opaque + "client-secret=b")) {
 			assertThat(call(context, Map.of())).startsWith("UNAUTHENTICATED");
 		}
@@ -88,15 +90,21 @@ class WithoutOwnServerTests {
 
 	@Test
 	void forgedTokenDoesNotReachTheApplicationsAuthenticationManager() {
-		try (ConfigurableApplicationContext context = Applications.start(OwnAuthentication.class)) {
+		try (ConfigurableApplicationContext context = Applications.start(OwnAuthentication.class, OPEN)) {
 			assertThat(call(context, Map.of("authorization", "Bearer forged"))).startsWith("UNAUTHENTICATED");
 		}
 	}
 
 	@ParameterizedTest
-	@ValueSource(classes = { TwoDecoders.class, TwoConverters.class })
-	void ambiguousResourceServerStartsWithAWarning(Class<?> application, CapturedOutput output) {
-		Applications.start(application).close();
+	@ValueSource(classes = { ResourceServer.class, TwoDecoders.class, TwoConverters.class })
+	void validTokenAloneDoesNotOpenTheStore(Class<?> application, CapturedOutput output) {
+		try (ConfigurableApplicationContext context = Applications.start(application)) {
+			for (WayIn way : List.of(WayIn.CLIENT_PORT, WayIn.GATEWAY)) {
+				assertThat(way.call(context, KVGrpc.getPutMethod(), put("a"), Map.of("authorization", "Bearer valid")))
+					.startsWith("PERMISSION_DENIED");
+				assertThat(way.call(context, KVGrpc.getPutMethod(), put("a"), Map.of())).isNotEqualTo("OK");
+			}
+		}
 		assertThat(output).contains(WARNING);
 	}
 
@@ -111,10 +119,10 @@ class WithoutOwnServerTests {
 	}
 
 	@Test
-	void openPortCausesAWarning(CapturedOutput output) {
+	void excludedInterceptorLeavesThePortClosed(CapturedOutput output) {
 		try (ConfigurableApplicationContext context = Applications.start(Basic.class,
 				"kv.server.interceptors.exclude=security")) {
-			assertThat(call(context, Map.of())).isEqualTo("OK");
+			assertThat(call(context, as("alice"))).startsWith("PERMISSION_DENIED");
 			assertThat(output).contains(WARNING);
 		}
 	}
@@ -132,8 +140,7 @@ class WithoutOwnServerTests {
 	@ValueSource(classes = { Basic.class, Unguarded.class })
 	void applicationsServerGetsTheSameWarning(Class<?> application, CapturedOutput output) {
 		Applications.start(application, Applications.EXPOSE, "kv.server.listen.enabled=false").close();
-		assertThat(output.getAll().contains("does not guard etcd's services on Spring Boot's gRPC server"))
-			.isEqualTo(application == Unguarded.class);
+		assertThat(output.getAll().contains(WARNING)).isEqualTo(application == Unguarded.class);
 	}
 
 	private static String call(ConfigurableApplicationContext context, Map<String, String> headers) {

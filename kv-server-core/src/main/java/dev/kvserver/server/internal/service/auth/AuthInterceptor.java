@@ -135,9 +135,8 @@ public final class AuthInterceptor implements ServerInterceptor {
 		if (this.auth.state().enabled()) {
 			noteLogin(this.reader.shown(call, headers));
 		}
-		return Contexts.interceptCall(
-				Context.current().withValue(CallerIdentity.CURRENT, new CallerIdentity(this::user)), call, headers,
-				next);
+		CallerIdentity caller = new CallerIdentity(this::user, () -> this.auth.state().enabled());
+		return Contexts.interceptCall(Context.current().withValue(CallerIdentity.CURRENT, caller), call, headers, next);
 	}
 
 	/** See {@link CallerIdentity#user}. */

@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.service.auth;
 
+import java.util.function.BooleanSupplier;
+
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.server.internal.store.auth.Credentials;
 import io.grpc.Context;
@@ -19,6 +21,8 @@ public final class CallerIdentity {
 
 	private final Users users;
 
+	private final BooleanSupplier authEnabled;
+
 	/**
 	 * The credentials whose permissions are checked, or {@code null} until the call has
 	 * reached the {@link AuthInterceptor}.
@@ -27,8 +31,17 @@ public final class CallerIdentity {
 
 	private volatile String principal = "";
 
-	public CallerIdentity(Users users) {
+	public CallerIdentity(Users users, BooleanSupplier authEnabled) {
 		this.users = users;
+		this.authEnabled = authEnabled;
+	}
+
+	/**
+	 * Whether the store requires its callers to log in. Blocks on a forwarding instance.
+	 * @throws EtcdException if no member responds
+	 */
+	public boolean isAuthEnabled() {
+		return this.authEnabled.getAsBoolean();
 	}
 
 	/**

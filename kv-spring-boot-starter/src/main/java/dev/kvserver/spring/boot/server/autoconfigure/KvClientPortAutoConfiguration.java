@@ -79,6 +79,9 @@ public final class KvClientPortAutoConfiguration {
 			.authenticator(chain.authenticator())
 			.starting(true)
 			.build();
+		if (properties.getListen().isEnabled()) {
+			chain.gate().report(first.interceptors());
+		}
 		Supplier<KvServerExtensions> all = () -> first.toBuilder()
 			.httpHandlers(handlers.orderedStream().toList())
 			.services(services.create(chain))

@@ -6,15 +6,16 @@ import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.spring.boot.server.internal.grpc.AccessGate;
 import dev.kvserver.spring.boot.server.internal.grpc.ApplicationServices;
 import dev.kvserver.spring.boot.server.internal.grpc.BuiltInInterceptors;
 import dev.kvserver.spring.boot.server.internal.grpc.InterceptorBeans;
 import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
+import dev.kvserver.spring.boot.server.internal.grpc.SecuredApplication;
 import dev.kvserver.spring.boot.server.internal.options.PeerSecurity;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
@@ -88,11 +89,15 @@ class KvInterceptorsConfiguration {
 		if (properties.getGrpc().getServices().isEmpty()) {
 			ApplicationServices.checkDenied(context, properties.getInterceptors(), List.of());
 		}
-		InterceptorChain chain = new InterceptorChain(beans, logins);
+		boolean secured = context.getBeanNamesForType(SecuredApplication.class, false, false).length > 0;
+		InterceptorChain chain = new InterceptorChain(beans, logins, new AccessGate(beans, options, secured));
 		chain.restrictions()
 			.forEach((name) -> PeerSecurity.requireProtection(options, "the interceptor '" + name + "'"));
 		if (chain.authenticator() != null) {
 			PeerSecurity.requireProtection(options, "the authenticator");
+		}
+		if (chain.gate().isNeeded()) {
+			PeerSecurity.requireProtection(options, "the application's Spring Security");
 		}
 		return chain;
 	}

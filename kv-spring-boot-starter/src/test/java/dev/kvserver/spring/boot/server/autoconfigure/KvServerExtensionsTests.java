@@ -50,15 +50,17 @@ class KvServerExtensionsTests {
 	@Test
 	void authenticatorIsCalled() {
 		List<String> seen = new CopyOnWriteArrayList<>();
-		this.contextRunner.withBean(KvAuthenticator.class, () -> (call, headers) -> {
-			seen.add("called");
-			return null;
-		}).run((context) -> {
-			try (GrpcClient client = new GrpcClient(context.getBean(KvServer.class).port())) {
-				client.watch("key");
-			}
-			assertThat(seen).containsExactly("called");
-		});
+		this.contextRunner.withPropertyValues("kv.server.auth.enabled=false")
+			.withBean(KvAuthenticator.class, () -> (call, headers) -> {
+				seen.add("called");
+				return null;
+			})
+			.run((context) -> {
+				try (GrpcClient client = new GrpcClient(context.getBean(KvServer.class).port())) {
+					client.watch("key");
+				}
+				assertThat(seen).containsExactly("called");
+			});
 	}
 
 	private static String get(int port, String path) throws Exception {

@@ -3,7 +3,7 @@ package dev.kvserver.spring.boot.server.internal.grpc;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.spring.boot.server.internal.ports.PortProtection;
 import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
-
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -20,6 +20,12 @@ public interface ApplicationServer {
 	 * connect to it.
 	 */
 	boolean listens();
+
+	/**
+	 * Returns the property for the server's address if the application has not chosen an
+	 * address, so that the server listens on all interfaces; otherwise {@code null}.
+	 */
+	@Nullable String unsetAddress();
 
 	/** Returns how the server's port is protected. Only called if the server listens. */
 	PortProtection protection();

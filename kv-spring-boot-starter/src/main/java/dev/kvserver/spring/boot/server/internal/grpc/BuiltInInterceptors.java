@@ -74,7 +74,7 @@ public final class BuiltInInterceptors {
 	 */
 	static @Nullable KvAuthenticator authenticator(AuthProperties properties, @Nullable KvAuthenticator own,
 			ApplicationContext context) {
-		if (own != null && !Boolean.TRUE.equals(properties.getEnabled())) {
+		if (own != null && Boolean.FALSE.equals(properties.getEnabled())) {
 			logger.warn("The KvAuthenticator does not protect the KV server while authentication is disabled: every "
 					+ "caller can then use all keys. Set 'kv.server.auth.enabled=true'");
 		}

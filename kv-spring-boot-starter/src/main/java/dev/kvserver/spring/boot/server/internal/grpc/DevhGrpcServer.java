@@ -23,13 +23,14 @@ import net.devh.boot.grpc.server.interceptor.GlobalServerInterceptorRegistry;
 import net.devh.boot.grpc.server.serverfactory.GrpcServerConfigurer;
 import net.devh.boot.grpc.server.serverfactory.GrpcServerFactory;
 import net.devh.boot.grpc.server.serverfactory.InProcessGrpcServerFactory;
-
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.ssl.pem.PemContent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.util.unit.DataSize;
 
@@ -39,6 +40,8 @@ import org.springframework.util.unit.DataSize;
  */
 @ConditionalOnClass(GrpcServerConfigurer.class)
 public final class DevhGrpcServer implements ApplicationServer {
+
+	private static final String ADDRESS = "grpc.server.address";
 
 	private static final String REMEDY = "Set 'grpc.server.security.enabled=true' with a key and a certificate. For "
 			+ "client certificates, set 'grpc.server.security.client-auth=require', and "
@@ -76,6 +79,11 @@ public final class DevhGrpcServer implements ApplicationServer {
 	public DataSize maxMessageSize() {
 		return Objects.requireNonNullElse(this.context.getBean(GrpcServerProperties.class).getMaxInboundMessageSize(),
 				GRPC_MESSAGE_SIZE);
+	}
+
+	@Override
+	public @Nullable String unsetAddress() {
+		return StringUtils.hasText(this.context.getEnvironment().getProperty(ADDRESS)) ? null : ADDRESS;
 	}
 
 	@Override

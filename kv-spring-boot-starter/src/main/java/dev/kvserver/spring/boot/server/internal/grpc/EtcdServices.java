@@ -145,6 +145,11 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 		return create(this.chain.get().interceptors(global), false).definitions();
 	}
 
+	/** See {@link InterceptorChain#hasSpringSecurity}. */
+	boolean hasSpringSecurity(boolean onSpringsServer) {
+		return this.chain.get().hasSpringSecurity(onSpringsServer);
+	}
+
 	private static ServerServiceDefinition find(String name, ServiceDefinitions services) {
 		return services.definitions()
 			.stream()
@@ -160,6 +165,7 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 		}
 		all.addAll(this.connectionChecks);
 		all.addAll(interceptors);
+		this.chain.get().gate().report(interceptors);
 		ServiceDefinitions services = ServerInternals.of(this.server)
 			.grpcServices(all, this.chain.get().authenticator(), onCallerThread);
 		this.created.add(services);

@@ -5,7 +5,9 @@ import java.util.List;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
 import dev.kvserver.spring.boot.server.internal.ports.ServedAddress;
 import dev.kvserver.spring.boot.server.internal.ports.ServedAddresses;
@@ -13,7 +15,6 @@ import io.grpc.Server;
 import io.grpc.inprocess.InProcessSocketAddress;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationContext;
@@ -62,10 +63,26 @@ public final class ExposedServices implements SmartInitializingSingleton {
 	private void prepare(ApplicationServer kind) {
 		PortOptions port = this.server.options().port();
 		kind.checkProtection(this.protection);
+		requireAddressOrLogin(kind);
 		kind.permitPings(port.keepalive());
 		if (port.maxRequestBytes() > kind.maxMessageSize().toBytes()) {
 			logger.warn("'kv.server.grpc.max-request-size' has no effect on " + kind.name()
 					+ ", whose limit for inbound messages is only " + kind.maxMessageSize());
+		}
+	}
+
+	/** Unlike the client port, these servers listen on all interfaces by default. */
+	private void requireAddressOrLogin(ApplicationServer kind) {
+		String property = kind.unsetAddress();
+		AuthDeclaration users = this.server.options().auth().declaration();
+		if (property != null && (users == null || !users.enabled()) && kind.protection().authorities().isEmpty()
+				&& !this.services.hasSpringSecurity(!(kind instanceof DevhGrpcServer))) {
+			throw new InvalidPropertiesException(
+					"'" + EtcdServices.EXPOSE
+							+ "' would open the KV store to everyone who can reach this machine, since " + kind.name()
+							+ " listens on all interfaces.",
+					"Set '" + property + "=localhost', or declare users with 'kv.server.auth.enabled=true'. If "
+							+ "something else protects the port, set '" + property + "=0.0.0.0'.");
 		}
 	}
 

@@ -4,22 +4,26 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.spring.boot.internal.sharing.DeclaredBeans;
 import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.util.Assert;
+
+import static java.util.Objects.requireNonNull;
 
 /**
  * The beans that make up the {@link InterceptorChain}. They are looked up in the same way
@@ -44,6 +48,8 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 
 	private final List<ServerInterceptor> global;
 
+	private final Map<String, ServerInterceptor> own = new LinkedHashMap<>();
+
 	private final @Nullable KvAuthenticator ownAuthenticator;
 
 	private final @Nullable KvAuthenticator authenticator;
@@ -65,6 +71,7 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 		List<String> annotated = GrpcLibraries.SPRING_GRPC
 				? List.of(context.getBeanNamesForAnnotation(GlobalServerInterceptor.class)) : List.of();
 		this.global = this.all.keySet().stream().filter(annotated::contains).map(this.all::get).toList();
+		selectable().filter(this::isChosenByApplication).forEach((name) -> this.own.put(name, this.all.get(name)));
 		this.ownAuthenticator = context.getBeanProvider(KvAuthenticator.class).getIfAvailable();
 		this.authenticator = BuiltInInterceptors.authenticator(properties.getAuth(), this.ownAuthenticator, context);
 		NameListValidator.checkBeans(context, InterceptorProperties.PREFIX + "include", this.properties.getInclude(),
@@ -100,6 +107,36 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 		ServerInterceptor bean = this.all.get(name);
 		return bean instanceof KvServerInterceptor || this.global.contains(bean)
 				|| this.properties.getInclude().contains(name) || name.equals(JWT) || name.equals(OPAQUE_TOKEN);
+	}
+
+	/**
+	 * Whether the application, and not the default of a library, has put an interceptor
+	 * in front of the store. Spring Boot's interceptor for a resource server admits any
+	 * valid token, and others only collect metrics.
+	 */
+	private boolean isChosenByApplication(String name) {
+		ServerInterceptor bean = requireNonNull(this.all.get(name));
+		return bean instanceof KvServerInterceptor || this.properties.getInclude().contains(name)
+				|| (GrpcLibraries.isSpringSecurity(bean) && !name.equals(JWT) && !name.equals(OPAQUE_TOKEN))
+				|| !(this.context.getAutowireCapableBeanFactory() instanceof ConfigurableListableBeanFactory factory
+						&& new DeclaredBeans(factory).isFromLibrary(name));
+	}
+
+	/** Returns the interceptors that the application has chosen, by name. */
+	Map<String, ServerInterceptor> own() {
+		return this.own;
+	}
+
+	boolean isOwn(ServerInterceptor bean) {
+		return this.own.containsValue(bean);
+	}
+
+	boolean hasGuard() {
+		return !this.guards.isEmpty() && !this.properties.getExclude().contains("guard");
+	}
+
+	boolean hasGrpcSecurity() {
+		return GrpcLibraries.hasGrpcSecurity(this.context);
 	}
 
 	/**
@@ -141,16 +178,22 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 	}
 
 	/**
-	 * Fails if a guard was not injected. Until a bean is created, Spring only knows its
-	 * declared type, so a guard that is declared as another type is missed.
+	 * Fails if a guard, an interceptor or an authenticator was missed. Until a bean is
+	 * created, Spring only knows its declared type.
 	 */
 	@Override
 	public void afterSingletonsInstantiated() {
-		this.context.getBeansOfType(KvGuard.class, false, false)
-			.forEach((name, guard) -> Assert.state(this.guards.contains(guard),
-					() -> "The bean '" + name
-							+ "' would not protect the KV server, since Spring does not inject it as a guard. Declare "
-							+ KvGuard.class.getName() + ", or a subtype of it, as the return type of its bean method, "
+		requireFound(KvGuard.class, "a guard", this.guards::contains);
+		requireFound(KvServerInterceptor.class, "an interceptor", this.all::containsValue);
+		requireFound(KvAuthenticator.class, "an authenticator", (bean) -> hasOwnAuthenticator());
+	}
+
+	private <T> void requireFound(Class<T> type, String role, Predicate<T> found) {
+		this.context.getBeansOfType(type, false, false)
+			.forEach((name, bean) -> Assert.state(found.test(bean),
+					() -> "The bean '" + name + "' would not protect the KV server, since Spring does not inject it as "
+							+ role + ". Declare " + type.getName()
+							+ ", or a subtype of it, as the return type of its bean method, "
 							+ "and let it be a default candidate for injection"));
 	}
 

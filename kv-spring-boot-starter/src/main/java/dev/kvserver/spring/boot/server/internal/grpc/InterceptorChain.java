@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * caller,</li>
  * <li>{@code deny}, {@code read-only}, {@code rate-limit} and {@code guard}.</li>
  * </ol>
- * The login limit wraps the second group. The exception handling wraps the second and
- * third groups. Additional guards extend the rules of Spring Security to locks and
- * elections.
+ * The {@link AccessGate} precedes the second group, and the login limit wraps it. The
+ * exception handling wraps the second and third groups. Additional guards extend the
+ * rules of Spring Security to locks and elections.
  * <p>
  * The core surrounds this chain with its own interceptors, in
  * {@code Services.interceptors}. Those before the chain let it look up the caller and the
@@ -48,18 +48,25 @@ public final class InterceptorChain {
 	 */
 	private final @Nullable KvLoginLimit logins;
 
+	private final AccessGate gate;
+
 	private final Map<String, ServerInterceptor> observers;
 
 	private final Map<String, ServerInterceptor> application;
 
 	private final Map<String, ServerInterceptor> limits;
 
-	public InterceptorChain(InterceptorBeans beans, @Nullable KvLoginLimit logins) {
+	public InterceptorChain(InterceptorBeans beans, @Nullable KvLoginLimit logins, AccessGate gate) {
 		this.beans = beans;
+		this.gate = gate;
 		this.logins = logins;
 		this.observers = beans.builtIn("observation", "audit");
 		this.application = beans.ofApplication();
 		this.limits = beans.builtIn("deny", "read-only", "rate-limit", "guard");
+	}
+
+	public AccessGate gate() {
+		return this.gate;
 	}
 
 	/** Returns the whole chain, in the order in which a call passes through it. */
@@ -95,8 +102,14 @@ public final class InterceptorChain {
 			chain.add(this.beans.hasOwnAuthenticator() ? this.logins.afterAuthenticator() : this.logins.after());
 		}
 		chain.addAll(this.limits.values());
-		concat(global, second).filter(GrpcLibraries::isSpringSecurity)
-			.forEach((security) -> chain.addAll(SecurityGuards.methodRules(security)));
+		List<ServerInterceptor> applied = concat(global, second).toList();
+		if (this.beans.hasGrpcSecurity()) {
+			chain.addAll(SecurityGuards.methodRules(applied, this.beans::isOwn));
+		}
+		ServerInterceptor closed = this.gate.before(applied);
+		if (closed != null) {
+			chain.add(0, closed);
+		}
 		// Only add the exception handling if necessary: handlers may block, so they would
 		// force an otherwise non-blocking chain off the event loop.
 		if (GrpcLibraries.SPRING_GRPC
@@ -151,7 +164,7 @@ public final class InterceptorChain {
 	 * Whether a call passes through Spring Security, in the chain or as a global
 	 * interceptor.
 	 */
-	public boolean hasSpringSecurity(boolean onSpringsServer) {
+	boolean hasSpringSecurity(boolean onSpringsServer) {
 		return concat(this.application.values(), onSpringsServer ? this.beans.global() : List.of())
 			.anyMatch(GrpcLibraries::isSpringSecurity);
 	}

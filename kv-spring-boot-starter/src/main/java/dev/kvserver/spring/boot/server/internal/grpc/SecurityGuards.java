@@ -2,11 +2,14 @@ package dev.kvserver.spring.boot.server.internal.grpc;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.extension.KvGuard;
+import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
@@ -14,7 +17,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-
+import io.grpc.Status;
 import org.springframework.grpc.server.security.GrpcSecurity;
 import org.springframework.security.access.AccessDeniedException;
 import org.springframework.security.core.Authentication;
@@ -51,51 +54,58 @@ final class SecurityGuards {
 	}
 
 	/**
-	 * Returns two interceptors. The first passes the principal to the audit log. The
-	 * second extends Spring Security's rules to all services that access keys.
+	 * Returns the interceptors that follow Spring Security's in a chain.
+	 * @param applied the application's interceptors that precede them
+	 * @param own whether an interceptor is the application's own, and so may wrap Spring
+	 * Security's
 	 */
-	static List<ServerInterceptor> methodRules(ServerInterceptor security) {
-		return List.of((KvBuiltInInterceptor) SecurityGuards::notePrincipal, new KvMethodRules(security));
-	}
-
-	private static <Q, A> ServerCall.Listener<Q> notePrincipal(ServerCall<Q, A> call, Metadata headers,
-			ServerCallHandler<Q, A> next) {
-		SecurityContext context = GrpcSecurity.SECURITY_CONTEXT_KEY.get();
-		Authentication principal = (context != null) ? context.getAuthentication() : null;
-		if (principal != null) {
-			// A JSON Web Token need not have a subject.
-			KvInterceptors.auditPrincipal(Objects.toString(principal.getName(), ""));
-		}
-		return next.startCall(call, headers);
+	static List<ServerInterceptor> methodRules(List<ServerInterceptor> applied, Predicate<ServerInterceptor> own) {
+		boolean recognized = applied.stream().filter(own).anyMatch(GrpcLibraries::isSpringSecurity);
+		List<ServerInterceptor> deciding = applied.stream()
+			.filter((each) -> GrpcLibraries.isSpringSecurity(each) || (!recognized && own.test(each)))
+			.toList();
+		return deciding.isEmpty() ? List.of() : List.of(new KvMethodRules(deciding));
 	}
 
 	/**
 	 * Locks, elections and the console can access any key, but a rule for
 	 * {@code etcdserverpb.*} does not match their methods. Their callers therefore also
 	 * need permission for the equivalent method of the KV service: Range for reads, and
-	 * Txn otherwise.
+	 * Txn otherwise. A wrapper hides the type of Spring Security's interceptor, so the
+	 * security context of a call shows whether there is one. Its principal also goes to
+	 * the audit log.
 	 */
-	private static final class KvMethodRules implements KvBuiltInInterceptor {
+	private static final class KvMethodRules implements KvServerInterceptor, KvBuiltInInterceptor {
 
-		private final ServerInterceptor security;
+		private final List<ServerInterceptor> deciding;
 
-		KvMethodRules(ServerInterceptor security) {
-			this.security = security;
+		KvMethodRules(List<ServerInterceptor> deciding) {
+			this.deciding = deciding;
+		}
+
+		@Override
+		public boolean isNonBlocking() {
+			return this.deciding.stream().noneMatch(KvServerInterceptor::mayBlock);
 		}
 
 		@Override
 		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 				ServerCallHandler<Q, A> next) {
+			SecurityContext context = GrpcSecurity.SECURITY_CONTEXT_KEY.get();
+			Authentication principal = (context != null) ? context.getAuthentication() : null;
+			if (principal != null) {
+				// A JSON Web Token need not have a subject.
+				KvInterceptors.auditPrincipal(Objects.toString(principal.getName(), ""));
+			}
 			String method = call.getMethodDescriptor().getFullMethodName();
-			if (method.startsWith("etcdserverpb.")) {
+			if (method.startsWith("etcdserverpb.")
+					|| (context == null && this.deciding.stream().noneMatch(GrpcLibraries::isSpringSecurity))) {
 				return next.startCall(call, headers);
 			}
 			return KvInterceptors.guard(withCaller((effect) -> {
 				try {
-					if (effect.isAdministrative() || effect.writes("") || effect.reads("")) {
-						authorize(call, headers, effect.isReadOnly() ? KVGrpc.getRangeMethod() : KVGrpc.getTxnMethod());
-					}
-					return true;
+					return !(effect.isAdministrative() || effect.writes("") || effect.reads("")) || admits(call,
+							headers, effect.isReadOnly() ? KVGrpc.getRangeMethod() : KVGrpc.getTxnMethod());
 				}
 				catch (AuthenticationException ex) {
 					// The console's overview omits what the caller may not see, instead
@@ -109,17 +119,38 @@ final class SecurityGuards {
 		}
 
 		/**
-		 * Throws Spring Security's exception if the caller may not call a method.
+		 * Whether each interceptor passes on a call of another method. Spring Security
+		 * throws an exception instead, and a wrapper may close the call.
 		 */
-		private <Q, A> void authorize(ServerCall<Q, A> call, Metadata headers, MethodDescriptor<?, ?> method) {
+		private <Q, A> boolean admits(ServerCall<Q, A> call, Metadata headers, MethodDescriptor<?, ?> method) {
 			ServerCall<Q, A> renamed = new SimpleForwardingServerCall<>(call) {
+
 				@Override
 				public MethodDescriptor<Q, A> getMethodDescriptor() {
 					return call.getMethodDescriptor().toBuilder().setFullMethodName(method.getFullMethodName()).build();
 				}
+
+				@Override
+				public void close(Status status, Metadata trailers) {
+					// The guard closes the real call.
+				}
+
 			};
-			this.security.interceptCall(renamed, headers, (allowed, same) -> new ServerCall.Listener<>() {
-			});
+			Metadata copy = new Metadata();
+			copy.merge(headers);
+			AtomicBoolean passed = new AtomicBoolean();
+			ServerCallHandler<Q, A> handler = (allowed, same) -> {
+				passed.set(true);
+				return new ServerCall.Listener<>() {
+				};
+			};
+			for (int i = this.deciding.size() - 1; i >= 0; i--) {
+				ServerInterceptor interceptor = this.deciding.get(i);
+				ServerCallHandler<Q, A> rest = handler;
+				handler = (each, shown) -> interceptor.interceptCall(each, shown, rest);
+			}
+			handler.startCall(renamed, copy).onCancel();
+			return passed.get();
 		}
 
 	}

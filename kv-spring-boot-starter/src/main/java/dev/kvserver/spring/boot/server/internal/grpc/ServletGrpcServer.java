@@ -7,7 +7,7 @@ import java.util.List;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.spring.boot.server.internal.ports.PortProtection;
 import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
-
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -17,12 +17,15 @@ import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.event.EventListener;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
 
 /** Spring Boot's gRPC server when it runs in a servlet container. */
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 @ConditionalOnClass(WebServerInitializedEvent.class)
 public final class ServletGrpcServer implements ApplicationServer {
+
+	private static final String ADDRESS = "server.address";
 
 	private static final String REMEDY = "Set 'spring.grpc.server.servlet.enabled=false', so that gRPC gets a port "
 			+ "of its own.";
@@ -55,6 +58,11 @@ public final class ServletGrpcServer implements ApplicationServer {
 	}
 
 	@Override
+	public @Nullable String unsetAddress() {
+		return StringUtils.hasText(this.context.getEnvironment().getProperty(ADDRESS)) ? null : ADDRESS;
+	}
+
+	@Override
 	public boolean listens() {
 		return existsIn(this.context);
 	}
@@ -83,9 +91,7 @@ public final class ServletGrpcServer implements ApplicationServer {
 	void started(WebServerInitializedEvent event) {
 		int port = event.getWebServer().getPort();
 		if (event.getApplicationContext().equals(this.context) && port > 0 && listens()) {
-			InetAddress host = Binder.get(this.context.getEnvironment())
-				.bind("server.address", InetAddress.class)
-				.orElse(null);
+			InetAddress host = Binder.get(this.context.getEnvironment()).bind(ADDRESS, InetAddress.class).orElse(null);
 			this.exposed.listening(this, this, List.of(new InetSocketAddress(host, port)));
 		}
 	}

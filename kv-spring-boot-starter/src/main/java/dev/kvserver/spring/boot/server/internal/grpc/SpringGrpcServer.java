@@ -3,12 +3,12 @@ package dev.kvserver.spring.boot.server.internal.grpc;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-import io.grpc.TlsServerCredentials.ClientAuth;
-import io.grpc.inprocess.InProcessServerBuilder;
-
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.spring.boot.server.internal.options.Authorities;
 import dev.kvserver.spring.boot.server.internal.ports.PortProtection;
+import io.grpc.TlsServerCredentials.ClientAuth;
+import io.grpc.inprocess.InProcessServerBuilder;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerProperties;
 import org.springframework.boot.ssl.SslBundle;
@@ -64,6 +64,12 @@ public final class SpringGrpcServer implements ApplicationServer {
 			.values()
 			.stream()
 			.allMatch((factory) -> inProcess.isAssignableFrom(ResolvableType.forInstance(factory)));
+	}
+
+	@Override
+	public @Nullable String unsetAddress() {
+		return (properties().getAddress() == null && properties().getNetty().getDomainSocketPath() == null)
+				? "spring.grpc.server.address" : null;
 	}
 
 	@Override

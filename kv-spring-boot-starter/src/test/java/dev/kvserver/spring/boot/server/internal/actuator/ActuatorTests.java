@@ -72,7 +72,7 @@ class ActuatorTests {
 	void start(@TempDir Path directory) {
 		this.context = new SpringApplicationBuilder(Application.class).web(WebApplicationType.SERVLET)
 			.bannerMode(Banner.Mode.OFF)
-			.run("--server.port=0", "--kv.server.listen.addresses=127.0.0.1:0",
+			.run("--server.port=0", "--kv.server.auth.enabled=false", "--kv.server.listen.addresses=127.0.0.1:0",
 					"--kv.server.store.data-dir=" + directory.resolve("data"),
 					"--management.endpoints.web.exposure.include=*", "--management.endpoint.health.show-details=always",
 					"--management.info.kv.enabled=true", "--spring.grpc.server.enabled=false");

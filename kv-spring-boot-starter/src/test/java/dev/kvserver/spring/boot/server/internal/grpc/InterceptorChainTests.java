@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvEffect;
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
 import org.springframework.beans.factory.config.BeanDefinitionCustomizer;
 import org.springframework.beans.factory.config.CustomScopeConfigurer;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
@@ -58,6 +58,7 @@ import org.springframework.grpc.server.exception.GrpcExceptionHandlerInterceptor
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The properties below {@code kv.server.interceptors}. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -165,8 +166,18 @@ class InterceptorChainTests {
 	}
 
 	@Test
+	void interceptorOrAuthenticatorOfAHiddenTypeFailsTheStart() {
+		KvAuthenticator authenticator = (call, headers) -> null;
+		for (Object bean : List.of(KvInterceptors.readOnly(), authenticator)) {
+			this.contextRunner.withBean("policy", Object.class, () -> bean)
+				.run((context) -> assertThat(context).getFailure().hasMessageContaining("'policy' would not protect"));
+		}
+	}
+
+	@Test
 	void beanHasAllItsRolesIfItsClassIsDeclared() {
 		this.contextRunner.withBean("policy", ThreeRoles.class, ThreeRoles::new)
+			.withPropertyValues("kv.server.auth.enabled=false")
 			.run((context) -> assertPutFails(context.getBean(KvServer.class),
 					"PERMISSION_DENIED: etcdserver: permission denied"));
 	}
@@ -201,7 +212,7 @@ class InterceptorChainTests {
 	}
 
 	@Test
-	void authenticatorWithoutAuthenticationIsWarnedOf(CapturedOutput output) {
+	void authenticatorWithoutAuthenticationClosesThePort(CapturedOutput output) {
 		ApplicationContextRunner runner = this.contextRunner.withBean(KvAuthenticator.class, () -> (call, headers) -> {
 			throw new IllegalArgumentException("wrong key");
 		});
@@ -210,8 +221,14 @@ class InterceptorChainTests {
 					"kv.server.auth.bcrypt-cost=4")
 			.run((context) -> assertPutFails(context.getBean(KvServer.class),
 					"UNAUTHENTICATED: etcdserver: invalid auth token"));
-		assertThat(output).doesNotContain("does not protect");
 		runner.run((context) -> {
+			try (GrpcClient client = new GrpcClient(context.getBean(KvServer.class).port())) {
+				assertThatThrownBy(() -> client.put("a", "1")).hasMessageContainingAll("PERMISSION_DENIED",
+						"kv.server.auth.enabled=true");
+			}
+		});
+		assertThat(output).doesNotContain("does not protect");
+		runner.withPropertyValues("kv.server.auth.enabled=false").run((context) -> {
 			try (GrpcClient client = new GrpcClient(context.getBean(KvServer.class).port())) {
 				client.put("a", "1");
 			}

@@ -93,6 +93,18 @@ class KvApplicationGrpcServerAutoConfigurationTests {
 	}
 
 	@Test
+	void serverWithoutAnAddressNeedsAuthentication() {
+		ApplicationContextRunner everywhere = this.contextRunner.withPropertyValues(EXPOSE,
+				"spring.grpc.server.address=");
+		everywhere.run((context) -> assertThat(context).getFailure()
+			.hasMessageContainingAll("all interfaces", "'spring.grpc.server.address=localhost'"));
+		everywhere.withPropertyValues("spring.grpc.server.address=localhost")
+			.run((context) -> assertThat(context).hasNotFailed());
+		everywhere.withPropertyValues("kv.server.auth.enabled=true", "kv.server.auth.users.root.roles=root")
+			.run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	@Test
 	void disabledServiceIsNotOffered() {
 		this.contextRunner.withPropertyValues("kv.server.lock.enabled=false").run((context) -> {
 			KvGrpcServices services = context.getBean(KvGrpcServices.class);

@@ -11,14 +11,10 @@ import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
-
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
@@ -39,7 +35,8 @@ class ServletGrpcServerTests {
 		.bannerMode(Banner.Mode.OFF)
 		.properties("server.address=127.0.0.1", "server.port=0", "server.http2.enabled=true",
 				"server.shutdown=graceful", "spring.lifecycle.timeout-per-shutdown-phase=30m",
-				"kv.server.listen.enabled=false", "kv.server.grpc.expose-on-application-server=true");
+				"kv.server.listen.enabled=false", "kv.server.auth.enabled=false",
+				"kv.server.grpc.expose-on-application-server=true");
 
 	@Test
 	void containerIsAdvertisedAndEndsAnOpenWatchWhenItStops() throws Exception {
@@ -83,14 +80,13 @@ class ServletGrpcServerTests {
 	}
 
 	@Test
-	@ExtendWith(OutputCaptureExtension.class)
-	void anonymousCallerGetsEtcdsErrorsAndTheLogWarns(CapturedOutput output) {
+	void anonymousCallerGetsEtcdsErrors() {
 		try (ConfigurableApplicationContext context = this.application.run();
 				GrpcClient client = new GrpcClient(
 						context.getEnvironment().getRequiredProperty("local.server.port", Integer.class))) {
 			assertThatThrownBy(() -> client.put("", "1"))
 				.hasMessage("INVALID_ARGUMENT: etcdserver: key is not provided");
-			assertThat(output).contains("does not guard etcd's services on the web server unless");
+
 		}
 	}
 

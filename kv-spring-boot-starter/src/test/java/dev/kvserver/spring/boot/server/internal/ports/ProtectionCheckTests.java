@@ -151,7 +151,8 @@ class ProtectionCheckTests {
 				"spring.grpc.server.servlet.enabled=true", "server.http2.enabled=true", "server.ssl.bundle=kv",
 				"server.ssl.client-auth=need");
 		assertRefused(container, "the web server", "'spring.grpc.server.servlet.enabled=false'", ALLOW);
-		container.withPropertyValues(ALLOW).run((context) -> assertThat(context).hasBean("grpcServletRegistration"));
+		container.withPropertyValues(ALLOW, "server.address=127.0.0.1")
+			.run((context) -> assertThat(context).hasBean("grpcServletRegistration"));
 	}
 
 	@Test

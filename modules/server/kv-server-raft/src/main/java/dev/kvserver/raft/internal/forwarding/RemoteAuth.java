@@ -112,9 +112,20 @@ public final class RemoteAuth {
 	private <Q, A> ServerCall.Listener<Q> attachIdentity(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
 		noteLogin(ReportedCaller.of(this.reader.shown(call, headers)));
-		return Contexts.interceptCall(
-				Context.current().withValue(CallerIdentity.CURRENT, new CallerIdentity(this::user)), call, headers,
-				next);
+		CallerIdentity caller = new CallerIdentity(this::user, this::awaitEnabled);
+		return Contexts.interceptCall(Context.current().withValue(CallerIdentity.CURRENT, caller), call, headers, next);
+	}
+
+	private boolean awaitEnabled() {
+		try {
+			return !identify(ReportedCaller.ANONYMOUS).join().isEmpty();
+		}
+		catch (CompletionException ex) {
+			if (ex.getCause() instanceof EtcdException refusal && refusal.error() == EtcdError.USER_EMPTY) {
+				return true;
+			}
+			throw EtcdError.TIMEOUT.exception();
+		}
 	}
 
 	private String user(ServerCall<?, ?> call, Metadata headers, @Nullable Credentials known) {
