@@ -3,6 +3,8 @@ package dev.kvserver.server.internal.store.auth;
 import java.security.Key;
 import java.util.function.LongSupplier;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.Hashing;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.authpb.User;
@@ -30,6 +32,18 @@ public final class JwtTokens implements TokenProvider {
 
 	private static final String PASSWORD_ID = "kvserver_password_id";
 
+	/** The total length of the tokens whose claims are kept. */
+	private static final int MAX_VERIFIED_CHARACTERS = 512 << 10;
+
+	/**
+	 * The claims of tokens with a valid signature, which takes most of the time of a
+	 * call. Their expiry and revocation are still checked for each call.
+	 */
+	private final Cache<String, JwtClaims> verified = CacheBuilder.newBuilder()
+		.maximumWeight(MAX_VERIFIED_CHARACTERS)
+		.<String, JwtClaims>weigher((token, claims) -> token.length())
+		.build();
+
 	private final JwtOptions options;
 
 	private final LongSupplier epochSeconds;
@@ -45,7 +59,11 @@ public final class JwtTokens implements TokenProvider {
 			return null;
 		}
 		try {
-			JwtClaims claims = JwtClaims.parse(this.options.algorithm().verify(this.options.keys().verifying(), token));
+			JwtClaims claims = this.verified.getIfPresent(token);
+			if (claims == null) {
+				claims = JwtClaims.parse(this.options.algorithm().verify(this.options.keys().verifying(), token));
+				this.verified.put(token, claims);
+			}
 			return isCurrent(claims) ? caller(claims, state) : null;
 		}
 		catch (JoseException | InvalidJwtException | MalformedClaimException | RuntimeException ex) {
