@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.service.watch;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
@@ -11,19 +10,15 @@ import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 
-import static java.util.Objects.requireNonNull;
-
 /**
  * Delivers history to watchers that are behind. Streams are served in turn, with a
  * limited amount of work for each. A stream is only served while it is ready. Loop
  * thread.
  * <p>
- * Each round serves one stream, and selects watchers that have similar cursors. The round
- * reads the history for all of them at once, and finds the matching events once for each
- * distinct range. It reads only as much history as the stream can accept for all selected
- * watchers, so that they advance together. Watchers that reach the loop's position become
- * synced. Watchers that are below the compact revision, or have lost their permission,
- * are cancelled.
+ * Each round serves one stream, and gives one chunk of its range's history to one watcher
+ * after the other, until the round's work is done. Watchers that reach the loop's
+ * position become synced. Watchers that are below the compact revision, or have lost
+ * their permission, are cancelled.
  */
 final class CatchUp {
 
@@ -32,13 +27,13 @@ final class CatchUp {
 	private static final String TOO_LARGE = "kvserver: the revision is too large for one response; "
 			+ "read the keys again, or watch with the option fragment";
 
-	/** The maximum number of watchers in a round. */
-	private static final int WATCHERS_PER_ROUND = 512;
+	/** The work for one watcher, in bytes of history. */
+	private static final int WATCHER_BYTES = 2 << 10;
 
-	private static final int ROUNDS_PER_TURN = 4;
+	private static final int ROUNDS_PER_TURN = 64;
 
-	/** The maximum total size of the events that one round sends to its watchers. */
-	private static final long BYTES_PER_ROUND = 2 << 20;
+	/** The size of the history after which live events have their turn. */
+	private static final long BYTES_PER_TURN = 1 << 20;
 
 	private final WatchLoop loop;
 
@@ -46,28 +41,20 @@ final class CatchUp {
 
 	private final ResponseWriter writer;
 
-	private final EventHistory history;
-
 	private final StoredHistory stored;
-
-	private final WatchOptions options;
 
 	private final Deque<WatchStream> waiting = new ArrayDeque<>();
 
-	/** The matching events of the current round for each range. */
-	private RangeIndex<EventMatches> matches = new RangeIndex<>();
+	/** The size of the history that this turn has read. */
+	private long bytes;
 
-	/** All events of the current round. */
-	private List<WatchEvent> events = new ArrayList<>();
-
-	CatchUp(WatchLoop loop, Outbox outbox, ResponseWriter writer, EventHistory history, StoredHistory stored,
-			WatchOptions options) {
+	CatchUp(WatchLoop loop, Outbox outbox, ResponseWriter writer, StoredHistory stored) {
 		this.loop = loop;
 		this.outbox = outbox;
 		this.writer = writer;
-		this.history = history;
+
 		this.stored = stored;
-		this.options = options;
+
 	}
 
 	/** Adds a stream to the queue if it has watchers that are behind. */
@@ -81,13 +68,15 @@ final class CatchUp {
 	/** Runs a limited number of rounds, and returns how many were run. */
 	int run(StoreView view) {
 		int rounds = 0;
-		while (rounds < ROUNDS_PER_TURN && !this.waiting.isEmpty()) {
+		this.bytes = 0;
+		while (rounds < ROUNDS_PER_TURN && this.bytes < BYTES_PER_TURN && !this.waiting.isEmpty()) {
 			WatchStream stream = this.waiting.remove();
 			stream.setCatchingUp(false);
 			if (!stream.isEnded() && this.outbox.isReady(stream)) {
 				LargeRevision large = stream.large();
 				if (large != null) {
 					step(large, view);
+					this.bytes += BYTES_PER_TURN / 4;
 				}
 				else {
 					round(stream, view);
@@ -96,9 +85,7 @@ final class CatchUp {
 				rounds++;
 			}
 		}
-		if (this.waiting.isEmpty()) {
-			this.stored.clear();
-		}
+
 		return rounds;
 	}
 
@@ -131,65 +118,24 @@ final class CatchUp {
 	}
 
 	private void round(WatchStream stream, StoreView view) {
-		List<Watcher> chosen = choose(stream, view);
-		if (chosen.isEmpty()) {
-			return;
-		}
-		long from = Long.MAX_VALUE;
-		for (int i = 0; i < chosen.size(); i++) {
-			from = Math.min(from, chosen.get(i).cursor());
-		}
-		// As in etcd, a single watcher gets large responses.
-		long maxBytes = (chosen.size() == 1) ? this.options.maxChunkBytes() : BYTES_PER_ROUND / chosen.size();
-		StoredHistory.Chunk chunk = read(view, from, maxBytes);
-		if (this.loop.newest().compactRevision() > from) {
-			// Parts of the history may be missing after a compaction. The next round
-			// cancels these watchers.
-			this.stored.clear();
-			stream.behind().addAll(chosen);
-			return;
-		}
-		long last = gather(chosen, chunk, from, maxBytes);
-		for (int i = 0; i < chosen.size(); i++) {
-			deliver(chosen.get(i), last, view);
-		}
-		this.matches = new RangeIndex<>();
-		this.events = new ArrayList<>();
-	}
-
-	/**
-	 * Removes and returns the first watcher in the queue and the watchers with a similar
-	 * cursor. Other watchers move to the end of the queue, and ended watchers are
-	 * dropped.
-	 */
-	private List<Watcher> choose(WatchStream stream, StoreView view) {
-		List<Watcher> chosen = new ArrayList<>();
-		for (int i = Math.min(stream.behind().size(), WATCHERS_PER_ROUND); i > 0; i--) {
+		int watchers = stream.behind().size();
+		for (int i = 0; i < watchers && this.bytes < BYTES_PER_TURN && this.outbox.isOpen(stream); i++) {
 			Watcher watcher = stream.behind().remove();
 			if (watcher.isEnded()) {
 				continue;
 			}
 			if (watcher.isDenied()) {
 				cancel(watcher, 0, WatchRequests.PERMISSION_DENIED);
-				continue;
 			}
-			if (watcher.cursor() < view.compactRevision()) {
+			else if (watcher.cursor() < view.compactRevision()) {
 				this.loop.compacted().report(watcher, view.compactRevision());
 				cancel(watcher, view.compactRevision(), "");
-				continue;
-			}
-			if (chosen.isEmpty() || isSimilar(watcher, chosen.get(0))) {
-				chosen.add(watcher);
 			}
 			else {
-				stream.behind().add(watcher);
+				deliver(watcher, view);
+				proceed(watcher);
 			}
 		}
-		return chosen;
-	}
-
-	private boolean isSimilar(Watcher watcher, Watcher other) {
-		return Math.abs(watcher.cursor() - other.cursor()) < this.options.maxChunkRevisions();
 	}
 
 	/**
@@ -213,48 +159,24 @@ final class CatchUp {
 					.build());
 	}
 
-	private StoredHistory.Chunk read(StoreView view, long from, long maxBytes) {
-		if (this.history.contains(from)) {
-			List<RevisionEvents> revisions = this.history.read(from, this.options.maxChunkRevisions(),
-					Math.min(maxBytes, this.options.maxChunkBytes()));
-			return new StoredHistory.Chunk(from, revisions.get(revisions.size() - 1).revision(), revisions);
-		}
-		return this.stored.read(view, from, this.loop.position());
-	}
-
-	/**
-	 * Finds the matching events for each range. Searches at least one revision, and
-	 * returns the last revision that was searched.
-	 */
-	private long gather(List<Watcher> chosen, StoredHistory.Chunk chunk, long from, long maxBytes) {
-		for (int i = 0; i < chosen.size(); i++) {
-			if (this.matches.get(chosen.get(i).range()) == null) {
-				this.matches.put(chosen.get(i).range(), new EventMatches());
-			}
-		}
-		long bytes = 0;
-		for (RevisionEvents revision : chunk.revisions()) {
-			if (revision.revision() > this.loop.position()) {
-				return this.loop.position();
-			}
-			if (revision.revision() < from) {
-				continue;
-			}
-			if (bytes > 0 && bytes + revision.sizeBytes() > maxBytes) {
-				return revision.revision() - 1;
-			}
-			for (WatchEvent event : revision.events()) {
-				this.matches.match(event.key(), (found) -> found.add(this.events.size()));
-				this.events.add(event);
-			}
-			bytes += revision.sizeBytes();
-		}
-		return Math.min(chunk.last(), this.loop.position());
-	}
-
-	private void deliver(Watcher watcher, long last, StoreView view) {
+	private void deliver(Watcher watcher, StoreView view) {
 		WatchStream stream = watcher.stream();
-		List<WatchEvent> rest = fromCursor(watcher);
+		long from = watcher.cursor();
+		if (from > this.loop.position()) {
+			return;
+		}
+		StoredHistory.Chunk chunk = this.stored.read(view, watcher.range(), from, this.loop.position(),
+				watcher.isDense());
+		this.bytes += chunk.bytes() + WATCHER_BYTES;
+		if (this.loop.newest().compactRevision() > from) {
+			// Parts of the history may be missing after a compaction. The next turn
+			// cancels this watcher.
+			this.stored.clear();
+			return;
+		}
+		watcher.setDense(chunk.dense());
+		long last = chunk.last();
+		List<WatchEvent> rest = chunk.since(from);
 		while (last >= watcher.cursor() && this.outbox.isOpen(stream)) {
 			int count = rest.isEmpty() ? 0 : this.writer.countThatFits(watcher, rest, this.loop.position(), view);
 			this.writer.events(watcher, rest.subList(0, count), watcher.cursor(), this.loop.position(), view);
@@ -264,7 +186,6 @@ final class CatchUp {
 				this.loop.sendInSteps(watcher, this.loop.position(), view);
 			}
 		}
-		proceed(watcher);
 	}
 
 	private void proceed(Watcher watcher) {
@@ -274,15 +195,6 @@ final class CatchUp {
 		else {
 			watcher.stream().behind().add(watcher);
 		}
-	}
-
-	private List<WatchEvent> fromCursor(Watcher watcher) {
-		List<WatchEvent> found = requireNonNull(this.matches.get(watcher.range())).select(this.events, watcher.range());
-		int first = 0;
-		while (first < found.size() && found.get(first).revision() < watcher.cursor()) {
-			first++;
-		}
-		return found.subList(first, found.size());
 	}
 
 }

@@ -1,6 +1,5 @@
 package dev.kvserver.server.internal.service.watch;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -71,23 +70,11 @@ final class EventHistory {
 		return this.first <= revision && revision <= this.last;
 	}
 
-	/**
-	 * Returns at least one revision, in ascending order. Stops at the newest revision or
-	 * when a limit is reached.
-	 * @param from a revision for which {@link #contains} is true
-	 */
-	List<RevisionEvents> read(long from, int maxRevisions, long maxBytes) {
-		List<RevisionEvents> found = new ArrayList<>();
-		long size = 0;
-		for (long revision = from; revision <= this.last && found.size() < maxRevisions; revision++) {
-			RevisionEvents events = at(revision);
-			size += events.sizeBytes();
-			if (!found.isEmpty() && size > maxBytes) {
-				break;
-			}
-			found.add(events);
-		}
-		return found;
+	/** Returns the event of a change, or {@code null} if it is not cached. */
+	@Nullable WatchEvent find(long revision, long sub, byte[] key) {
+		List<WatchEvent> all = contains(revision) ? at(revision).events() : List.of();
+		// A revision that was read at its own compaction can lack earlier changes.
+		return (sub < all.size() && Arrays.equals(all.get((int) sub).key(), key)) ? all.get((int) sub) : null;
 	}
 
 	int eventCount() {
@@ -101,7 +88,8 @@ final class EventHistory {
 		this.bytes -= gone.sizeBytes();
 	}
 
-	private RevisionEvents at(long revision) {
+	/** Returns a revision for which {@link #contains} is true. */
+	RevisionEvents at(long revision) {
 		RevisionEvents events = this.ring[place(revision)];
 		if (events == null) {
 			throw new IllegalStateException(

@@ -138,7 +138,7 @@ final class LargeRevision {
 		this.more = false;
 		this.stepBytes = 0;
 		view.history(this.next, this.next.main(), (at, delete, stored) -> {
-			WatchEvent event = WatchEvent.stored(at.main(), delete, stored);
+			WatchEvent event = WatchEvent.stored(at.main(), at.keyOf(stored), delete ? null : stored);
 			if (this.watcher.range().contains(event.key()) && this.watcher.accepts(event)) {
 				this.next = at;
 				this.more = !events.isEmpty()

@@ -4,10 +4,12 @@ import java.io.IOException;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
+import com.google.protobuf.WireFormat;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.internal.store.key.Bytes;
+import dev.kvserver.server.internal.store.mvcc.index.KeyValues;
 import dev.kvserver.server.internal.store.mvcc.view.StoreEvent;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import org.jspecify.annotations.Nullable;
@@ -47,12 +49,11 @@ abstract class WatchEvent {
 	}
 
 	/**
-	 * Creates an event for a change that was read from the store. For a deletion,
-	 * {@code kv} only contains the key.
+	 * Creates an event for a change that was read from the store.
+	 * @param stored the encoded key-value pair, or {@code null} for a deletion
 	 */
-	static WatchEvent stored(long revision, boolean delete, KeyValue kv) {
-		byte[] key = Bytes.of(kv.getKey());
-		return new Stored(revision, key, delete ? null : kv, false);
+	static WatchEvent stored(long revision, byte[] key, byte @Nullable [] stored) {
+		return new Stored(revision, key, stored, false);
 	}
 
 	/**
@@ -61,8 +62,8 @@ abstract class WatchEvent {
 	 * the event shares its key with the index, and {@link EventEncoder} limits how many
 	 * encodings are cached.
 	 */
-	static WatchEvent excessDeletion(long revision, KeyValue kv, StoreView view) {
-		return new Stored(revision, view.sharedKey(Bytes.of(kv.getKey())), null, true);
+	static WatchEvent excessDeletion(long revision, byte[] key, StoreView view) {
+		return new Stored(revision, view.sharedKey(key), null, true);
 	}
 
 	long revision() {
@@ -82,7 +83,12 @@ abstract class WatchEvent {
 	 * value.
 	 */
 	int sizeBytes() {
-		return 2 * contentBytes() + OVERHEAD_BYTES;
+		return (int) sizeBytes(contentBytes());
+	}
+
+	/** The {@link #sizeBytes()} of an event whose key and value have the given size. */
+	static long sizeBytes(long contentBytes) {
+		return 2 * contentBytes + OVERHEAD_BYTES;
 	}
 
 	/** The approximate memory use of the encodings that {@link #evict} drops. */
@@ -112,19 +118,19 @@ abstract class WatchEvent {
 		if (watcher.omitsValue(this)) {
 			// Not cached: few watchers omit values, so it is not worth the memory.
 			return encode(WatchResponse.EVENTS_FIELD_NUMBER,
-					Event.newBuilder().setKv(message().getKv().toBuilder().clearValue()).build());
+					Event.newBuilder().setKv(keyValue().toBuilder().clearValue()).build());
 		}
 		if (watcher.wantsPrevious(this) && this.revision > view.compactRevision()) {
 			byte[] made = this.encodedWithPrevious;
 			if (made == null) {
-				made = encode(WatchResponse.EVENTS_FIELD_NUMBER, messageWithPrevious(view));
+				made = encodeWithPrevious(view);
 				this.encodedWithPrevious = made;
 			}
 			return made;
 		}
 		byte[] made = this.encoded;
 		if (made == null) {
-			made = encode(WatchResponse.EVENTS_FIELD_NUMBER, message());
+			made = encodePlain();
 			this.encoded = made;
 		}
 		return made;
@@ -135,9 +141,11 @@ abstract class WatchEvent {
 
 	abstract int contentBytes();
 
-	abstract Event message();
+	abstract KeyValue keyValue();
 
-	abstract Event messageWithPrevious(StoreView view);
+	abstract byte[] encodePlain();
+
+	abstract byte[] encodeWithPrevious(StoreView view);
 
 	/** Encodes one field of a response. */
 	static byte[] encode(int field, MessageLite value) {
@@ -172,52 +180,86 @@ abstract class WatchEvent {
 		}
 
 		@Override
-		Event message() {
-			return this.event.message();
+		KeyValue keyValue() {
+			return this.event.message().getKv();
 		}
 
 		@Override
-		Event messageWithPrevious(StoreView view) {
-			return this.event.messageWithPrevious();
+		byte[] encodePlain() {
+			return encode(WatchResponse.EVENTS_FIELD_NUMBER, this.event.message());
+		}
+
+		@Override
+		byte[] encodeWithPrevious(StoreView view) {
+			return encode(WatchResponse.EVENTS_FIELD_NUMBER, this.event.messageWithPrevious());
 		}
 
 	}
 
-	/** A change that was read from the store. */
+	/**
+	 * A change that was read from the store. The store has the encoding that the event
+	 * needs, so the pairs are copied without being parsed.
+	 */
 	private static final class Stored extends WatchEvent {
 
 		/** {@code null} for a deletion. */
-		private final @Nullable KeyValue kv;
+		private final byte @Nullable [] pair;
 
-		Stored(long revision, byte[] key, @Nullable KeyValue kv, boolean excess) {
-			super(revision, key, kv == null, excess);
-			this.kv = kv;
+		Stored(long revision, byte[] key, byte @Nullable [] pair, boolean excess) {
+			super(revision, key, pair == null, excess);
+			this.pair = pair;
 		}
 
 		@Override
 		boolean isCreate() {
-			return this.kv != null && this.kv.getCreateRevision() == revision();
+			return this.pair != null && KeyValues.decodeCreateRevision(revision(), this.pair) == revision();
 		}
 
 		@Override
 		int contentBytes() {
-			return (this.kv != null) ? this.kv.getSerializedSize() : key().length;
+			return (this.pair != null) ? this.pair.length : key().length;
 		}
 
 		@Override
-		Event message() {
-			if (this.kv == null) {
-				KeyValue deleted = KeyValue.newBuilder().setKey(Bytes.wrap(key())).setModRevision(revision()).build();
-				return Event.newBuilder().setType(Event.EventType.DELETE).setKv(deleted).build();
+		KeyValue keyValue() {
+			return (this.pair != null) ? KeyValues.decode(revision(), 0, this.pair)
+					: KeyValue.newBuilder().setKey(Bytes.wrap(key())).setModRevision(revision()).build();
+		}
+
+		@Override
+		byte[] encodePlain() {
+			return encodeWith(null);
+		}
+
+		@Override
+		byte[] encodeWithPrevious(StoreView view) {
+			return encodeWith(isCreate() ? null : view.storedAt(key(), revision() - 1));
+		}
+
+		private byte[] encodeWith(byte @Nullable [] previous) {
+			byte[] current = (this.pair != null) ? this.pair : keyValue().toByteArray();
+			int size = (isDelete()
+					? CodedOutputStream.computeEnumSize(Event.TYPE_FIELD_NUMBER, Event.EventType.DELETE_VALUE) : 0)
+					+ CodedOutputStream.computeByteArraySize(Event.KV_FIELD_NUMBER, current) + ((previous != null)
+							? CodedOutputStream.computeByteArraySize(Event.PREV_KV_FIELD_NUMBER, previous) : 0);
+			byte[] bytes = new byte[CodedOutputStream.computeUInt32Size(WatchResponse.EVENTS_FIELD_NUMBER, size)
+					+ size];
+			CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+			try {
+				out.writeTag(WatchResponse.EVENTS_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+				out.writeUInt32NoTag(size);
+				if (isDelete()) {
+					out.writeEnum(Event.TYPE_FIELD_NUMBER, Event.EventType.DELETE_VALUE);
+				}
+				out.writeByteArray(Event.KV_FIELD_NUMBER, current);
+				if (previous != null) {
+					out.writeByteArray(Event.PREV_KV_FIELD_NUMBER, previous);
+				}
 			}
-			return Event.newBuilder().setKv(this.kv).build();
-		}
-
-		@Override
-		Event messageWithPrevious(StoreView view) {
-			Event event = message();
-			KeyValue previous = isCreate() ? null : view.getAt(key(), revision() - 1);
-			return (previous != null) ? event.toBuilder().setPrevKv(previous).build() : event;
+			catch (IOException ex) {
+				throw new IllegalStateException("size: " + bytes.length, ex);
+			}
+			return bytes;
 		}
 
 	}

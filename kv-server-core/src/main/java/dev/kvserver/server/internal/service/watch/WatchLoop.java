@@ -130,12 +130,12 @@ public final class WatchLoop implements Agent, EventSink {
 
 		this.encoder = new EventEncoder(options.maxChunkBytes());
 		this.history = new EventHistory(options.maxHistoryEvents(), options.maxHistoryBytes());
-		this.stored = new StoredHistory(options.maxChunkRevisions(), options.maxChunkBytes());
+		this.stored = new StoredHistory(this.history, options.maxChunkRevisions(), options.maxChunkBytes());
 		this.outbox = new Outbox(options.maxBatchBytes(), this.metrics);
 		this.writer = new ResponseWriter(header, options, this.encoder, this.outbox, this.metrics);
 		this.delivery = new EventDispatcher(this, this.group, this.outbox, this.writer);
 		this.requests = new WatchRequests(this, this.outbox, this.writer);
-		this.catchUp = new CatchUp(this, this.outbox, this.writer, this.history, this.stored, options);
+		this.catchUp = new CatchUp(this, this.outbox, this.writer, this.stored);
 		this.ticks = new ProgressNotifier(options.progressIntervalNanos(), seed);
 	}
 
@@ -262,6 +262,9 @@ public final class WatchLoop implements Agent, EventSink {
 		work += deliver(target);
 		work += this.requests.handle();
 		work += this.catchUp.run(target);
+		if (this.behind == 0) {
+			this.stored.clear();
+		}
 		work += tick();
 		publishSentRevision();
 		this.outbox.sendAll();
@@ -401,15 +404,18 @@ public final class WatchLoop implements Agent, EventSink {
 			fallBehindCompacted(view.compactRevision(), from);
 			return true;
 		}
-		StoredHistory.Chunk chunk = this.stored.read(view, from, last);
+		StoredHistory.Chunk chunk = this.stored.read(view, KeyRange.all(), from, last, true);
 		if (newest().compactRevision() > from) {
 			this.stored.clear();
 			return false;
 		}
 		long end = Math.min(chunk.last(), last);
-		for (RevisionEvents revision : chunk.revisions()) {
-			if (revision.revision() >= from && revision.revision() <= end) {
-				deliver(revision, view);
+		List<WatchEvent> events = chunk.since(from);
+		int first = 0;
+		for (int i = 1; i <= events.size() && events.get(first).revision() <= end; i++) {
+			if (i == events.size() || events.get(i).revision() != events.get(first).revision()) {
+				deliver(new RevisionEvents(events.get(first).revision(), List.copyOf(events.subList(first, i))), view);
+				first = i;
 			}
 		}
 		this.position = end;

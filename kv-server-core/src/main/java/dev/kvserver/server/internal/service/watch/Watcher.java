@@ -71,6 +71,9 @@ final class Watcher {
 	/** Nothing was sent since the last progress notification was due. */
 	private boolean idle = true;
 
+	/** Whether the last chunk of this watcher's history was dense. */
+	private boolean dense;
+
 	/** The index among the watchers of its range. */
 	private int place;
 
@@ -182,6 +185,15 @@ final class Watcher {
 	void fallBehind(long nextRevision) {
 		this.cursor = nextRevision;
 		this.liveFrom = NEVER;
+		this.dense = false;
+	}
+
+	boolean isDense() {
+		return this.dense;
+	}
+
+	void setDense(boolean dense) {
+		this.dense = dense;
 	}
 
 	void becomeSynced(long fromRevision) {

@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.store.storage;
 
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -142,6 +143,24 @@ public final class RocksStorage implements Storage {
 		long stamp = holdOpen();
 		try {
 			return this.db.get(family(bucket), this.readOptions, RocksKeys.stored(bucket, key));
+		}
+		catch (RocksDBException ex) {
+			throw failed("read", ex);
+		}
+		finally {
+			release(stamp);
+		}
+	}
+
+	@Override
+	public List<byte @Nullable []> getAll(Bucket bucket, List<byte[]> keys) {
+		if (keys.isEmpty()) {
+			return List.of();
+		}
+		long stamp = holdOpen();
+		try {
+			return this.db.multiGetAsList(this.readOptions, Collections.nCopies(keys.size(), family(bucket)),
+					keys.stream().map((key) -> RocksKeys.stored(bucket, key)).toList());
 		}
 		catch (RocksDBException ex) {
 			throw failed("read", ex);

@@ -2,6 +2,8 @@ package dev.kvserver.server.internal.store.storage;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,17 @@ public interface Storage extends AutoCloseable {
 	 * @return the value, which the caller must not change, or {@code null} if absent
 	 */
 	byte @Nullable [] get(Bucket bucket, byte[] key);
+
+	/**
+	 * Reads several values, which is fastest for keys in ascending order. May block on
+	 * the disk.
+	 * @return the values as {@link #get} returns them, in the order of the keys
+	 */
+	default List<byte @Nullable []> getAll(Bucket bucket, List<byte[]> keys) {
+		List<byte @Nullable []> values = new ArrayList<>(keys.size());
+		keys.forEach((key) -> values.add(get(bucket, key)));
+		return values;
+	}
 
 	/**
 	 * Reads one value if it is in memory. Does not block.

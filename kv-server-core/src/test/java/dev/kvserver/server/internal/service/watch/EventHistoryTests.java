@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.service.watch;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 
 import dev.kvserver.proto.mvccpb.KeyValue;
 import org.junit.jupiter.api.Test;
@@ -53,25 +54,28 @@ class EventHistoryTests {
 	}
 
 	@Test
-	void readStopsAtItsBoundsButNotBeforeTheFirstRevision() {
+	void eventIsFoundByItsPositionAndItsKey() {
 		EventHistory history = new EventHistory(1_000, Long.MAX_VALUE);
-		for (long revision = 2; revision < 22; revision++) {
-			history.append(revision(revision, 10));
-		}
-		assertThat(history.read(5, 3, Long.MAX_VALUE)).extracting(RevisionEvents::revision).containsExactly(5L, 6L, 7L);
-		assertThat(history.read(5, 10, 1)).extracting(RevisionEvents::revision).containsExactly(5L);
+		history.append(revision(2, 10));
+		assertThat(history.find(2, 3, WatchFixture.bytes("k3"))).isSameAs(history.at(2).events().get(3));
+		assertThat(history.find(2, 3, WatchFixture.bytes("k4"))).isNull();
+		assertThat(history.find(2, 10, WatchFixture.bytes("k10"))).isNull();
+		assertThat(history.find(3, 3, WatchFixture.bytes("k3"))).isNull();
 	}
 
 	private static List<Long> revisions(EventHistory history, long from) {
 		assertThat(history.contains(from)).isTrue();
-		return history.read(from, Integer.MAX_VALUE, Long.MAX_VALUE).stream().map(RevisionEvents::revision).toList();
+		return LongStream.iterate(from, history::contains, (revision) -> revision + 1)
+			.mapToObj(history::at)
+			.map(RevisionEvents::revision)
+			.toList();
 	}
 
 	private static RevisionEvents revision(long revision, int eventCount) {
 		List<WatchEvent> events = new ArrayList<>();
 		for (int i = 0; i < eventCount; i++) {
 			KeyValue kv = KeyValue.newBuilder().setKey(WatchFixture.string("k" + i)).setModRevision(revision).build();
-			events.add(WatchEvent.stored(revision, false, kv));
+			events.add(WatchEvent.stored(revision, kv.getKey().toByteArray(), kv.toByteArray()));
 		}
 		return new RevisionEvents(revision, events);
 	}

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.internal.service.watch.WatchFixture.Client;
+import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.WriteTxn;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 
@@ -86,7 +87,9 @@ class LargeRevisionTests {
 		assertThat(this.client.run()).hasSameSizeAs(KEYS);
 		assertThat(this.fixture.loop.previousValues()).isBetween(1, 8);
 		StoreView view = this.fixture.store.view();
-		List<WatchEvent> events = new StoredHistory(1, 1).read(view, revision, revision).revisions().get(0).events();
+		List<WatchEvent> events = new StoredHistory(new EventHistory(1, 1), 1, 1)
+			.read(view, KeyRange.all(), revision, revision, true)
+			.events();
 		assertThat(events.subList(1, KEYS.size()))
 			.allSatisfy((event) -> assertThat(event.key()).isSameAs(view.sharedKey(event.key().clone())));
 	}

@@ -18,6 +18,7 @@ import dev.kvserver.server.internal.store.mvcc.WriteTxn;
 import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
+import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.support.loop.ManualClock;
 
 /** A store in memory and its watch loop, both driven by the test's thread. */
@@ -29,7 +30,7 @@ final class WatchFixture {
 		.setRaftTerm(2)
 		.build();
 
-	final MvccStore store = Fixtures.openStore(new MemoryStorage(), new MvccOptions(1 << 20, 16));
+	final MvccStore store;
 
 	/** Overflows after five seconds. */
 	private final ManualClock clock = new ManualClock(Long.MAX_VALUE - 5_000_000_000L);
@@ -45,6 +46,11 @@ final class WatchFixture {
 	}
 
 	WatchFixture(WatchOptions options) {
+		this(options, new MemoryStorage());
+	}
+
+	WatchFixture(WatchOptions options, Storage storage) {
+		this.store = Fixtures.openStore(storage, new MvccOptions(1 << 20, 16));
 		this.options = options;
 		this.loop = new WatchLoop(this.store::view, () -> HEADER, options, this.clock, 42);
 	}

@@ -14,6 +14,7 @@ import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.compaction.KvHash;
 import dev.kvserver.server.internal.store.mvcc.index.IndexDump;
 import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
+import dev.kvserver.server.internal.store.mvcc.index.KeyValues;
 import dev.kvserver.server.internal.store.mvcc.index.Revision;
 import dev.kvserver.server.internal.store.mvcc.index.StaleViewException;
 import dev.kvserver.server.internal.store.mvcc.index.TreeChecks;
@@ -140,7 +141,7 @@ final class ModelChecks implements EventSink {
 			long main = at.main();
 			if (main > compacted) {
 				long sub = subs.merge(main, 1L, Long::sum) - 1;
-				found.add(new ReferenceStore.Change(main, sub, delete, stored));
+				found.add(new ReferenceStore.Change(main, sub, delete, KeyValues.decode(main, sub, stored)));
 			}
 			return true;
 		});

@@ -94,12 +94,14 @@ public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 	}
 
 	/**
-	 * An earlier state of a key, for reading an earlier revision. {@code stored} may be
-	 * empty if only the revision is needed. The returned state never caches a value.
+	 * The state after the {@code i}th change, which must be a put, for reading an earlier
+	 * revision. The returned state never caches a value.
+	 * @param stored the stored change, or an empty message if the creation revision, the
+	 * version and the lease are not needed
 	 */
-	public static KeyIndex earlier(byte[] key, Revision at, KeyValue stored) {
-		KeyIndex earlier = restored(key, at.main(), (int) at.sub(), stored.getCreateRevision(),
-				Math.max(1, stored.getVersion()), stored.getLease(), stored.getValue().size(), NONE);
+	public KeyIndex earlier(int i, KeyValue stored) {
+		KeyIndex earlier = restored(this.key, mainAt(i), (int) subAt(i), stored.getCreateRevision(),
+				Math.max(1, stored.getVersion()), stored.getLease(), (int) valueBytesAt(i), NONE);
 		earlier.retire();
 		return earlier;
 	}
@@ -196,7 +198,7 @@ public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 		return (i == olderCount()) ? this.modRevision : older(2 * i);
 	}
 
-	private long subAt(int i) {
+	public long subAt(int i) {
 		return (i == olderCount()) ? this.sub : older(2 * i + 1) & Integer.MAX_VALUE;
 	}
 

@@ -130,6 +130,22 @@ public final class KeyValues {
 		}
 	}
 
+	/** Decodes only the creation revision of a put, which is the field after the key. */
+	public static long decodeCreateRevision(long main, byte[] stored) {
+		CodedInputStream in = CodedInputStream.newInstance(stored);
+		try {
+			int tag = in.readTag();
+			if (tag == KEY_TAG) {
+				in.skipField(tag);
+				tag = in.readTag();
+			}
+			return (WireFormat.getTagFieldNumber(tag) == KeyValue.CREATE_REVISION_FIELD_NUMBER) ? in.readInt64() : 0;
+		}
+		catch (IOException ex) {
+			throw unreadable(main, 0, ex);
+		}
+	}
+
 	private static StorageException unreadable(long main, long sub, IOException ex) {
 		return new StorageException("key value at revision " + main + "/" + sub + " cannot be read", ex);
 	}

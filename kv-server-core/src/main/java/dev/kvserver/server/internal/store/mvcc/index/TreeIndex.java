@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  *    leaf a c† e g                leaf m p        († deleted, not yet compacted)
  *
  * below("m").keys() = 3    below("p").keys() = 3 + 1
- * </pre> Deleted keys remain until they are compacted, but are not counted.
+ * </pre> Deleted keys remain until they are compacted, but are not counted. Each node
+ * also knows the revision of its latest change, so a search for changes skips the nodes
+ * that have none.
  */
 public final class TreeIndex {
 
@@ -75,6 +77,44 @@ public final class TreeIndex {
 		return extent(start, end, Integer.MAX_VALUE).keys();
 	}
 
+	/**
+	 * The number of keys that a range had at an earlier revision, which must be neither
+	 * compacted nor the revision of a running transaction.
+	 */
+	public int countAt(byte[] start, byte @Nullable [] end, long revision) {
+		return countAt(this.root, start, end, revision);
+	}
+
+	/** A bound is {@code null} if it does not cut the node. */
+	private static int countAt(TreeNode node, byte @Nullable [] start, byte @Nullable [] end, long revision) {
+		boolean whole = start == null && end == null;
+		if (whole && node.newest <= revision) {
+			return node.live();
+		}
+		int count = 0;
+		if (node instanceof Leaf leaf) {
+			int last = (end != null) ? leaf.position(end) : leaf.size;
+			for (int i = (start != null) ? leaf.position(start) : 0; i < last; i++) {
+				count += leaf.entries[i].isLiveAt(revision) ? 1 : 0;
+			}
+			return count;
+		}
+		Branch branch = (Branch) node;
+		int known = whole ? branch.pastCounts.at(revision) : PastCounts.UNKNOWN;
+		if (known != PastCounts.UNKNOWN) {
+			return known;
+		}
+		int first = (start != null) ? branch.childFor(start) : 0;
+		int last = (end != null) ? branch.childFor(end) : branch.size - 1;
+		for (int i = first; i <= last; i++) {
+			count += countAt(branch.children[i], (i == first) ? start : null, (i == last) ? end : null, revision);
+		}
+		if (whole) {
+			branch.pastCounts.put(revision, count);
+		}
+		return count;
+	}
+
 	/** The number and size of the first {@code maxKeys} live keys in a range. */
 	public Extent extent(byte[] start, byte @Nullable [] end, int maxKeys) {
 		Extent before = below(start);
@@ -99,8 +139,7 @@ public final class TreeIndex {
 			node = branch.children[child];
 		}
 		Leaf leaf = (Leaf) node;
-		int at = leaf.search(key);
-		int end = (at >= 0) ? at : -at - 1;
+		int end = leaf.position(key);
 		for (int i = 0; i < end; i++) {
 			keys += leaf.entries[i].isLive() ? 1 : 0;
 			bytes += leaf.entries[i].dataBytes();
@@ -151,12 +190,29 @@ public final class TreeIndex {
 
 	/** Iterates over all keys at or after {@code from}, including deleted ones. */
 	public Cursor cursor(byte[] from) {
-		return new Cursor(this.root, from, false);
+		return new Cursor(this.root, from, 1, false, 0);
 	}
 
 	/** Iterates over the live keys at or after {@code from}. */
 	public Cursor liveCursor(byte[] from) {
-		return new Cursor(this.root, from, true);
+		return new Cursor(this.root, from, 1, true, 0);
+	}
+
+	/**
+	 * Iterates over the keys below {@code end} in descending order, including deleted
+	 * ones.
+	 * @param end {@code null} to begin with the last key
+	 */
+	public Cursor descendingCursor(byte @Nullable [] end) {
+		return new Cursor(this.root, end, -1, false, 0);
+	}
+
+	/**
+	 * Iterates over the keys at or after {@code from} that have changed in or after a
+	 * revision, including deleted ones.
+	 */
+	public Cursor changedCursor(byte[] from, long revision) {
+		return new Cursor(this.root, from, 1, false, revision);
 	}
 
 	/**
@@ -236,6 +292,7 @@ public final class TreeIndex {
 			this.root = node;
 			while (node instanceof Branch branch) {
 				int child = branch.childFor(key);
+				branch.newest = Math.max(branch.newest, entry.modRevision());
 				this.branches[depth] = branch;
 				this.positions[depth++] = child;
 				node = branch.children[child].editable(this.owner);
@@ -307,6 +364,7 @@ public final class TreeIndex {
 				branch.insert(at, child);
 				return null;
 			}
+			branch.pastCounts = new PastCounts();
 			int keep = splitPoint(at);
 			if (keep == WIDTH) {
 				return new Branch(this.owner, new TreeNode[] { child });
@@ -388,10 +446,15 @@ public final class TreeIndex {
 
 	}
 
-	/** Iterates over a tree in ascending order. Not thread-safe. */
+	/** Iterates over a tree in the order of the keys. Not thread-safe. */
 	public static final class Cursor {
 
+		/** 1 for ascending order, and -1 for descending order. */
+		private final int step;
+
 		private final boolean liveOnly;
+
+		private final long minRevision;
 
 		private final Branch[] branches = new Branch[MAX_DEPTH];
 
@@ -403,17 +466,18 @@ public final class TreeIndex {
 
 		private int position;
 
-		private Cursor(TreeNode root, byte[] from, boolean liveOnly) {
+		private Cursor(TreeNode root, byte @Nullable [] from, int step, boolean liveOnly, long minRevision) {
+			this.step = step;
 			this.liveOnly = liveOnly;
+			this.minRevision = minRevision;
 			TreeNode node = root;
 			while (node instanceof Branch branch) {
-				int child = branch.childFor(from);
+				int child = (from != null) ? branch.childFor(from) : branch.size - 1;
 				push(branch, child);
 				node = branch.children[child];
 			}
 			this.leaf = (Leaf) node;
-			int at = this.leaf.search(from);
-			this.position = (at >= 0) ? at : -at - 1;
+			this.position = ((from != null) ? this.leaf.position(from) : this.leaf.size) + Math.min(0, step);
 		}
 
 		private void push(Branch branch, int child) {
@@ -425,32 +489,37 @@ public final class TreeIndex {
 		/** The next key, or {@code null} at the end. */
 		public @Nullable KeyIndex next() {
 			while (this.leaf != null) {
-				while (this.position < this.leaf.size) {
-					KeyIndex entry = this.leaf.entries[this.position++];
-					if (!this.liveOnly || entry.isLive()) {
+				while (this.position >= 0 && this.position < this.leaf.size) {
+					KeyIndex entry = this.leaf.entries[this.position];
+					this.position += this.step;
+					if ((!this.liveOnly || entry.isLive()) && entry.modRevision() >= this.minRevision) {
 						return entry;
 					}
 				}
 				this.leaf = nextLeaf();
-				this.position = 0;
+				this.position = (this.leaf == null || this.step > 0) ? 0 : this.leaf.size - 1;
 			}
 			return null;
+		}
+
+		private boolean isSkipped(Branch branch, int child) {
+			return (this.liveOnly && branch.live[child] == 0) || branch.children[child].newest < this.minRevision;
 		}
 
 		/** Moves to the next leaf; returns {@code null} at the end. */
 		private @Nullable Leaf nextLeaf() {
 			while (this.depth > 0) {
 				Branch branch = this.branches[this.depth - 1];
-				int child = this.positions[this.depth - 1] + 1;
-				while (this.liveOnly && child < branch.size && branch.live[child] == 0) {
-					child++;
+				int child = this.positions[this.depth - 1] + this.step;
+				while (child >= 0 && child < branch.size && isSkipped(branch, child)) {
+					child += this.step;
 				}
 				this.positions[this.depth - 1] = child;
-				if (child == branch.size) {
+				if (child < 0 || child == branch.size) {
 					this.depth--;
 				}
 				else if (branch.children[child] instanceof Branch below) {
-					push(below, -1);
+					push(below, (this.step > 0) ? -1 : below.size);
 				}
 				else {
 					return (Leaf) branch.children[child];

@@ -28,6 +28,9 @@ abstract sealed class TreeNode permits TreeNode.Leaf, TreeNode.Branch {
 
 	int size;
 
+	/** No key below this node has changed after this revision. */
+	long newest;
+
 	/** A key that begins with the common prefix. */
 	private byte[] prefixKey = NONE;
 
@@ -51,6 +54,7 @@ abstract sealed class TreeNode permits TreeNode.Leaf, TreeNode.Branch {
 	TreeNode(Object owner, TreeNode copied) {
 		this.owner = owner;
 		this.size = copied.size;
+		this.newest = copied.newest;
 		this.prefixKey = copied.prefixKey;
 		this.prefixBytes = copied.prefixBytes;
 		this.numbers = copied.numbers;
@@ -86,6 +90,12 @@ abstract sealed class TreeNode permits TreeNode.Leaf, TreeNode.Branch {
 			}
 		}
 		return -low - 1;
+	}
+
+	/** The position of the first key that is not below the given one. */
+	final int position(byte[] key) {
+		int at = search(key);
+		return (at >= 0) ? at : -at - 1;
 	}
 
 	/** The eight bytes after the common prefix, padded with zeros. */
@@ -192,6 +202,7 @@ abstract sealed class TreeNode permits TreeNode.Leaf, TreeNode.Branch {
 		}
 
 		private void count(KeyIndex entry, int times) {
+			this.newest = Math.max(this.newest, entry.modRevision());
 			if (entry.isLive()) {
 				this.live += times;
 				this.bytes += (long) times * entry.dataBytes();
@@ -252,8 +263,15 @@ abstract sealed class TreeNode permits TreeNode.Leaf, TreeNode.Branch {
 
 		long[] bytes;
 
+		/**
+		 * Shared with the copies of this branch, since a write does not change the past.
+		 * Must be replaced when keys move to another branch.
+		 */
+		PastCounts pastCounts;
+
 		Branch(Object owner, TreeNode[] children) {
 			super(owner, children.length);
+			this.pastCounts = new PastCounts();
 			this.children = children;
 			this.firstKeys = new byte[children.length][];
 			this.live = new int[children.length];
@@ -267,6 +285,7 @@ abstract sealed class TreeNode permits TreeNode.Leaf, TreeNode.Branch {
 
 		private Branch(Object owner, Branch copied) {
 			super(owner, copied);
+			this.pastCounts = copied.pastCounts;
 			this.children = Arrays.copyOf(copied.children, copied.size);
 			this.firstKeys = Arrays.copyOf(copied.firstKeys, copied.size);
 			this.live = Arrays.copyOf(copied.live, copied.size);
@@ -326,6 +345,7 @@ abstract sealed class TreeNode permits TreeNode.Leaf, TreeNode.Branch {
 			this.children[i] = child;
 			this.live[i] = child.live();
 			this.bytes[i] = child.bytes();
+			this.newest = Math.max(this.newest, child.newest);
 		}
 
 		void insert(int at, TreeNode child) {

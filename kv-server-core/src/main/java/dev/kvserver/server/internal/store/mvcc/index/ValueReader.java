@@ -1,5 +1,11 @@
 package dev.kvserver.server.internal.store.mvcc.index;
 
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.storage.Bucket;
@@ -11,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * in the storage. Any thread; only the apply thread sees the current batch.
  */
 public final class ValueReader {
+
+	private static final int BATCH_BYTES = 128 << 10;
 
 	private final Storage storage;
 
@@ -45,7 +53,48 @@ public final class ValueReader {
 		if (value != null) {
 			return KeyValues.message(key, value);
 		}
-		KeyValue stored = keyValue(key.modRevision(), key.sub());
+		return cached(key, keyValue(key.modRevision(), key.sub()));
+	}
+
+	/**
+	 * Returns the {@link KeyValue}s for the latest changes of live keys. The storage is
+	 * ordered by revision, so the values that are not cached are read in that order,
+	 * which loads each of its blocks once.
+	 * @param mapper is applied to each message as soon as it is read
+	 * @return the results of the mapper, in the order of the keys
+	 */
+	public List<KeyValue> keyValues(List<KeyIndex> keys, UnaryOperator<KeyValue> mapper) {
+		KeyValue[] found = new KeyValue[keys.size()];
+		List<Missing> missing = new ArrayList<>();
+		for (int i = 0; i < found.length; i++) {
+			KeyIndex key = keys.get(i);
+			if (this.inMemory || key.peekValue() != null) {
+				found[i] = mapper.apply(keyValue(key));
+			}
+			else {
+				missing.add(new Missing(key.modRevision(), key.sub(), i));
+			}
+		}
+		Collections.sort(missing);
+		int next = 0;
+		while (next < missing.size()) {
+			List<byte[]> batch = new ArrayList<>();
+			long bytes = 0;
+			for (int i = next; i < missing.size() && bytes < BATCH_BYTES; i++) {
+				batch.add(Revision.encode(missing.get(i).main(), missing.get(i).sub(), false));
+				bytes += keys.get(missing.get(i).place()).latestStoredBytes();
+			}
+			for (byte[] stored : this.storage.getAll(Bucket.KEY, batch)) {
+				Missing each = missing.get(next++);
+				KeyIndex key = keys.get(each.place());
+				found[each.place()] = mapper.apply((stored != null)
+						? cached(key, KeyValues.decode(each.main(), each.sub(), stored)) : keyValue(key));
+			}
+		}
+		return Arrays.asList(found);
+	}
+
+	private KeyValue cached(KeyIndex key, KeyValue stored) {
 		this.cache.fill(key, Bytes.of(stored.getValue()));
 		return (key.peekValue() != null) ? stored : KeyValues.inPieces(stored);
 	}
@@ -75,6 +124,17 @@ public final class ValueReader {
 
 	public Storage storage() {
 		return this.storage;
+	}
+
+	/** A value that has to be read, and its place in the result. */
+	private record Missing(long main, int sub, int place) implements Comparable<Missing> {
+
+		@Override
+		public int compareTo(Missing other) {
+			return (this.main != other.main) ? Long.compare(this.main, other.main)
+					: Integer.compare(this.sub, other.sub);
+		}
+
 	}
 
 	/** The changes of the current batch, which the storage does not have yet. */

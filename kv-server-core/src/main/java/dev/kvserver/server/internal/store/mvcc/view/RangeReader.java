@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
@@ -13,6 +14,7 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
 import dev.kvserver.server.internal.store.mvcc.index.KeyValues;
@@ -30,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * then loads the values of the selected keys. The memory use therefore depends on the
  * size of the response, not on the number of keys in the range.
  * <p>
- * Without filters and in key order, the reader visits only one key more than the limit,
- * which is enough to set {@code more}. As in etcd, a sort target without a sort order
- * only sorts the keys within the limit.
+ * In the order of the keys, the reader selects only one key more than the limit, which is
+ * enough to set {@code more}. As in etcd, a sort target without a sort order only sorts
+ * the keys within the limit.
  */
 public final class RangeReader {
 
@@ -53,9 +55,6 @@ public final class RangeReader {
 
 	/** The size of the selected keys and values. */
 	private long foundBytes;
-
-	/** The size of values that are only in memory for sorting. */
-	private long sortingBytes;
 
 	public RangeReader(TreeIndex index, ValueReader values, long currentRevision, long compactRevision,
 			RangeRequest request, ResponseMemory memory) {
@@ -111,20 +110,44 @@ public final class RangeReader {
 
 	private RangeResponse.Builder readMany(RangeResponse.Builder response, long maxBytes) {
 		long limit = (this.request.getLimit() > 0) ? this.request.getLimit() : Long.MAX_VALUE;
-		boolean cutFirst = limit < Integer.MAX_VALUE && isReadInKeyOrder(this.request);
-		List<KeyIndex> found = find(cutFirst ? limit + 1 : Long.MAX_VALUE, maxBytes);
+		boolean byKey = this.request.getSortTarget() == RangeRequest.SortTarget.KEY;
+		boolean descending = byKey && isDescending() && maxBytes == Long.MAX_VALUE;
+		boolean cutFirst = limit < Integer.MAX_VALUE
+				&& (isReadInKeyOrder(this.request) || descending || (byKey && !isDescending()));
+		List<KeyIndex> found = find(cutFirst ? limit + 1 : Long.MAX_VALUE, maxBytes, descending);
 		if (this.foundBytes > maxBytes && found.size() > 1) {
 			limit = Math.min(limit, found.size() - 1);
 		}
-		sort(found);
+		if (!descending) {
+			sort(found);
+		}
 		if (found.size() > limit) {
 			found = found.subList(0, (int) limit);
 			response.setMore(true);
 		}
-		for (KeyIndex key : found) {
-			response.addKvs(message(key));
-		}
-		return response;
+
+		return response
+			.addAllKvs(this.request.getKeysOnly() ? keysOnly(found) : this.values.keyValues(found, this::counted));
+	}
+
+	/** Only the storage has the metadata of an earlier state. */
+	private List<KeyValue> keysOnly(List<KeyIndex> found) {
+		Iterator<KeyValue> earlier = this.values
+			.keyValues(found.stream().filter(RangeReader::isPartial).toList(),
+					(kv) -> counted(kv.toBuilder().clearValue().build()))
+			.iterator();
+		List<KeyValue> messages = new ArrayList<>(found.size());
+		found.forEach((key) -> messages.add(isPartial(key) ? earlier.next() : message(key)));
+		return messages;
+	}
+
+	/** Whether this is an earlier state that was selected by its revision alone. */
+	private static boolean isPartial(KeyIndex key) {
+		return key.createRevision() == 0;
+	}
+
+	private boolean isDescending() {
+		return this.request.getSortOrder() == RangeRequest.SortOrder.DESCEND;
 	}
 
 	/** Whether the limit is applied before filtering and sorting. */
@@ -136,7 +159,7 @@ public final class RangeReader {
 
 	private RangeResponse.Builder readOne(RangeResponse.Builder response) {
 		KeyIndex key = this.index.get(this.range.start());
-		KeyIndex found = (key != null) ? atRevision(key, needsFullState()) : null;
+		KeyIndex found = (key != null) ? atRevision(key, this.request.getKeysOnly() || needsFullState()) : null;
 		if (found != null) {
 			response.setCount(1);
 			if (passesFilters(found)) {
@@ -158,34 +181,27 @@ public final class RangeReader {
 	}
 
 	private long count(byte[] from) {
-		if (this.revision == this.currentRevision) {
-			return this.index.count(from, this.range.end());
-		}
-		long count = 0;
-		TreeIndex.Cursor cursor = this.index.cursor(from);
-		for (KeyIndex key = cursor.next(); key != null && this.range.isBelowEnd(key.key()); key = cursor.next()) {
-			if (key.isLiveAt(this.revision)) {
-				count++;
-			}
-		}
-		return count;
+		return (this.revision == this.currentRevision) ? this.index.count(from, this.range.end())
+				: this.index.countAt(from, this.range.end(), this.revision);
 	}
 
 	/**
 	 * Selects the keys that pass the filters, until there are enough keys or bytes. If it
 	 * stops early, the result includes one extra key, which shows that more keys follow.
 	 */
-	private List<KeyIndex> find(long maxKeys, long maxBytes) {
+	private List<KeyIndex> find(long maxKeys, long maxBytes, boolean descending) {
 		List<KeyIndex> found = new ArrayList<>();
 		if (this.range.isEmpty()) {
 			return found;
 		}
-		boolean fullState = needsFullState() || maxBytes < Long.MAX_VALUE;
-		TreeIndex.Cursor cursor = (this.revision == this.currentRevision) ? this.index.liveCursor(this.range.start())
-				: this.index.cursor(this.range.start());
+		boolean fullState = needsFullState();
+		byte[] start = this.range.start();
+		TreeIndex.Cursor cursor = descending ? this.index.descendingCursor(this.range.end())
+				: (this.revision == this.currentRevision) ? this.index.liveCursor(start) : this.index.cursor(start);
 		for (KeyIndex key = cursor.next(); key != null && found.size() < maxKeys
 				&& (this.foundBytes <= maxBytes || found.size() < 2)
-				&& this.range.isBelowEnd(key.key()); key = cursor.next()) {
+				&& (descending ? this.range.contains(key.key()) : this.range.isBelowEnd(key.key())); key = cursor
+					.next()) {
 			KeyIndex then = atRevision(key, fullState);
 			if (then != null && passesFilters(then)) {
 				found.add(then);
@@ -197,11 +213,11 @@ public final class RangeReader {
 	}
 
 	/**
-	 * Whether the request needs all fields of a key's earlier state, rather than just its
+	 * Whether selecting a key needs all fields of its earlier state, rather than just its
 	 * revision.
 	 */
 	private boolean needsFullState() {
-		return this.request.getKeysOnly() || isFiltered(this.request)
+		return this.request.getMinCreateRevision() != 0 || this.request.getMaxCreateRevision() != 0
 				|| this.request.getSortTarget() == RangeRequest.SortTarget.VERSION
 				|| this.request.getSortTarget() == RangeRequest.SortTarget.CREATE;
 	}
@@ -214,48 +230,54 @@ public final class RangeReader {
 		if (key.modRevision() <= this.revision) {
 			return key.isLive() ? key : null;
 		}
-		Revision at = key.at(this.revision);
-		if (at == null) {
+		int i = key.newestAtOrBelow(this.revision);
+		if (i < 0 || key.isTombstoneAt(i)) {
 			return null;
 		}
-		return KeyIndex.earlier(key.key(), at, fullState ? this.values.keyValue(at) : KeyValue.getDefaultInstance());
+		return key.earlier(i, fullState ? this.values.keyValue(new Revision(key.mainAt(i), key.subAt(i)))
+				: KeyValue.getDefaultInstance());
 	}
 
 	private void sort(List<KeyIndex> found) {
-		boolean descending = this.request.getSortOrder() == RangeRequest.SortOrder.DESCEND;
-		Comparator<KeyIndex> ascending = switch (this.request.getSortTarget()) {
+		switch (this.request.getSortTarget()) {
 			case KEY -> {
-				if (descending) {
+				if (isDescending()) {
 					Collections.reverse(found);
 				}
-				yield null;
 			}
-			case VERSION -> Comparator.comparingLong(KeyIndex::version);
-			case CREATE -> Comparator.comparingLong(KeyIndex::createRevision);
-			case MOD -> Comparator.comparingLong(KeyIndex::modRevision);
-			case VALUE -> byValue(found);
+			case VERSION -> found.sort(ordered(Comparator.comparingLong(KeyIndex::version)));
+			case CREATE -> found.sort(ordered(Comparator.comparingLong(KeyIndex::createRevision)));
+			case MOD -> found.sort(ordered(Comparator.comparingLong(KeyIndex::modRevision)));
+			case VALUE -> sortByValue(found);
 			case UNRECOGNIZED -> throw EtcdError.INVALID_SORT_OPTION.exception();
-		};
-		if (ascending != null) {
-			found.sort(descending ? ascending.reversed() : ascending);
 		}
-		this.memory.add(-this.sortingBytes);
+	}
+
+	private <T> Comparator<T> ordered(Comparator<T> ascending) {
+		return isDescending() ? ascending.reversed() : ascending;
 	}
 
 	/** Reads all values; they stay in memory until the keys are sorted. */
-	private Comparator<KeyIndex> byValue(List<KeyIndex> found) {
-		IdentityHashMap<KeyIndex, ByteString> read = new IdentityHashMap<>();
-		for (KeyIndex key : found) {
-			KeyValue kv = this.values.keyValue(key);
-			read.put(key, kv.getValue());
-			this.memory.add(KeyValues.memoryBytes(kv));
-			this.sortingBytes += KeyValues.memoryBytes(kv);
+	private void sortByValue(List<KeyIndex> found) {
+		List<KeyValue> read = this.values.keyValues(found, this::counted);
+		List<Map.Entry<byte[], KeyIndex>> pairs = new ArrayList<>(found.size());
+		long bytes = 0;
+		for (int i = 0; i < found.size(); i++) {
+			KeyValue kv = read.set(i, KeyValue.getDefaultInstance());
+			bytes += KeyValues.memoryBytes(kv);
+			pairs.add(Map.entry(Bytes.of(kv.getValue()), found.get(i)));
 		}
-		return Comparator.comparing(read::get, ByteString.unsignedLexicographicalComparator());
+		pairs.sort(ordered((a, b) -> Arrays.compareUnsigned(a.getKey(), b.getKey())));
+		found.clear();
+		pairs.forEach((pair) -> found.add(pair.getValue()));
+		this.memory.add(-bytes);
 	}
 
 	private KeyValue message(KeyIndex key) {
-		KeyValue message = this.request.getKeysOnly() ? KeyValues.keyOnly(key) : this.values.keyValue(key);
+		return counted(this.request.getKeysOnly() ? KeyValues.keyOnly(key) : this.values.keyValue(key));
+	}
+
+	private KeyValue counted(KeyValue message) {
 		this.memory.add(KeyValues.memoryBytes(message));
 		return message;
 	}

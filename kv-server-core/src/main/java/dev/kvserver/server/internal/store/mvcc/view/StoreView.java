@@ -6,7 +6,6 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
-import dev.kvserver.server.internal.store.mvcc.index.KeyValues;
 import dev.kvserver.server.internal.store.mvcc.index.Revision;
 import dev.kvserver.server.internal.store.mvcc.index.StaleViewException;
 import dev.kvserver.server.internal.store.mvcc.index.TreeIndex;
@@ -130,6 +129,13 @@ public final class StoreView {
 		}
 	}
 
+	/** Like {@link #getAt}, but returns the encoded pair, which must not be changed. */
+	public byte @Nullable [] storedAt(byte[] key, long atRevision) {
+		KeyIndex found = this.index.get(key);
+		Revision at = (found != null && atRevision >= this.compactRevision) ? found.at(atRevision) : null;
+		return (at != null) ? this.values.storage().get(Bucket.KEY, Revision.encode(at.main(), at.sub(), false)) : null;
+	}
+
 	@Nullable KeyValue keyValueAt(KeyIndex key, long atRevision) {
 		if (key.modRevision() <= atRevision) {
 			return key.isLive() ? this.values.keyValue(key) : null;
@@ -151,8 +157,7 @@ public final class StoreView {
 			while (scan.next()) {
 				byte[] key = scan.key();
 				Revision at = Revision.decode(key);
-				KeyValue stored = KeyValues.decode(at.main(), at.sub(), scan.value());
-				if (!consumer.accept(at, Revision.isTombstone(key), stored)) {
+				if (!consumer.accept(at, Revision.isTombstone(key), scan.value())) {
 					return;
 				}
 			}
@@ -197,10 +202,11 @@ public final class StoreView {
 		 * Receives one change.
 		 * @param at its revision
 		 * @param delete whether it is a delete
-		 * @param stored the stored key-value pair; for a delete, only the key is set
+		 * @param stored the encoded key-value pair, which must not be changed; for a
+		 * delete, only the key is set
 		 * @return whether to continue
 		 */
-		boolean accept(Revision at, boolean delete, KeyValue stored);
+		boolean accept(Revision at, boolean delete, byte[] stored);
 
 	}
 

@@ -4,10 +4,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -133,6 +136,55 @@ class TreeIndexTests {
 			}
 		}
 		compare(editor.snapshot(), model, random, keys, alike);
+	}
+
+	/** Branches split and join while the same revisions are counted. */
+	@ParameterizedTest
+	@ValueSource(longs = { 1, 2 })
+	void earlierRevisionsAndChangesAgreeWithAVisitOfAllKeys(long seed) {
+		SplittableRandom random = new SplittableRandom(seed);
+		TreeIndex.Editor editor = TreeIndex.empty().edit();
+		int keys = 40_000;
+		long compacted = 1;
+		for (int revision = 2; revision < 60_000; revision++) {
+			// One seed mostly appends, which splits nodes in another way.
+			int number = (seed == 1 || random.nextInt(4) == 0) ? random.nextInt(keys) : revision * 2 / 3;
+			byte[] key = ByteBuffer.allocate(4).putInt(number).array();
+			KeyIndex before = editor.get(key);
+			editor.put((before == null) ? live(key, revision) : (before.isLive() && random.nextBoolean())
+					? before.delete(revision, 0) : before.put(revision, 0, 0, 1));
+			if (revision % 20_000 == 0) {
+				compacted = revision - 10_000L;
+				for (KeyIndex each : all(editor.snapshot().cursor(new byte[0]))) {
+					if (each.compact(compacted) == null) {
+						editor.remove(each.key());
+					}
+				}
+			}
+			if (revision % 1_500 == 0) {
+				byte[] bound = ByteBuffer.allocate(4).putInt(random.nextInt(keys)).array();
+				compareHistory(editor.snapshot(), bound, Math.max(compacted, (revision - 1) / 10_000 * 10_000L));
+			}
+		}
+	}
+
+	private static void compareHistory(TreeIndex tree, byte[] bound, long revision) {
+		List<KeyIndex> above = all(tree.cursor(bound));
+		List<KeyIndex> below = new ArrayList<>(all(tree.cursor(new byte[0])));
+		below.subList(below.size() - above.size(), below.size()).clear();
+		assertThat(tree.countAt(bound, null, revision))
+			.isEqualTo(above.stream().filter((key) -> key.isLiveAt(revision)).count());
+		assertThat(tree.countAt(new byte[0], bound, revision))
+			.isEqualTo(below.stream().filter((key) -> key.isLiveAt(revision)).count());
+		assertThat(all(tree.changedCursor(bound, revision)))
+			.isEqualTo(above.stream().filter((key) -> key.modRevision() >= revision).toList());
+		Collections.reverse(below);
+		assertThat(all(tree.descendingCursor(bound))).isEqualTo(below);
+		assertThat(all(tree.descendingCursor(null))).hasSize(below.size() + above.size());
+	}
+
+	private static List<KeyIndex> all(TreeIndex.Cursor cursor) {
+		return Stream.generate(cursor::next).takeWhile(Objects::nonNull).toList();
 	}
 
 	private static void compare(TreeIndex tree, NavigableMap<byte[], KeyIndex> model, SplittableRandom random, int keys,

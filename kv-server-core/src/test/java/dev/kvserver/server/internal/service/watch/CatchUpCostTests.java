@@ -1,0 +1,118 @@
+package dev.kvserver.server.internal.service.watch;
+
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+import org.junit.jupiter.api.Test;
+
+import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.server.internal.store.storage.MemoryStorage;
+import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.Fixtures;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Counts the changes that are read from the storage for watchers that are behind. */
+class CatchUpCostTests {
+
+	private static final int HISTORY = 20_000;
+
+	private final AtomicLong reads = new AtomicLong();
+
+	private final WatchFixture fixture = new WatchFixture(Fixtures.WATCH_OPTIONS,
+			counting(Storage.class, new MemoryStorage()));
+
+	private <T> T counting(Class<T> type, Object target) {
+		return type
+			.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] { type }, (proxy, method, arguments) -> {
+				Object result = method.invoke(target, arguments);
+				switch (method.getName()) {
+					case "get", "next" -> this.reads.incrementAndGet();
+					case "getAll" -> this.reads.addAndGet(((List<?>) result).size());
+					default -> {
+					}
+				}
+				return (result instanceof Storage.Scan) ? counting(Storage.Scan.class, result) : result;
+			}));
+	}
+
+	/** Gives each put a key of its own, whose number is its revision. */
+	private void write(String prefix) {
+		for (int i = 0; i < HISTORY; i++) {
+			this.fixture.put(prefix + (this.fixture.store.revision() + 1), "value");
+		}
+		this.fixture.run();
+		this.reads.set(0);
+	}
+
+	private static List<Long> revisions(List<WatchResponse> responses) {
+		return responses.stream()
+			.flatMap((response) -> response.getEventsList().stream())
+			.map((event) -> event.getKv().getModRevision())
+			.toList();
+	}
+
+	@Test
+	void watchersOfOneStreamReadOnlyWhatTheyHaveMissed() {
+		write("k");
+		WatchFixture.Client client = this.fixture.client();
+		List<Long> missed = LongStream.range(1, 500).map((i) -> 40 * i).boxed().toList();
+		missed.forEach((revision) -> client.send(WatchFixture.watch("k" + revision).setStartRevision(revision)));
+		assertThat(revisions(client.run())).containsExactlyInAnyOrderElementsOf(missed);
+		assertThat(this.reads).hasValue(missed.size());
+	}
+
+	@Test
+	void quietPrefixOfManyKeysReadsOnlyWhatItHasMissed() {
+		write("quiet/");
+		long missed = this.fixture.put("quiet/7", "changed");
+		write("busy/");
+		for (int i = 0; i < 50; i++) {
+			assertThat(revisions(
+					this.fixture.client().create(WatchFixture.watch("quiet/", "quiet0").setStartRevision(missed))))
+				.containsExactly(missed);
+		}
+		assertThat(this.reads.get()).isBetween(1L, 50L);
+	}
+
+	@Test
+	void watchersOfABusyRangeShareOneScan() {
+		write("k");
+		List<WatchFixture.Client> clients = IntStream.range(0, 5).mapToObj((i) -> this.fixture.client()).toList();
+		clients.forEach((client) -> client.send(WatchFixture.watchAll().setStartRevision(1)));
+		for (WatchFixture.Client client : clients) {
+			assertThat(revisions(client.run())).isEqualTo(LongStream.range(2, 2 + HISTORY).boxed().toList());
+		}
+		assertThat(this.reads.get()).isBetween((long) HISTORY, HISTORY + 100L);
+	}
+
+	@Test
+	void busyPrefixIsNoLongerScannedWhereItIsQuiet() {
+		write("a/");
+		write("b/");
+		long last = this.fixture.put("a/last", "");
+		List<Long> received = revisions(
+				this.fixture.client().create(WatchFixture.watch("a/", "a0").setStartRevision(1)));
+		assertThat(received)
+			.isEqualTo(LongStream.concat(LongStream.range(2, 2 + HISTORY), LongStream.of(last)).boxed().toList());
+		assertThat(this.reads.get()).isLessThan(HISTORY + 2_000);
+	}
+
+	@Test
+	void liveEventDoesNotWaitForAWatcherThatIsBehind() {
+		write("k");
+		WatchFixture.Client live = this.fixture.client();
+		live.create(WatchFixture.watch("live"));
+		WatchFixture.Client behind = this.fixture.client();
+		behind.send(WatchFixture.watch("k", "l").setStartRevision(1));
+		this.fixture.loop.doWork();
+		long revision = this.fixture.put("live", "");
+		this.fixture.loop.doWork();
+		assertThat(revisions(live.sink.take())).containsExactly(revision);
+		assertThat(revisions(behind.sink.take())).hasSizeBetween(1, HISTORY - 1);
+	}
+
+}
