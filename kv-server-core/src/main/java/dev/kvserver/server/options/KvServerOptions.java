@@ -115,6 +115,16 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 	}
 
 	/**
+	 * Whether a new or restored store continues above the revisions of the stores that it
+	 * may replace. Its first revision is then derived from the time and has 14 digits,
+	 * and all earlier revisions count as compacted. By default, a new store begins at
+	 * revision 1, and a restored one at the revision of its snapshot, as in etcd.
+	 */
+	public boolean continueRevisions() {
+		return this.values.continueRevisions;
+	}
+
+	/**
 	 * When the write-ahead log is synced to the disk. By default, it is synced for each
 	 * write.
 	 */
@@ -290,16 +300,16 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 	@Override
 	protected List<?> namesAndValues() {
 		return Arrays.asList("name", name(), "version", version(), "cluster", cluster(), "port", port(),
-				"inProcessName", inProcessName(), "advertisedUrls", advertisedUrls(), "store", store(), "sync", sync(),
-				"maxLogEntries", maxLogEntries(), "maxLogFiles", maxLogFiles(), "compactionPolicy", compactionPolicy(),
-				"compactionBatchLimit", compactionBatchLimit(), "compactionPause", compactionPause(), "earlyCompaction",
-				earlyCompaction(), "leaseCheckpoint", leaseCheckpoint(), "leaseCheckpointPersist",
-				leaseCheckpointPersist(), "endpoints", endpoints(), "healthService", healthService(), "electionService",
-				electionService(), "lockService", lockService(), "maxTxnOps", maxTxnOps(),
-				"watchProgressNotifyInterval", watchProgressNotifyInterval(), "onFailure", onFailure(),
-				"recoveryTimeout", recoveryTimeout(), "slowApply", slowApply(), "slowCall", slowCall(), "shutdownGrace",
-				shutdownGrace(), "auth", auth(), "clock", clock(), "memoryBytes", memoryBytes(), "maxFormatLevel",
-				maxFormatLevel());
+				"inProcessName", inProcessName(), "advertisedUrls", advertisedUrls(), "store", store(),
+				"continueRevisions", continueRevisions(), "sync", sync(), "maxLogEntries", maxLogEntries(),
+				"maxLogFiles", maxLogFiles(), "compactionPolicy", compactionPolicy(), "compactionBatchLimit",
+				compactionBatchLimit(), "compactionPause", compactionPause(), "earlyCompaction", earlyCompaction(),
+				"leaseCheckpoint", leaseCheckpoint(), "leaseCheckpointPersist", leaseCheckpointPersist(), "endpoints",
+				endpoints(), "healthService", healthService(), "electionService", electionService(), "lockService",
+				lockService(), "maxTxnOps", maxTxnOps(), "watchProgressNotifyInterval", watchProgressNotifyInterval(),
+				"onFailure", onFailure(), "recoveryTimeout", recoveryTimeout(), "slowApply", slowApply(), "slowCall",
+				slowCall(), "shutdownGrace", shutdownGrace(), "auth", auth(), "clock", clock(), "memoryBytes",
+				memoryBytes(), "maxFormatLevel", maxFormatLevel());
 	}
 
 	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
@@ -318,6 +328,8 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 		private List<String> advertisedUrls = List.of();
 
 		private StoreOptions store = StoreOptions.DEFAULTS;
+
+		private boolean continueRevisions;
 
 		private SyncPolicy sync = SyncPolicy.ALWAYS;
 
@@ -403,6 +415,12 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 		/** Sets {@link KvServerOptions#advertisedUrls()}. */
 		public Builder advertisedUrls(List<String> value) {
 			this.advertisedUrls = List.copyOf(value);
+			return this;
+		}
+
+		/** Sets {@link KvServerOptions#continueRevisions()}. */
+		public Builder continueRevisions(boolean value) {
+			this.continueRevisions = value;
 			return this;
 		}
 

@@ -57,6 +57,8 @@ final class StartCheck implements Agent {
 
 	private final boolean fromFile;
 
+	private final boolean raisesNewStore;
+
 	private final RevisionTimes times;
 
 	private volatile boolean caughtUp;
@@ -77,6 +79,8 @@ final class StartCheck implements Agent {
 		this.location = opener.location(options);
 		this.forced = start.forced();
 		this.fromFile = start.restore() != null && start.restore().backup() == null;
+		// The log in a database raises the revision when it creates the store.
+		this.raisesNewStore = options.continueRevisions() && options.store().database() == null;
 		this.location.forget();
 		this.passed = start.admitted()
 				|| decide(state.epochs().published(), this.location.view()) instanceof StartAdmission.Granted;
@@ -172,8 +176,11 @@ final class StartCheck implements Agent {
 		if (neverServed && view.unreachable()) {
 			return StartAdmission.withoutData(view);
 		}
-		return StartAdmission.of(position.history(), this.times.lastWrite(),
+		EpochHistory own = position.history();
+		StartAdmission admission = StartAdmission.of(own, this.times.lastWrite(),
 				this.forced || position.state().getRecoveryDue(), this.options.store().discardedBranches(), view);
+		boolean raises = admission instanceof StartAdmission.Granted && own.isEmpty() && this.raisesNewStore;
+		return raises ? new StartAdmission.Recovery(List.of(), 0, false) : admission;
 	}
 
 	private void take(EpochPosition position, StartAdmission admission) {

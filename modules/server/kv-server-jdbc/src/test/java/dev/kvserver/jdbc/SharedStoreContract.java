@@ -3,6 +3,7 @@ package dev.kvserver.jdbc;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -365,6 +366,36 @@ abstract class SharedStoreContract extends OnDatabase {
 		assertThatExceptionOfType(StorageException.class).isThrownBy(this::startInstance)
 			.withMessageContainingAll(table, "is not one of KV Server", "table-prefix");
 		assertThat(put(startInstance((database, options) -> database.tablePrefix("other_")), "key", "")).isEqualTo(2);
+	}
+
+	@Test
+	void restoredDumpContinuesAboveTheRevisionsThatItLacks() {
+		KvServer first = startContinuing();
+		long saved = put(first, "key", "saved");
+		assertThat(saved).isGreaterThan(Integer.MAX_VALUE);
+		this.cluster.stop(0);
+		List<String> tables = List.of("log", "snapshot", "store");
+		tables.forEach(
+				(table) -> this.database.execute("CREATE TABLE dump_%1$s AS SELECT * FROM kv_%1$s".formatted(table)));
+		long lost = put(startContinuing(), "key", "lost");
+		assertThat(lost).as("the revision after a restart").isEqualTo(saved + 1);
+		this.cluster.stop(1);
+
+		// MySQL records the creation of a table in whole seconds.
+		long stopped = Instant.now().getEpochSecond();
+		await().until(() -> Instant.now().getEpochSecond() > stopped + 1);
+		this.database.execute("DROP TABLE kv_store", "CREATE TABLE kv_store AS SELECT * FROM dump_store",
+				"ALTER TABLE kv_store ADD PRIMARY KEY (id)", "DELETE FROM kv_log", "DELETE FROM kv_snapshot",
+				"INSERT INTO kv_log SELECT * FROM dump_log", "INSERT INTO kv_snapshot SELECT * FROM dump_snapshot");
+		KvServer restored = startContinuing();
+		assertThat(value(restored, "key")).isEqualTo("saved");
+		long next = put(restored, "key", "next");
+		assertThat(restored.status().compactRevision()).isGreaterThan(lost);
+		assertThat(put(startContinuing(), "key", "last")).isEqualTo(next + 1);
+	}
+
+	private KvServer startContinuing() {
+		return startInstance((database, options) -> options.continueRevisions(true));
 	}
 
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
+import dev.kvserver.server.KvServer;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -65,7 +66,8 @@ class DevhServerTests {
 				"kv.server.interceptors.deny.methods=etcdserverpb.KV/Compact")) {
 			assertThat(etcdctl("put", "a", "1")).containsExactly("OK");
 			assertThat(context.getBean(Application.class).puts).containsExactlyInAnyOrder("devh", "named", "spring");
-			assertThat(etcdctl("watch", "a", "--rev=1").limit(3)).containsExactly("PUT", "a", "1");
+			assertThat(etcdctl("watch", "a", "--rev=" + context.getBean(KvServer.class).status().revision()).limit(3))
+				.containsExactly("PUT", "a", "1");
 			assertThat(etcdctl("lock", "reports", "echo", "locked")).containsExactly("locked");
 			assertThat(etcdctl("elect", "chief", "me").limit(2)).endsWith("me");
 			assertThat(etcdctl("elect", "--listen", "chief").limit(2)).endsWith("me");

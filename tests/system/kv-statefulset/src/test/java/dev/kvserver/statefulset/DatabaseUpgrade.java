@@ -133,8 +133,9 @@ final class DatabaseUpgrade {
 	/** Each pod has all writes, and its watch gets the history and the new ones. */
 	private void verifyService(List<KvClient> pods) {
 		for (KvClient pod : pods) {
+			long first = pod.getAll(WRITES).stream().mapToLong(KvEntry::modRevision).min().orElse(0);
 			List<Write> watched = new CopyOnWriteArrayList<>();
-			pod.watch(KvWatchRequest.prefix(WRITES).fromRevision(1),
+			pod.watch(KvWatchRequest.prefix(WRITES).fromRevision(first),
 					(events) -> events.forEach((event) -> watched.add(Write.of(event.entry()))))
 				.started()
 				.join();

@@ -150,7 +150,12 @@ public class DirectoryOpener {
 	/** Writes restored data to the new database. */
 	protected void importInto(DataDirectory directory, Storage storage, DatabaseImport restored,
 			RestoreOptions source) {
-		restored.into(storage, false);
+		restored.into(storage, raisesRevision(source));
+	}
+
+	/** A backup that the server has just fetched has a safe revision already. */
+	protected boolean raisesRevision(RestoreOptions source) {
+		return this.options.continueRevisions() && source.backup() == null;
 	}
 
 	/**

@@ -50,13 +50,22 @@ public record EpochHistory(Epochs epochs) {
 	/** Exceeds the number of revisions by which a cluster's lost members can be ahead. */
 	public static final long REVISION_MARGIN = 1_000_000_000;
 
+	/**
+	 * How fast {@link #safeRevision} grows. At this rate, it keeps the 14 digits that
+	 * Lua's JSON can write until April 2047.
+	 */
+	public static final long REVISIONS_PER_MILLI = 100;
+
 	private static final Pattern DESCRIPTION = Pattern.compile("\\(revision [^)]*\\)");
 
 	private static final int MAX_EPOCHS = 500;
 
 	private static final Epoch BEGINNING = Epoch.newBuilder().setRevision(1).build();
 
-	private static final Instant REVISION_ZERO = Instant.parse("2026-01-01T00:00:00Z");
+	private static final Instant CLOCK_START = Instant.parse("2027-01-01T00:00:00Z");
+
+	/** Exceeds the revisions of existing stores, which were raised by a faster clock. */
+	private static final long CLOCK_START_REVISION = 36_000_000_000_000L;
 
 	/**
 	 * Reads the result of {@link #encode()}.
@@ -73,14 +82,14 @@ public record EpochHistory(Epochs epochs) {
 
 	/**
 	 * Returns a revision that is higher than any revision a client can have seen. The
-	 * result is derived from the time in microseconds, so it also exceeds the revisions
-	 * of unknown recoveries.
+	 * result is derived from the time, so it also exceeds the revisions of unknown stores
+	 * and recoveries, unless their writes have outrun {@link #REVISIONS_PER_MILLI}.
 	 * @param known the highest revision that is known
 	 * @param now the current time
 	 */
 	public static long safeRevision(long known, Instant now) {
-		long micros = Duration.between(REVISION_ZERO, now).toMillis() * 1_000;
-		return (micros > known) ? micros : known + REVISION_MARGIN;
+		long clock = CLOCK_START_REVISION + Duration.between(CLOCK_START, now).toMillis() * REVISIONS_PER_MILLI;
+		return (clock > known) ? clock : known + REVISION_MARGIN;
 	}
 
 	/** Encodes this history as a string of letters, digits, hyphens and underscores. */
@@ -96,8 +105,14 @@ public record EpochHistory(Epochs epochs) {
 		return this.epochs.getId();
 	}
 
-	/** Whether nothing was written. */
+	/** Whether nothing was written, although the first revision may have been raised. */
 	public boolean isBlank() {
+		return isEmpty() || (this.epochs.getOwnCount() == 1 && last().getOtherWrites() == 0
+				&& this.epochs.getReplacedCount() == 0 && this.epochs.getLastClientWrite().equals(BEGINNING));
+	}
+
+	/** Whether nothing was written, and the revision is still 1. */
+	public boolean isEmpty() {
 		return this.epochs.getOwnCount() == 0;
 	}
 
@@ -107,7 +122,7 @@ public record EpochHistory(Epochs epochs) {
 	}
 
 	private Epoch last() {
-		return isBlank() ? BEGINNING : this.epochs.getOwn(this.epochs.getOwnCount() - 1);
+		return isEmpty() ? BEGINNING : this.epochs.getOwn(this.epochs.getOwnCount() - 1);
 	}
 
 	/** Whether this is the same history as another one, or a later state of it. */
@@ -144,7 +159,7 @@ public record EpochHistory(Epochs epochs) {
 
 	/** Compares data that was written before epochs were recorded, using its revision. */
 	private boolean continuesUnrecorded(EpochHistory other) {
-		return !isBlank() && this.epochs.getOwn(0).getId() == 0 && other.epochs.getOwn(0).getId() == 0
+		return !isEmpty() && this.epochs.getOwn(0).getId() == 0 && other.epochs.getOwn(0).getId() == 0
 				&& ((other.last().getId() == 0) ? last() : this.epochs.getOwn(0)).getRevision() >= other.revision();
 	}
 
@@ -192,7 +207,7 @@ public record EpochHistory(Epochs epochs) {
 	}
 
 	private String describeLastWrite(Instant lastWrite) {
-		if (isUnused()) {
+		if (isUnused() && !isBlank()) {
 			return "no client has written since its recovery";
 		}
 		if (isBlank() || lastWrite.equals(Instant.EPOCH)) {
@@ -285,7 +300,7 @@ public record EpochHistory(Epochs epochs) {
 		}
 		Epoch epoch = Epoch.newBuilder().setId(epochId).setRevision(revision).setOtherWrites(otherWrites).build();
 		Epochs.Builder next = this.epochs.toBuilder();
-		if (!isBlank() && last().getId() == epoch.getId()) {
+		if (!isEmpty() && last().getId() == epoch.getId()) {
 			next.setOwn(next.getOwnCount() - 1, epoch);
 		}
 		else if (next.addOwn(epoch).getOwnCount() > MAX_EPOCHS) {

@@ -256,6 +256,11 @@ public final class DatabaseImport implements AutoCloseable {
 		return this.cluster;
 	}
 
+	/** Whether the file was restored from backups, which has raised its revision. */
+	public boolean hasSafeRevision() {
+		return this.history != null;
+	}
+
 	private static void checkDigest(Path path, long length) throws IOException {
 		try (InputStream in = Files.newInputStream(path)) {
 			HashingInputStream content = new HashingInputStream(Hashing.sha256(), ByteStreams.limit(in, length));
@@ -273,6 +278,11 @@ public final class DatabaseImport implements AutoCloseable {
 		for (DatabaseBucket bucket : DatabaseBucket.values()) {
 			this.reader.read(bucket.bytes(), (key, value) -> this.check.entry(bucket, key, value));
 		}
+		this.reader.read(DatabaseBucket.META.bytes(), (key, value) -> {
+			if (MetaNames.REPLACED.equals(new String(key, StandardCharsets.ISO_8859_1))) {
+				this.history = EpochHistory.decode(new String(value, StandardCharsets.ISO_8859_1));
+			}
+		});
 		if (this.check.revision() > Long.MAX_VALUE - this.bumpRevision) {
 			throw DatabaseCheck.refusal(this.path,
 					"its revision %d cannot be increased by %d".formatted(this.check.revision(), this.bumpRevision));
@@ -291,8 +301,7 @@ public final class DatabaseImport implements AutoCloseable {
 	 * Writes all entries to a store and makes them durable. Blocks, and logs the
 	 * progress. After a failure, the store must not be used.
 	 * @param storage the store, which must be empty
-	 * @param recovering whether the revision has to be raised before the data is served,
-	 * unless the file was restored from backups
+	 * @param recovering whether the revision has to be raised before the data is served
 	 * @return a hash of the imported data, never 0
 	 * @throws RestoreException if the file has changed since it was checked
 	 */
@@ -317,7 +326,7 @@ public final class DatabaseImport implements AutoCloseable {
 					EpochState.newBuilder()
 						.setEnded(((this.history != null) ? this.history : EpochHistory.BLANK).epochs())
 						.setOpenId(origin)
-						.setRecoveryDue(recovering && this.history == null)
+						.setRecoveryDue(recovering)
 						.build());
 			storage.write(batch);
 		}
@@ -341,9 +350,6 @@ public final class DatabaseImport implements AutoCloseable {
 	}
 
 	private void add(WriteBatch batch, DatabaseBucket bucket, byte[] key, byte[] value) {
-		if (bucket == DatabaseBucket.META && MetaNames.REPLACED.equals(new String(key, StandardCharsets.ISO_8859_1))) {
-			this.history = EpochHistory.decode(new String(value, StandardCharsets.ISO_8859_1));
-		}
 		Bucket stored = (bucket == DatabaseBucket.META && isCompaction(key)) ? Bucket.META : bucket.copyOf();
 		if (stored != null) {
 			batch.put(stored, key, withoutUnknownFields(bucket, value));

@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.shared.backup;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
@@ -125,8 +126,35 @@ class EpochHistoryTests {
 	void aSafeRevisionIsAboveThatOfAnUnknownRecoveryAndOfAWrongClock() {
 		Instant now = Instant.parse("2027-01-01T00:00:00Z");
 		long first = EpochHistory.safeRevision(37, now);
-		assertThat(EpochHistory.safeRevision(27, now.plusSeconds(1))).isEqualTo(first + 1_000_000);
+		assertThat(EpochHistory.safeRevision(27, now.plusSeconds(1))).isEqualTo(first + 100_000);
 		assertThat(EpochHistory.safeRevision(first, Instant.EPOCH)).isEqualTo(first + EpochHistory.REVISION_MARGIN);
+	}
+
+	@Test
+	void aSafeRevisionHasFourteenDigitsForTwentyYears() {
+		assertThat(EpochHistory.safeRevision(0, Instant.parse("2047-04-01T00:00:00Z")))
+			.isLessThan(100_000_000_000_000L);
+	}
+
+	@Test
+	void aSafeRevisionIsAboveTheMicrosecondsSince2026ThatExistingStoresHave() {
+		Instant now = Instant.parse("2027-02-25T00:00:00Z");
+		long micros = Instant.parse("2026-01-01T00:00:00Z").until(now, ChronoUnit.MICROS);
+		assertThat(EpochHistory.safeRevision(0, now)).isGreaterThan(micros);
+		assertThat(EpochHistory.safeRevision(3 * micros, now)).isGreaterThan(3 * micros);
+	}
+
+	@Test
+	void aNewStoreWithARaisedRevisionIsBlankUntilItsFirstWrite() {
+		EpochHistory raised = EpochHistory.BLANK.after(RecoveryRequest.newBuilder().setId(7).setRevision(900).build());
+		assertThat(raised.revision()).isEqualTo(900);
+		assertThat(raised.isBlank()).isTrue();
+		assertThat(OLD.contains(raised)).isTrue();
+		assertThat(raised.contains(OLD)).isFalse();
+		EpochHistory written = new EpochHistory(raised.epochs().toBuilder().clearLastClientWrite().build());
+		assertThat(written.then(7, 901, 0).isBlank()).isFalse();
+		// Restored data counts as one other write.
+		assertThat(EpochHistory.BLANK.unusedAfter(EpochHistory.BLANK).then(7, 900, 1).isBlank()).isFalse();
 	}
 
 }

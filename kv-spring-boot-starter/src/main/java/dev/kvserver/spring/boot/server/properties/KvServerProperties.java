@@ -253,6 +253,7 @@ public class KvServerProperties implements KvPropertyGroup {
 		this.compaction.applyTo(server);
 		server.auth(this.auth.options())
 			.sync(this.store.syncPolicy())
+			.continueRevisions(this.store.isContinueRevisions())
 			.onFailure(this.onFailure)
 			.electionService(this.election.enabled)
 			.lockService(this.lock.enabled);

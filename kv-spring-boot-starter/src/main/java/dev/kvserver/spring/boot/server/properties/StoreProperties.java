@@ -77,6 +77,13 @@ public class StoreProperties {
 	private long restoreBumpRevision;
 
 	/**
+	 * Whether a new or restored store continues above the revisions of the stores that it
+	 * may replace, so that fencing tokens never repeat and watchers notice the change. If
+	 * disabled, a new store begins at revision 1, as in etcd. Disabled in tests.
+	 */
+	private boolean continueRevisions = true;
+
+	/**
 	 * Identifiers of the writes that should be discarded when two copies of the store
 	 * have diverged. Take the values from the log message that reports the conflict. Each
 	 * value only applies to the conflict for which it was logged.
@@ -166,6 +173,14 @@ public class StoreProperties {
 
 	public void setRestoreFrom(@Nullable String restoreFrom) {
 		this.restoreFrom = StringUtils.hasText(restoreFrom) ? restoreFrom : null;
+	}
+
+	public boolean isContinueRevisions() {
+		return this.continueRevisions;
+	}
+
+	public void setContinueRevisions(boolean continueRevisions) {
+		this.continueRevisions = continueRevisions;
 	}
 
 	public long getRestoreBumpRevision() {

@@ -60,7 +60,7 @@ class FailureAnalysisTests {
 			try (ConfigurableApplicationContext otherPort = start("kv.server.listen.addresses=localhost:0");
 					ConfigurableApplicationContext noPort = start(address, "kv.server.listen.enabled=false")) {
 				assertThat(portOf(otherPort)).isPositive();
-				assertThat(noPort.getBean(KvServer.class).status().revision()).isOne();
+				assertThat(noPort.getBean(KvServer.class).status().revision()).isPositive();
 			}
 		}
 	}

@@ -3,6 +3,7 @@ package dev.kvserver.spring.boot.server.autoconfigure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.Clock;
@@ -255,6 +256,17 @@ class KvServerAutoConfigurationTests {
 			return server.store();
 		}
 
+	}
+
+	@Test
+	void storeInMemoryContinuesAboveTheRevisionsOfTheLastRun() {
+		AtomicLong last = new AtomicLong();
+		this.contextRunner
+			.run((context) -> last.set(context.getBean(KvStore.class).put("a", ByteString.EMPTY, TIMEOUT)));
+		this.contextRunner.run((context) -> assertThat(context.getBean(KvServer.class).status().compactRevision())
+			.isGreaterThan(last.get()));
+		this.contextRunner.withPropertyValues("kv.server.store.continue-revisions=false")
+			.run((context) -> assertThat(context.getBean(KvServer.class).status().revision()).isOne());
 	}
 
 }

@@ -41,7 +41,8 @@ class KvServerExtensionsTests {
 	void handlersMayUseTheStoreAndInterceptorsAreOrdered() {
 		this.contextRunner.withUserConfiguration(Added.class).run((context) -> {
 			int port = context.getBean(KvServer.class).port();
-			assertThat(get(port, "/app/revision")).isEqualTo("2");
+			assertThat(get(port, "/app/revision"))
+				.isEqualTo(Long.toString(context.getBean(KvServer.class).status().revision()));
 			assertThat(post(port, "/v3/kv/range", "{\"key\":\"a2V5\"}")).contains("\"count\":\"1\"");
 			assertThat(context.getBean(Seen.class).names()).containsExactly("early", "late");
 		});

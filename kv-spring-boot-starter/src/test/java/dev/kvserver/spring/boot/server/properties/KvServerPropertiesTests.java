@@ -36,9 +36,9 @@ class KvServerPropertiesTests {
 	}
 
 	@Test
-	void defaultsAreThoseOfTheServerExceptForHistoryAndLeases() {
+	void defaultsAreThoseOfTheServerExceptForHistoryRevisionsAndLeases() {
 		Map<String, String> likeEtcd = Map.of("kv.server.compaction.retention", "0", "kv.server.lease.checkpoint",
-				"false");
+				"false", "kv.server.store.continue-revisions", "false");
 		KvServerProperties properties = new Binder(new MapConfigurationPropertySource(likeEtcd))
 			.bindOrCreate("kv.server", KvServerProperties.class);
 		KvServerOptions options = MappedOptions.of(properties, new KvClusterProperties(), null);

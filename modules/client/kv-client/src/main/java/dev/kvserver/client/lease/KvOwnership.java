@@ -35,9 +35,8 @@ public interface KvOwnership extends AutoCloseable {
 	 * Some ownerships have several holders at a time, such as the readers of a read-write
 	 * lock. Their tokens reflect the order in which their requests reached the server.
 	 * <p>
-	 * Store all 64 bits of a token, since the token is a revision, and a recovery such as
-	 * restoring a backup raises the revision far above the range of an {@code int}. If
-	 * the server only has its data in memory, the tokens start again after a restart.
+	 * Store all 64 bits of a token, since the token is a revision, and the revisions of
+	 * an application's store are far above the range of an {@code int}.
 	 * @return the revision that created this ownership's key, above 0
 	 */
 	long token();

@@ -36,9 +36,6 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 
 	private static final Logger logger = LoggerFactory.getLogger(Catalog.class);
 
-	/** Assumes a million revisions per second since the last archived change. */
-	private static final long BUMP_PER_MILLI = 1_000;
-
 	private static final int MAX_DESCRIBED = 10;
 
 	/**
@@ -64,7 +61,7 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 			TimedPosition end = timeline.end();
 			if (end != null) {
 				long millis = Math.max(0, Duration.between(end.time(), now).toMillis());
-				highest = Math.max(highest, end.position().revision() + BUMP_PER_MILLI * millis);
+				highest = Math.max(highest, end.position().revision() + EpochHistory.REVISIONS_PER_MILLI * millis);
 			}
 		}
 		return Math.max(highest + EpochHistory.REVISION_MARGIN, EpochHistory.safeRevision(0, now));
@@ -233,7 +230,8 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 	}
 
 	private static boolean isBlank(Timeline timeline) {
-		return requireNonNull(timeline.end()).position().revision() <= 1;
+		Manifest manifest = timeline.manifest();
+		return (manifest != null && manifest.isBlank()) || requireNonNull(timeline.end()).position().revision() <= 1;
 	}
 
 	/** Creates an exception with the reason and the ranges that can be restored. */

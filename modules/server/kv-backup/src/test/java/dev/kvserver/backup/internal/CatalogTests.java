@@ -117,10 +117,10 @@ class CatalogTests {
 	}
 
 	@Test
-	void restoredDataIsAboveAMillionRevisionsForEachSecondSinceTheEnd() {
+	void restoredDataIsAboveTheRevisionsOfEachSecondSinceTheEnd() {
 		Catalog catalog = catalog(timeline(manifest(1, LATER, 0), 5));
 		assertThat(catalog.safeRevision(at(0))).isEqualTo(20 + EpochHistory.REVISION_MARGIN);
-		assertThat(catalog.safeRevision(at(1).plusSeconds(2))).isEqualTo(2_000_020 + EpochHistory.REVISION_MARGIN);
+		assertThat(catalog.safeRevision(at(1).plusSeconds(2))).isEqualTo(200_020 + EpochHistory.REVISION_MARGIN);
 	}
 
 	@Test

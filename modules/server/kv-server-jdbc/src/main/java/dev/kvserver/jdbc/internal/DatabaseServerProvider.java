@@ -33,7 +33,7 @@ public final class DatabaseServerProvider implements ServerProvider {
 		JdbcDatabase database = (JdbcDatabase) requireNonNull(context.options().store().database());
 		DatabaseMetrics metrics = new DatabaseMetrics();
 		context.engine().addListener(metrics::register);
-		open(context.engine(), new DatabaseLogProvider(database, metrics));
+		open(context.engine(), new DatabaseLogProvider(database, metrics, context.options()));
 		awaitFirstRead(context.engine().require().consensus());
 		return context.local();
 	}

@@ -126,7 +126,7 @@ class ClientReplicaTests {
 			assertThat(member.name()).isEqualTo("a");
 			assertThat(member.leader()).isTrue();
 			assertThat(member.healthy()).isTrue();
-			assertThat(member.revision()).isEqualTo(2);
+			assertThat(member.revision()).isGreaterThan(1);
 		});
 		assertThat(gauge(replica, "kv.cluster.failures.tolerated")).isZero();
 		assertThat(gauge(replica, "kv.leader")).isOne();

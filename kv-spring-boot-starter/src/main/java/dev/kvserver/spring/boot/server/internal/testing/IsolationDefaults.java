@@ -79,6 +79,7 @@ public final class IsolationDefaults {
 		properties.putAll(STORE);
 		properties.putAll(CLUSTER);
 		properties.putAll(CLIENT);
+		properties.put("kv.server.store.continue-revisions", "false");
 		return Map.copyOf(properties);
 	}
 

@@ -88,9 +88,9 @@ class ActuatorTests {
 	void endpointsShowTheServer() throws Exception {
 		assertThat(text("/actuator/health")).contains("\"kv\":{\"details\":{")
 			.contains("\"leader\":\"8e9e05c52164694d\"")
-			.contains("\"revision\":1");
+			.contains("\"revision\":" + server().status().revision());
 		assertThat(text("/actuator/info")).contains("\"clusterId\":\"cdf818194e3a8c32\"");
-		assertThat(text("/actuator/kv")).contains("\"revision\":1")
+		assertThat(text("/actuator/kv")).contains("\"revision\":" + server().status().revision())
 			.contains("\"memberId\":\"8e9e05c52164694d\"")
 			.contains("\"clientUrls\":[\"http://127.0.0.1:" + server().port() + "\"]")
 			.contains("\"quota\":2147483648");

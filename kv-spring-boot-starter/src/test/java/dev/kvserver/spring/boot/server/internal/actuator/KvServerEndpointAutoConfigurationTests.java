@@ -222,10 +222,10 @@ class KvServerEndpointAutoConfigurationTests {
 					"kv.server.store.quota=-1B")
 			.run((context) -> {
 				KvServer server = context.getBean(KvServer.class);
-				server.store().put("a", ByteString.copyFromUtf8("secret"), Duration.ofSeconds(30));
+				long revision = server.store().put("a", ByteString.copyFromUtf8("secret"), Duration.ofSeconds(30));
 				KvReport report = context.getBean(KvServerEndpoint.class).kv();
 				assertThat(report.status().up()).isTrue();
-				assertThat(report.status().revision()).isEqualTo(2);
+				assertThat(report.status().revision()).isEqualTo(revision);
 				assertThat(report.status().leaderId()).isEqualTo(report.status().memberId())
 					.isEqualTo(Long.toHexString(server.status().memberId()));
 				assertThat(report.members()).singleElement().satisfies((member) -> {

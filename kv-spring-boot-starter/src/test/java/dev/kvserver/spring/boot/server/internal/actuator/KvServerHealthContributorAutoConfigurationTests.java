@@ -48,7 +48,7 @@ class KvServerHealthContributorAutoConfigurationTests {
 			Health health = context.getBean(KvServerHealthIndicator.class).health();
 			assertThat(health.getStatus()).isEqualTo(Status.UP);
 			assertThat(health.getDetails()).containsEntry("leader", "8e9e05c52164694d")
-				.containsEntry("revision", 1L)
+				.containsEntry("revision", context.getBean(KvServer.class).status().revision())
 				.containsOnlyKeys("leader", "revision", "dbSize");
 		});
 	}

@@ -54,16 +54,16 @@ class MaintenanceTests {
 			KvServer server = context.getBean(KvServer.class);
 			KvAdmin admin = server.admin();
 			server.store().put("a", ByteString.EMPTY, Duration.ofMinutes(1));
-			server.store().put("a", ByteString.EMPTY, Duration.ofMinutes(1));
+			long last = server.store().put("a", ByteString.EMPTY, Duration.ofMinutes(1));
 			assertThat(admin.members()).singleElement().returns("one", KvMember::name).returns(true, KvMember::leader);
-			admin.compact(2);
-			assertThat(admin.compact()).isEqualTo(3);
+			admin.compact(last - 1);
+			assertThat(admin.compact()).isEqualTo(last);
 			assertThat(Long.toHexString(admin.defragment("one"))).isEqualTo(ID);
 			assertThat(Long.toHexString(admin.moveLeader(ID))).isEqualTo(ID);
 			assertThat(admin.disarm()).isEmpty();
-			assertThat(admin.backUp()).isEqualTo(3);
+			assertThat(admin.backUp()).isEqualTo(last);
 			assertThat(report(context)).contains("\"backup\":{\"location\":\"file:",
-					"\"archivedRevision\":3,\"unarchived\":");
+					"\"archivedRevision\":" + last + ",\"unarchived\":");
 			assertRefusals(admin);
 			server.close();
 			assertFails(admin::disarm, "server stopped");
@@ -82,7 +82,7 @@ class MaintenanceTests {
 	}
 
 	private static void assertRefusals(KvAdmin admin) {
-		assertFails(() -> admin.compact(9), "mvcc: required revision is a future revision");
+		assertFails(() -> admin.compact(Long.MAX_VALUE), "mvcc: required revision is a future revision");
 		assertFails(() -> admin.remove("a\nb"), "member not found");
 		assertFails(() -> admin.defragment(""), "member not found");
 		assertFails(() -> admin.promote("one"), "can only promote a learner member");

@@ -190,9 +190,9 @@ class KvServerMetricsAutoConfigurationTests {
 		this.contextRunner.withBean(SimpleMeterRegistry.class).run((context) -> {
 			MeterRegistry registry = context.getBean(MeterRegistry.class);
 			KvServer server = context.getBean(KvServer.class);
-			server.store().put("a", ByteString.EMPTY, TIMEOUT);
+			long revision = server.store().put("a", ByteString.EMPTY, TIMEOUT);
 			assertThat(registry.get("kv.store.puts").functionCounter().count()).isOne();
-			assertThat(registry.get("kv.store.revision").gauge().value()).isEqualTo(2);
+			assertThat((long) registry.get("kv.store.revision").gauge().value()).isEqualTo(revision);
 			assertThat(registry.get("kv.leader").gauge().value()).isOne();
 			server.close();
 			assertThat(registry.get("kv.store.revision").gauge().value()).isNaN();

@@ -45,7 +45,7 @@ final class Traces extends Spans {
 		return UNTRACED
 			.withConfiguration(
 					AutoConfigurations.of(BraveAutoConfiguration.class, MicrometerTracingAutoConfiguration.class))
-			.withPropertyValues("management.tracing.sampling.probability=1")
+			.withPropertyValues("management.tracing.sampling.probability=1", "kv.server.store.continue-revisions=false")
 			.withBean(SpanHandler.class, () -> this);
 	}
 

@@ -178,6 +178,7 @@ class ServerOptionsMapperTests {
 						Map.of("store.data-dir", "d")),
 				new Case("store.restore-from", "f", RestoreOptions.of(Path.of("f")),
 						(options) -> options.store().restore(), Map.of("store.data-dir", "d")),
+				new Case("store.continue-revisions", "false", false, KvServerOptions::continueRevisions),
 				new Case("store.restore-bump-revision", "9",
 						RestoreOptions.builder(Path.of("f")).bumpRevision(9).build(),
 						(options) -> options.store().restore(),
@@ -217,7 +218,7 @@ class ServerOptionsMapperTests {
 	@Test
 	void defaultsOfThePropertiesAreThoseOfTheOptions() {
 		assertThat(options(Map.of("compaction.retention", "0", "lease.checkpoint", "false")))
-			.isEqualTo(KvServerOptions.builder().build());
+			.isEqualTo(KvServerOptions.builder().continueRevisions(true).build());
 	}
 
 	@Test

@@ -1,5 +1,6 @@
 package dev.kvserver.jdbc.internal.log;
 
+import java.sql.SQLException;
 import java.util.concurrent.ThreadLocalRandom;
 
 import dev.kvserver.api.Clock;
@@ -27,6 +28,16 @@ public record DatabaseLog(long memberId, DatabaseConnection connection, SharedLo
 
 	String location() {
 		return this.connection.database().location();
+	}
+
+	/** Appends a row that raises the revision, without having loaded the store. */
+	public void raiseRevision(long minRevision) throws SQLException {
+		LogPosition end = this.table.last();
+		if (end != null) {
+			// The read tells the table which database server to expect.
+			this.table.read(end);
+			this.table.append(row(0, end).setMinRevision(minRevision).build(), end);
+		}
 	}
 
 	/** Begins a row. */

@@ -1,6 +1,7 @@
 package dev.kvserver.jdbc.internal.log;
 
 import java.sql.SQLException;
+import java.util.function.LongUnaryOperator;
 
 import dev.kvserver.jdbc.internal.sql.LogPosition;
 import dev.kvserver.jdbc.internal.sql.SharedLog;
@@ -21,6 +22,8 @@ public final class LossCheck {
 
 	private final Counter losses;
 
+	private final LongUnaryOperator safeRevision;
+
 	/** The last row of the previous engine; {@code null} if there is nothing to check. */
 	private @Nullable LogPosition position;
 
@@ -28,7 +31,14 @@ public final class LossCheck {
 
 	private long minRevision;
 
+	/** Creates a check that raises the revision by a fixed margin. */
 	public LossCheck(Counter losses) {
+		this(losses, (revision) -> revision + EpochHistory.REVISION_MARGIN);
+	}
+
+	/** The function returns the revision at which to continue after the given one. */
+	public LossCheck(Counter losses, LongUnaryOperator safeRevision) {
+		this.safeRevision = safeRevision;
 		this.losses = losses;
 	}
 
@@ -50,15 +60,9 @@ public final class LossCheck {
 	 */
 	public void beforeLoad(DatabaseLog log) throws SQLException {
 		LogPosition last = this.position;
-		SharedLog table = log.table();
-		if (last != null && table.read(last).outcome() == SharedLog.Outcome.LOST) {
+		if (last != null && log.table().read(last).outcome() == SharedLog.Outcome.LOST) {
 			lost();
-			LogPosition end = table.last();
-			if (end != null) {
-				// The read tells the table which database server to expect.
-				table.read(end);
-				table.append(DatabaseLog.row(0, end).setMinRevision(this.minRevision).build(), end);
-			}
+			log.raiseRevision(this.minRevision);
 		}
 	}
 
@@ -77,7 +81,7 @@ public final class LossCheck {
 
 	private void lost() {
 		this.position = null;
-		this.minRevision = this.history.revision() + EpochHistory.REVISION_MARGIN;
+		this.minRevision = this.safeRevision.applyAsLong(this.history.revision());
 		this.losses.increment();
 		logger.error(
 				"The database has gone back in time, as after a restore or a failover to a standby that lagged. "

@@ -97,7 +97,8 @@ final class MemberDirectoryOpener extends DirectoryOpener {
 	@Override
 	protected void importInto(DataDirectory directory, Storage storage, DatabaseImport restored,
 			RestoreOptions source) {
-		long origin = restored.into(storage, this.peers.autopilot() != null);
+		long origin = restored.into(storage,
+				raisesRevision(source) || (this.peers.autopilot() != null && !restored.hasSafeRevision()));
 		RestoredMembers.store(storage, cluster(restored, source), this.options.version());
 		ProgressFiles.of(directory, this.files.layout(), false).create(MemberProgress.ofRestored(origin));
 	}

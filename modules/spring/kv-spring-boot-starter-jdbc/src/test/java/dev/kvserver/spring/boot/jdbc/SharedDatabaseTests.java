@@ -170,8 +170,9 @@ class SharedDatabaseTests {
 
 	@Test
 	void minRevisionLogsWhetherItHadAnEffect(CapturedOutput output) {
-		assertThat(client(start("kv.server.store.jdbc.min-revision=5000")).put("a", "1")).isGreaterThan(5000);
-		assertThat(output).contains("'min-revision' has raised the revision from 1 to 5000");
+		long high = 99_000_000_000_000L;
+		assertThat(client(start("kv.server.store.jdbc.min-revision=" + high)).put("a", "1")).isGreaterThan(high);
+		assertThat(output).containsPattern("'min-revision' has raised the revision from \\d+ to " + high);
 
 		start("kv.server.store.jdbc.min-revision=4000");
 		assertThat(output).contains("'min-revision' 4000 has no effect");
