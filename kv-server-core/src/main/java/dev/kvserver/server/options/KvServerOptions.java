@@ -164,7 +164,10 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 		return this.values.compactionBatchLimit;
 	}
 
-	/** The pause after each step of a compaction; at most an hour. By default none. */
+	/**
+	 * The pause after each step of a compaction; at most an hour. By default none. Pauses
+	 * are skipped as far as the compaction would fall behind the writes.
+	 */
 	public Duration compactionPause() {
 		return this.values.compactionPause;
 	}

@@ -15,6 +15,7 @@ import dev.kvserver.server.internal.engine.startup.DataStart;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.EventSink;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
+import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.compact.AutoCompactor;
 import dev.kvserver.server.internal.replication.compact.EarlyCompactor;
 import dev.kvserver.server.internal.replication.compact.RevisionTimes;
@@ -175,26 +176,38 @@ public final class Replication {
 	 * compaction necessary; {@code null} if there is none
 	 */
 	private @Nullable AgentRunner connectApplyLoop(EventSink events, LongSupplier sentRevision, SpaceLimits space) {
+		MvccStore store = this.state.store();
+		SpaceQuota quota = space.quota();
 		if (!this.options.earlyCompaction()) {
-			this.apply.connect(new ApplyLoop.Running(events, space.quota()::stored, () -> false));
+			quota.expectRoomWhile(() -> store.historySize().removing());
+			quota.onWait(store::wakeCompaction);
+			this.apply.connect(new ApplyLoop.Running(events, quota::stored, quota::isShort));
 			return null;
 		}
-		MvccStore store = this.state.store();
 		HeapQuota heap = this.resources.heap();
 		EarlyCompactor compactor = new EarlyCompactor(store::historySize,
-				new EarlyCompactor.Limits(space.quota().maxBytes(), heap), this.consensus.proposer(),
+				new EarlyCompactor.Limits(quota.maxBytes(), heap), this.consensus.proposer(),
 				this.consensus.leadership()::isLeading, this.options.clock());
 		AgentRunner runner = this.resources.scheduler()
 			.shared(new CompositeAgent(compactor, new SpaceRecovery(store, this.log.parts().data().storage(), space,
 					this.resources.workers().maintenance())));
 		compactor.waitFor(sentRevision);
-		EventSink waking = (view, batches) -> {
-			events.published(view, batches);
+		Runnable wake = () -> {
 			if (compactor.hasWork()) {
 				runner.wakeUp();
 			}
 		};
-		this.apply.connect(new ApplyLoop.Running(waking, space.quota()::stored, compactor::isUrgent));
+		EventSink waking = (view, batches) -> {
+			events.published(view, batches);
+			wake.run();
+		};
+		quota.expectRoomWhile(compactor::isMakingRoom);
+		// Writes that wait publish nothing that would wake the compactor.
+		quota.onWait(() -> {
+			wake.run();
+			store.wakeCompaction();
+		});
+		this.apply.connect(new ApplyLoop.Running(waking, quota::stored, () -> compactor.isUrgent() || quota.isShort()));
 		return runner;
 	}
 

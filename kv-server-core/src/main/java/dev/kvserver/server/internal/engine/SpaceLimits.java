@@ -8,6 +8,8 @@ import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.options.KvServerOptions;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +34,8 @@ record SpaceLimits(SpaceQuota quota, QuotaAlarm alarm, @Nullable DiskAlarm diskA
 		boolean early = options.earlyCompaction();
 		AlarmStore alarms = state.alarms();
 		QuotaAlarm alarm = new QuotaAlarm(alarms, consensus.proposer(), data.memberId(), early);
-		LongSupplier size = early ? () -> state.store().historySize().liveBytes() : () -> data.storage().sizeBytes();
+		LongSupplier size = early ? () -> state.store().historySize().liveBytes()
+				: () -> withoutRemovedRevisions(state.store(), data.storage());
 		boolean byLeader = authority == SpaceAuthority.LEADER;
 		Runnable noAlarm = () -> {
 		};
@@ -55,6 +58,11 @@ record SpaceLimits(SpaceQuota quota, QuotaAlarm alarm, @Nullable DiskAlarm diskA
 			disk.check();
 		}
 		return new SpaceLimits(quota, alarm, disk);
+	}
+
+	/** Revisions that a compaction has removed stay in RocksDB's files for a while. */
+	private static long withoutRemovedRevisions(MvccStore store, Storage storage) {
+		return (store.historySize().compactRevision() > 0) ? store.sizeInUseBytes() : storage.sizeBytes();
 	}
 
 }

@@ -2,11 +2,13 @@ package dev.kvserver.jdbc;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.Overwrites;
 import dev.kvserver.server.internal.shared.failure.DatabaseStoreException;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.KvServerOptions;
@@ -33,6 +35,24 @@ class QuotaTests extends OnPostgres {
 	private static final long NOT_SET = 0;
 
 	private static final String QUARTER_MEGABYTE = "x".repeat(1 << 18);
+
+	@Test
+	void compactedRevisionsNeverFillTheQuota() {
+		KvServer slow = this.cluster
+			.join(instance(USUAL, 3, false).compactionBatchLimit(100).compactionPause(Duration.ofHours(1)));
+		new Overwrites(slow.store(), 512, 128).writeAndCompact(10);
+		new Overwrites(start(USUAL, 3).store(), 3, 1).writeAndCompact(10);
+		put(slow, "key", "value");
+	}
+
+	@Test
+	void writesWaitForTheEarlyCompaction() {
+		List<KvServer> instances = List.of(startCompacting(USUAL, 2), startCompacting(USUAL, 2));
+		for (int i = 0; i < 20; i++) {
+			new Overwrites(instances.get(i % 2).store(), 128, 128).writeMegabyte();
+		}
+		assertThat(instances.get(0).status().compactRevision()).isPositive();
+	}
 
 	@Test
 	void largerHeapChangesNothing() {

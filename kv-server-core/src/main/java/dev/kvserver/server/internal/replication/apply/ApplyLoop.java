@@ -34,7 +34,8 @@ import dev.kvserver.server.internal.support.metrics.Histogram;
  * So a client that has a response can read its write, and only durable writes can be
  * read.
  * <p>
- * Between batches it removes compacted revisions, in small steps.
+ * Between batches it removes compacted revisions, in small steps. Writes that would
+ * outrun the removal have to wait for further steps.
  */
 public final class ApplyLoop implements Agent, CommitSink {
 
@@ -53,9 +54,13 @@ public final class ApplyLoop implements Agent, CommitSink {
 	private static final long ENTRY_BYTES = 128;
 
 	/**
-	 * The maximum number of compaction steps between two batches while space is short.
+	 * How many compacted revisions are removed at least for each change that is applied
+	 * meanwhile. It is above 1, so that the removal catches up at any rate of writes.
 	 */
-	private static final int URGENT_STEPS = 32;
+	private static final int REMOVALS_PER_CHANGE = 2;
+
+	/** The same number while space is short. */
+	private static final int URGENT_REMOVALS_PER_CHANGE = 32;
 
 	/** Entries that the log has committed in this turn of the thread. */
 	private final Queue<List<LogEntry>> committed = new ArrayDeque<>();
@@ -90,6 +95,9 @@ public final class ApplyLoop implements Agent, CommitSink {
 	 * The bytes that requests without a local caller have stored since the last report.
 	 */
 	private long unreportedBytes;
+
+	/** The number of removals that the applied changes have made necessary. */
+	private long dueRemovals;
 
 	/** The callers that wait for a physical compaction to remove its revisions. */
 	private final Set<Completion> awaitingRemoval = new HashSet<>();
@@ -155,13 +163,8 @@ public final class ApplyLoop implements Agent, CommitSink {
 		if (batch != null) {
 			apply(batch);
 		}
-		if (this.store.isCompacting()
-				&& (this.throttle.remainingNanos() == 0 || this.running.spaceIsShort().getAsBoolean())) {
-			int steps = 0;
-			do {
-				compactSome();
-			}
-			while (++steps < URGENT_STEPS && this.store.isCompacting() && this.running.spaceIsShort().getAsBoolean());
+		if (expedite() || (this.store.isCompacting() && this.throttle.remainingNanos() == 0)) {
+			compactSome();
 			this.throttle.startPause();
 			return 1;
 		}
@@ -187,12 +190,14 @@ public final class ApplyLoop implements Agent, CommitSink {
 				outcomes[i] = apply(entry);
 				if (i == outcomes.length - 1 || this.store.stagedChanges() >= CHANGES_PER_WRITE
 						|| this.store.batch().sizeBytes() >= BYTES_PER_WRITE) {
+					int changes = this.store.stagedChanges();
 					publish(entry.index(), entry.term());
 					while (responded <= i) {
 						int next = responded++;
 						respond(batch.get(next), outcomes[next]);
 						outcomes[next] = null;
 					}
+					keepUpWith(changes);
 					reportStored();
 				}
 			}
@@ -200,6 +205,26 @@ public final class ApplyLoop implements Agent, CommitSink {
 		catch (Throwable ex) {
 			LogEntry.rejectAll(batch.subList(responded, outcomes.length));
 			throw ex;
+		}
+	}
+
+	/** Returns whether space is short, and there are revisions to remove at once. */
+	private boolean expedite() {
+		return this.store.historySize().removing() && this.running.spaceIsShort().getAsBoolean()
+				&& this.store.expediteCompaction();
+	}
+
+	/** Removes compacted revisions in proportion to the changes, without pauses. */
+	private void keepUpWith(int changes) {
+		boolean urgent = expedite();
+		if (!this.store.isCompacting()) {
+			this.dueRemovals = 0;
+			return;
+		}
+		this.dueRemovals += (long) changes * (urgent ? URGENT_REMOVALS_PER_CHANGE : REMOVALS_PER_CHANGE);
+		while (this.dueRemovals >= this.store.removalsPerStep() && this.store.isCompacting()) {
+			this.dueRemovals -= this.store.removalsPerStep();
+			compactSome();
 		}
 	}
 
@@ -361,8 +386,9 @@ public final class ApplyLoop implements Agent, CommitSink {
 	 * @param events receives the changes of keys
 	 * @param spaceUsed receives the number of bytes that requests from other members have
 	 * stored. Requests that only delete do not count
-	 * @param spaceIsShort while it holds, the loop skips the throttle's pauses, and runs
-	 * more removal steps between two batches. This slows down the writers
+	 * @param spaceIsShort while it holds, the loop waits neither for the throttle nor for
+	 * the hash of a compaction, and removes more revisions for each change. This slows
+	 * down the writers
 	 */
 	public record Running(EventSink events, LongConsumer spaceUsed, BooleanSupplier spaceIsShort) {
 

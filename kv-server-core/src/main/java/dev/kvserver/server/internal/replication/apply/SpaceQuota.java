@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.replication.apply;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 import dev.kvserver.api.EtcdError;
@@ -13,6 +14,9 @@ import dev.kvserver.server.options.StoreOptions;
  * Limits the space that the store can use. Reading the size of the storage for each put
  * would be slow. Instead, the costs of applied requests are added to the last known size.
  * The size is read again only when this estimate reaches the limit.
+ * <p>
+ * While a compaction is making room, the store does not count as full. Writes that do not
+ * fit {@linkplain #mustWait wait} instead.
  * <p>
  * Each limit has an additional reserve for locks and elections that use this project's
  * client, so that an application can still elect a leader when the store is full.
@@ -48,6 +52,14 @@ public final class SpaceQuota {
 	private volatile boolean diskHasReserve = true;
 
 	private volatile Runnable onShortage = () -> {
+	};
+
+	private volatile BooleanSupplier makingRoom = () -> false;
+
+	/** The last result of {@link #mustWait}. */
+	private volatile boolean awaited;
+
+	private volatile Runnable onWait = () -> {
 	};
 
 	/**
@@ -159,11 +171,51 @@ public final class SpaceQuota {
 	}
 
 	/**
+	 * Sets the condition that a compaction is freeing space, or is about to. Any thread
+	 * evaluates it, but only when a limit is reached. It must not block.
+	 */
+	public void expectRoomWhile(BooleanSupplier condition) {
+		this.makingRoom = condition;
+	}
+
+	/** Whether a request that stores this many bytes has to wait for a compaction. */
+	public boolean mustWait(long bytes) {
+		boolean waits = bytes > 0 && !(hasHeap() && fits(bytes)) && this.makingRoom.getAsBoolean();
+		if (waits != this.awaited) {
+			this.awaited = waits;
+		}
+		if (waits) {
+			this.onWait.run();
+		}
+		return waits;
+	}
+
+	/** Sets the listener for each request that has to wait. It must not block. */
+	public void onWait(Runnable listener) {
+		this.onWait = listener;
+	}
+
+	/** Whether a request waits, or less than an eighth of a limit is free. */
+	public boolean isShort() {
+		HeapQuota.Limit limit = this.memory.fullest();
+		return this.awaited || this.memory.free(limit) < limit.maxBytes() / 8 || !fits(this.maxBytes / 8);
+	}
+
+	/** Whether the heap has room. Never makes the heap count as full. */
+	private boolean hasHeap() {
+		return this.memory.wasFull() ? !this.memory.isFull() : this.memory.free() > 0;
+	}
+
+	private boolean isHeapFull() {
+		return !hasHeap() && (this.memory.wasFull() || (!this.makingRoom.getAsBoolean() && this.memory.isFull()));
+	}
+
+	/**
 	 * Whether the disk or the memory is almost full.
 	 * @return {@code true} while requests that need space are rejected for this reason
 	 */
 	public boolean isOutOfSpace() {
-		boolean out = this.diskRoomBytes < 0 || this.memory.isFull();
+		boolean out = this.diskRoomBytes < 0 || isHeapFull();
 		if (out) {
 			this.onShortage.run();
 		}
@@ -192,7 +244,7 @@ public final class SpaceQuota {
 		if (this.maxBytes != Long.MAX_VALUE) {
 			long size = this.sizeBytes.getAsLong();
 			this.estimate.set(size);
-			if (size >= this.maxBytes) {
+			if (isOverQuota(0)) {
 				this.reached = true;
 			}
 			else if (size < this.maxBytes - this.maxBytes / 16) {
@@ -203,13 +255,16 @@ public final class SpaceQuota {
 
 	/**
 	 * Checks that there is space for a request. The bytes that were passed to
-	 * {@link #add} count as used.
+	 * {@link #add} count as used. A request passes while a compaction is making room.
 	 * @param bytes what the request stores; 0 is always admitted
 	 * @throws dev.kvserver.api.EtcdException {@code NO_SPACE} if there is not enough
 	 * space
 	 */
 	public void require(long bytes) {
-		if (bytes > 0 && (isOutOfSpace() || exceeds(bytes))) {
+		if (bytes == 0 || (this.diskRoomBytes >= 0 && ((hasHeap() && fits(bytes)) || this.makingRoom.getAsBoolean()))) {
+			return;
+		}
+		if (isOutOfSpace() || exceeds(bytes)) {
 			throw EtcdError.NO_SPACE.exception();
 		}
 	}
@@ -257,13 +312,18 @@ public final class SpaceQuota {
 	 * listener.
 	 */
 	private boolean exceeds(long bytes) {
-		if (fits(bytes)) {
+		if (!isOverQuota(bytes)) {
 			return false;
 		}
 		this.reached = true;
 		this.exceeded.run();
 		this.onShortage.run();
 		return true;
+	}
+
+	/** Checks the size twice, since a compaction can end after the first check. */
+	private boolean isOverQuota(long bytes) {
+		return !fits(bytes) && !this.makingRoom.getAsBoolean() && !fits(bytes);
 	}
 
 	private boolean fits(long bytes) {

@@ -120,7 +120,20 @@ public final class EarlyCompactor implements Agent {
 	}
 
 	private boolean hasWork(HistorySize now) {
-		if (this.proposing || now.removing() || now.revision() <= now.compactRevision()) {
+		return !this.proposing && !now.removing() && isDue(now);
+	}
+
+	/**
+	 * Whether the history is being removed, or is so large that this agent is about to
+	 * compact it. Any thread; does not block.
+	 */
+	public boolean isMakingRoom() {
+		HistorySize now = this.size.get();
+		return now.removing() || isDue(now);
+	}
+
+	private boolean isDue(HistorySize now) {
+		if (now.revision() <= now.compactRevision()) {
 			return false;
 		}
 		double due = this.leading.getAsBoolean() ? 1 : FOLLOWER_PRESSURE;

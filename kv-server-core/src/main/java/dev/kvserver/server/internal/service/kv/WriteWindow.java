@@ -1,8 +1,11 @@
 package dev.kvserver.server.internal.service.kv;
 
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -12,6 +15,7 @@ import com.google.protobuf.Message;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.service.rpc.RequestStep;
@@ -27,7 +31,8 @@ import dev.kvserver.server.internal.support.memory.ResponseMemory;
  * write is counted at its maximum size, and waits while the pending writes could take
  * more than an eighth of the free space. The rest is left for the writes of other
  * members. As the store fills up, the window shrinks to a single write, for which the
- * quota check is exact.
+ * quota check is exact. If that write does not fit while a compaction is making room, it
+ * waits for the compaction.
  * <p>
  * Any thread; no method blocks.
  */
@@ -42,6 +47,12 @@ final class WriteWindow {
 
 	/** Extra queue capacity that is reserved for deletions, since they free space. */
 	private static final long DELETIONS_BYTES = 256 << 10;
+
+	private static final Executor AFTER_PAUSE = CompletableFuture.delayedExecutor(2, TimeUnit.MILLISECONDS,
+			DaemonThreads.ASYNC);
+
+	/** As long as etcd lets a write wait. */
+	private static final long MAX_COMPACTION_WAIT_NANOS = TimeUnit.SECONDS.toNanos(7);
 
 	private final SpaceQuota quota;
 
@@ -67,6 +78,9 @@ final class WriteWindow {
 	 */
 	private final Executor starts = MoreExecutors.newSequentialExecutor(Runnable::run);
 
+	/** Whether another attempt to start the waiting writes is scheduled. */
+	private final AtomicBoolean retrying = new AtomicBoolean();
+
 	WriteWindow(SpaceQuota quota, long maxWaitingBytes) {
 		this.quota = quota;
 		this.maxWaitingBytes = maxWaitingBytes;
@@ -82,13 +96,14 @@ final class WriteWindow {
 	 */
 	void add(Message request, long maxStoredBytes, Completion completion, Consumer<Completion> propose) {
 		Write write = new Write(request, maxStoredBytes, completion, propose);
-		if (this.waiting.isEmpty() && reserve(maxStoredBytes)) {
+		if (this.waiting.isEmpty() && !this.quota.mustWait(maxStoredBytes) && reserve(maxStoredBytes)) {
 			write.start();
 		}
 		else if (this.waitingBytes.get() >= this.maxWaitingBytes + ((maxStoredBytes == 0) ? DELETIONS_BYTES : 0)) {
 			completion.failed(EtcdError.TOO_MANY_REQUESTS.exception());
 		}
 		else {
+			write.queuedNanos = System.nanoTime();
 			this.waitingBytes.addAndGet(write.memoryBytes());
 			this.waiting.add(write);
 			this.starts.execute(this::startWaiting);
@@ -112,14 +127,33 @@ final class WriteWindow {
 	 * overtake it.
 	 */
 	private void startWaiting() {
-		for (Write next = this.waiting.peek(); next != null && reserve(next.bytes); next = this.waiting.peek()) {
-			if (next.completion.isAbandoned() || next.timeoutsBefore != this.timeouts.get()) {
+		for (Write next = this.waiting.peek(); next != null; next = this.waiting.peek()) {
+			if (this.quota.mustWait(next.bytes)) {
+				if (System.nanoTime() - next.queuedNanos < MAX_COMPACTION_WAIT_NANOS) {
+					retryLater();
+					return;
+				}
+				next.completion.failed(EtcdError.TOO_MANY_REQUESTS.exception());
+			}
+			else if (!reserve(next.bytes)) {
+				return;
+			}
+			else if (next.completion.isAbandoned() || next.timeoutsBefore != this.timeouts.get()) {
 				next.end().failed(EtcdError.TIMEOUT.exception());
 			}
 			else {
 				next.start();
 			}
 			this.waitingBytes.addAndGet(-this.waiting.remove().memoryBytes());
+		}
+	}
+
+	private void retryLater() {
+		if (this.retrying.compareAndSet(false, true)) {
+			AFTER_PAUSE.execute(() -> {
+				this.retrying.set(false);
+				this.starts.execute(this::startWaiting);
+			});
 		}
 	}
 
@@ -142,6 +176,8 @@ final class WriteWindow {
 		private final Consumer<Completion> propose;
 
 		private final int timeoutsBefore = WriteWindow.this.timeouts.get();
+
+		private long queuedNanos;
 
 		/** Guards against a second completion if sending the response fails. */
 		private boolean ended;

@@ -150,8 +150,7 @@ public final class MvccStore implements AutoCloseable {
 		this.compactRevision = loaded.compactions().scheduled();
 		this.jobs = new BackgroundJobs(background);
 		this.hashes = new CompactionHashes(this.jobs);
-		this.compaction = new Compaction(this.hashes, () -> this.whenCompacting.run(), this::compacted,
-				this.metrics.compaction());
+		this.compaction = new Compaction(this.hashes, this::wakeCompaction, this::compacted, this.metrics.compaction());
 		this.compaction.resume(loaded.compactions().unfinished());
 		this.checkpoints = (checkpoint != null) ? new Checkpoints(checkpoint, storage, this.jobs, loaded) : null;
 		this.checkpointRevision = loaded.checkpointRevision();
@@ -182,6 +181,11 @@ public final class MvccStore implements AutoCloseable {
 	 */
 	public void onCompacting(Runnable whenCompacting) {
 		this.whenCompacting = whenCompacting;
+	}
+
+	/** Wakes the thread that removes compacted revisions. Any thread. */
+	public void wakeCompaction() {
+		this.whenCompacting.run();
 	}
 
 	/**
@@ -509,6 +513,11 @@ public final class MvccStore implements AutoCloseable {
 		return isCompacting();
 	}
 
+	/** The most revisions that one call of {@link #compactSome} removes. */
+	public int removalsPerStep() {
+		return this.options.compactionBatchLimit();
+	}
+
 	/**
 	 * Removes a limited number of compacted revisions. Apply thread; a {@link #commit}
 	 * must follow.
@@ -519,7 +528,7 @@ public final class MvccStore implements AutoCloseable {
 			return List.of();
 		}
 		this.indexChanged = true;
-		return this.compaction.step(this.index, this.batch, this.options.compactionBatchLimit());
+		return this.compaction.step(this.index, this.batch, removalsPerStep());
 	}
 
 	/**

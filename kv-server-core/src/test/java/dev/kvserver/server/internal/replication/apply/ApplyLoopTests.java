@@ -65,4 +65,15 @@ class ApplyLoopTests {
 		assertThat(this.state.store().isCompacting()).isTrue();
 	}
 
+	@Test
+	void removalCatchesUpWithWritesThatLeaveNoTimeBetweenBatches() {
+		this.state.apply(10_000, (i) -> entry().setPut(put(i % 100, 4)));
+		this.state.apply(this.state.compaction());
+		this.background.get(0).run();
+		this.state.apply(1_000, (i) -> entry().setPut(put(i % 100, 4)));
+		assertThat(this.state.store().isCompacting()).as("still removing").isTrue();
+		this.state.apply(5_000, (i) -> entry().setPut(put(i % 100, 4)));
+		assertThat(this.state.store().historySize().removing()).isFalse();
+	}
+
 }

@@ -11,6 +11,7 @@ import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.Overwrites;
 import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.StoreOptions;
@@ -73,6 +74,21 @@ class MemberQuotaTests {
 			await("a compaction").until(() -> writer.status().compactRevision() > 0);
 			await("a smaller database").until(() -> cluster.get(small).status().space().size() < QUOTA_BYTES);
 			assertThat(writer.status().alarms()).isEmpty();
+		}
+	}
+
+	@Test
+	void compactedRevisionsNeverFillTheQuotaOfAnyMember(@TempDir Path directory) {
+		try (ServerCluster cluster = new ServerCluster(directory, 3)) {
+			cluster
+				.customize((options) -> options.store(StoreOptions.builder().quotaBytes(8 << 20).build())
+					.compactionBatchLimit(100)
+					.compactionPause(Duration.ofHours(1)))
+				.startAll();
+			new Overwrites(cluster.get(cluster.follower()).store(), 512, 128).writeAndCompact(12);
+			new Overwrites(cluster.get(cluster.leader()).store(), 3, 1).writeAndCompact(12);
+			cluster.running().forEach(cluster::awaitService);
+			assertThat(cluster.get(0).status().alarms()).isEmpty();
 		}
 	}
 
