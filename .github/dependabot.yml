@@ -22,12 +22,12 @@ updates:
         patterns: ['*']
 
   - package-ecosystem: npm
-    directory: /modules/server/kv-console
+    directories: ['/modules/server/kv-console', '/.ci/linters']
     schedule:
       interval: monthly
 
   - package-ecosystem: pip
-    directory: /docs/.site
+    directories: ['/docs/.site', '/.ci/linters']
     schedule:
       interval: monthly
 
