@@ -9,7 +9,7 @@
 	</parent>
 	<artifactId>kv-browser</artifactId>
 	<name>KV Server in a browser</name>
-	<description>Tests of the console in a real Chromium</description>
+	<description>Tests of the console in Chromium and Firefox</description>
 
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>

@@ -2,20 +2,40 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { load } from './page.js';
 
-const { readExport, writeExport } = await load('data/export-file');
+const { readExport, replacePrefix, writeExport } = await load('data/export-file');
+
+const read = (text) => readExport(Buffer.from(text));
 
 test('an export keeps text, a byte order mark and binary data', () => {
 	const entries = ['', '\xc3\xa4', '\xef\xbb\xbfa', '\xff\0']
 		.map((value) => ({ key: `a${value}`, value, lease: '7' }));
 	const text = writeExport('a', entries);
 	assert.match(text, /"value": "ä"/);
-	assert.deepEqual(readExport(text), { prefix: 'a', entries });
+	assert.deepEqual(read(text), { prefix: 'a', entries, partial: false });
 });
 
 test('the output of etcdctl is read', () => {
-	const { entries } = readExport('{"kvs": [{"key": "YQ==", "value": "Yg=="}, {"key": "Yg=="}]}');
+	const { entries } = read('{"kvs": [{"key": "YQ==", "value": "Yg=="}, {"key": "Yg=="}]}');
 	assert.deepEqual(entries.map(({ key, value }) => [key, value]), [['a', 'b'], ['b', '']]);
-	assert.deepEqual(readExport('{"header": {}}').entries, []);
+	assert.deepEqual(read('{"header": {}}').entries, []);
+});
+
+for (const [keys, prefix] of [
+	[['a/b/c', 'a/b/d'], 'a/b/'],
+	[['a/bc', 'a/bd/e'], 'a/'],
+	[['a/b'], 'a/'],
+	[['/a', '/b'], '/'],
+	[['a/b', 'b/b'], ''],
+]) {
+	test(`the output of etcdctl with ${keys} has the prefix "${prefix}"`, () => {
+		const kvs = keys.map((key) => ({ key: btoa(key), value: 'YQ==' }));
+		assert.equal(read(JSON.stringify({ kvs })).prefix, prefix);
+	});
+}
+
+test('a prefix is only replaced if all keys have it', () => {
+	assert.deepEqual(replacePrefix([{ key: 'a/b' }], 'a/', 'c/'), [{ key: 'c/b' }]);
+	assert.throws(() => replacePrefix([{ key: 'a/b' }, { key: 'ab' }], 'a/', 'c/'), /ab does not begin with a\//);
 });
 
 for (const [text, message] of [
@@ -27,5 +47,5 @@ for (const [text, message] of [
 	['{"prefix": "b", "entries": [{"key": "a", "value": ""}]}', /lacks the prefix/],
 	['{"prefix": "", "entries": [{"key": "a", "value": ""}, {"key_base64": "YQ==", "value": ""}]}', /twice/],
 ]) {
-	test(`${text} is refused`, () => assert.throws(() => readExport(text), message));
+	test(`${text} is refused`, () => assert.throws(() => read(text), message));
 }

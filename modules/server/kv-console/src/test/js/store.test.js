@@ -28,13 +28,6 @@ async function put(prefix, values, lease) {
 	return response.header.revision;
 }
 
-/** Returns the values that win, by name. */
-async function configuration(prefix, format, values, profiles = []) {
-	await put(prefix, values);
-	const { properties } = await readConfiguration({ prefix, application: 'shop', profiles, format });
-	return Object.fromEntries(properties.map(({ candidates: [{ name, value }] }) => [name, value]));
-}
-
 describe('with a server', () => {
 	before(startServer);
 	after(stopServer);
@@ -69,6 +62,30 @@ describe('with a server', () => {
 		assert.deepEqual([now.value, now.lease], ['2', lease]);
 	});
 
+	it('does not overwrite another value with the revision that the user has seen', async () => {
+		await put('', { replaced: 'theirs' });
+		const before = { ...await readKey('replaced'), value: 'of the earlier store' };
+		assert.equal(await write([{ key: 'replaced', before, after: 'mine' }]), undefined);
+		assert.equal((await readKey('replaced')).value, 'theirs');
+	});
+
+	it('changes a value that fills most of a request', async () => {
+		await put('', { large: 'a'.repeat(1_400_000) });
+		assert.ok(await write([{ key: 'large', before: await readKey('large'), after: 'b'.repeat(1_400_000) }]));
+	});
+
+	it('writes once if a write is repeated, even at the same time', async () => {
+		await put('repeated/', { changed: '1', deleted: '1' }, await grant());
+		const changes = [
+			{ key: 'repeated/changed', before: await readKey('repeated/changed'), after: '2' },
+			{ key: 'repeated/deleted', before: await readKey('repeated/deleted') },
+			{ key: 'repeated/created', after: '' },
+		];
+		const revisions = [...await Promise.all([write(changes), write(changes)]), await write(changes)];
+		assert.deepEqual(revisions, Array(3).fill((await call('inspect/overview')).revision));
+		assert.deepEqual(await contents('repeated/'), { changed: '2', created: '' });
+	});
+
 	it('undoes changes, except those of keys that have changed again', async () => {
 		const from = await put('undo/', { changed: '1', deleted: '1', again: '1' });
 		await call('kv/deleterange', { key: 'undo/deleted' });
@@ -77,6 +94,7 @@ describe('with a server', () => {
 		const plan = (await planUndo({ prefix: 'undo/', from, to })).filter(({ skipped }) => !skipped);
 		assert.equal(await writePlanned(plan, signal), 3);
 		assert.deepEqual(await contents('undo/'), { changed: '1', deleted: '1', again: '3' });
+		await put('undo/', { changed: '3' });
 		await assert.rejects(writePlanned(plan, signal), /Someone else/);
 	});
 
@@ -161,51 +179,17 @@ describe('with a server', () => {
 		assert.deepEqual([feed.transactions.length, feed.transactions[0].revision], [100, newest]);
 	});
 
-	it('prefers the properties of the application and of its profiles', async () => {
-		const values = { 'application/a/b': '1', 'application/poolSize': '1', 'shop/pool-size': '2', 'shop/c': '2',
-			'shop,eu/c': '3', 'shop,us/c': '4' };
-		assert.deepEqual(await configuration('keys/', 'key-value', values, ['eu']),
-			{ 'a.b': '1', 'pool-size': '2', c: '3' });
-	});
-
-	it('reads the documents whose profile expression matches', async () => {
-		const text = ['prod & !(eu | us)', 'dev, eu', '!dev']
-			.map((expression, i) => `spring.config.activate.on-profile: "${expression}"\np${i}: on`).join('\n---\n');
-		assert.deepEqual(await configuration('profiles/', 'yaml', { 'shop/data': text }, ['prod', 'eu']),
-			{ p1: 'on', p2: 'on' });
-	});
-
-	it('names a document that cannot be read', async () => {
-		await put('broken/', { 'application.yml': '{' });
-		const { sources } = await readConfiguration({ prefix: 'broken/', profiles: [], format: 'files' });
-		assert.match(sources[0].errors[0], /^broken\/application.yml cannot be read: Flow map .* in line 1$/);
-	});
-
-	const doubling = Array.from({ length: 40 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]`).join('\n');
-	const chain = Array.from({ length: 60 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}]`).join('\n');
-	for (const [what, name, text] of [
-		['aliases that double', 'yml', `a0: &a0 x\n${doubling}`],
-		['aliases that nest', 'yml', `a0: &a0 x\n${chain}`],
-		['aliases of a long value', 'yml', `a: &a ${'x'.repeat(100_000)}\nb: [${'*a,'.repeat(100)}]`],
-		['a list with a long name', 'properties', `${'a'.repeat(10_000)}[]=${','.repeat(1000)}`],
+	for (const [format, strongestFirst, others] of [
+		['key-value', ['shop,eu/c', 'application,eu/c', 'shop/c', 'application/a/b'], ['shop,us/c', 'shops/c']],
+		['yaml', ['shop,eu/data', 'application/data'], ['shop/c']],
+		['files', ['shop-eu.yml', 'shop.properties', 'shop.yml', 'shop.yaml'], ['shop.json', 'shop-us.yml']],
 	]) {
-		it(`refuses to expand ${what}`, async () => {
-			await put(`${what}/`, { [`application.${name}`]: text });
-			const { sources } = await readConfiguration({ prefix: `${what}/`, profiles: [], format: 'files' });
-			assert.match(sources[0].errors[0], /cannot be read: It is too large/);
-		});
-	}
-
-	for (const [format, text, expected] of [
-		['yaml', 'a: {b: [1.0, null]}', { 'a.b[0]': '1.0', 'a.b[1]': '' }],
-		['yaml', 'a: {"[b.c]": 1}', { 'a[b.c]': '1' }],
-		['properties', '# c\\\na\\ b : \\u0041\\\r\n  b\\\\\nc', { 'a b': 'Ab\\', c: '' }],
-		['properties', 'a=red,\\\n  #fff\nb=1', { a: 'red,#fff', b: '1' }],
-		['properties', 'a=1\\f2', { a: '1\f2' }],
-		['properties', 'a[]=1, 2\\,3', { 'a[0]': '1', 'a[1]': '2,3' }],
-	]) {
-		it(`reads ${JSON.stringify(text)} as Spring Boot does`, async () => {
-			assert.deepEqual(await configuration('syntax/', format, { 'shop/data': text }), expected);
+		it(`lists the keys that an application reads in the format ${format}`, async () => {
+			const prefix = `${format}/`;
+			await put(prefix, Object.fromEntries([...others, ...strongestFirst].map((name) => [name, ''])));
+			const sources = await readConfiguration({ prefix, application: 'shop', profiles: ['eu'], format });
+			const names = sources.flatMap(({ kvs }) => kvs).map(({ key }) => key.slice(prefix.length));
+			assert.deepEqual(names, strongestFirst);
 		});
 	}
 });

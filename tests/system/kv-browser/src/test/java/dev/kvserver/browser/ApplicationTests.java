@@ -100,7 +100,7 @@ class ApplicationTests {
 			expect(this.tab.show("locks").row(lock.name())).containsText("shop-0");
 		}
 		SHOP.getBean(KvClient.class).put("settings/shop/mail/host", "mx");
-		expect(this.tab.show("configuration").row("mail.host")).containsText("mx");
+		expect(this.tab.show("configuration").row("mail/host")).containsText("mx");
 	}
 
 	@Test

@@ -1,19 +1,19 @@
 package dev.kvserver.browser;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
-import com.microsoft.playwright.options.FilePayload;
+import com.microsoft.playwright.Locator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvLease;
@@ -41,10 +41,10 @@ class EditingTests {
 		expect(this.tab.show("keys").main()).containsText("The store is empty");
 		this.tab.press("New key");
 		this.tab.enter("Key", "flags/beta");
-		this.tab.editor().fill("off");
+		this.tab.edit("off");
 		save(this.tab);
 		expect(this.tab.find("[role=treeitem]:has-text('flags/')")).containsText("13 B");
-		this.tab.editor().fill("on");
+		this.tab.edit("on");
 		this.tab.press("Review and save");
 		expect(this.tab.dialog().locator("del, ins")).hasText(new String[] { "off", "on" });
 		assertThat(this.kv.get("flags/beta")).isEqualTo("off");
@@ -61,9 +61,9 @@ class EditingTests {
 	void theSecondOfTwoEditorsOverwritesNothing() {
 		this.kv.client.put("motto", "first");
 		try (Tab other = new Tab(this.kv.url())) {
-			this.tab.show("keys?key=motto").editor().fill("mine");
+			this.tab.show("keys?key=motto").edit("mine");
 			this.tab.press("Review and save");
-			other.show("keys?key=motto").editor().fill("theirs");
+			other.show("keys?key=motto").edit("theirs");
 			save(other);
 		}
 		this.tab.agree("Save");
@@ -89,6 +89,69 @@ class EditingTests {
 		save(this.tab);
 		assertThat(this.kv.get("file")).isEqualTo(text + "c");
 		assertThat(requireNonNull(this.kv.client.get("file")).lease()).isEqualTo(lease.id());
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "\r\n", "\n" })
+	void typingAtTheEndOfALineKeepsAllLineEnds(String second) {
+		this.kv.client.put("file", "port=80\r\nhost=a\rb" + second + "gone\r\nlast\r\n");
+		Locator lines = this.tab.show("keys?key=file").editor().locator(".cm-line");
+		lines.first().click();
+		this.tab.page.keyboard().type("80");
+		this.tab.page.keyboard().press("Enter");
+		this.tab.page.keyboard().type("new");
+		lines.nth(3).click();
+		IntStream.rangeClosed(0, "gone".length()).forEach((i) -> this.tab.page.keyboard().press("Delete"));
+		save(this.tab);
+		assertThat(this.kv.get("file")).isEqualTo("port=8080\r\nnew\r\nhost=a\rb" + second + "gone\r\n");
+	}
+
+	@Test
+	void pastedLinesGetTheLineEndsOfTheValue() {
+		this.kv.client.put("file", "a\r\n");
+		this.tab.show("keys?key=file").editor().press("Control+End");
+		this.tab.editor().evaluate("""
+				(editor, text) => editor.dispatchEvent(Object.assign(new Event('paste', { bubbles: true }),
+					{ clipboardData: { getData: () => text } }))""", "b\nc\r\n");
+		save(this.tab);
+		assertThat(this.kv.get("file")).isEqualTo("a\r\nb\r\nc\r\n");
+	}
+
+	@Test
+	void theReviewShowsThatJsonIsReformatted() {
+		this.kv.client.put("json", "{\"a\":1,\"b\":2}");
+		this.tab.show("keys?key=json").press("Indent");
+		this.tab.editor().getByText("\"b\": 2").click();
+		this.tab.page.keyboard().press("End");
+		this.tab.page.keyboard().type("0");
+		this.tab.press("Review and save");
+		expect(this.tab.dialog().locator("del")).hasText("{\"a\":1,\"b\":2}");
+		expect(this.tab.dialog().locator("ins")).hasText(new String[] { "{", "\"a\": 1,", "\"b\": 20", "}" });
+		this.tab.agree("Save");
+		assertThat(this.kv.get("json")).isEqualTo("{\n  \"a\": 1,\n  \"b\": 20\n}");
+		expect(this.tab.show("keys?key=json&view=versions").find("ins")).hasCount(4);
+	}
+
+	@Test
+	void compactJsonIsReviewedAsItIsAndIndentedInTheHistory() {
+		this.kv.client.put("json", "{\"a\":1,\"b\":2}");
+		this.tab.show("keys?key=json").edit("{\"a\":1,\"b\":3}");
+		this.tab.press("Review and save");
+		expect(this.tab.dialog().locator("ins")).hasText("{\"a\":1,\"b\":3}");
+		this.tab.agree("Save");
+		expect(this.tab.show("keys?key=json&view=versions").find("ins")).hasText("\"b\": 3");
+	}
+
+	@Test
+	void goingBackClosesADialog() {
+		this.kv.client.put("a", "1");
+		this.tab.show("overview").loaded("overview").show("keys?key=a");
+		expect(this.tab.editor()).hasText("1");
+		this.tab.press("Delete");
+		expect(this.tab.dialog()).isVisible();
+		this.tab.page.evaluate("history.back()");
+		this.tab.loaded("overview");
+		expect(this.tab.dialog()).hasCount(0);
 	}
 
 	@Test
@@ -117,52 +180,21 @@ class EditingTests {
 		this.kv.client.put("binary", ByteString.fromHex("ff00"));
 		this.kv.client.put("json", "{\"id\":9007199254740993}");
 		expect(this.tab.show("keys?key=binary").editor()).hasText("ff 00");
-		this.tab.editor().fill("ff 0");
+		this.tab.edit("ff 0");
 		this.tab.press("Review and save");
 		expect(this.tab.main()).containsText("two hexadecimal digits");
-		this.tab.editor().fill("fe 01 02");
+		this.tab.edit("fe 01 02");
 		save(this.tab);
 		assertThat(this.kv.all("binary")).containsValue(ByteString.fromHex("fe0102"));
 		this.tab.show("keys?key=json").press("Indent");
 		expect(this.tab.editor()).containsText("\"id\": 9007199254740993");
-		this.tab.editor().fill("a: [");
+		this.tab.edit("a: [");
 		for (String format : List.of("JSON", "YAML")) {
 			this.tab.field("Format").selectOption(format.toLowerCase(Locale.ROOT));
 			this.tab.press("Review and save");
 			expect(this.tab.dialog()).containsText("This is not valid " + format);
 			this.tab.agree("Cancel");
 		}
-	}
-
-	@Test
-	void anExportIsImportedUnderAnotherPrefixAfterAPreview() throws IOException {
-		this.kv.client.put("old/text", "größer");
-		this.kv.client.put("old/empty", "");
-		this.kv.client.put("old/binary", ByteString.fromHex("ff00"));
-		this.kv.client.put("new/text", "before");
-		this.tab.show("keys?prefix=old/").press("Export");
-		expect(this.tab.dialog()).containsText("3 keys");
-		byte[] file = Files.readAllBytes(this.tab.page.waitForDownload(() -> this.tab.agree("Download")).path());
-		this.tab.press("Import");
-		preview("[1]".getBytes(StandardCharsets.UTF_8));
-		expect(this.tab.dialog()).containsText("neither an export");
-		this.tab.field("Other prefix").fill("new/");
-		preview(file);
-		expect(this.tab.dialog().last()).containsText("This creates 2 keys and changes 1 key, in one transaction");
-		assertThat(this.kv.all("new/")).hasSize(1);
-		this.tab.agree("Import");
-		assertThat(this.kv.all("new/").values()).containsExactlyInAnyOrderElementsOf(this.kv.all("old/").values());
-	}
-
-	@Test
-	void aListOfKeysWithoutValuesIsNotImported() {
-		this.kv.client.put("a", "1");
-		this.tab.show("keys").press("Import");
-		preview("{\"header\":{},\"kvs\":[{\"key\":\"YQ==\"}]}".getBytes(StandardCharsets.UTF_8));
-		expect(this.tab.dialog().last()).containsText("--keys-only");
-		preview("{\"kvs\":[{\"key\":\"YQ==\"},{\"key\":\"Yg==\",\"value\":\"Mg==\"}]}"
-			.getBytes(StandardCharsets.UTF_8));
-		expect(this.tab.dialog().last()).containsText("This changes 1 key and creates 1 key");
 	}
 
 	@Test
@@ -176,40 +208,6 @@ class EditingTests {
 		assertThat(next).isNotDone();
 		this.tab.agree("Release");
 		assertThat(next).succeedsWithin(Duration.ofSeconds(30));
-	}
-
-	@Test
-	void documentsOfConfigurationFollowTheirProfiles() {
-		this.kv.client.put("config/orders.yml", """
-				mail: { host: a, ports: [25] }
-				---
-				spring.config.activate.on-profile: prod & !eu
-				mail.host: b
-				""");
-		this.kv.client.put("config/orders-eu.properties", "# Europe\nmail.host = c\nserver.port: ${p}");
-		this.tab.show("configuration?format=files&application=orders&profiles=prod");
-		expect(this.tab.find("td b")).hasText(new String[] { "b", "25" });
-		this.tab.enter("Profiles", "prod,eu");
-		expect(this.tab.find("td b")).hasText(new String[] { "c", "25", "${p}" });
-		expect(this.tab.find("del")).hasText("a");
-		expect(this.tab.row("server.port")).containsText("only if the application allows expressions");
-		this.kv.client.put("config/orders-default.properties", "mail.host=d");
-		this.tab.enter("Profiles", "");
-		expect(this.tab.row("mail.host").locator("b")).hasText("d");
-	}
-
-	@Test
-	void scalarsOfYamlStayTextAndMapsAreMerged() {
-		this.kv.client.put("config/orders/data",
-				"a: &a { day: 2026-01-02 }\nb: { <<: *a }\nc: [1.0, 9007199254740993]");
-		expect(this.tab.show("configuration?format=yaml&application=orders").find("td b"))
-			.hasText(new String[] { "2026-01-02", "2026-01-02", "1.0", "9007199254740993" });
-		expect(this.tab.row("b.day")).isVisible();
-	}
-
-	private void preview(byte[] file) {
-		this.tab.field("File").setInputFiles(new FilePayload("keys.json", "application/json", file));
-		this.tab.press("Preview");
 	}
 
 	static void save(Tab tab) {

@@ -16,6 +16,7 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -118,6 +119,39 @@ class SafetyTests {
 		expect(this.tab.find("kv-login")).hasCount(0);
 		EditingTests.save(this.tab);
 		assertThat(this.kv.get("flags/beta")).isEqualTo("draft");
+	}
+
+	@Test
+	void liveStopsAndIsEmptiedWhenTheLoginEnds() {
+		try (Tab root = new Tab(this.kv.url()).logIn("root")) {
+			addUser(root, "guest", "flags");
+			this.tab.logIn("guest").mayFail("").show("live").loaded("live");
+			this.kv.client.put("flags/beta", "seen");
+			expect(this.tab.row("flags/beta")).containsText("seen");
+			root.press(root.row("guest"), "Password");
+			root.field("Password").fill("next");
+			root.agree("Change");
+		}
+		expect(this.tab.find("kv-login")).containsText("Your login has expired");
+		expect(this.tab.main()).isEmpty();
+		Waiting.await("the end of the watch").until(() -> this.kv.server.status().watches().watchers() == 0);
+		this.tab.enter("Password", "next");
+		this.tab.loaded("live");
+		this.kv.client.put("flags/beta", "again");
+		expect(this.tab.row("flags/beta")).containsText("again");
+	}
+
+	@Test
+	void grantingToReadTakesWritingAwayOrSaysWhyNot() {
+		this.tab.logIn("root").show("access").press("Add role");
+		this.tab.field("Name").fill("warehouse");
+		this.tab.agree("Add");
+		grant("READWRITE", "stock/");
+		grant("READ", "stock/v");
+		expect(this.tab.find(".toasts"))
+			.containsText("The role may read stock/v*. It may still read and write stock/*.");
+		grant("READ", "stock/");
+		expect(this.tab.row("warehouse").locator(".badge")).hasText(new String[] { "read stock/*", "read stock/v*" });
 	}
 
 	@Test
@@ -236,21 +270,20 @@ class SafetyTests {
 		expect(this.tab.find(".detail h2 a")).hasCount(32);
 		expect(this.tab.show("keys?view=versions&key=nested.json").find(".gap")).hasText("98,999 more lines");
 		expect(this.tab.show("keys?view=versions&key=open.json").find("ins")).hasCount(1);
-		expect(this.tab.show("configuration?format=files&application=a").find("td b")).hasCount(2);
+		expect(this.tab.show("configuration?format=files&application=a").row("config/a.properties")).isVisible();
 	}
 
 	@Test
 	void hostileDocumentsAndDifferencesDoNotFreezeThePage() {
 		this.kv.client.put("config/a.yml",
 				"a: &a [" + "{},".repeat(10_000) + "]\nb: [" + "{<<: *a},".repeat(10_000) + "]");
-		this.kv.client.put("config/a.properties", "a=1\n".repeat(5_000));
 		this.kv.client.put("replaced", "a\n".repeat(500_000));
 		this.kv.client.put("replaced", "b\n".repeat(500_000));
 		this.kv.client.put("grown", "a");
 		this.kv.client.put("grown", "\n".repeat(1_000_000));
-		expect(this.tab.logIn("root").show("configuration?format=files&application=a").main())
-			.containsText("config/a.yml cannot be read: It is too large");
-		expect(this.tab.find("td del")).hasCount(999);
+		this.tab.logIn("root").show("keys?key=config/a.yml").editor().press("Enter");
+		this.tab.press("Review and save");
+		expect(this.tab.dialog()).containsText("This cannot be checked as YAML: It is too large");
 		expect(this.tab.show("keys?view=versions&key=replaced").find("del")).hasCount(1_000);
 		expect(this.tab.show("keys?view=versions&key=grown").find("del")).hasText("a");
 	}

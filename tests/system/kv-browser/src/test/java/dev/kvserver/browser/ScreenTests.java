@@ -101,17 +101,17 @@ class ScreenTests {
 	}
 
 	@Test
-	void configurationShowsWhichKeyWins() {
+	void configurationShowsTheKeysOfTheStrongestSourceFirst() {
 		this.tab.show("configuration?application=orders&profiles=prod");
-		expect(this.tab.row("wins")).containsText(
-				new String[] { "config/application,prod/limits/pool-size", "config/orders,prod/limits/timeout" });
-		expect(this.tab.find("del")).hasText(new String[] { "25", "10", "5s" });
-		expect(this.tab.row("database.password")).not().containsText("hunter2");
+		expect(this.tab.row("limits/").locator("a")).hasText(new String[] { "config/orders,prod/limits/timeout",
+				"config/application,prod/limits/pool-size", "config/orders/limits/poolSize",
+				"config/orders/limits/timeout", "config/application/limits/pool-size" });
+		expect(this.tab.row("database/password")).not().containsText("hunter2");
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "key-value", "yaml", "properties", "files" })
-	void hintOfAnEmptyConfigurationSetsAPropertyOfThatApplication(String format) {
+	void hintOfAnEmptyConfigurationSetsAKeyOfThatApplication(String format) {
 		try (ConsoleServer empty = new ConsoleServer(); Tab other = new Tab(empty.url())) {
 			other.show("configuration?application=billing&prefix=settings/&format=" + format);
 			String[] words = requireNonNull(other.find(".empty code").textContent()).split(" ", 4);

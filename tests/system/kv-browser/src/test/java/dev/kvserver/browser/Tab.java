@@ -1,12 +1,14 @@
 package dev.kvserver.browser;
 
 import java.io.File;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 import com.microsoft.playwright.Browser;
@@ -18,13 +20,15 @@ import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
+import dev.kvserver.testing.Waiting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A page in Chromium, with a storage of its own. Closing it fails the test if the browser
- * has logged an error or a warning, which includes violations of the security policy, or
- * if the page has addressed another host. Used by one thread.
+ * A page in Chromium, or in the program that the property {@code kv.browser} names, with
+ * a storage of its own. Closing it fails the test if the browser has logged an error or a
+ * warning, which includes violations of the security policy, or if the page has addressed
+ * another host. Used by one thread.
  */
 final class Tab implements AutoCloseable {
 
@@ -33,6 +37,10 @@ final class Tab implements AutoCloseable {
 			"services", "configuration", "load", "access", "maintenance");
 
 	private static final int TIMEOUT_MILLIS = 30_000;
+
+	private static final String PROGRAM = System.getProperty("kv.browser", "chromium");
+
+	private static final Path DOWNLOADS = Path.of("target", "downloads", UUID.randomUUID().toString()).toAbsolutePath();
 
 	private static final Browser BROWSER = launch();
 
@@ -66,15 +74,19 @@ final class Tab implements AutoCloseable {
 
 	/** The driver ends the browser when this JVM exits. */
 	private static Browser launch() {
-		Path chromium = Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-			.map((directory) -> Path.of(directory, "chromium"))
+		Path program = Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+			.map((directory) -> Path.of(directory, PROGRAM))
 			.filter(Files::isExecutable)
 			.findFirst()
-			.orElseThrow(() -> new IllegalStateException("These tests need 'chromium' on the PATH"));
+			.orElseThrow(() -> new IllegalStateException("These tests need '" + PROGRAM + "' on the PATH"));
 		PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
-		return Playwright.create(new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")))
-			.chromium()
-			.launch(new BrowserType.LaunchOptions().setExecutablePath(chromium).setArgs(List.of("--disable-gpu")));
+		Playwright playwright = Playwright
+			.create(new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
+		BrowserType.LaunchOptions options = new BrowserType.LaunchOptions().setExecutablePath(program)
+			.setDownloadsPath(DOWNLOADS);
+		// This channel speaks WebDriver BiDi, so Firefox needs no patches of Playwright.
+		return PROGRAM.startsWith("firefox") ? playwright.firefox().launch(options.setChannel("moz-firefox"))
+				: playwright.chromium().launch(options.setArgs(List.of("--disable-gpu")));
 	}
 
 	private void logged(ConsoleMessage message) {
@@ -141,6 +153,12 @@ final class Tab implements AutoCloseable {
 		return find("kv-editor .cm-content");
 	}
 
+	/** Replaces the editor's text. In Firefox, filling it would not always select it. */
+	void edit(String text) {
+		editor().press("Control+a");
+		this.page.keyboard().type(text);
+	}
+
 	/** The rows of tables and of the tree, and the transactions, that contain a text. */
 	Locator row(String text) {
 		return find("tbody tr, [role=treeitem], .transaction, .version")
@@ -171,6 +189,26 @@ final class Tab implements AutoCloseable {
 	void agree(String button) {
 		press(dialog(), button);
 		expect(dialog()).hasCount(0);
+	}
+
+	/**
+	 * Agrees to a download, and returns the file. Playwright does not report downloads of
+	 * Firefox that a script has created.
+	 */
+	byte[] download() throws IOException {
+		List<Path> earlier = downloads();
+		agree("Download");
+		Waiting.await("the download").until(() -> !earlier.containsAll(downloads()));
+		return Files
+			.readAllBytes(downloads().stream().filter((file) -> !earlier.contains(file)).findFirst().orElseThrow());
+	}
+
+	private static List<Path> downloads() throws IOException {
+		try (Stream<Path> files = Files.list(Files.createDirectories(DOWNLOADS))) {
+			return files
+				.filter((file) -> file.toFile().length() > 0 && !file.toString().matches(".*\\.(part|crdownload)"))
+				.toList();
+		}
 	}
 
 	private Locator front() {

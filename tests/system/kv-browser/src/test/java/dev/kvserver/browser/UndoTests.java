@@ -189,6 +189,23 @@ class UndoTests {
 	}
 
 	@Test
+	void historyOffersNewerChangesOfItsPrefix() {
+		this.kv.client.put("app/a", "1");
+		for (String view : List.of("", "deleted")) {
+			this.tab.show("overview").loaded("overview").show("history?prefix=app/&view=" + view).loaded("history");
+			expect(this.tab.find(".revision b")).hasText(Long.toString(this.kv.client.put("other", "1")));
+			expect(this.tab.main()).not().containsText("newer changes");
+			this.kv.client.put("app/b" + view, "1");
+			this.kv.client.delete("app/b" + view);
+			expect(this.tab.main()).containsText("There are newer changes");
+			expect(this.tab.row("app/b" + view)).hasCount(0);
+			this.tab.press("Refresh");
+			expect(this.tab.row("app/b" + view).first()).isVisible();
+			expect(this.tab.main()).not().containsText("newer changes");
+		}
+	}
+
+	@Test
 	void historyIsCompactedWhileItIsShown() {
 		IntStream.range(0, 5).forEach((i) -> this.kv.client.put("a", "value " + i));
 		try (Tab tree = new Tab(this.kv.url()).mayFail("inspect/children")) {

@@ -63,6 +63,7 @@ class Console extends Component {
 	async #navigate() {
 		const route = currentRoute();
 		this.route = route;
+		closeDialogs();
 		document.title = `${TITLES.get(route.screen) ?? 'Not found'} · KV Server`;
 		this.failed = false;
 		if (TITLES.has(route.screen)) {
@@ -77,7 +78,7 @@ class Console extends Component {
 		}
 		if (session.challenge) {
 			// They would stay above the login, and block it.
-			document.querySelectorAll('dialog').forEach((dialog) => dialog.close());
+			closeDialogs();
 		}
 	}
 
@@ -130,6 +131,10 @@ class Console extends Component {
 
 	#content() {
 		const { screen, parameters } = this.route;
+		if (session.error?.needsLogin) {
+			// Removing the screen also ends its calls. Drafts are kept in the session.
+			return nothing;
+		}
 		if (screen === TOO_LONG) {
 			return empty('This key is too long for a link', 'Export its folder, or use etcdctl.');
 		}
@@ -157,6 +162,10 @@ function unavailable() {
 		? empty('The console cannot read this server', `${session.error.message} The page tries again each second.`)
 		: html`<p class="loading" role="status">Loading…</p>`;
 	return html`<main class="cover">${content}</main>`;
+}
+
+function closeDialogs() {
+	document.querySelectorAll('dialog').forEach((dialog) => dialog.close());
 }
 
 function logOut() {

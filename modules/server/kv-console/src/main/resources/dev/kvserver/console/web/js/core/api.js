@@ -94,7 +94,7 @@ export async function* stream(path, requests, signal) {
  * @param {AbortSignal} [signal]
  */
 async function post(path, requests, signal) {
-	const headers = { 'Content-Type': 'application/json', ...login };
+	const headers = { 'Content-Type': 'application/json', 'Grpc-Metadata-Kv-Client': 'console', ...login };
 	const body = requests.map(encode).join('\n');
 	const response = await connected(fetch(`api/${path}`, { method: 'POST', headers, body, signal }), signal);
 	if (!response.ok) {

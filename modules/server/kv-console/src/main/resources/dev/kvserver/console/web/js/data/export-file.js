@@ -7,7 +7,7 @@
  *   }
  */
 /** @import { StoredKey } from './keys.js' */
-import { fromText, toText } from '../core/bytes.js';
+import { fromText, printable, toText } from '../core/bytes.js';
 
 /**
  * Returns the text of the file for KeyValues.
@@ -20,21 +20,49 @@ export function writeExport(prefix, kvs) {
 }
 
 /**
- * Reads such a file, or the output of "etcdctl get -w json". Throws an error with a message for the user.
- * @param {string} text
+ * Reads such a file, or the output of "etcdctl get -w json". That output does not name a prefix, so its prefix is the
+ * folder that has all its keys. It is "partial" if a limit has cut it short. Throws an error with a message for the
+ * user.
+ * @param {Uint8Array} file
  */
-export function readExport(text) {
-	const { ofEtcdctl, prefix, entries } = parse(text);
-	if (ofEtcdctl && entries.length > 0 && entries.every(({ value }) => !value)) {
+export function readExport(file) {
+	const { ofEtcdctl, ...content } = parse(decode(file));
+	if (ofEtcdctl && content.entries.length > 0 && content.entries.every(({ value }) => !value)) {
 		throw new Error('This file has no values, so it would empty the keys. Write it without --keys-only.');
 	}
-	return { prefix, entries };
+	return content;
+}
+
+/**
+ * Returns entries with another prefix. Throws an error with a message for the user if a key lacks the old one.
+ * @template {{ key: Bytes }} T
+ * @param {T[]} entries
+ * @param {Bytes} from
+ * @param {Bytes} to
+ */
+export function replacePrefix(entries, from, to) {
+	const outside = entries.find(({ key }) => !key.startsWith(from));
+	if (outside) {
+		throw new Error(`The key ${printable(outside.key)} does not begin with ${printable(from)}.`);
+	}
+	return entries.map((entry) => ({ ...entry, key: to + entry.key.slice(from.length) }));
+}
+
+/** @param {Uint8Array} file */
+function decode(file) {
+	// Windows PowerShell writes UTF-16, with this byte order mark.
+	const encoding = file[0] === 0xff && file[1] === 0xfe ? 'utf-16le' : 'utf-8';
+	try {
+		return new TextDecoder(encoding, { fatal: true }).decode(file);
+	} catch {
+		throw new Error('This file is not UTF-8. Save it with that encoding.');
+	}
 }
 
 /** @param {string} text */
 function parse(text) {
 	try {
-		/** @type {{ header?: object, kvs?: KeyValue[], entries: { lease?: string }[] }} */
+		/** @type {{ header?: object, kvs?: KeyValue[], more?: boolean, entries: { lease?: string }[] }} */
 		const json = JSON.parse(text);
 		const ofEtcdctl = Boolean(json.header || json.kvs);
 		const items = ofEtcdctl
@@ -42,14 +70,29 @@ function parse(text) {
 			: json.entries;
 		const entries = items
 			.map((item) => ({ key: bytes(item, 'key'), value: bytes(item, 'value'), lease: item.lease }));
-		const prefix = ofEtcdctl ? '' : bytes(json, 'prefix');
-		check(prefix, entries.map(({ key }) => key));
-		return { ofEtcdctl, prefix, entries };
+		const keys = entries.map(({ key }) => key);
+		const prefix = ofEtcdctl ? commonFolder(keys) : bytes(json, 'prefix');
+		check(prefix, keys);
+		return { ofEtcdctl, prefix, entries, partial: Boolean(json.more) };
 	} catch (cause) {
 		const detail = cause instanceof TypeError ? '' : ` ${/** @type {Error} */ (cause).message}`;
 		const message = 'This file is neither an export of the console nor the output of "etcdctl get -w json".';
 		throw new Error(message + detail);
 	}
+}
+
+/** @param {Bytes[]} keys */
+function commonFolder(keys) {
+	const [first = ''] = keys;
+	let length = first.length;
+	for (const key of keys) {
+		let same = 0;
+		while (same < length && key[same] === first[same]) {
+			same++;
+		}
+		length = same;
+	}
+	return first.slice(0, first.slice(0, length).lastIndexOf('/') + 1);
 }
 
 /**

@@ -78,17 +78,54 @@ export function requireFit(bytes = 0) {
 }
 
 /**
+ * Whether two KeyValues are the same state of a key. In a store that was replaced, a revision can return with another
+ * value.
+ * @param {StoredKey} [a]
+ * @param {StoredKey} [b]
+ */
+export function isSameState(a, b) {
+	return a?.mod_revision === b?.mod_revision && a?.value === b?.value && a?.lease === b?.lease;
+}
+
+/**
  * Writes changes in one transaction, unless someone else has changed one of the keys. A change has a key, the
  * KeyValue "before" that the user has seen, and the value "after". Either is undefined if there is no such key. A key
  * keeps its lease, unless the change has a "lease". The "undo" of a change can have further operations.
- * Returns the new revision, or undefined if nothing was written.
+ * A change that the store already has counts as written, so a write whose response was lost can be repeated.
+ * Returns a revision that has all changes, or undefined if nothing was written.
  * @param {Change[]} changes
  */
 export async function write(changes) {
-	const compare = changes.map(({ key, before }) => ({ key, target: 'MOD', mod_revision: before?.mod_revision ?? 0 }));
-	const success = changes.flatMap(operations);
-	const { succeeded, header } = await call('kv/txn', { compare, success });
+	// An earlier attempt can still take effect between the read and the transaction of this one.
+	return (await writeMissing(changes)) ?? writeMissing(changes);
+}
+
+/**
+ * The values are compared here, since a transaction with the old and the new ones could be too large.
+ * @param {Change[]} changes
+ */
+async function writeMissing(changes) {
+	const current = await readKeys(changes.map(({ key, before }) => ({ key, value_bytes: before?.value.length })));
+	const [missing, changed] = [true, false]
+		.map((same) => changes.filter(({ key, before }) => isSameState(current.get(key), before) === same));
+	if (!changed.every((change) => isResult(current.get(change.key), change))) {
+		return undefined;
+	}
+	const compare = changes
+		.map(({ key }) => ({ key, target: 'MOD', mod_revision: current.get(key)?.mod_revision ?? 0 }));
+	if (missing.length === 0) {
+		return Math.max(...compare.map(({ mod_revision: revision }) => revision || session.revision));
+	}
+	const { succeeded, header } = await call('kv/txn', { compare, success: missing.flatMap(operations) });
 	return succeeded ? header.revision : undefined;
+}
+
+/**
+ * @param {StoredKey | undefined} kv
+ * @param {Change} change
+ */
+function isResult(kv, { before, after, lease = before?.lease }) {
+	return kv?.value === after && (!kv || (kv.lease ?? '0') === (lease ?? '0'));
 }
 
 /**

@@ -40,10 +40,11 @@ export function formatOf(key, value) {
 	if (/[\0-\x08\x0e-\x1f]/.test(value) || toText(value) === undefined) {
 		return 'hex';
 	}
-	if (/^\s*[[{]/.test(value) && (key.endsWith('.json') || isJson(value))) {
+	const content = value.replace(/^\xef\xbb\xbf/, '');
+	if (/^\s*[[{]/.test(content) && (key.endsWith('.json') || isJson(content))) {
 		return 'json';
 	}
-	return /\.ya?ml$/.test(key) || /^[\w.-]+:( [^\n]*)?\n/.test(value) ? 'yaml' : 'text';
+	return /\.ya?ml$/.test(key) || /^[\w.-]+:( [^\n]*|\r)?\n/.test(content) ? 'yaml' : 'text';
 }
 
 /**
@@ -86,7 +87,7 @@ export function parse(text, format) {
  */
 export async function syntaxError(text, format) {
 	/** @type {(text: string) => unknown} */
-	const check = format === 'yaml' ? (await import('./yaml.js')).readYaml : JSON.parse;
+	const check = format === 'yaml' ? (await import('./yaml.js')).readYaml : readJson;
 	try {
 		if (format === 'json' || format === 'yaml') {
 			check(text);
@@ -103,10 +104,10 @@ export async function syntaxError(text, format) {
  * @param {string} text
  */
 export function indentJson(text) {
-	JSON.parse(text);
+	readJson(text);
 	let depth = 0;
 	const line = () => `\n${'  '.repeat(Math.min(depth, MAX_INDENTS))}`;
-	return text.replace(/"(?:[^"\\]|\\.)*"|\[\s*\]|\{\s*\}|[[\]{},:]|\s+/g, (token) => {
+	return text.replace(/"(?:[^"\\]|\\.)*"|\[\s*\]|\{\s*\}|[[\]{},:]|[\t\n\r ]+/g, (token) => {
 		switch (token) {
 			case '{': case '[':
 				depth++;
@@ -125,6 +126,14 @@ export function indentJson(text) {
 }
 
 /**
+ * Whether valid JSON has no white space between its tokens. Indenting two such texts hides none of their differences.
+ * @param {string} text
+ */
+export function isCompactJson(text) {
+	return !/[\t\n\r ]/.test(text.replace(/"(?:[^"\\]|\\.)*"/g, ''));
+}
+
+/**
  * Returns the beginning of a value, for a list.
  * @param {Bytes} key
  */
@@ -139,6 +148,11 @@ export function excerpt(key, value = '') {
 		return `${kind}, ${size(value.length)}`;
 	}
 	return printable(head.replace(/[\t\n\r ]+/g, ' ')) + (value.length > head.length ? '…' : '');
+}
+
+/** @param {string} text */
+function readJson(text) {
+	return JSON.parse(text.replace(/^\ufeff/, ''));
 }
 
 /** @param {string} text */

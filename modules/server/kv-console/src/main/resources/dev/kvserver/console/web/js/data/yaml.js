@@ -99,7 +99,7 @@ function* tokens(text, onError) {
  * Refuses a document that exceeds a limit.
  * @param {boolean} exceeded
  */
-export function limit(exceeded) {
+function limit(exceeded) {
 	if (exceeded) {
 		throw new RangeError('It is too large, or nested too deeply');
 	}

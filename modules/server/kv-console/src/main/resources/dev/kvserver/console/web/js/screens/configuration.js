@@ -1,4 +1,4 @@
-/* What an application would import. The parameters are "application", "profiles", "prefix" and "format". */
+/* The keys that an application imports. The parameters are "application", "profiles", "prefix" and "format". */
 import { html, nothing } from 'lit';
 import { call } from '../core/api.js';
 import { fromText } from '../core/bytes.js';
@@ -9,7 +9,7 @@ import { readConfiguration } from '../data/configuration.js';
 import { excerpt } from '../data/values.js';
 import { Screen } from '../ui/component.js';
 import {
-	badge, bytesField, card, choice, heading, keyLink, keyText, nothingFound, notice, numeric, shellWord, table, tabs,
+	bytesField, card, choice, heading, keyLink, keyText, nothingFound, numeric, shellWord, table, tabs,
 } from '../ui/parts.js';
 import { EACH_REVISION, Query } from '../ui/query.js';
 
@@ -31,8 +31,8 @@ class Configuration extends Screen {
 			const application = wanted ?? known[0];
 			const named = profiles.split(',').map((profile) => profile.trim()).filter(Boolean);
 			const active = named.length > 0 ? named : ['default'];
-			const imported = await readConfiguration({ prefix, application, profiles: active, format }, signal);
-			return { known, application, ...imported };
+			const sources = await readConfiguration({ prefix, application, profiles: active, format }, signal);
+			return { known, application, sources };
 		},
 	});
 
@@ -45,8 +45,8 @@ class Configuration extends Screen {
 		const { profiles, prefix, format } = this.#settings;
 		const { known = [], application = this.#settings.application } = this.#result.value ?? {};
 		const change = (name) => (value) => go('configuration', { ...this.parameters, [name]: value });
-		const summary = html`What an application imports with <code>spring.config.import=kv:</code>. Apart from
-			log levels, it only uses the names in <code>kv.config.allow</code>.`;
+		const summary = html`The keys that an application reads with <code>spring.config.import=kv:</code>. Apart from
+			log levels, it only uses the properties in <code>kv.config.allow</code>.`;
 		const tab = (name) => {
 			const url = link('configuration', { ...this.parameters, application: name });
 			return [keyText(name), url, name === application];
@@ -58,10 +58,9 @@ class Configuration extends Screen {
 				${bytesField('Prefix', prefix, 'none', change('prefix'))}
 				${choice('Format', FORMATS, format, change('format'))}`)}
 			${known.some((name) => name !== application) ? tabs(known.map(tab), 'Applications') : nothing}
-			${this.#result.render(({ sources, properties }) => html`
-				${sources.flatMap(({ errors }) => errors).map((error) => notice('bad', error))}
+			${this.#result.render(({ sources }) => html`
 				<div class="columns uneven">
-					${propertiesCard(properties, example(prefix, application, format))}${sourcesCard(sources)}
+					${keysCard(sources, example(prefix, application, format))}${sourcesCard(sources)}
 				</div>`)}`;
 	}
 }
@@ -90,37 +89,21 @@ function example(prefix, application, format) {
 	return shellWord(prefix + (application || 'application')) + EXAMPLES[format];
 }
 
-function propertiesCard(properties, put) {
-	// A property has a row for each document that sets it.
-	const all = properties.slice(0, MAX_ROWS + 1).flatMap(rows);
+function keysCard(sources, put) {
+	const all = sources.flatMap(({ kvs }) => kvs);
+	const row = ({ key, value }) => [keyLink(key), html`<span class="key">${excerpt(key, value)}</span>`];
 	const content = all.length > 0
-		? table(['Property', 'Value', 'Key'], all.slice(0, MAX_ROWS))
+		? table(['Key', 'Value'], all.slice(0, MAX_ROWS).map(row))
 		: nothingFound('Nothing would be imported', html`Try <code>etcdctl put ${put}</code>.`);
-	return card('Properties', content, all.length > MAX_ROWS ? `The first ${integer(MAX_ROWS)} rows` : nothing);
+	return card('Keys', content, all.length > MAX_ROWS ? `The first ${integer(MAX_ROWS)}` : nothing);
 }
 
 function sourcesCard(sources) {
-	const row = ({ prefix, properties }) => [
+	const row = ({ prefix, kvs }) => [
 		html`<a class="key" href=${link('keys', { prefix })}>${keyText(prefix)}</a>`,
-		integer(properties.length),
+		integer(kvs.length),
 	];
-	const content = table(['Prefix', numeric('Properties')], sources.toReversed().map(row));
-	return card('Sources, the strongest first', content);
-}
-
-function rows({ candidates, restricted }) {
-	const warning = restricted ? badge('warn', 'only if the application allows expressions') : nothing;
-	return candidates.map(({ name, value, key }, i) => {
-		const shown = excerpt(name, fromText(value));
-		if (i > 0) {
-			return ['', html`<del class="key muted">${shown}</del>`, keyLink(key)];
-		}
-		return [
-			html`<span class="first key">${keyText(fromText(name))}</span>`,
-			html`<b class="key">${shown}</b> ${warning}`,
-			html`${keyLink(key)} ${candidates.length > 1 ? badge('good', 'wins') : nothing}`,
-		];
-	});
+	return card('Sources, the strongest first', table(['Prefix', numeric('Keys')], sources.map(row)));
 }
 
 customElements.define('kv-configuration', Configuration);

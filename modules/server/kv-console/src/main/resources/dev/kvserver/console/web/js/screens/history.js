@@ -11,11 +11,11 @@ import { Screen } from '../ui/component.js';
 import '../ui/difference.js';
 import { historyBegin } from '../ui/history.js';
 import {
-	ACTIONS, button, bytesField, changeBadge, heading, keyLink, keyText, moreKeys, nothingFound, numeric, pager, table,
-	tabs,
+	ACTIONS, badge, button, bytesField, changeBadge, heading, keyLink, keyText, moreKeys, nothingFound, numeric, pager,
+	table, tabs,
 } from '../ui/parts.js';
 import { confirmUndo } from '../ui/plan-dialog.js';
-import { Query } from '../ui/query.js';
+import { EACH_REVISION, Query } from '../ui/query.js';
 
 const PAGE = 25;
 
@@ -24,23 +24,28 @@ class History extends Screen {
 	#page = new Query(this, {
 		inputs: () => [this.#prefix, this.parameters.view, this.parameters.before, this.parameters.start],
 		version: () => `${session.actions} ${session.overview.oldest_revision}`,
-		load: (prefix, view, before, start, signal) => {
+		load: async (prefix, view, before, start, signal) => {
 			if (view === 'deleted') {
-				return search({ prefix, start, among: 'DELETED' }, 2 * PAGE, signal);
+				const revision = await lastChange(prefix, signal);
+				return { ...await search({ prefix, start, among: 'DELETED' }, 2 * PAGE, signal), revision };
 			}
 			const request = { prefix, before_revision: revisionOf(before), limit: PAGE };
 			return call('inspect/history', request, signal);
 		},
 	});
 
+	#lastChange = new Query(this, { inputs: () => [this.#prefix], version: EACH_REVISION, load: lastChange });
+
 	get #prefix() {
 		return this.parameters.prefix ?? '';
 	}
 
 	render() {
-		const { prefix, view } = this.parameters;
+		const { prefix, view, before } = this.parameters;
+		const outdated = !before && this.#lastChange.value > this.#page.value?.revision;
 		return html`
 			${heading('History', historyBegin(), html`
+				<span role="status">${outdated ? badge('info', 'There are newer changes') : nothing}</span>
 				${bytesField('Prefix', prefix, 'all keys', (next) => go('history', { prefix: next, view }))}
 				<button @click=${() => this.#page.reload()}>Refresh</button>`)}
 			${tabs([
@@ -96,6 +101,12 @@ class History extends Screen {
 			${pager(start && link('history', { prefix, view }), next && link('history', { prefix, view, start: next }))}
 		</section>`;
 	}
+}
+
+/** The revision of the newest transaction in a prefix, or 0. */
+async function lastChange(prefix, signal) {
+	const { transactions } = await call('inspect/history', { prefix, limit: 1 }, signal);
+	return transactions?.[0].revision ?? 0;
 }
 
 function changeRow(change, revision) {

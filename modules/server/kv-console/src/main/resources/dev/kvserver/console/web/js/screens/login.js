@@ -9,7 +9,7 @@ const METHODS = { server: 'Account of the server', basic: 'Account of the applic
 /** How the user has last logged in to the application. Its refusals do not say what it accepts. */
 let applicationMethod = 'basic';
 
-/** Covers the page while there is no valid login. Unsaved work below it stays. */
+/** Covers the page while there is no valid login. Drafts stay. */
 class Login extends Component {
 	static properties = { error: { state: true }, running: { state: true }, chosen: { state: true } };
 

@@ -3,7 +3,7 @@ import { html, nothing } from 'lit';
 import { printableName, toHex } from '../core/bytes.js';
 import { count } from '../core/format.js';
 import { readKey } from '../data/keys.js';
-import { display, formatOf, indentJson, looksSecret } from '../data/values.js';
+import { display, formatOf, indentJson, isCompactJson, looksSecret } from '../data/values.js';
 import { Component } from './component.js';
 import { Query } from './query.js';
 
@@ -19,11 +19,14 @@ const MAX_EDITS = 1000;
 const MAX_MISMATCHES = MAX_EDITS ** 2 / 2;
 const MAX_MATCHES = 10_000_000;
 
-/** Shows the changed lines between the values "before" and "after" of a key. Either can be undefined. */
+/**
+ * Shows the changed lines between the values "before" and "after" of a key. Either can be undefined. Compact JSON is
+ * indented, unless "exact" is set.
+ */
 class Difference extends Component {
-	static properties = { key: {}, before: {}, after: {}, revealed: {} };
+	static properties = { key: {}, before: {}, after: {}, exact: {}, revealed: {} };
 
-	#lines = new Query(this, { inputs: () => [this.key, this.before, this.after], load: compare });
+	#lines = new Query(this, { inputs: () => [this.key, this.before, this.after, this.exact], load: compare });
 
 	render() {
 		if (!this.revealed && (looksSecret(this.key, this.before) || looksSecret(this.key, this.after))) {
@@ -80,11 +83,12 @@ function row({ kind, text }) {
 	}
 }
 
-async function compare(key, before, after) {
+async function compare(key, before, after, exact) {
 	if (before === after) {
 		return [{ kind: 'gap', text: 'The value is the same.' }];
 	}
-	const [{ diffArrays }, [removed, added]] = await Promise.all([import('diff'), linesOf(key, [before, after])]);
+	const [{ diffArrays }, [removed, added]] = await Promise
+		.all([import('diff'), linesOf(key, [before, after], exact)]);
 	const parts = shortestDifference(diffArrays, removed, added)
 		?? [{ removed: true, value: removed }, { added: true, value: added }];
 	return parts.flatMap((part, i) => {
@@ -121,12 +125,12 @@ function shortestDifference(diffArrays, removed, added) {
 }
 
 /** Uses the most readable form in which the values differ. */
-async function linesOf(key, values) {
+async function linesOf(key, values, exact) {
 	const formats = new Set(values.filter((value) => value !== undefined).map((value) => formatOf(key, value)));
 	const only = (format) => formats.size === 1 && formats.has(format);
 	const forms = [
 		only('kubernetes') && ((value) => display(value, 'kubernetes')),
-		only('json') && (async (value) => indentJson(await display(value, 'text'))),
+		only('json') && !exact && indented,
 		!formats.has('hex') && !formats.has('kubernetes') && ((value) => display(value, 'text')),
 		toHex,
 	];
@@ -138,6 +142,16 @@ async function linesOf(key, values) {
 		}
 	}
 	throw new Error('The values cannot be compared.');
+}
+
+/** Fails unless the value is compact JSON. */
+async function indented(value) {
+	const text = await display(value, 'text');
+	const result = indentJson(text);
+	if (!isCompactJson(text)) {
+		throw new Error('Indenting could hide a change of the white space.');
+	}
+	return result;
 }
 
 /** "others" are the lines that these replace, or that replace them. */

@@ -7,6 +7,7 @@ import { EditorState } from '@codemirror/state';
 import { EditorView, highlightSpecialChars, keymap, lineNumbers } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import { ReactiveElement } from 'lit';
+import { LineEnds, withLineFeeds } from '../data/line-ends.js';
 
 const LANGUAGES = { json, yaml, kubernetes: yaml };
 
@@ -42,28 +43,36 @@ class Editor extends ReactiveElement {
 
 	#view;
 
+	/** The text that the view shows, and its line ends, which the view does not know. */
+	#shown;
+	#lineEnds;
+
 	update(changed) {
 		super.update(changed);
 		this.#view ??= new EditorView({ parent: this.renderRoot, root: this.renderRoot });
-		if (changed.has('format') || changed.has('readOnly') || this.text !== this.#view.state.sliceDoc()) {
-			this.#view.setState(EditorState.create({ doc: this.text, extensions: this.#extensions() }));
+		if (changed.has('format') || changed.has('readOnly') || this.text !== this.#shown) {
+			this.#shown = this.text;
+			this.#lineEnds = new LineEnds(this.text);
+			this.#view.setState(EditorState.create({ doc: withLineFeeds(this.text), extensions: this.#extensions() }));
 		}
 	}
 
 	disconnectedCallback() {
 		this.#view?.destroy();
 		this.#view = undefined;
+		this.#shown = undefined;
 		super.disconnectedCallback();
 	}
 
 	#extensions() {
 		return [
-			// Otherwise carriage returns would be lost.
+			// Otherwise a carriage return within a line would be lost.
 			EditorState.lineSeparator.of('\n'),
+			EditorView.clipboardInputFilter.of(withLineFeeds),
 			EditorState.readOnly.of(this.readOnly),
 			EditorView.contentAttributes.of({ 'aria-label': 'Value', tabindex: '0' }),
 			EditorView.lineWrapping,
-			EditorView.updateListener.of((update) => update.docChanged && this.#edited(update.state.sliceDoc())),
+			EditorView.updateListener.of((update) => update.docChanged && this.#edited(update)),
 			keymap.of([...defaultKeymap, ...historyKeymap]),
 			LANGUAGES[this.format]?.() ?? [],
 			[history(), lineNumbers(), highlightSpecialChars(), bracketMatching(), indentOnInput()],
@@ -71,8 +80,13 @@ class Editor extends ReactiveElement {
 		];
 	}
 
-	#edited(text) {
-		this.text = text;
+	#edited({ changes, startState: { doc: before }, state: { doc: after } }) {
+		changes.iterChanges((from, to, begin, end, inserted) => {
+			const removed = before.lineAt(to).number - before.lineAt(from).number;
+			this.#lineEnds.replace(after.lineAt(begin).number - 1, removed, inserted.lines - 1);
+		});
+		this.#shown = this.#lineEnds.restore(after.toString());
+		this.text = this.#shown;
 		this.dispatchEvent(new Event('edit'));
 	}
 }

@@ -25,9 +25,10 @@ export function confirmUndo(title, changes) {
 	confirmPlan({ title, action: 'Undo', load, choice: changes.exact ? undefined : 'Only missing keys' });
 }
 
-/** Offers to write the plan that "load" returns. */
-export function confirmPlan({ title, action, load, choice }) {
-	confirm({ title, action, load, choice, wide: true, body, run, ready: (plan) => wanted(plan).length > 0 });
+/** Offers to write the plan that "load" returns. The "remarks" are shown above it. */
+export function confirmPlan({ title, action, load, choice, remarks = nothing }) {
+	const ready = (plan) => wanted(plan).length > 0;
+	confirm({ title, action, load, choice, wide: true, body: (plan) => [remarks, body(plan)], run, ready });
 }
 
 function wanted(plan) {

@@ -6,7 +6,7 @@ import { problem } from './parts.js';
 const PAUSE_FACTOR = 4;
 
 /** Versions for a query: it is repeated after each write, after each write of this page, or each second. */
-export const EACH_REVISION = () => `${session.revision} ${session.overview.oldest_revision}`;
+export const EACH_REVISION = () => `${session.revision} ${session.overview.oldest_revision} ${session.actions}`;
 export const EACH_ACTION = () => session.actions;
 export const EACH_SECOND = () => session.tick;
 

@@ -2,13 +2,13 @@
 import { html } from 'lit';
 import { call } from '../../core/api.js';
 import { fromPrintable, printableName } from '../../core/bytes.js';
-import { describe, ofPrefix, ofRequest, toRequest } from '../../data/ranges.js';
+import { contains, describe, ofPrefix, ofRequest, toRequest } from '../../data/ranges.js';
 import { confirm } from '../../ui/dialog.js';
 
 const TYPES = { READ: 'read', WRITE: 'write', READWRITE: 'read and write' };
 
 export function permissionText(permission) {
-	return `${TYPES[permission.permType ?? 'READ']} ${describe(ofRequest(permission))}`;
+	return `${TYPES[typeOf(permission)]} ${describe(ofRequest(permission))}`;
 }
 
 export function addUser() {
@@ -47,23 +47,34 @@ export function deleteRole({ name }, users) {
 	remove(`Delete the role ${printableName(name)}`, 'Delete', affected(users), 'auth/role/delete', { role: name });
 }
 
-export function grantPermission({ name, permissions }) {
+export function grantPermission({ name }) {
 	const options = Object.entries(TYPES).map(([type, label]) => html`<option value=${type}>${label}</option>`);
 	const body = html`
 		<label class="field">Permission<select name="type">${options}</select></label>
 		<label class="field">Key<input class="key" name="key" required spellcheck="false"></label>
-		<label><input type="checkbox" name="prefix" checked> All keys with this prefix</label>`;
-	change(`Grant a permission to ${printableName(name)}`, 'Grant', body,
-		'auth/role/grant', (fields) => ({ name, perm: permissionOf(fields, permissions) }));
+		<label><input type="checkbox" name="prefix" checked> All keys with this prefix</label>
+		<p>If the role may read and write exactly these keys, it only keeps what you choose.</p>`;
+	const title = `Grant a permission to ${printableName(name)}`;
+	confirm({ title, action: 'Grant', body: () => body, run: (fields) => grant(name, fields) });
 }
 
-/** The server replaces the permission for the same range, so the new one has to include it. */
-function permissionOf(fields, granted) {
+/** Says what the role has afterwards, since its other permissions can allow more than was chosen. */
+async function grant(name, fields) {
 	const key = fromPrintable(fields.key);
 	const range = fields.prefix ? toRequest(ofPrefix(key)) : { key };
+	const { perm: granted = [] } = await call('auth/role/get', { role: name });
+	// The server keeps one permission for a range, so reading and writing have to be joined.
 	const replaced = granted.find((each) => each.key === range.key && each.range_end === range.range_end);
-	const differs = replaced && (replaced.permType ?? 'READ') !== fields.type;
-	return { ...range, permType: differs ? 'READWRITE' : fields.type };
+	const joins = replaced && ![fields.type, 'READWRITE'].includes(typeOf(replaced));
+	const perm = { ...range, permType: joins ? 'READWRITE' : fields.type };
+	await call('auth/role/grant', { name, perm });
+	const wider = granted.find((each) => each !== replaced && !perm.permType.includes(typeOf(each))
+		&& contains(ofRequest(each), ofRequest(perm)));
+	return `The role may ${permissionText(perm)}.${wider ? ` It may still ${permissionText(wider)}.` : ''}`;
+}
+
+function typeOf(permission) {
+	return permission.permType ?? 'READ';
 }
 
 export function revokePermission({ name }, permission, users) {

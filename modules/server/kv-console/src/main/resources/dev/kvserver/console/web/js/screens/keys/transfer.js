@@ -2,7 +2,7 @@
 import { html, nothing } from 'lit';
 import { fromPrintable, printable } from '../../core/bytes.js';
 import { count, size } from '../../core/format.js';
-import { readExport, writeExport } from '../../data/export-file.js';
+import { readExport, replacePrefix, writeExport } from '../../data/export-file.js';
 import { readPrefix, requireFit } from '../../data/keys.js';
 import { planImport } from '../../data/plans.js';
 import { looksSecret } from '../../data/values.js';
@@ -11,6 +11,7 @@ import { download, keyList, keyText, notice } from '../../ui/parts.js';
 import { confirmPlan } from '../../ui/plan-dialog.js';
 
 const SHOWN = 10;
+const PARTIAL = 'This file is partial: a limit has cut it short. To get all keys, write it without --limit.';
 
 export function confirmExport(prefix, revision) {
 	confirm({
@@ -21,6 +22,7 @@ export function confirmExport(prefix, revision) {
 			<p>The file has ${count(kvs.length, 'key')} of one revision, with
 				${size(kvs.reduce((sum, { key, value }) => sum + key.length + value.length, 0))}, as JSON.</p>
 			${keyList(kvs.map(({ key }) => key), SHOWN)}
+			${leaseNotice(kvs.filter(({ lease }) => lease).length)}
 			${kvs.some(({ key, value }) => looksSecret(key, value))
 				? notice('warn', 'Some values look like secrets. The file is not encrypted.') : nothing}`,
 		run: (fields, kvs) => {
@@ -28,6 +30,10 @@ export function confirmExport(prefix, revision) {
 			download(`${name}.json`, [writeExport(prefix, kvs)]);
 		},
 	});
+}
+
+function leaseNotice(number) {
+	return number > 0 ? notice('warn', `An import will skip ${count(number, 'key')} with a lease.`) : nothing;
 }
 
 export function confirmImport() {
@@ -38,15 +44,27 @@ export function confirmImport() {
 			<p>Choose an export of the console, or the output of <code>etcdctl get -w json</code>. Keys that the file
 				lacks stay.</p>
 			<label class="field">File<input type="file" name="file" accept=".json" required></label>
-			<label class="field">Other prefix<input class="key" name="prefix" placeholder="that of the file"
+			<label class="field">Prefix to replace<input class="key" name="from" placeholder="that of the file"
+				spellcheck="false"></label>
+			<label class="field">Other prefix<input class="key" name="to" placeholder="the same"
 				spellcheck="false"></label>`,
 		run: async (fields) => {
 			requireFit(fields.file.size);
-			const { prefix, entries } = readExport(await fields.file.text());
-			const target = fromPrintable(fields.prefix) || prefix;
-			const moved = entries.map((entry) => ({ ...entry, key: target + entry.key.slice(prefix.length) }));
-			const title = target ? `Import into ${printable(target)}` : 'Import';
-			confirmPlan({ title, action: 'Import', load: (signal) => planImport(moved, signal) });
+			const { prefix, entries, partial } = readExport(new Uint8Array(await fields.file.arrayBuffer()));
+			const from = fromPrintable(fields.from) || prefix;
+			const to = fromPrintable(fields.to) || from;
+			const moved = replacePrefix(entries, from, to);
+			confirmPlan({
+				title: to ? `Import into ${printable(to)}` : 'Import',
+				action: 'Import',
+				remarks: [partial ? notice('warn', PARTIAL) : nothing, from === to ? nothing : replacement(from, to)],
+				load: (signal) => planImport(moved, signal),
+			});
 		},
 	});
+}
+
+function replacement(from, to) {
+	const [old, next] = [from, to].map((prefix) => html`<code>${keyText(prefix)}</code>`);
+	return from ? html`<p>In each key, ${next} replaces ${old}.</p>` : html`<p>Each key gets the prefix ${next}.</p>`;
 }

@@ -2,7 +2,7 @@ import { html, nothing } from 'lit';
 import { toText } from '../../core/bytes.js';
 import { integer } from '../../core/format.js';
 import { session } from '../../core/session.js';
-import { write } from '../../data/keys.js';
+import { isSameState, write } from '../../data/keys.js';
 import {
 	describeBinary, display, formatOf, FORMATS, indentJson, looksSecret, parse, syntaxError,
 } from '../../data/values.js';
@@ -33,9 +33,23 @@ class Value extends Component {
 	}
 
 	willUpdate(changed) {
-		const replaced = changed.has('stored') && changed.get('stored')?.mod_revision !== this.stored?.mod_revision;
+		const replaced = changed.has('stored') && !isSameState(changed.get('stored'), this.stored);
+		this.#recognizeOwnChange();
 		if (this.hasUpdated && (replaced || changed.has('format'))) {
 			this.#shown.reload();
+		}
+	}
+
+	/** A save can take effect although its response is lost, or after the user has closed its dialog and typed on. */
+	#recognizeOwnChange() {
+		const { key, stored } = this;
+		const draft = this.#draft;
+		if (draft?.sent && draft.sent.value === stored?.value && !isSameState(draft.base, stored)) {
+			if (draft.text === draft.sent.text) {
+				session.drafts.delete(key);
+			} else {
+				session.drafts.set(key, { ...draft, base: stored, sent: undefined });
+			}
 		}
 	}
 
@@ -53,7 +67,7 @@ class Value extends Component {
 	#editor({ base, format, text, malformed }) {
 		const draft = this.#draft;
 		const editable = this.editable && !/^k8s(\0|:enc:)/.test(base?.value ?? '');
-		const outdated = draft && base?.mod_revision !== this.stored?.mod_revision;
+		const outdated = draft && !isSameState(base, this.stored);
 		const note = base ? describeBinary(base.value) : 'This key does not exist. Saving creates it.';
 		const formats = draft ? FORMATS : formatsOf(base?.value ?? '');
 		const indentable = format === 'json' && !text.trim().includes('\n');
@@ -160,7 +174,8 @@ function formatsOf(value) {
 
 /** The user already sees these values, so they are not masked. */
 function difference(key, before, after) {
-	return html`<kv-difference .key=${key} .before=${before} .after=${after} .revealed=${true}></kv-difference>`;
+	return html`<kv-difference .key=${key} .before=${before} .after=${after} .exact=${true}
+		.revealed=${true}></kv-difference>`;
 }
 
 function confirmSave(change, reviewed, mistake) {
@@ -171,6 +186,9 @@ function confirmSave(change, reviewed, mistake) {
 		body: () => html`${mistake ? notice('warn', mistake) : nothing}
 			${difference(change.key, change.before?.value, change.after)}`,
 		run: async () => {
+			if (session.drafts.get(change.key) === reviewed) {
+				reviewed.sent = { value: change.after, text: reviewed.text };
+			}
 			const revision = await write([change]);
 			if (!revision) {
 				return 'Not saved: someone else has changed this key.';
