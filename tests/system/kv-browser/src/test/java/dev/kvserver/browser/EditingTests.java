@@ -107,6 +107,14 @@ class EditingTests {
 	}
 
 	@Test
+	void typingReplacesASelectionOfSeveralLines() {
+		this.kv.client.put("file.yml", "a: 1\nb: 2\n");
+		this.tab.show("keys?key=file.yml").edit("c: 3");
+		save(this.tab);
+		assertThat(this.kv.get("file.yml")).isEqualTo("c: 3");
+	}
+
+	@Test
 	void pastedLinesGetTheLineEndsOfTheValue() {
 		this.kv.client.put("file", "a\r\n");
 		this.tab.show("keys?key=file").editor().press("Control+End");

@@ -153,7 +153,7 @@ final class Tab implements AutoCloseable {
 		return find("kv-editor .cm-content");
 	}
 
-	/** Replaces the editor's text. In Firefox, filling it would not always select it. */
+	/** Selects the editor's text, and types over it. */
 	void edit(String text) {
 		editor().press("Control+a");
 		this.page.keyboard().type(text);

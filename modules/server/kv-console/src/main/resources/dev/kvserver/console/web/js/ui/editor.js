@@ -71,6 +71,7 @@ class Editor extends ReactiveElement {
 			EditorView.clipboardInputFilter.of(withLineFeeds),
 			EditorState.readOnly.of(this.readOnly),
 			EditorView.contentAttributes.of({ 'aria-label': 'Value', tabindex: '0' }),
+			EditorView.domEventHandlers({ beforeinput: typeOverSelection }),
 			EditorView.lineWrapping,
 			EditorView.updateListener.of((update) => update.docChanged && this.#edited(update)),
 			keymap.of([...defaultKeymap, ...historyKeymap]),
@@ -89,6 +90,15 @@ class Editor extends ReactiveElement {
 		this.text = this.#shown;
 		this.dispatchEvent(new Event('edit'));
 	}
+}
+
+/** In a shadow root, Firefox would keep a selection that spans several elements, and insert the text before it. */
+function typeOverSelection({ inputType, data }, view) {
+	const replaces = inputType === 'insertText' && Boolean(data) && !view.state.selection.main.empty;
+	if (replaces && !view.state.readOnly) {
+		view.dispatch(view.state.replaceSelection(data), { userEvent: 'input.type', scrollIntoView: true });
+	}
+	return replaces;
 }
 
 customElements.define('kv-editor', Editor);
