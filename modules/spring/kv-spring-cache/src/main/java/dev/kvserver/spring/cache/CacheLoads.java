@@ -148,16 +148,21 @@ final class CacheLoads {
 
 	/**
 	 * Stores a value that was loaded after a miss, unless the key has changed since.
+	 * @param start how old the loader's rows can be, if they can be older than the miss
 	 * @return completes, always normally, when other instances can find the value
 	 */
-	CompletableFuture<?> fill(CacheMiss miss, @Nullable Object value) {
+	CompletableFuture<?> fill(CacheMiss lookup, @Nullable Object value, @Nullable FeedPosition start) {
+		CacheMiss miss = lookup.since(start);
 		SharedValues store = miss.id().isLocal() ? null : this.shared;
 		this.copy.store(miss, value);
 		if (store == null || miss.marker() <= 0 || !this.copy.isCurrent(miss)) {
 			return CompletableFuture.completedFuture(null);
 		}
-		CompletableFuture<?> written = completedFuture(SharedValues.bytes(value))
-			.thenComposeAsync((bytes) -> store.fill(miss, bytes), NonBlockingThreads::runOutside);
+		// The marker only reveals the evictions after the lookup.
+		CompletableFuture<Boolean> informed = (start != null) ? this.feed.catchUp(miss.epoch()) : completedFuture(true);
+		CompletableFuture<?> written = informed.thenComposeAsync((complete) -> (complete && this.copy.isCurrent(miss))
+				? CompletableFuture.allOf(store.fill(miss, SharedValues.bytes(value))) : CompletableFuture.allOf(),
+				NonBlockingThreads::runOutside);
 		return written.handle((response, failure) -> {
 			if (failure != null) {
 				logger.debug("A value of the cache '" + this.cache + "' is only stored in this instance", failure);
@@ -172,8 +177,9 @@ final class CacheLoads {
 	 */
 	Load join(Load own) {
 		Load before = this.running.get(own.miss.id());
-		Load load = this.running.merge(own.miss.id(), own, (other, same) -> mayUse(other.miss, own.miss) ? other : own);
-		if (before != null && load == own && !this.copy.isCurrent(before.miss)) {
+		Load load = this.running.merge(own.miss.id(), own,
+				(other, same) -> mayUse(other.source, own.miss) ? other : own);
+		if (before != null && load == own && !this.copy.isCurrent(before.source)) {
 			end(before);
 		}
 		return load;
@@ -292,6 +298,9 @@ final class CacheLoads {
 
 		final CacheMiss miss;
 
+		/** The miss, dated back to the oldest rows that the loader can read. */
+		private final CacheMiss source;
+
 		/**
 		 * Whether the load's thread was interrupted before it called the loader. If so, a
 		 * waiting thread takes over.
@@ -306,8 +315,9 @@ final class CacheLoads {
 		 */
 		private volatile boolean ended;
 
-		Load(CacheMiss miss, @Nullable Thread thread) {
+		Load(CacheMiss miss, @Nullable FeedPosition start, @Nullable Thread thread) {
 			this.miss = miss;
+			this.source = miss.since(start);
 			this.thread = thread;
 		}
 

@@ -22,6 +22,13 @@ record CacheMiss(Object key, EntryId id, @Nullable FeedEpoch epoch, long revisio
 		return marked(this.revision, NO_STORE);
 	}
 
+	/** Returns this miss for a loader that reads rows as old as the given point. */
+	CacheMiss since(@Nullable FeedPosition start) {
+		return (start == null) ? this
+				: new CacheMiss(this.key, this.id, (start.epoch() == this.epoch) ? this.epoch : null,
+						Math.min(this.revision, start.revision()), this.nanos, this.marker);
+	}
+
 	/** Returns a copy of this miss with the given store revision and marker. */
 	CacheMiss marked(long storeRevision, long markerRevision) {
 		return new CacheMiss(this.key, this.id, this.epoch, storeRevision, this.nanos, markerRevision);

@@ -8,7 +8,9 @@ import java.util.concurrent.CompletionStage;
 
 import dev.kvserver.spring.cache.CoherentCache.Caller;
 import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.BasicOperation;
 import org.springframework.cache.interceptor.CacheOperationInvocationContext;
+import org.springframework.cache.interceptor.CachePutOperation;
 import org.springframework.cache.interceptor.CacheableOperation;
 import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
 import org.springframework.core.KotlinDetector;
@@ -38,13 +40,20 @@ final class CacheViews {
 	}
 
 	static Collection<Cache> of(Collection<? extends Cache> caches, CacheOperationInvocationContext<?> context) {
-		Caller caller = (context.getOperation() instanceof CacheableOperation) ? Caller.CACHEABLE : Caller.CHANGE;
+		Caller caller = caller(context.getOperation());
 		boolean blocking = isBlocking(context.getMethod());
 		List<Cache> views = new ArrayList<>(caches.size());
 		for (Cache cache : caches) {
 			views.add(of(cache, caller, blocking));
 		}
 		return views;
+	}
+
+	private static Caller caller(BasicOperation operation) {
+		if (operation instanceof CacheableOperation) {
+			return Caller.CACHEABLE;
+		}
+		return (operation instanceof CachePutOperation) ? Caller.PUT : Caller.CHANGE;
 	}
 
 	static Cache of(Cache cache, Caller caller, boolean blocking) {

@@ -180,12 +180,16 @@ final class CacheWriter {
 	 * Sets an entry, and removes it from the copies of other instances.
 	 * @param value an {@link EncodedValue} or {@code null}, if the cache is shared
 	 * @param earlier the miss that the value may have been loaded after
+	 * @param precondition if it does not hold, the entry is evicted instead
 	 * @param waits whether the caller waits for the result
 	 * @return the store's reason for rejecting the value, which is then only cached in
 	 * this instance; {@code null} if it was not rejected
 	 */
 	CompletableFuture<@Nullable KvException> put(Object key, EntryId id, @Nullable Object value,
-			@Nullable CacheMiss earlier, boolean waits) {
+			@Nullable CacheMiss earlier, @Nullable Precondition precondition, boolean waits) {
+		if (precondition != null && !holds(precondition, id, Long.MAX_VALUE)) {
+			return evict(id, waits, false).<@Nullable KvException>thenApply((present) -> null);
+		}
 		ByteString bytes = SharedValues.bytes(value);
 		Pending pending = begin(id, new SimpleValueWrapper(value), waits);
 		this.copy.block(id);
@@ -196,17 +200,40 @@ final class CacheWriter {
 			}
 			// The value was not loaded after a miss, so no earlier eviction affects it.
 			return sendPut(new CacheMiss(key, id, epoch, Long.MAX_VALUE, 0, 0), bytes);
-		}, NonBlockingThreads::runOutside).whenComplete((written, failure) -> {
-			if (!waits && !this.deferred.remove(id, pending) && failure == null) {
-				// The caller's next change may have reached the store first.
-				lose(id, false);
-			}
-			end(id, failure);
-			if (written != null) {
-				this.copy.store(written.miss(), written.loadedAt(), value, Long.MAX_VALUE);
-			}
-			pending.done().complete(null);
-		}).<@Nullable KvException>thenApply((written) -> (written != null) ? written.refusal() : null);
+		}, NonBlockingThreads::runOutside)
+			.thenCompose((written) -> verify(written, precondition))
+			.whenComplete((written, failure) -> {
+				if (!waits && !this.deferred.remove(id, pending) && failure == null) {
+					// The caller's next change may have reached the store first.
+					lose(id, false);
+				}
+				end(id, failure);
+				if (written != null) {
+					this.copy.store(written.miss(), written.loadedAt(), value, Long.MAX_VALUE);
+				}
+				pending.done().complete(null);
+			})
+			.<@Nullable KvException>thenApply((written) -> (written != null) ? written.refusal() : null);
+	}
+
+	private boolean holds(Precondition precondition, EntryId id, long endRevision) {
+		return this.copy.countChanges(id, precondition.start(), endRevision) <= precondition.ownChanges();
+	}
+
+	/**
+	 * Evicts a value again if another change has preceded it. The store cannot compare
+	 * that, since an eviction leaves no key behind, but the watch delivers it first.
+	 */
+	private CompletableFuture<@Nullable Written> verify(@Nullable Written written,
+			@Nullable Precondition precondition) {
+		if (written == null || precondition == null) {
+			return CompletableFuture.<@Nullable Written>completedFuture(written);
+		}
+		CacheMiss put = written.miss();
+		return this.feed.delivered(precondition.start().epoch(), put.revision())
+			.<@Nullable Written>thenCompose((complete) -> (complete && holds(precondition, put.id(), put.revision()))
+					? CompletableFuture.<@Nullable Written>completedFuture(written)
+					: sendEviction(put.id(), this.writer, false).<@Nullable Written>thenApply((deleted) -> null));
 	}
 
 	private CompletableFuture<@Nullable Written> sendPut(CacheMiss miss, ByteString bytes) {
@@ -380,6 +407,18 @@ final class CacheWriter {
 		EntryId id = this.lost.isEmpty() ? null : this.lost.iterator().next();
 		this.repeating = id != null;
 		return id;
+	}
+
+	/**
+	 * Requires that nobody else has changed an entry since its value was read or written
+	 * in the database. Two writers can reach the cache in another order than the
+	 * database.
+	 *
+	 * @param start a point before the database was used
+	 * @param ownChanges how many changes of the entry the caller has announced since
+	 */
+	record Precondition(FeedPosition start, int ownChanges) {
+
 	}
 
 	/**

@@ -1,8 +1,11 @@
 package dev.kvserver.spring.cache;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
@@ -124,8 +128,14 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 		this.recoverables.add(this);
 	}
 
-	void register(String cache, NearCache copy) {
+	synchronized void register(String cache, NearCache copy) {
 		this.copies.put(cache, copy);
+		ChangeStream open = this.stream;
+		Long missed = (open != null) ? open.unregistered.remove(cache) : null;
+		if (open != null && missed != null) {
+			// A running transaction may be older than that change.
+			copy.apply(new CacheChange(true, cache, EntryId.ALL), open.period, missed);
+		}
 	}
 
 	/** The operation that tells all instances of a change. */
@@ -136,6 +146,45 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 	/** The current epoch, even if it is not confirmed. */
 	@Nullable FeedEpoch epoch() {
 		return this.epoch;
+	}
+
+	/**
+	 * Returns the present point. Waits for an epoch to begin if there is none, unless the
+	 * last check has failed or this thread must not block.
+	 */
+	FeedPosition position() {
+		if (this.epoch == null && !NonBlockingThreads.isCurrent()) {
+			confirm().join();
+		}
+		return FeedPosition.of(this.epoch);
+	}
+
+	/**
+	 * Completes, always normally, with whether the watch of an epoch has delivered all
+	 * changes that were made before this call.
+	 */
+	CompletableFuture<Boolean> catchUp(@Nullable FeedEpoch epoch) {
+		return CompletableFuture.completedFuture(Requests.range(this.key))
+			.thenComposeAsync(this.reader::rangeAsync, this.threads)
+			.thenCompose((response) -> delivered(epoch,
+					(response.getKvsCount() > 0) ? response.getKvs(0).getModRevision() : 0))
+			.exceptionally((failure) -> false);
+	}
+
+	/**
+	 * Completes, always normally, with whether the watch of an epoch has delivered the
+	 * change with the given revision in time.
+	 */
+	synchronized CompletableFuture<Boolean> delivered(@Nullable FeedEpoch epoch, long revision) {
+		ChangeStream open = this.stream;
+		if (open == null || open.period != epoch || open.last.getModRevision() >= revision) {
+			return CompletableFuture.completedFuture(open != null && open.period == epoch);
+		}
+		return open.deliveries
+			.computeIfAbsent(revision,
+					(absent) -> new CompletableFuture<Boolean>().completeOnTimeout(false, this.timeoutNanos,
+							TimeUnit.NANOSECONDS))
+			.thenApplyAsync(Function.identity(), this.threads);
 	}
 
 	/**
@@ -337,6 +386,12 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 		/** The key with the last change that was applied. */
 		private KeyValue last;
 
+		/** The callers that wait for a change, by its revision. */
+		private final NavigableMap<Long, CompletableFuture<Boolean>> deliveries = new TreeMap<>();
+
+		/** The last change of each cache that this instance has not used yet. */
+		private final Map<String, Long> unregistered = new HashMap<>();
+
 		private KvStore.@Nullable Watch watch;
 
 		private @Nullable Check waiting;
@@ -376,6 +431,10 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 				}
 				else if (response.getEventsList().stream().allMatch((event) -> apply(event.getKv()))) {
 					confirmIfCaughtUp();
+					Map<Long, CompletableFuture<Boolean>> due = this.deliveries.headMap(this.last.getModRevision(),
+							true);
+					due.values().forEach((delivery) -> delivery.complete(true));
+					due.clear();
 				}
 				else {
 					end("the key of their changes was deleted, or has a text that this release does not know");
@@ -399,7 +458,10 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 			// Skip this instance's own change to a local key: the CacheWriter applies it
 			// to that key alone, rather than to all local keys.
 			boolean own = change.id().equals(EntryId.ALL_LOCAL) && text.endsWith(ChangeFeed.this.sender);
-			if (copy != null && !own) {
+			if (copy == null) {
+				this.unregistered.put(change.cache(), next.getModRevision());
+			}
+			else if (!own) {
 				copy.apply(change, this.period, next.getModRevision());
 			}
 			return true;
@@ -429,6 +491,7 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 
 		void close(String reason) {
 			this.period.end();
+			this.deliveries.values().forEach((delivery) -> delivery.complete(false));
 			if (this.watch != null) {
 				this.watch.close();
 			}

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -14,6 +15,7 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.spring.cache.CacheLoads.Load;
 import dev.kvserver.spring.cache.CacheLoads.Loaded;
+import dev.kvserver.spring.cache.CacheWriter.Precondition;
 import dev.kvserver.spring.cache.SharedValues.LookupResult;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,8 @@ import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
 import org.springframework.cache.support.SimpleValueWrapper;
 import org.springframework.util.Assert;
+
+import static java.util.Objects.requireNonNullElseGet;
 
 /**
  * A cache of the {@link KvCacheManager}. Thread-safe.
@@ -56,8 +60,16 @@ final class CoherentCache implements Cache {
 	/** Whether the caller is a synchronous method. */
 	private final boolean blocking;
 
-	/** Whether changes wait for the commit of a transaction. */
+	/** Whether this view follows transactions. */
 	private final boolean transactional;
+
+	/**
+	 * The transaction of an asynchronous method, which may complete on another thread.
+	 */
+	private final @Nullable TransactionCache callersTransaction;
+
+	/** The point before a synchronous method has computed the value that it puts. */
+	private final @Nullable FeedPosition putStart;
 
 	/** The miss of this view's lookup, or {@code null} if there was none. */
 	private volatile @Nullable CacheMiss missed;
@@ -86,12 +98,26 @@ final class CoherentCache implements Cache {
 		this.transactional = transactional;
 		this.beginEpoch = (caller == Caller.CACHEABLE && !blocking) ? this.copy.epoch() : null;
 		this.beginRevision = (this.beginEpoch != null) ? this.beginEpoch.revision() : 0;
+		this.callersTransaction = blocking ? null : threadsTransaction();
+		this.putStart = (caller == Caller.PUT && blocking && transactional)
+				? requireNonNullElseGet(readsSince(), parts.feed()::position) : null;
 	}
 
 	/** The state that all views of a cache share. */
 	record Parts(CacheFormat format, NearCache copy, CacheLoads loads, CacheWriter writer, KvTimer timer, Counts counts,
 			ThreadLocal<@Nullable CacheMiss> lastMiss, BoundedWait boundedWait,
-			Supplier<CacheErrorHandler> errorHandler) {
+			Supplier<CacheErrorHandler> errorHandler, ChangeFeed feed, @Nullable CacheTransactions transactions,
+			AtomicInteger changingTransactions) {
+
+		/**
+		 * Throws the store's reason for rejecting a value, but only for a custom error
+		 * handler, since other cache providers accept large values.
+		 */
+		void reportRefusal(@Nullable KvException refusal) {
+			if (refusal != null && this.errorHandler.get().getClass() != SimpleCacheErrorHandler.class) {
+				throw refusal;
+			}
+		}
 
 	}
 
@@ -119,6 +145,9 @@ final class CoherentCache implements Cache {
 		/** A put is a change. */
 		CHANGE,
 
+		/** A put is a change, whose value is computed after the view was created. */
+		PUT,
+
 		/**
 		 * A put stores the result of a load if it follows a lookup in this view.
 		 * Otherwise, it is a change.
@@ -135,7 +164,7 @@ final class CoherentCache implements Cache {
 		return new CoherentCache(this.name, this.parts, operation, blocking, this.transactional);
 	}
 
-	/** Returns a view whose changes wait for the commit of a transaction. */
+	/** Returns a view that follows transactions. */
 	CoherentCache transactionAware() {
 		return new CoherentCache(this.name, this.parts, this.caller, this.blocking, true);
 	}
@@ -164,8 +193,7 @@ final class CoherentCache implements Cache {
 		if (hit != null) {
 			return hit;
 		}
-		LookupResult found = remember(
-				NonBlockingThreads.isCurrent() ? findNow(key, id(key)) : find(key, id(key)).join());
+		LookupResult found = remember(lookUp(key, id(key)));
 		if (this.caller == Caller.UNKNOWN) {
 			this.parts.lastMiss().set((found.value() == null) ? found.miss() : null);
 		}
@@ -201,11 +229,19 @@ final class CoherentCache implements Cache {
 	}
 
 	private @Nullable ValueWrapper hit(Object key) {
+		if (this.parts.changingTransactions().get() > 0 && isChangedInTransaction(key)) {
+			return null;
+		}
 		ValueWrapper entry = this.copy.find(key);
 		if (entry != null) {
 			this.hits.increment();
 		}
 		return handOut(entry);
+	}
+
+	private boolean isChangedInTransaction(Object key) {
+		TransactionCache transaction = transaction();
+		return transaction != null && transaction.bypasses(key);
 	}
 
 	private @Nullable ValueWrapper handOut(@Nullable ValueWrapper kept) {
@@ -214,6 +250,10 @@ final class CoherentCache implements Cache {
 
 	private EntryId id(Object key) {
 		return this.parts.loads().id(key);
+	}
+
+	private LookupResult lookUp(Object key, EntryId id) {
+		return NonBlockingThreads.isCurrent() ? findNow(key, id) : find(key, id).join();
 	}
 
 	/**
@@ -227,9 +267,17 @@ final class CoherentCache implements Cache {
 	}
 
 	private CompletableFuture<LookupResult> find(Object key, EntryId id) {
-		ValueWrapper pending = this.parts.writer().pendingValue(id);
-		return (pending != null) ? CompletableFuture.completedFuture(LookupResult.local(bypass(key, id), pending))
-				: this.parts.loads().begin(key, id).thenCompose(this.parts.loads()::find);
+		TransactionCache transaction = transaction();
+		boolean changed = transaction != null && transaction.bypasses(key);
+		ValueWrapper pending = changed ? null : this.parts.writer().pendingValue(id);
+		if (pending != null) {
+			return CompletableFuture.completedFuture(LookupResult.local(bypass(key, id), pending));
+		}
+		return this.parts.loads().begin(key, id).thenCompose((miss) -> {
+			ValueWrapper own = (transaction != null) ? transaction.find(miss) : null;
+			return (own != null || changed) ? CompletableFuture.completedFuture(LookupResult.local(miss, own))
+					: this.parts.loads().find(miss);
+		});
 	}
 
 	/** Returns a miss after which nothing is stored. */
@@ -257,12 +305,14 @@ final class CoherentCache implements Cache {
 			return (T) hit.get();
 		}
 		EntryId id = id(key);
-		boolean waits = !NonBlockingThreads.isCurrent();
+		TransactionCache transaction = transaction();
+		boolean shares = !NonBlockingThreads.isCurrent() && (transaction == null || transaction.sharesLoad(id));
 		CacheLoads loads = this.parts.loads();
-		Load own = new Load(waits ? loads.begin(key, id).join() : bypass(key, id), Thread.currentThread());
-		Load load = waits ? loads.join(own) : own;
+		Load own = new Load(shares ? loads.begin(key, id).join() : bypass(key, id), readsSince(),
+				Thread.currentThread());
+		Load load = shares ? loads.join(own) : own;
 		if (load == own) {
-			load(own, valueLoader, waits);
+			load(own, valueLoader, shares);
 		}
 		else if (load.thread == Thread.currentThread()) {
 			throw new IllegalStateException("The loader of a key asks the cache '" + this.name + "' for the same key");
@@ -298,12 +348,12 @@ final class CoherentCache implements Cache {
 	}
 
 	/** Calls the loader on this thread, and completes the load. */
-	private void load(Load load, Callable<?> loader, boolean waits) {
+	private void load(Load load, Callable<?> loader, boolean shares) {
 		try {
-			LookupResult found = count(waits ? claim(load) : findNow(load.miss.key(), load.miss.id()));
+			LookupResult found = count(shares ? claim(load) : lookUp(load.miss.key(), load.miss.id()));
 			Loaded loaded = (found.value() != null) ? Loaded.found(found.value())
-					: fillOrReport(found.miss(), loader.call());
-			if (waits) {
+					: fillOrReport(found.miss(), loader.call(), transaction());
+			if (!NonBlockingThreads.isCurrent()) {
 				loaded.stored().join();
 			}
 			this.parts.loads().end(load);
@@ -333,16 +383,24 @@ final class CoherentCache implements Cache {
 			return CompletableFuture.completedFuture((T) hit.get());
 		}
 		EntryId id = id(key);
+		TransactionCache transaction = transaction();
+		if (transaction != null && !transaction.sharesLoad(id)) {
+			Load own = new Load(bypass(key, id), null, null);
+			loadAsync(own, find(key, id), valueLoader, transaction);
+			return own.value.thenApply((loaded) -> (T) loaded.handOut(true));
+		}
+		FeedPosition start = readsSince();
 		ValueWrapper pending = this.parts.writer().pendingValue(id);
 		if (pending != null) {
 			this.hits.increment();
 			return CompletableFuture.completedFuture((T) EncodedValue.decode(pending.get()));
 		}
 		return this.parts.boundedWait().of(this.parts.loads().begin(key, id), bypass(key, id)).thenCompose((miss) -> {
-			Load own = new Load(miss, null);
+			Load own = new Load(miss, start, null);
 			Load load = this.parts.loads().join(own);
 			if (load == own) {
-				loadAsync(own, valueLoader);
+				loadAsync(own, CompletableFuture.completedFuture(own).thenCompose(this.parts.loads()::claim),
+						valueLoader, transaction);
 			}
 			else {
 				this.hits.increment();
@@ -352,16 +410,15 @@ final class CoherentCache implements Cache {
 	}
 
 	/** Loads asynchronously. Callers get the value without waiting until it is stored. */
-	private <T> void loadAsync(Load load, Supplier<CompletableFuture<T>> loader) {
-		CompletableFuture<LookupResult> claim = CompletableFuture.completedFuture(load)
-			.thenCompose(this.parts.loads()::claim);
+	private <T> void loadAsync(Load load, CompletableFuture<LookupResult> lookup, Supplier<CompletableFuture<T>> loader,
+			@Nullable TransactionCache transaction) {
 		LookupResult late = LookupResult.nothing(load.miss.localOnly());
-		var unused = this.parts.boundedWait().of(claim, late).thenApply(this::count).thenCompose((found) -> {
+		var unused = this.parts.boundedWait().of(lookup, late).thenApply(this::count).thenCompose((found) -> {
 			if (found.value() != null) {
 				complete(load, Loaded.found(found.value()));
 				return CompletableFuture.allOf();
 			}
-			return loader.get().thenAccept((value) -> complete(load, fillOrReport(found.miss(), value)));
+			return loader.get().thenAccept((value) -> complete(load, fillOrReport(found.miss(), value, transaction)));
 		}).whenComplete((done, failure) -> {
 			if (failure != null) {
 				this.parts.loads().end(load);
@@ -380,9 +437,9 @@ final class CoherentCache implements Cache {
 	 * Stores a loaded value, and passes a failure to the error handler. If the exception
 	 * were thrown, Spring would treat it as a loader failure and skip the handler.
 	 */
-	private Loaded fillOrReport(CacheMiss miss, @Nullable Object value) {
+	private Loaded fillOrReport(CacheMiss miss, @Nullable Object value, @Nullable TransactionCache transaction) {
 		try {
-			return fill(miss, value);
+			return fill(miss, value, transaction);
 		}
 		catch (RuntimeException ex) {
 			errorHandler().handleCachePutError(ex, this, miss.key(), value);
@@ -390,10 +447,11 @@ final class CoherentCache implements Cache {
 		}
 	}
 
-	private Loaded fill(CacheMiss miss, @Nullable Object value) {
+	private Loaded fill(CacheMiss miss, @Nullable Object value, @Nullable TransactionCache transaction) {
 		Object kept = this.parts.format().encode(value);
 		this.parts.counts().puts().increment();
-		return new Loaded(value, kept, this.parts.loads().fill(miss, kept));
+		return new Loaded(value, kept, (transaction != null) ? transaction.loaded(miss, kept)
+				: this.parts.loads().fill(miss, kept, readsSince()));
 	}
 
 	@Override
@@ -401,17 +459,17 @@ final class CoherentCache implements Cache {
 		Consumer<RuntimeException> report = (ex) -> errorHandler().handleCachePutError(ex, this, key, value);
 		CacheMiss looked = this.missed;
 		if (looked == null && this.caller != Caller.CACHEABLE) {
-			EntryId id = id(key);
-			change(() -> write(key, id, value), id, report);
+			write(key, value, report);
 			return;
 		}
 		// Nothing is stored if there is no epoch, for example after a failed lookup.
 		CacheMiss miss = (looked != null && looked.key().equals(key)) ? looked : new CacheMiss(key, id(key),
 				this.beginEpoch, this.beginRevision, this.parts.timer().nanoTime(), CacheMiss.NO_STORE);
-		change(() -> fill(miss, value).stored(), miss.id(), report);
+		finish(fill(miss, value, transaction()).stored(), report);
 	}
 
-	private CompletableFuture<?> write(Object key, EntryId id, @Nullable Object value) {
+	private void write(Object key, @Nullable Object value, Consumer<RuntimeException> report) {
+		EntryId id = id(key);
 		CacheMiss earlier = takeLastMiss(id);
 		this.parts.loads().abandon(id);
 		this.parts.counts().puts().increment();
@@ -421,18 +479,19 @@ final class CoherentCache implements Cache {
 		}
 		catch (RuntimeException ex) {
 			// The new value cannot be stored, but the old value is stale, so evict it.
-			var unused = this.parts.writer().evict(id, false, false);
+			var unused = noteEviction(id, this.parts.writer().evict(id, false, false), report);
 			throw ex;
 		}
-		// Other cache providers accept large values, so report a rejected value only to a
-		// custom error handler.
-		boolean handled = errorHandler().getClass() != SimpleCacheErrorHandler.class
-				&& (this.caller != Caller.UNKNOWN || isInTransaction());
-		return this.parts.writer().put(key, id, kept, earlier, waits()).thenAccept((refusal) -> {
-			if (refusal != null && handled) {
-				throw refusal;
-			}
-		});
+		TransactionCache transaction = transaction();
+		if (transaction != null && !transaction.hasEnded()) {
+			finish(noteEviction(id, this.parts.writer().evict(id, waits(), false), report), report);
+			transaction.put(key, id, kept);
+			return;
+		}
+		Precondition precondition = (this.putStart != null) ? new Precondition(this.putStart, 0) : null;
+		CompletableFuture<@Nullable KvException> put = this.parts.writer()
+			.put(key, id, kept, earlier, precondition, waits());
+		finish((this.caller != Caller.UNKNOWN) ? put.thenAccept(this.parts::reportRefusal) : put, report);
 	}
 
 	/**
@@ -456,10 +515,14 @@ final class CoherentCache implements Cache {
 	@Override
 	public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
 		EntryId id = id(key);
-		if (this.parts.writer().isShared(id)) {
+		if (this.parts.writer().isShared(id) && !isChangedInTransaction(key)) {
 			Assert.state(!NonBlockingThreads.isCurrent(),
 					"putIfAbsent on a shared cache waits for the store. Call it on a thread that may block");
 			Object found = join(this.parts.writer().putIfAbsent(key, id, this.parts.format().encode(value)));
+			TransactionCache transaction = transaction();
+			if (found == null && transaction != null) {
+				transaction.evictUnlessCommitted(id, (ex) -> errorHandler().handleCacheEvictError(ex, this, key));
+			}
 			((found != null) ? this.hits : this.parts.counts().puts()).increment();
 			return handOut((ValueWrapper) found);
 		}
@@ -473,48 +536,42 @@ final class CoherentCache implements Cache {
 
 	@Override
 	public void evict(Object key) {
-		EntryId id = CacheKeys.id(key);
-		change(() -> remove(id, false), id, (ex) -> errorHandler().handleCacheEvictError(ex, this, key));
+		remove(CacheKeys.id(key), false, (ex) -> errorHandler().handleCacheEvictError(ex, this, key));
 	}
 
 	@Override
 	public boolean evictIfPresent(Object key) {
-		return Boolean.TRUE.equals(
-				finish(remove(CacheKeys.id(key), true), (ex) -> errorHandler().handleCacheEvictError(ex, this, key)));
+		return remove(CacheKeys.id(key), true, (ex) -> errorHandler().handleCacheEvictError(ex, this, key));
 	}
 
 	@Override
 	public void clear() {
-		change(() -> remove(EntryId.ALL, false), EntryId.ALL, (ex) -> errorHandler().handleCacheClearError(ex, this));
+		remove(EntryId.ALL, false, (ex) -> errorHandler().handleCacheClearError(ex, this));
 	}
 
 	@Override
 	public boolean invalidate() {
-		return Boolean.TRUE
-			.equals(finish(remove(EntryId.ALL, true), (ex) -> errorHandler().handleCacheClearError(ex, this)));
+		return remove(EntryId.ALL, true, (ex) -> errorHandler().handleCacheClearError(ex, this));
 	}
 
-	private CompletableFuture<Boolean> remove(EntryId id, boolean answers) {
+	/**
+	 * Evicts one entry or all entries.
+	 * @param report gets a failure that occurs after this method has returned
+	 */
+	private boolean remove(EntryId id, boolean answers, Consumer<RuntimeException> report) {
 		takeLastMiss(id);
 		this.parts.loads().abandon(id);
 		this.parts.counts().removals().increment();
 		// Spring ignores the result for an annotated method.
-		return this.parts.writer().evict(id, waits(), answers && waits() && this.caller == Caller.UNKNOWN);
+		CompletableFuture<Boolean> eviction = this.parts.writer()
+			.evict(id, waits(), answers && waits() && this.caller == Caller.UNKNOWN);
+		return Boolean.TRUE.equals(finish(noteEviction(id, eviction, report), report));
 	}
 
-	/**
-	 * Makes a change now, or after the commit.
-	 * @param id the entry to evict if the outcome of the transaction is unknown
-	 * @param report gets a failure that occurs after this method has returned
-	 */
-	private void change(Supplier<CompletableFuture<?>> change, EntryId id, Consumer<RuntimeException> report) {
-		if (isInTransaction()) {
-			DeferredChange.register(() -> finishOrReport(change, report),
-					() -> finishOrReport(() -> remove(id, false), report));
-		}
-		else {
-			finish(change.get(), report);
-		}
+	private CompletableFuture<Boolean> noteEviction(EntryId id, CompletableFuture<Boolean> eviction,
+			Consumer<RuntimeException> report) {
+		TransactionCache transaction = transaction();
+		return (transaction != null) ? transaction.evicted(id, eviction, report) : eviction;
 	}
 
 	/** Whether a change that this thread makes now waits for the store. */
@@ -522,37 +579,45 @@ final class CoherentCache implements Cache {
 		return this.blocking && !NonBlockingThreads.isCurrent() && !CacheCall.isFailing();
 	}
 
-	private boolean isInTransaction() {
-		return this.transactional && DeferredChange.isInTransaction();
+	private @Nullable TransactionCache transaction() {
+		return (this.callersTransaction != null) ? this.callersTransaction : threadsTransaction();
 	}
 
-	private void finishOrReport(Supplier<CompletableFuture<?>> change, Consumer<RuntimeException> report) {
-		try {
-			finish(change.get(), report);
-		}
-		catch (RuntimeException ex) {
-			report.accept(ex);
-		}
+	private @Nullable TransactionCache threadsTransaction() {
+		CacheTransactions transactions = this.parts.transactions();
+		return (this.transactional && transactions != null) ? transactions.of(this.parts) : null;
+	}
+
+	/**
+	 * How old the rows that this thread reads can be; {@code null} if they are current.
+	 */
+	private @Nullable FeedPosition readsSince() {
+		CacheTransactions transactions = this.parts.transactions();
+		return (this.transactional && transactions != null) ? transactions.readsSince() : null;
 	}
 
 	/**
 	 * Waits for a request and returns its result. If the caller must not block, returns
 	 * {@code null} at once, and reports any failure asynchronously.
 	 */
-	@SuppressWarnings("UnnecessaryMethodReference") // hides the pool from the future
 	private @Nullable Object finish(CompletableFuture<?> request, Consumer<RuntimeException> report) {
 		if (waits()) {
 			return join(request);
 		}
+		reportLater(request, report);
+		return null;
+	}
+
+	@SuppressWarnings("UnnecessaryMethodReference") // hides the pool from the future
+	static void reportLater(CompletableFuture<?> request, Consumer<RuntimeException> report) {
 		// On a small machine, the default executor would start a thread for each failure.
 		var unused = request.exceptionallyAsync((failure) -> {
 			report.accept(unwrap(failure));
 			return null;
 		}, ForkJoinPool.commonPool()::execute);
-		return null;
 	}
 
-	private static @Nullable Object join(CompletableFuture<?> request) {
+	static @Nullable Object join(CompletableFuture<?> request) {
 		try {
 			return request.join();
 		}

@@ -24,9 +24,9 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * Replaces Spring's cache interceptors by {@link CoherentInterceptor}, and gives the
- * managers their error handler. The AspectJ aspect and an application's own interceptor
- * subclass cannot be replaced. They get {@linkplain CacheViews views} from their
- * resolvers and managers instead.
+ * managers their error handler and the transaction managers. The AspectJ aspect and an
+ * application's own interceptor subclass cannot be replaced. They get
+ * {@linkplain CacheViews views} from their resolvers and managers instead.
  */
 final class InterceptorInstaller
 		implements BeanPostProcessor, PriorityOrdered, BeanFactoryAware, SmartInitializingSingleton {
@@ -60,8 +60,17 @@ final class InterceptorInstaller
 
 	@Override
 	public void afterSingletonsInstantiated() {
-		if (BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.beans, KvCacheManager.class).length > 0) {
+		Collection<KvCacheManager> managers = BeanFactoryUtils
+			.beansOfTypeIncludingAncestors(this.beans, KvCacheManager.class)
+			.values();
+		if (!managers.isEmpty()) {
 			this.beans.getBeansOfType(CacheAspectSupport.class).values().forEach(this::install);
+		}
+		for (KvCacheManager manager : managers) {
+			CacheTransactions transactions = manager.transactions();
+			if (transactions != null) {
+				transactions.listenTo(this.beans);
+			}
 		}
 	}
 

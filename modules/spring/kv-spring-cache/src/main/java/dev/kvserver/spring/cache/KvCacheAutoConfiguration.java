@@ -12,9 +12,11 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnResource;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.autoconfigure.condition.NoneNestedConditions;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
@@ -66,6 +68,19 @@ public final class KvCacheAutoConfiguration {
 	@Bean
 	static InterceptorInstaller kvCacheInterceptorInstaller() {
 		return new InterceptorInstaller();
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+	@ConditionalOnClass(name = "org.springframework.orm.jpa.EntityManagerHolder")
+	@ConditionalOnBooleanProperty(name = "spring.jpa.open-in-view", matchIfMissing = true)
+	static class OpenInViewConfiguration {
+
+		@Bean
+		OpenInViewFilter kvCacheOpenInViewFilter(ObjectProvider<KvCacheManager> managers) {
+			return new OpenInViewFilter(managers);
+		}
+
 	}
 
 	@Configuration(proxyBeanMethods = false)

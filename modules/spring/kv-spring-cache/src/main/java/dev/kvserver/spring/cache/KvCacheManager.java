@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -45,6 +46,7 @@ import static java.util.Objects.requireNonNullElse;
  * store. An instance sees its own changes at once, and the changes of other instances
  * within {@link KvCacheProperties#getMaxStaleness()}. A cache is created when it is first
  * used, and accepts {@code null} values. Shared caches return copies of their values.
+ * Other callers see what a Spring transaction puts or loads only after its commit.
  * <p>
  * If the store fails, a lookup is a miss rather than an error. Puts and evictions block
  * until the store has acknowledged them, and throw the exceptions of {@link KvClient}
@@ -78,6 +80,9 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	private final ChangeFeed feed;
 
 	private final KvLocks locks;
+
+	/** Is {@code null} without {@code spring-tx}. */
+	private final @Nullable CacheTransactions transactions;
 
 	private final Map<String, Cache> caches = new ConcurrentHashMap<>();
 
@@ -113,6 +118,8 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		this.features.add(FeatureRegistry.Kind.CACHES, properties.getPrefix());
 		this.feed = new ChangeFeed(this.reader, this.scheduler, parts.lifecycle(), properties.getPrefix(),
 				properties.getMaxStaleness());
+		this.transactions = ClassUtils.isPresent("org.springframework.transaction.TransactionExecutionListener",
+				KvCacheManager.class.getClassLoader()) ? new CacheTransactions(this.feed) : null;
 		this.locks = new KvLocks(client, properties.getPrefix() + "loads/", LOCK_TIME);
 		CacheFormat format = CacheFormat.serializing("", true);
 		this.formats = (name) -> format;
@@ -133,12 +140,6 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 			checkTime("kv.cache.caches." + name + ".time-to-live", settings.getTimeToLive());
 			checkEntries("kv.cache.caches." + name + ".max-entries", settings.getMaxEntries());
 		});
-		if (properties.isTransactionAware()
-				&& !ClassUtils.isPresent("org.springframework.transaction.support.TransactionSynchronizationManager",
-						KvCacheManager.class.getClassLoader())) {
-			throw new InvalidConfigurationPropertyValueException("kv.cache.transaction-aware", true,
-					"It needs Spring's transactions. Add the dependency 'spring-tx', or remove the property.");
-		}
 	}
 
 	private static void checkTime(String property, @Nullable Duration time) {
@@ -178,6 +179,11 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		this.errorHandler = errorHandler;
 	}
 
+	/** Returns {@code null} if the caches ignore transactions. */
+	@Nullable CacheTransactions transactions() {
+		return this.properties.isTransactionAware() ? this.transactions : null;
+	}
+
 	@Override
 	public Cache getCache(String name) {
 		Cache cache = this.caches.get(name);
@@ -205,7 +211,8 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		return new CoherentCache(name,
 				new CoherentCache.Parts(format.withCodec(copies ? codec : null), copy, loads, writer, timer,
 						new CoherentCache.Counts(), new ThreadLocal<>(),
-						new BoundedWait(this.properties.getMaxStaleness()), () -> this.errorHandler.get()),
+						new BoundedWait(this.properties.getMaxStaleness()), () -> this.errorHandler.get(), this.feed,
+						this.transactions, new AtomicInteger()),
 				this.properties.isTransactionAware());
 	}
 

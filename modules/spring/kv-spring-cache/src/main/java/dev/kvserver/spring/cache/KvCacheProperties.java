@@ -47,8 +47,11 @@ public class KvCacheProperties implements KvPropertyGroup {
 	 */
 	private boolean copyValues;
 
-	/** Whether puts and evictions in a Spring transaction wait for its commit. */
-	private boolean transactionAware;
+	/**
+	 * Whether caches follow Spring transactions, so that they keep only committed,
+	 * current values.
+	 */
+	private boolean transactionAware = true;
 
 	/**
 	 * Caches that exist at startup, by name. Each can have its own 'time-to-live',

@@ -41,6 +41,8 @@ final class NearCache {
 
 	private final long timeToLiveNanos;
 
+	private final long maxEntries;
+
 	/** A larger value counts as several entries. */
 	private final long bytesPerEntry;
 
@@ -62,6 +64,8 @@ final class NearCache {
 	/** The revisions at which values in the store were deleted or replaced. */
 	private final long[] replacedAt = new long[SLOTS];
 
+	private final ChangeHistory history = new ChangeHistory();
+
 	private long clearedAt;
 
 	private long localClearedAt;
@@ -76,6 +80,7 @@ final class NearCache {
 		this.timer = timer;
 		this.timeToLiveNanos = TimeUnit.NANOSECONDS.convert(timeToLive);
 		this.sweptNanos = timer.nanoTime();
+		this.maxEntries = maxEntries;
 		this.bytesPerEntry = Math.max(1, MAX_BYTES / Math.max(1, maxEntries));
 		// Caffeine's own expiry would read the clock a second time in each hit.
 		this.entries = Caffeine.newBuilder()
@@ -127,6 +132,16 @@ final class NearCache {
 		return Math.max(clearedAt(id), this.evictedAt[slot(id)]) > revision;
 	}
 
+	/**
+	 * Counts the known changes of an entry after a point and before a revision.
+	 * @return {@link ChangeHistory#UNKNOWN} if the point is too old
+	 */
+	synchronized int countChanges(EntryId id, FeedPosition after, long endRevision) {
+		FeedEpoch epoch = after.epoch();
+		return (epoch != null && !epoch.hasEnded()) ? this.history.count(id, after.revision(), endRevision)
+				: ChangeHistory.UNKNOWN;
+	}
+
 	/** Stores a value that was loaded after a miss, unless it is obsolete. */
 	void store(CacheMiss miss, @Nullable Object value) {
 		store(miss, miss.revision(), value, Long.MAX_VALUE);
@@ -171,6 +186,7 @@ final class NearCache {
 		if (epoch.hasEnded()) {
 			return;
 		}
+		this.history.add(change.id(), revision);
 		if (change.id().equals(EntryId.ALL)) {
 			this.clearedAt = Math.max(this.clearedAt, revision);
 		}
@@ -214,8 +230,17 @@ final class NearCache {
 		Arrays.fill(this.changedAt, 0);
 		Arrays.fill(this.evictedAt, 0);
 		Arrays.fill(this.replacedAt, 0);
+		this.history.clear();
 		this.clearedAt = 0;
 		this.localClearedAt = 0;
+	}
+
+	long maxEntries() {
+		return this.maxEntries;
+	}
+
+	long timeToLiveNanos() {
+		return this.timeToLiveNanos;
 	}
 
 	/** The number of entries, including expired ones that were not removed yet. */

@@ -88,9 +88,6 @@ final class ProviderSettings {
 			target.setCopyValues(redisBeans.isPresent()
 					|| binder.bind("spring.cache.redis", Bindable.mapOf(String.class, String.class)).isBound());
 		}
-		if (!binder.bind("kv.cache.transaction-aware", String.class).isBound()) {
-			redisBeans.ifPresent((redis) -> redis.warnOfTransactions());
-		}
 		logIgnoredBeans(context);
 		return (name) -> redisBeans.map((redis) -> redis.format(name)).orElse(format);
 	}

@@ -32,10 +32,7 @@ final class RedisSettings {
 
 	private final RedisCacheManagerBuilder builder = RedisCacheManager.builder();
 
-	private final boolean customized;
-
-	private RedisSettings(boolean customized) {
-		this.customized = customized;
+	private RedisSettings() {
 	}
 
 	/**
@@ -58,21 +55,10 @@ final class RedisSettings {
 				.prefixCacheNameWith(properties.namePrefix());
 			defaults = properties.allowsNull() ? defaults : defaults.disableCachingNullValues();
 		}
-		RedisSettings settings = new RedisSettings(!customizers.isEmpty());
+		RedisSettings settings = new RedisSettings();
 		settings.builder.cacheDefaults(defaults);
 		customizers.forEach((customizer) -> customizer.customize(settings.builder));
 		return Optional.of(settings);
-	}
-
-	/**
-	 * Warns if there is a customizer, since the builder does not reveal whether
-	 * transaction awareness was enabled.
-	 */
-	void warnOfTransactions() {
-		if (this.customized) {
-			logger.warn("A call of transactionAware() in a RedisCacheManagerBuilderCustomizer is not carried over. "
-					+ "Set 'kv.cache.transaction-aware' to true if yours has one, and otherwise to false");
-		}
 	}
 
 	/**

@@ -31,8 +31,6 @@ import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
 import org.springframework.context.annotation.Import;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionSynchronizationUtils;
 import reactor.core.publisher.Mono;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -40,7 +38,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** An application with annotated methods, and the test fixtures. */
 @SpringBootTest(properties = { "spring.cache.cache-names=books", "kv.cache.caches.prices.shared=true",
-		"kv.cache.caches.prices.time-to-live=1h", "kv.cache.transaction-aware=true", "kv.cache.max-staleness=5m",
+		"kv.cache.caches.prices.time-to-live=1h", "kv.cache.max-staleness=5m",
 		"management.endpoints.web.exposure.include=caches" })
 @AutoConfigureTestKv
 class CachingApplicationTests {
@@ -144,21 +142,6 @@ class CachingApplicationTests {
 		assertThat(this.library.price(1, () -> "loaded")).isEqualTo("loaded");
 		this.kv.failNext(KvMethod.PUT, EtcdError.NO_LEADER);
 		assertThatExceptionOfType(KvException.class).isThrownBy(() -> this.library.delete(1));
-	}
-
-	@Test
-	void evictionWaitsForTheCommit() {
-		this.library.book(1, () -> "old");
-		TransactionSynchronizationManager.initSynchronization();
-		try {
-			this.library.delete(1);
-			assertThat(this.library.book(1, () -> "new")).isEqualTo("old");
-			TransactionSynchronizationUtils.triggerAfterCommit();
-		}
-		finally {
-			TransactionSynchronizationManager.clearSynchronization();
-		}
-		assertThat(this.library.book(1, () -> "new")).isEqualTo("new");
 	}
 
 	@Test

@@ -44,6 +44,8 @@ final class FaultyConnection extends ForwardingKvStore {
 
 	private final AtomicBoolean losesResponse = new AtomicBoolean();
 
+	private volatile CompletableFuture<Boolean> nextResponse = new CompletableFuture<>();
+
 	FaultyConnection(KvStore store) {
 		this.store = store;
 	}
@@ -72,6 +74,12 @@ final class FaultyConnection extends ForwardingKvStore {
 		this.losesResponse.set(true);
 	}
 
+	/** Runs an action when the store has answered the next request. */
+	void afterNextResponse(Runnable action) {
+		this.nextResponse = new CompletableFuture<>();
+		var unused = this.nextResponse.thenRunAsync(action);
+	}
+
 	/** Watches never deliver what they have missed, but the given response. */
 	void replaceMissedResponses(WatchResponse response) {
 		this.watches.forEach((watch) -> watch.replace(response));
@@ -93,10 +101,12 @@ final class FaultyConnection extends ForwardingKvStore {
 		if (!(request instanceof RangeRequest range && range.getReportSpace())) {
 			this.requests.incrementAndGet();
 		}
+		CompletableFuture<Boolean> answered = this.nextResponse;
 		return switch (this.state) {
 			case DOWN -> CompletableFuture.failedFuture(EtcdError.NO_LEADER.exception());
 			case SILENT -> new CompletableFuture<>();
-			case UP, WATCH_BEHIND -> send.apply(this.store);
+			case UP, WATCH_BEHIND ->
+				send.apply(this.store).whenComplete((response, failure) -> answered.complete(true));
 		};
 	}
 

@@ -10,7 +10,6 @@ import java.util.UUID;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,8 +29,6 @@ import org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCust
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.AnnotationCacheOperationSource;
 import org.springframework.cache.annotation.EnableCaching;
@@ -176,17 +173,6 @@ class KvCacheAutoConfigurationTests {
 				assertThat(EncodedValue.sizeBytes(kept)).isEqualTo(2);
 				assertThat(EncodedValue.decode(kept)).isEqualTo(42L);
 			});
-	}
-
-	@Test
-	@ExtendWith(OutputCaptureExtension.class)
-	void startSaysThatTransactionsOfRedisNeedAProperty(CapturedOutput output) {
-		RedisCacheManagerBuilderCustomizer customizer = (builder) -> builder.transactionAware();
-		var customized = this.runner.withBean(RedisCacheManagerBuilderCustomizer.class, () -> customizer);
-		customized.withPropertyValues("kv.cache.transaction-aware=true")
-			.run((context) -> assertThat(context.getBean(KvCacheProperties.class).isTransactionAware()).isTrue());
-		assertThat(output).doesNotContain("is not carried over");
-		customized.run((context) -> assertThat(output).contains("is not carried over", "kv.cache.transaction-aware"));
 	}
 
 	private static CacheFormat format(ApplicationContext context) {

@@ -1,0 +1,48 @@
+package dev.kvserver.spring.cache;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.core.Ordered;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Tells the caches when a request begins. With JPA's {@code open-in-view}, a loader can
+ * get an entity that the request has read long before, like a row of an old snapshot.
+ */
+final class OpenInViewFilter implements Filter, Ordered {
+
+	private final Supplier<List<CacheTransactions>> transactions;
+
+	OpenInViewFilter(ObjectProvider<KvCacheManager> managers) {
+		this.transactions = SingletonSupplier
+			.of(() -> managers.stream().map(KvCacheManager::transactions).filter(Objects::nonNull).toList());
+	}
+
+	@Override
+	public int getOrder() {
+		return HIGHEST_PRECEDENCE;
+	}
+
+	@Override
+	public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+			throws IOException, ServletException {
+		List<Runnable> ends = this.transactions.get().stream().map(CacheTransactions::beginRequest).toList();
+		try {
+			chain.doFilter(request, response);
+		}
+		finally {
+			ends.forEach(Runnable::run);
+		}
+	}
+
+}
