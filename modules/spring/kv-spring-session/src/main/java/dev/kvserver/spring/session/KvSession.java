@@ -51,6 +51,12 @@ public final class KvSession implements Session {
 	private final Map<String, Object> values = new HashMap<>();
 
 	/**
+	 * How the attributes that were read encode as long as nobody changes them. Two
+	 * decoded copies can differ, such as sets of objects with identity hash codes.
+	 */
+	private final Map<String, ByteString> unchanged = new HashMap<>();
+
+	/**
 	 * The names of the attributes that the application has set or removed since the last
 	 * save.
 	 */
@@ -134,10 +140,21 @@ public final class KvSession implements Session {
 	public synchronized <T> @Nullable T getAttribute(String name) {
 		ByteString bytes = this.encoded.get(name);
 		if (bytes != null) {
-			this.missedAttribute |= this.values.computeIfAbsent(name,
-					(key) -> this.store.decodeAttribute(key, bytes)) == null;
+			this.missedAttribute |= this.values.computeIfAbsent(name, (key) -> read(key, bytes)) == null;
 		}
 		return (T) this.values.get(name);
+	}
+
+	private @Nullable Object read(String name, ByteString bytes) {
+		Object value = this.store.decodeAttribute(name, bytes);
+		if (value != null && this.wasRead && savesReadAttributes()) {
+			this.unchanged.put(name, encode(name, value));
+		}
+		return value;
+	}
+
+	private boolean savesReadAttributes() {
+		return this.store.settings().saveMode() != SaveMode.ON_SET_ATTRIBUTE;
 	}
 
 	@Override
@@ -151,6 +168,7 @@ public final class KvSession implements Session {
 	public void setAttribute(String name, @Nullable Object value) {
 		change(() -> {
 			this.assigned.add(name);
+			this.unchanged.remove(name);
 			if (value != null) {
 				this.values.put(name, value);
 			}
@@ -250,11 +268,13 @@ public final class KvSession implements Session {
 	 * @throws IllegalArgumentException if an attribute cannot be encoded
 	 */
 	synchronized CompletableFuture<@Nullable Void> save() {
-		boolean onlyAssigned = this.store.settings().saveMode() == SaveMode.ON_SET_ATTRIBUTE;
 		this.values.forEach((name, value) -> {
-			if (!onlyAssigned || this.assigned.contains(name)) {
-				this.encoded.merge(name, encode(name, value),
-						(before, now) -> isSame(name, before, now) ? before : now);
+			if (savesReadAttributes() || this.assigned.contains(name)) {
+				ByteString bytes = encode(name, value);
+				if (!bytes.equals(this.unchanged.get(name))) {
+					this.unchanged.remove(name);
+					this.encoded.merge(name, bytes, (before, now) -> isSame(name, before, now) ? before : now);
+				}
 			}
 		});
 		Assigned set = new Assigned(new HashSet<>(this.assigned), this.timeoutAssigned);
@@ -277,8 +297,8 @@ public final class KvSession implements Session {
 		if (before.equals(now)) {
 			return true;
 		}
-		Object unchanged = this.store.decodeAttribute(name, before);
-		return unchanged != null && encode(name, unchanged).equals(now);
+		Object copy = this.store.decodeAttribute(name, before);
+		return copy != null && encode(name, copy).equals(now);
 	}
 
 	synchronized void markAsReadByActuator() {

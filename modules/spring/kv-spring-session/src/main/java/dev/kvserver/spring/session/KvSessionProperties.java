@@ -28,7 +28,7 @@ public class KvSessionProperties implements KvPropertyGroup {
 	 * Which attributes are checked for changes when a session is saved: only attributes
 	 * that were set, or also attributes that were read.
 	 */
-	private SaveMode saveMode = SaveMode.ON_SET_ATTRIBUTE;
+	private SaveMode saveMode = SaveMode.ON_GET_ATTRIBUTE;
 
 	/**
 	 * When a servlet application stores changes: before the response is sent, or at once.

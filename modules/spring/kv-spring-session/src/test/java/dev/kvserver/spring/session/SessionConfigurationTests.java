@@ -1,14 +1,20 @@
 package dev.kvserver.spring.session;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.internal.sharing.DeclaredBeans;
@@ -111,10 +117,45 @@ class SessionConfigurationTests {
 				.hasSeconds(seconds));
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "other=0, 5", "kv.session.save-mode=on-set-attribute, 0" })
+	void objectThatIsChangedInPlaceIsSavedByDefault(String property, int items) {
+		this.servlet.withPropertyValues(property).run((context) -> {
+			KvSessionRepository sessions = context.getBean(KvSessionRepository.class);
+			KvSession created = sessions.createSession();
+			created.setAttribute("cart", new ArrayList<String>());
+			sessions.save(created);
+			for (int request = 0; request < 5; request++) {
+				KvSession session = requireNonNull(sessions.findById(created.getId()));
+				session.<List<String>>getRequiredAttribute("cart").add("tea");
+				sessions.save(session);
+			}
+			assertThat(requireNonNull(sessions.findById(created.getId())).<List<String>>getAttribute("cart"))
+				.hasSize(items);
+		});
+	}
+
+	/** Each decoded copy of the set has another order, and so other bytes. */
+	@Test
+	void sessionThatIsOnlyReadIsNotWritten() {
+		this.servlet.run((context) -> {
+			KvSessionRepository sessions = context.getBean(KvSessionRepository.class);
+			KvSession created = sessions.createSession();
+			created.setAttribute("map", new HashMap<>(Map.of("tea", 1)));
+			created.setAttribute("set", new HashSet<>(IntStream.range(0, 50).mapToObj(AtomicInteger::new).toList()));
+			sessions.save(created);
+			List<KvEntry> before = server.client().getAll("");
+			KvSession session = requireNonNull(sessions.findById(created.getId()));
+			assertThat(session.getAttributeNames()).allMatch((name) -> session.getAttribute(name) != null);
+			sessions.save(session);
+			assertThat(server.client().getAll("")).isEqualTo(before);
+		});
+	}
+
 	@Test
 	void beansAndPropertiesReplaceTheDefaults() {
 		this.servlet.withUserConfiguration(Replacements.class)
-			.withPropertyValues("kv.session.flush-mode=immediate", "kv.session.save-mode=on-get-attribute")
+			.withPropertyValues("kv.session.flush-mode=immediate", "kv.session.save-mode=always")
 			.run((context) -> {
 				KvSessionRepository sessions = context.getBean(KvSessionRepository.class);
 				sessions.createSession().setAttribute("tenant", new StringJoiner("").add("a"));
