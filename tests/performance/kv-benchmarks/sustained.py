@@ -1,12 +1,13 @@
 """Measures each set-up under uninterrupted load, and writes the first tables of docs/reference/performance.md."""
 import os
 import re
+import sys
 from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import ExitStack, closing
 from functools import partial
 from statistics import median
 
-from common import COMMAND, ETCD, build_command, load, medians, megabytes, output
+from common import COMMAND, ETCD, build_command, load, medians, megabytes, output, post
 from database import Postgres
 from members import Cluster
 from page import PAGE, Random, WithDatabase, set_cost
@@ -15,6 +16,7 @@ from rounds import Side
 from single import EXPOSE, KEYS, Application
 
 RETENTION = '--auto-compaction-retention=10s'
+MAX_GROWTH, MAX_RUNS = 1.05, 4
 
 
 def members(program, size, stack):
@@ -53,14 +55,34 @@ SET_UPS = {
 }
 
 
-def run_with_memory(side, seconds):
-    """Returns the figures of a run, and the most megabytes that one of its processes had resident."""
-    most = 0
+def store_bytes(server):
+    """The size of the store with its history, without the space that a defragmentation frees."""
+    address = getattr(server, 'http_address', server.address)
+    return int(post(address, '/v3/maintenance/status', {})['dbSizeInUse'])
+
+
+def observe(side, run):
+    """Returns the result of a run, the most megabytes that a process had resident, and the store's largest size."""
+    memory = size = 0
     with ThreadPoolExecutor(1) as thread:
-        figures = thread.submit(side.run, seconds)
+        figures = thread.submit(run)
         while wait([figures], 1).not_done:
-            most = max(most, *map(megabytes, side.processes))
-    return figures.result(), most
+            memory = max(memory, *map(megabytes, side.processes))
+            size = max(size, store_bytes(side.server))
+    return figures.result(), memory, size
+
+
+def run_until_steady(side, given):
+    """Returns the figures and the memory of the first run during which the store has not outgrown its earlier size."""
+    _, _, largest = observe(side, partial(side.load.run, side.server, given.warm_up))
+    # No pause follows the warm-up, so the run begins with the compactions that it has left.
+    for _ in range(MAX_RUNS):
+        figures, memory, size = observe(side, partial(side.run, given.seconds))
+        if size <= MAX_GROWTH * largest:
+            return figures, memory
+        print(f'  the store has grown from {largest >> 20} to {size >> 20} MB', flush=True)
+        largest = size
+    sys.exit(f'The store still grows after {MAX_RUNS} runs, so it cannot sustain this rate.')
 
 
 def measure(set_up, given):
@@ -70,9 +92,7 @@ def measure(set_up, given):
         side_for = set_up(stack)
         puts, gets = (side_for(Random(operation, keys=KEYS)) for operation in ('put', 'get'))
         load(puts.server, 'fill', keys=KEYS, calls=8)
-        # No pause follows the warm-up, so the run begins with the compactions that it has left.
-        puts.load.run(puts.server, given.warm_up)
-        written, memory = run_with_memory(puts, given.seconds)
+        written, memory = run_until_steady(puts, given)
         gets.load.run(gets.server, given.warm_up / 4)
         return written, gets.run(given.seconds / 6), memory
 
