@@ -129,10 +129,11 @@ final class ModelRun {
 				read();
 			}
 		}
-		while (this.store.isCompacting() || !this.background.isEmpty()) {
+		do {
 			runJob();
 			compactSome();
 		}
+		while (this.store.isCompacting() || !this.background.isEmpty());
 		assertThat(this.waiting).as("physical compactions without an answer").isEmpty();
 		this.checks.check();
 		restart();
