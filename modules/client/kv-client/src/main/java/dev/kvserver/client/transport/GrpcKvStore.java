@@ -60,8 +60,8 @@ import org.jspecify.annotations.Nullable;
  * deadline.
  * <p>
  * If a server becomes unavailable, reads are retried. A write is only retried if it
- * cannot have taken effect: either it was not sent, or the server has rejected it for
- * lack of a leader. This class does not resume watches; {@code KvClient} does.
+ * cannot have taken effect: either it was not sent, or it was rejected by a learner or
+ * for lack of a leader. This class does not resume watches; {@code KvClient} does.
  * <p>
  * If there has been no leader or no connection for most of a request timeout, further
  * calls fail at once instead of waiting. That lasts until the leader or the connection is

@@ -2,11 +2,14 @@ package dev.kvserver.client.transport;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import dev.kvserver.api.internal.Libraries;
+import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
+import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -27,6 +30,8 @@ import dev.kvserver.client.internal.endpoint.HeapBuffers;
 
 /** Builds a {@link GrpcKvStore}. Not thread-safe. */
 public final class GrpcKvStoreBuilder {
+
+	private static final int STREAM_ATTEMPTS = 12;
 
 	private final List<Endpoint> endpoints;
 
@@ -199,6 +204,8 @@ public final class GrpcKvStoreBuilder {
 			.forTarget(EndpointsResolverProvider.target(this.endpoints), resolvedCredentials())
 			.userAgent("kv-client")
 			.defaultLoadBalancingPolicy(this.loadBalancing)
+			.defaultServiceConfig(streamRetries())
+			.maxRetryAttempts(STREAM_ATTEMPTS)
 			.maxInboundMessageSize((int) Math.min(Integer.MAX_VALUE, HeapLimit.BYTES))
 			.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) this.connectTimeout.toMillis())
 			.keepAliveTime(this.keepaliveTime.toNanos(), TimeUnit.NANOSECONDS)
@@ -208,6 +215,15 @@ public final class GrpcKvStoreBuilder {
 			.intercept(new WholeResponses());
 		this.customizer.accept(HeapBuffers.configure(builder));
 		return builder.build();
+	}
+
+	/** Lets gRPC open a stream again, on the next member, if a learner has refused it. */
+	private static Map<String, ?> streamRetries() {
+		List<?> streams = List.of(Map.of("service", WatchGrpc.SERVICE_NAME),
+				Map.of("service", LeaseGrpc.SERVICE_NAME, "method", "LeaseKeepAlive"));
+		Map<String, ?> policy = Map.of("retryableStatusCodes", List.of("FAILED_PRECONDITION"), "maxAttempts",
+				(double) STREAM_ATTEMPTS, "initialBackoff", "0.001s", "maxBackoff", "0.05s", "backoffMultiplier", 2.0);
+		return Map.of("methodConfig", List.of(Map.of("name", streams, "retryPolicy", policy)));
 	}
 
 	private ChannelCredentials resolvedCredentials() {

@@ -25,9 +25,10 @@ import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.CallFailures;
 
 /**
- * A unary call and its attempts, which run one at a time. A member without a leader
- * rejects a call before executing it, so any call is retried after that error. After
- * other failures, only reads are retried. gRPC itself retries calls that it has not sent.
+ * A unary call and its attempts, which run one at a time. A learner or a member without a
+ * leader rejects a call before executing it, so any call is retried after those errors.
+ * After other failures, only reads are retried. gRPC itself retries calls that it has not
+ * sent.
  */
 final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 
@@ -40,6 +41,9 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 	 * resolve to all members.
 	 */
 	private static final int MIN_MEMBERS = 3;
+
+	/** How often a call that a learner has refused is retried without a delay. */
+	private static final int MAX_MISDIRECTIONS = 10;
 
 	private final CompletableFuture<R> future = new CompletableFuture<>();
 
@@ -67,6 +71,8 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 	private @Nullable Backoff backoff;
 
 	private int refusals;
+
+	private int misdirections;
 
 	private int failures;
 
@@ -134,12 +140,16 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 	}
 
 	private void failed(Status status) {
-		RuntimeException failure = CallFailures.of(status);
+		RuntimeException failure = CallFailures.of(status, this.request);
 		if (this.retries == null) {
 			this.future.completeExceptionally(failure);
 		}
 		else if (Futures.failedWith(failure, EtcdError.NO_LEADER)) {
 			refused(this.retries, failure);
+		}
+		else if (Futures.failedWith(failure, EtcdError.NOT_SUPPORTED_FOR_LEARNER)) {
+			// Concurrent calls share the rotation, so a retry can reach the same member.
+			retry((++this.misdirections < MAX_MISDIRECTIONS) ? Duration.ZERO : ELECTION_POLL, failure);
 		}
 		else if (isRepeatableRead(status) && ++this.failures < this.retries.readAttempts) {
 			if (this.backoff == null) {

@@ -5,8 +5,11 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 
 import dev.kvserver.api.EtcdError;
@@ -37,7 +40,27 @@ public final class CallFailures {
 	private static final Set<EtcdError> TOKEN = EnumSet.of(EtcdError.INVALID_AUTH_TOKEN, EtcdError.AUTH_OLD_REVISION,
 			EtcdError.USER_EMPTY);
 
+	/** The response of an etcd whose leader is moving, or that has lost its leader. */
+	private static final String PROPOSAL_DROPPED = "raft proposal dropped";
+
+	/** How Go's gRPC and Java's reject a message, with the size of that message. */
+	private static final Pattern OVERSIZED = Pattern
+		.compile("(?:received message larger than max \\(|exceeds maximum size \\d+: )(\\d+)");
+
 	private CallFailures() {
+	}
+
+	/**
+	 * Converts the status of a failed unary call. A request far above the size limit is
+	 * rejected by the server's transport, with a status that could also follow a write.
+	 */
+	public static RuntimeException of(Status status, Object request) {
+		Matcher oversized = OVERSIZED.matcher(String.valueOf(status.getDescription()));
+		if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED && request instanceof MessageLite message
+				&& oversized.find() && oversized.group(1).equals(Integer.toString(message.getSerializedSize()))) {
+			return EtcdError.REQUEST_TOO_LARGE.exception();
+		}
+		return of(status);
 	}
 
 	/** Converts the status of a failed call. */
@@ -46,6 +69,10 @@ public final class CallFailures {
 		EtcdError error = (text != null) ? BY_TEXT.get(text) : null;
 		if (error != null) {
 			return error.exception();
+		}
+		if (PROPOSAL_DROPPED.equals(text)) {
+			// Like this error, it proves that no leader has accepted the write.
+			return EtcdError.NO_LEADER.exception(text);
 		}
 		if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED && text != null
 				&& text.contains("gRPC message exceeds maximum size " + HeapLimit.BYTES)) {
