@@ -81,9 +81,16 @@ final class HeapDump implements AutoCloseable {
 			.toList();
 	}
 
-	/** A class and its subclasses. The list is empty if the class is not loaded. */
+	/**
+	 * A class and its subclasses. The list is empty if the class is not loaded.
+	 * @throws IllegalArgumentException if there is no such class, for example after a
+	 * rename
+	 */
 	List<JavaClass> classesOf(String name) {
 		JavaClass type = this.heap.getJavaClassByName(name);
+		if (type == null && HeapDump.class.getResource("/" + name.replace('.', '/') + ".class") == null) {
+			throw new IllegalArgumentException("There is no class " + name);
+		}
 		return (type == null) ? List.of()
 				: Stream.concat(Stream.of(type), list(JavaClass.class, type.getSubClasses()).stream()).toList();
 	}

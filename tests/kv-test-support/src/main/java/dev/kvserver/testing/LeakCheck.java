@@ -34,7 +34,7 @@ public final class LeakCheck {
 	private static final String LIMITER = MEMORY + "ClientMemoryLimiter";
 
 	/** Every other object of a call or a connection refers to one of these. */
-	public static final List<String> CLIENT_CLASSES = List.of(MEMORY + "MemoryAccount", MEMORY + "RequestMemory",
+	private static final List<String> CLIENT_CLASSES = List.of(MEMORY + "MemoryAccount", MEMORY + "RequestMemory",
 			BUDGET + "$Waiter", TRANSPORT + "http2.Http2Connection", TRANSPORT + "http2.Http2Stream",
 			TRANSPORT + "http.HttpConnection", TRANSPORT + "http.WebSocketConnection", TRANSPORT + "http.Exchange",
 			TRANSPORT + "gateway.GatewayCall", TRANSPORT + "gateway.ApiCalls");

@@ -24,13 +24,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 class LeakCheckTests {
 
 	@Test
-	void allClassesThatItLooksForExist() throws ClassNotFoundException {
-		for (String name : LeakCheck.CLIENT_CLASSES) {
-			assertThat(Class.forName(name)).isNotNull();
-		}
-	}
-
-	@Test
 	void theObjectsAndPermitsOfAnOpenCallAreNamed() throws IOException {
 		try (KvServer server = KvServer.open(KvServerOptions.builder().port(Loopback.port().build()).build())) {
 			server.listen();
