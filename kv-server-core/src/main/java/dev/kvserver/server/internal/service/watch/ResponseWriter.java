@@ -307,15 +307,14 @@ final class ResponseWriter {
 		if (id == 0) {
 			return at;
 		}
-		int next = at;
-		target[next++] = WatchResponse.WATCH_ID_FIELD_NUMBER << 3;
-		long rest = id;
-		while ((rest & ~0x7fL) != 0) {
-			target[next++] = (byte) (rest | 0x80);
-			rest >>>= 7;
+		int size = idBytes(id);
+		try {
+			CodedOutputStream.newInstance(target, at, size).writeInt64(WatchResponse.WATCH_ID_FIELD_NUMBER, id);
 		}
-		target[next++] = (byte) rest;
-		return next;
+		catch (IOException ex) {
+			throw new IllegalStateException("size: " + size, ex);
+		}
+		return at + size;
 	}
 
 	/** The number of responses written. */

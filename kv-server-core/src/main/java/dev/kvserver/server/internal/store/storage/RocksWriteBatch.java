@@ -1,7 +1,9 @@
 package dev.kvserver.server.internal.store.storage;
 
+import java.io.IOException;
 import java.util.Arrays;
 
+import com.google.protobuf.CodedOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,42 +88,36 @@ final class RocksWriteBatch implements WriteBatch {
 			if (end > this.buffer.length) {
 				this.buffer = Arrays.copyOf(this.buffer, (int) Math.min(2 * end, MAX_CAPACITY));
 			}
-			appendHead((value != null) ? PUT : DELETE, bucket, key);
-			if (value != null) {
-				appendVarint(value.length);
-				append(value);
-			}
+			append(bucket, key, value);
 		}
 		this.count++;
 		this.sizeBytes += bytes;
 	}
 
-	private void appendHead(byte tag, Bucket bucket, byte[] key) {
-		if (bucket == Bucket.KEY) {
-			this.buffer[this.position++] = tag;
-			appendVarint(key.length);
+	private void append(Bucket bucket, byte[] key, byte @Nullable [] value) {
+		CodedOutputStream out = CodedOutputStream.newInstance(this.buffer, this.position,
+				this.buffer.length - this.position);
+		byte tag = (value != null) ? PUT : DELETE;
+		try {
+			if (bucket == Bucket.KEY) {
+				out.writeRawByte(tag);
+				out.writeUInt32NoTag(key.length);
+			}
+			else {
+				out.writeRawByte(tag + IN_FAMILY);
+				out.writeUInt32NoTag(this.metaFamily);
+				out.writeUInt32NoTag(key.length + 1);
+				out.writeRawByte(RocksKeys.prefix(bucket));
+			}
+			out.writeRawBytes(key);
+			if (value != null) {
+				out.writeByteArrayNoTag(value);
+			}
 		}
-		else {
-			this.buffer[this.position++] = (byte) (tag + IN_FAMILY);
-			appendVarint(this.metaFamily);
-			appendVarint(key.length + 1);
-			this.buffer[this.position++] = RocksKeys.prefix(bucket);
+		catch (IOException ex) {
+			throw new IllegalStateException("position: " + this.position, ex);
 		}
-		append(key);
-	}
-
-	private void append(byte[] bytes) {
-		System.arraycopy(bytes, 0, this.buffer, this.position, bytes.length);
-		this.position += bytes.length;
-	}
-
-	private void appendVarint(int value) {
-		int rest = value;
-		while ((rest & ~0x7f) != 0) {
-			this.buffer[this.position++] = (byte) (rest | 0x80);
-			rest >>>= 7;
-		}
-		this.buffer[this.position++] = (byte) rest;
+		this.position += out.getTotalBytesWritten();
 	}
 
 	/**

@@ -5,6 +5,8 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
+import com.google.common.escape.Escaper;
+import com.google.common.net.PercentEscaper;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
@@ -26,6 +28,9 @@ import static java.util.Objects.requireNonNull;
  * loop.
  */
 abstract class GrpcStream extends Http2Stream {
+
+	/** Keeps the printable characters of ASCII, except for the percent sign. */
+	private static final Escaper ESCAPER = new PercentEscaper(" !\"#$&'()*+,-./:;<=>?@[\\]^_`{|}~", false);
 
 	/** The status of calls that exceed their deadline. */
 	static final Status DEADLINE_EXCEEDED = Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
@@ -199,16 +204,8 @@ abstract class GrpcStream extends Http2Stream {
 	}
 
 	private static String escaped(String text) {
-		StringBuilder escaped = new StringBuilder(text.length());
-		for (byte next : text.getBytes(StandardCharsets.UTF_8)) {
-			if (next >= ' ' && next <= '~' && next != '%') {
-				escaped.append((char) next);
-			}
-			else {
-				escaped.append("%%%02X".formatted(next & 0xff));
-			}
-		}
-		return escaped.toString();
+		// Unlike the encoder, the escaper refuses half of a surrogate pair.
+		return ESCAPER.escape(new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8));
 	}
 
 }

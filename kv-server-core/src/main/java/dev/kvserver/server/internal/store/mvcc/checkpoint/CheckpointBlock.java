@@ -1,9 +1,11 @@
 package dev.kvserver.server.internal.store.mvcc.checkpoint;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
+import com.google.protobuf.CodedOutputStream;
 import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
 
 /**
@@ -62,49 +64,58 @@ final class CheckpointBlock {
 	}
 
 	void add(KeyIndex index) {
+		try {
+			writeLatest(index);
+			writeOlder(index);
+		}
+		catch (IOException ex) {
+			throw new IllegalStateException("position: " + this.position, ex);
+		}
+	}
+
+	private void writeLatest(KeyIndex index) throws IOException {
 		byte[] key = index.key();
-		ensure(key.length + 9 * MAX_VARINT_BYTES);
+		CodedOutputStream out = output(key.length + 9 * MAX_VARINT_BYTES);
 		int shared = Math.max(0, Arrays.mismatch(this.previousKey, key));
-		writeVarint(shared);
-		writeVarint(key.length - shared);
-		System.arraycopy(key, shared, this.bytes, this.position, key.length - shared);
-		this.position += key.length - shared;
+		out.writeUInt64NoTag(shared);
+		out.writeUInt64NoTag(key.length - shared);
+		out.writeRawBytes(key, shared, key.length - shared);
 		this.previousKey = key;
-		writeVarint(index.olderCount() * 4L + ((index.lease() != 0) ? 2 : 0) + (index.isLive() ? 0 : 1));
-		writeVarint(this.revision - index.modRevision());
-		writeVarint(index.sub());
+		out.writeUInt64NoTag(index.olderCount() * 4L + ((index.lease() != 0) ? 2 : 0) + (index.isLive() ? 0 : 1));
+		out.writeUInt64NoTag(this.revision - index.modRevision());
+		out.writeUInt64NoTag(index.sub());
 		if (index.isLive()) {
-			writeVarint(index.modRevision() - index.createRevision());
-			writeVarint(index.version());
-			writeVarint(index.valueBytes());
+			out.writeUInt64NoTag(index.modRevision() - index.createRevision());
+			out.writeUInt64NoTag(index.version());
+			out.writeUInt64NoTag(index.valueBytes());
 		}
 		if (index.lease() != 0) {
-			ByteBuffer.wrap(this.bytes).putLong(this.position, index.lease());
-			this.position += Long.BYTES;
+			out.writeFixed64NoTag(Long.reverseBytes(index.lease()));
 		}
+		this.position += out.getTotalBytesWritten();
+	}
+
+	private void writeOlder(KeyIndex index) throws IOException {
 		long later = index.modRevision();
 		for (int i = 2 * index.olderCount() - 2; i >= 0; i -= 2) {
-			ensure(3 * MAX_VARINT_BYTES);
-			writeVarint(later - index.older(i));
-			writeVarint(KeyIndex.packedSub(index.older(i + 1)));
-			writeVarint(KeyIndex.valueBytes(index.older(i + 1)));
+			CodedOutputStream out = output(3 * MAX_VARINT_BYTES);
+			out.writeUInt64NoTag(later - index.older(i));
+			out.writeUInt64NoTag(KeyIndex.packedSub(index.older(i + 1)));
+			out.writeUInt64NoTag(KeyIndex.valueBytes(index.older(i + 1)));
+			this.position += out.getTotalBytesWritten();
 			later = index.older(i);
 		}
+	}
+
+	private CodedOutputStream output(int maxBytes) {
+		ensure(maxBytes);
+		return CodedOutputStream.newInstance(this.bytes, this.position, maxBytes);
 	}
 
 	private void ensure(int more) {
 		if (this.bytes.length - this.position < more) {
 			this.bytes = Arrays.copyOf(this.bytes, Math.max(this.position + more, this.bytes.length * 2));
 		}
-	}
-
-	private void writeVarint(long value) {
-		long left = value;
-		while ((left & ~0x7fL) != 0) {
-			this.bytes[this.position++] = (byte) (left | 0x80);
-			left >>>= 7;
-		}
-		this.bytes[this.position++] = (byte) left;
 	}
 
 	/**

@@ -1,13 +1,17 @@
 package dev.kvserver.etcd.internal.log;
 
-import java.time.Instant;
-import java.time.LocalDateTime;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.Collection;
-import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Map;
 
-import com.google.common.base.Strings;
+import com.google.gson.FormattingStyle;
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,20 +23,12 @@ import org.jspecify.annotations.Nullable;
 public enum LogFormat {
 
 	/** One JSON object for each line. */
-	JSON(",", ":"),
+	JSON,
 	/** Tabs between the parts, and a JSON object for the fields. */
-	CONSOLE(", ", ": ");
+	CONSOLE;
 
-	private static final int MICROS = 1_000;
-
-	private final String comma;
-
-	private final String colon;
-
-	LogFormat(String comma, String colon) {
-		this.comma = comma;
-		this.colon = colon;
-	}
+	private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSXX",
+			Locale.ROOT);
 
 	/**
 	 * Formats a line.
@@ -40,109 +36,60 @@ public enum LogFormat {
 	 * @return the line with its line break
 	 */
 	String line(LogEvent event) {
-		StringBuilder line = new StringBuilder(256);
-		if (this == JSON) {
-			line.append("{\"level\":\"").append(event.level().text()).append("\",\"ts\":\"");
-			time(event.time(), line);
-			line.append('"');
-			field("caller", event.caller(), line);
-			field("msg", event.message(), line);
-			fields(event, line);
-			field("stacktrace", event.stackTrace(), line);
-			return line.append("}\n").toString();
+		String time = TIME.format(event.time().atZone(ZoneId.systemDefault()));
+		StringWriter line = new StringWriter(256);
+		JsonWriter json = new JsonWriter(line);
+		json.setSerializeNulls(false);
+		// A field may be a number that is not finite.
+		json.setStrictness(Strictness.LENIENT);
+		try {
+			if (this == JSON) {
+				json.beginObject().name("level").value(event.level().text()).name("ts").value(time);
+				json.name("caller").value(event.caller()).name("msg").value(event.message());
+				fields(event, json).name("stacktrace").value(event.stackTrace()).endObject();
+			}
+			else {
+				line.append(String.join("\t", time, event.level().text(), event.caller(), event.message()));
+				if (!event.fields().isEmpty()) {
+					line.append('\t');
+					json.setFormattingStyle(FormattingStyle.COMPACT.withSpaceAfterSeparators(true));
+					fields(event, json.beginObject()).endObject();
+				}
+				if (event.stackTrace() != null) {
+					line.append('\n').append(event.stackTrace());
+				}
+			}
 		}
-		time(event.time(), line);
-		line.append('\t').append(event.level().text()).append('\t').append(event.caller()).append('\t');
-		line.append(event.message());
-		if (!event.fields().isEmpty()) {
-			int start = line.append('\t').length();
-			fields(event, line);
-			line.replace(start, start + this.comma.length(), "{").append('}');
-		}
-		if (event.stackTrace() != null) {
-			line.append('\n').append(event.stackTrace());
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
 		}
 		return line.append('\n').toString();
 	}
 
-	private void fields(LogEvent event, StringBuilder line) {
-		event.fields().forEach((name, value) -> field(name, value, line));
-	}
-
-	private void field(String name, @Nullable Object value, StringBuilder line) {
-		if (value != null) {
-			line.append(this.comma);
-			quote(name, line);
-			line.append(this.colon);
-			value(value, line);
+	private static JsonWriter fields(LogEvent event, JsonWriter json) throws IOException {
+		for (Map.Entry<String, ?> field : event.fields().entrySet()) {
+			value(field.getValue(), json.name(field.getKey()));
 		}
+		return json;
 	}
 
-	private void value(Object value, StringBuilder line) {
-		if (value instanceof Number || value instanceof Boolean) {
-			line.append(value);
+	private static void value(@Nullable Object value, JsonWriter json) throws IOException {
+		if (value instanceof Number number) {
+			json.value(number);
+		}
+		else if (value instanceof Boolean truth) {
+			json.value(truth);
 		}
 		else if (value instanceof Collection<?> values) {
-			String separator = "";
-			line.append('[');
+			json.beginArray();
 			for (Object element : values) {
-				value(element, line.append(separator));
-				separator = this.comma;
+				value(element, json);
 			}
-			line.append(']');
+			json.endArray();
 		}
 		else {
-			quote(value.toString(), line);
+			json.value((value != null) ? value.toString() : null);
 		}
-	}
-
-	private static void quote(String text, StringBuilder line) {
-		line.append('"');
-		for (int i = 0; i < text.length(); i++) {
-			char c = text.charAt(i);
-			switch (c) {
-				case '"', '\\' -> line.append('\\').append(c);
-				case '\n' -> line.append("\\n");
-				case '\r' -> line.append("\\r");
-				case '\t' -> line.append("\\t");
-				default -> {
-					if (c < ' ') {
-						line.append("\\u00").append(HexFormat.of().toHexDigits((byte) c));
-					}
-					else {
-						line.append(c);
-					}
-				}
-			}
-		}
-		line.append('"');
-	}
-
-	/**
-	 * Formats a time like Go's layout {@code 2006-01-02T15:04:05.000000Z0700}. A
-	 * DateTimeFormatter would slow down startup.
-	 */
-	private static void time(Instant time, StringBuilder line) {
-		ZoneOffset offset = ZoneId.systemDefault().getRules().getOffset(time);
-		LocalDateTime local = LocalDateTime.ofEpochSecond(time.getEpochSecond(), time.getNano(), offset);
-		number(local.getYear(), 4, line);
-		number(local.getMonthValue(), 2, line.append('-'));
-		number(local.getDayOfMonth(), 2, line.append('-'));
-		number(local.getHour(), 2, line.append('T'));
-		number(local.getMinute(), 2, line.append(':'));
-		number(local.getSecond(), 2, line.append(':'));
-		number(local.getNano() / MICROS, 6, line.append('.'));
-		int minutes = offset.getTotalSeconds() / 60;
-		if (minutes == 0) {
-			line.append('Z');
-			return;
-		}
-		number(Math.abs(minutes) / 60, 2, line.append((minutes < 0) ? '-' : '+'));
-		number(Math.abs(minutes) % 60, 2, line);
-	}
-
-	private static void number(int value, int digits, StringBuilder line) {
-		line.append(Strings.padStart(Integer.toString(value), digits, '0'));
 	}
 
 }
