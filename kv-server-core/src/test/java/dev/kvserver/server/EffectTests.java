@@ -116,16 +116,14 @@ class EffectTests {
 	}
 
 	@Test
-	void aGuardSeesTheUserTheCostAndAdministration() {
+	void aGuardSeesTheUserAndAdministration() {
 		AtomicBoolean active = new AtomicBoolean();
-		KvGuard guard = (effect) -> !active.get()
-				|| (effect.user().equals("root") && effect.storedBytes() < 260 && effect.isWithin(""));
+		KvGuard guard = (effect) -> !active.get() || (effect.user().equals("root") && effect.isWithin(""));
 		try (AuthServer server = open(KvInterceptors.guard(guard))) {
 			server.enable();
 			active.set(true);
 			Channel root = server.login("root");
 			assertThat(call(root, KVGrpc.getPutMethod(), "key: 'k' value: '12'")).isEqualTo("OK");
-			assertThat(call(root, KVGrpc.getPutMethod(), "key: 'k' value: '123'")).isEqualTo(DENIED);
 			assertThat(call(root, KVGrpc.getCompactMethod(), "revision: 2")).isEqualTo(DENIED);
 			assertThat(call(server, KVGrpc.getPutMethod(), "key: 'k'")).isEqualTo(DENIED);
 			assertThat(call(server.with("old.1"), KVGrpc.getPutMethod(), "key: 'k'")).endsWith("invalid auth token");

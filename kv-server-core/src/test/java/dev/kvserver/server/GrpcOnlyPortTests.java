@@ -20,7 +20,7 @@ class GrpcOnlyPortTests {
 
 	@Test
 	void httpIsOnlyAvailableAtTheAddressForMetrics() throws Exception {
-		PortOptions port = Loopback.port().addAddresses(Serves.METRICS, Loopback.ANY_PORT).http(false).build();
+		PortOptions port = Loopback.add(Loopback.port(), Serves.METRICS, Loopback.ANY_PORT).http(false).build();
 		try (KvServer server = KvServer.open(KvServerOptions.builder().port(port).build())) {
 			server.listen();
 			ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();

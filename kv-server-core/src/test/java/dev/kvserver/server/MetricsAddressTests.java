@@ -39,9 +39,7 @@ class MetricsAddressTests {
 
 	private static KvServer open() {
 		KvServer server = KvServer.open(KvServerOptions.builder()
-			.port(PortOptions.builder()
-				.addresses(Loopback.ANY_PORT)
-				.addAddresses(Serves.METRICS, Loopback.ANY_PORT)
+			.port(Loopback.add(PortOptions.builder().addresses(Loopback.ANY_PORT), Serves.METRICS, Loopback.ANY_PORT)
 				.httpAccess(HttpAccess.of(List.of("http://a:1"), List.of("foo.com")))
 				.build())
 			.build());

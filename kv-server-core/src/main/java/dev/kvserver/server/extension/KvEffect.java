@@ -41,15 +41,6 @@ public interface KvEffect {
 	List<KvKeyRange> ranges(Operation operation);
 
 	/**
-	 * Returns the cost of the request as etcd counts it for the quota: its keys and
-	 * values, 256 bytes for each put and 64 for a lease. A put with {@code ignore_value}
-	 * keeps the existing value. That value counts toward the quota, but is not included
-	 * here, since it is not part of the request.
-	 * @return bytes, 0 if the request stores nothing
-	 */
-	long storedBytes();
-
-	/**
 	 * Whether the request creates a lease.
 	 * @return {@code true} for a lease grant, and for a lock or election request that
 	 * specifies no lease

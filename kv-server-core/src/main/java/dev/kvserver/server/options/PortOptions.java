@@ -1,9 +1,7 @@
 package dev.kvserver.server.options;
 
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -446,19 +444,8 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 		 * @return this builder
 		 */
 		public Builder addresses(List<InetSocketAddress> value) {
-			return listenAddresses(List.of()).addAddresses(Serves.ALL, value);
-		}
-
-		/**
-		 * Adds addresses, with TLS if it is enabled.
-		 * @param serves what is served there
-		 * @param value the addresses or unix sockets
-		 * @return this builder
-		 */
-		public Builder addAddresses(Serves serves, List<? extends SocketAddress> value) {
-			List<PortAddress> next = new ArrayList<>(this.listenAddresses);
-			value.forEach((address) -> next.add(new PortAddress(address, serves, Encryption.DEFAULT)));
-			return listenAddresses(next);
+			return listenAddresses(
+					value.stream().map((address) -> new PortAddress(address, Serves.ALL, Encryption.DEFAULT)).toList());
 		}
 
 		@Override

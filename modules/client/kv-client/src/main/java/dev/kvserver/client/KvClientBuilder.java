@@ -61,8 +61,6 @@ public final class KvClientBuilder {
 
 	private @Nullable KvTracer tracer;
 
-	private boolean startsTraces = true;
-
 	private CompletionStage<?> start = CompletableFuture.completedFuture(true);
 
 	private final List<Runnable> onClose = new ArrayList<>();
@@ -203,18 +201,6 @@ public final class KvClientBuilder {
 	}
 
 	/**
-	 * Whether work outside of a trace starts a new trace. Turn this off for a client that
-	 * polls. The client then only continues existing traces, and its listeners have no
-	 * spans.
-	 * @param value {@code true} by default
-	 * @return this builder
-	 */
-	public KvClientBuilder startTraces(boolean value) {
-		this.startsTraces = value;
-		return this;
-	}
-
-	/**
 	 * Adds an action to run when the client has been closed, such as closing the store.
 	 * The actions run in the order in which they were added.
 	 * @param action the action
@@ -249,7 +235,7 @@ public final class KvClientBuilder {
 		CompletableFuture<Boolean> started = this.start.toCompletableFuture().handle((result, failure) -> true);
 		KvStore target = started.isDone() ? this.store : new DelayedKvStore(this.store, started);
 		RequestTimeout timeouts = new RequestTimeout(this.requestTimeout, this.store instanceof GrpcKvStore, started);
-		ClientStore traced = new ClientStore(target, this.namespace, new ClientTracing(this.tracer, this.startsTraces));
+		ClientStore traced = new ClientStore(target, this.namespace, new ClientTracing(this.tracer));
 		ClientScheduler scheduler = new ClientScheduler(time, listeners, timeouts, this.initialBackoff,
 				this.maxBackoff);
 		ClientParts parts = new ClientParts(traced, timeouts, scheduler,

@@ -136,11 +136,6 @@ final class CallEffects {
 		}
 
 		@Override
-		public long storedBytes() {
-			return this.effect.cost().storedBytes();
-		}
-
-		@Override
 		public boolean grantsLease() {
 			return this.effect.grantsLease();
 		}

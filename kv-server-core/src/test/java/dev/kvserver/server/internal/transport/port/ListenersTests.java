@@ -20,6 +20,7 @@ import java.util.function.UnaryOperator;
 
 import javax.net.ssl.SSLSocket;
 
+import dev.kvserver.server.Loopback;
 import dev.kvserver.server.failure.PortException;
 import dev.kvserver.server.internal.transport.PortLeakCheck;
 import dev.kvserver.server.options.PortAddress;
@@ -74,7 +75,7 @@ class ListenersTests {
 
 	private static OpenPort open(UnaryOperator<PortOptions.Builder> more) {
 		return new OpenPort((options) -> more
-			.apply(options.addAddresses(Serves.HTTP, ANY_PORT).addAddresses(Serves.METRICS, ANY_PORT)));
+			.apply(Loopback.add(Loopback.add(options, Serves.HTTP, ANY_PORT), Serves.METRICS, ANY_PORT)));
 	}
 
 	private static int port(List<SocketAddress> addresses) {
@@ -235,7 +236,7 @@ class ListenersTests {
 		try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
 			List<InetSocketAddress> address = List.of((InetSocketAddress) taken.getLocalSocketAddress());
 			assertThatExceptionOfType(PortException.class)
-				.isThrownBy(() -> new OpenPort((options) -> options.addAddresses(Serves.METRICS, address)).close())
+				.isThrownBy(() -> new OpenPort((options) -> Loopback.add(options, Serves.METRICS, address)).close())
 				.withMessageContaining(":" + taken.getLocalPort())
 				.withMessageContaining("Address already in use");
 		}
@@ -261,14 +262,14 @@ class ListenersTests {
 	void unixSocketsServeGrpcAndHttpAndAreDeletedOnClose() throws IOException {
 		Platform.assumeEpoll();
 		Path file = this.directory.resolve("kv.sock");
-		try (OpenPort server = new OpenPort((options) -> options.addresses(List.of())
-			.addAddresses(Serves.ALL, List.of(UnixDomainSocketAddress.of(file))))) {
+		try (OpenPort server = new OpenPort((options) -> Loopback.add(options.addresses(List.of()), Serves.ALL,
+				List.of(UnixDomainSocketAddress.of(file))))) {
 			assertThat(overUnix(file)).isEqualTo(ServingStatus.SERVING);
 			assertThat(ask(file)).startsWith("HTTP/1.1 200 OK").contains("etcdserver");
 			assertThat(server.port.addresses()).isEmpty();
 			assertThatExceptionOfType(PortException.class)
 				.isThrownBy(() -> new OpenPort(
-						(options) -> options.addAddresses(Serves.ALL, List.of(UnixDomainSocketAddress.of(file))))
+						(options) -> Loopback.add(options, Serves.ALL, List.of(UnixDomainSocketAddress.of(file))))
 					.close())
 				.withMessageContaining("Address already in use");
 			assertThat(overUnix(file)).isEqualTo(ServingStatus.SERVING);
@@ -314,14 +315,14 @@ class ListenersTests {
 		}
 		assertThat(stale).exists();
 		try (OpenPort server = new OpenPort(
-				(options) -> options.addAddresses(Serves.ALL, List.of(UnixDomainSocketAddress.of(stale))))) {
+				(options) -> Loopback.add(options, Serves.ALL, List.of(UnixDomainSocketAddress.of(stale))))) {
 			assertThat(overUnix(stale)).isEqualTo(ServingStatus.SERVING);
 			assertThat(health(server.channel())).isEqualTo(ServingStatus.SERVING);
 		}
 		Path data = Files.writeString(this.directory.resolve("data"), "precious");
 		assertThatExceptionOfType(PortException.class)
 			.isThrownBy(() -> new OpenPort(
-					(options) -> options.addAddresses(Serves.ALL, List.of(UnixDomainSocketAddress.of(data))))
+					(options) -> Loopback.add(options, Serves.ALL, List.of(UnixDomainSocketAddress.of(data))))
 				.close())
 			.withMessageContaining("is not a socket");
 		assertThat(data).hasContent("precious");
@@ -331,8 +332,9 @@ class ListenersTests {
 	void withoutEpollUnixSocketsAreRefusedWithAReason() {
 		Path file = this.directory.resolve("kv.sock");
 		assertThatExceptionOfType(PortException.class)
-			.isThrownBy(() -> new OpenPort((options) -> options.transport(PortTransport.NIO)
-				.addAddresses(Serves.ALL, List.of(UnixDomainSocketAddress.of(file)))).close())
+			.isThrownBy(() -> new OpenPort((options) -> Loopback.add(options.transport(PortTransport.NIO), Serves.ALL,
+					List.of(UnixDomainSocketAddress.of(file))))
+				.close())
 			.withMessageContaining("need the epoll transport");
 	}
 

@@ -172,7 +172,7 @@ class ClientAndServerTracesTests {
 	@Test
 	void waitingInTheQueueOfAnExternalServerIsPartOfTheTrace() {
 		this.traces.server().run((server) -> this.traces.clientOf(server).run((context) -> {
-			KvOwnership held = new KvLocks(Traces.pollingClient(server), "locks/", Duration.ofMinutes(5)).acquire("a");
+			KvOwnership held = new KvLocks(Traces.untracedClient(server), "locks/", Duration.ofMinutes(5)).acquire("a");
 			MutableSpan waiter = this.traces.trace(context, "waiter", () -> {
 				CompletableFuture<KvOwnership> lock = context.getBean(KvLocks.class).acquireAsync("a");
 				// The spans of both sides: the waiter has queued, and found the holder.

@@ -18,7 +18,11 @@ public final class ClientTracing {
 
 	private final boolean startsTraces;
 
-	public ClientTracing(@Nullable KvTracer tracer, boolean startsTraces) {
+	public ClientTracing(@Nullable KvTracer tracer) {
+		this(tracer, true);
+	}
+
+	private ClientTracing(@Nullable KvTracer tracer, boolean startsTraces) {
 		this.tracer = tracer;
 		this.startsTraces = startsTraces;
 	}

@@ -71,7 +71,6 @@ class ClientTracesTests {
 			try (KvClient client = KvClient.builder(context.getBean(KvStore.class))
 				.tracer(context.getBean(KvTracer.class))
 				.requestTimeout(Duration.ofSeconds(60))
-				.startTraces(false)
 				.startAfter(open)
 				.build()) {
 				KvValues<String> values = KvValues.of(client, "", KvCodec.text());

@@ -58,7 +58,7 @@ class ListenerTracesTests {
 	void listenerOfACacheHasOneSpan() {
 		this.traces.embedded().run((context) -> {
 			KvClient client = context.getBean(KvClient.class);
-			Traces.pollingClient(context).put("a", "1");
+			Traces.untracedClient(context).put("a", "1");
 			KvMirror.open(client, "a", (changes) -> client.get("b")).started().get();
 			MutableSpan call = this.traces.only("listener ListenerTracesTests");
 			assertThat(this.traces.below(call)).containsExactly("Range");
@@ -69,7 +69,7 @@ class ListenerTracesTests {
 	@Test
 	void eachCallOfAnAnnotatedMethodIsATraceUntilItsResultIsDone() {
 		this.traces.embedded().withBean("flags", Flags.class).run((context) -> {
-			long revision = Traces.pollingClient(context).put("secret", "secret");
+			long revision = Traces.untracedClient(context).put("secret", "secret");
 			MutableSpan plain = this.traces.only("listener flags.plain");
 			assertThat(plain.tags()).containsExactlyInAnyOrderEntriesOf(
 					Map.of("kv.listener", "flags.plain", "kv.events", "1", "kv.revision", "" + revision));

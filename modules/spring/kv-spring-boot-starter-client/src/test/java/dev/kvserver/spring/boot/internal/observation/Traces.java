@@ -4,7 +4,6 @@ import brave.handler.MutableSpan;
 import brave.handler.SpanHandler;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.spi.KvTracer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvClientObservationAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
@@ -55,12 +54,9 @@ final class Traces extends Spans {
 		return only(name);
 	}
 
-	/** A client that starts no traces, and is closed with the context. */
-	static KvClient pollingClient(ConfigurableApplicationContext context) {
-		KvClient client = KvClient.builder(context.getBean(KvStore.class))
-			.tracer(context.getBean(KvTracer.class))
-			.startTraces(false)
-			.build();
+	/** A client without spans, and is closed with the context. */
+	static KvClient untracedClient(ConfigurableApplicationContext context) {
+		KvClient client = KvClient.builder(context.getBean(KvStore.class)).build();
 		context.addApplicationListener((ContextClosedEvent event) -> client.close());
 		return client;
 	}
