@@ -65,7 +65,7 @@ class ArchitectureTests {
 			"store.auth", "store.mvcc.browse", "store.mvcc", "store.mvcc.checkpoint", "store.mvcc.compaction",
 			"store.mvcc.view", "store.mvcc.index", "store.lease", "store.storage", "store.bolt", "store.key",
 			"support.tls", "extension", "options", "backup", "tls", "support.loop", "support.memory", "support.metrics",
-			"support.crypto", "support.url", "support.proto", "report", "failure", "flags");
+			"support.crypto", "support.proto", "report", "failure", "flags");
 
 	/**
 	 * Packages with replicated state, which must be the same on all members and after a

@@ -6,7 +6,7 @@ import java.util.List;
 
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvOptions;
-import dev.kvserver.server.internal.support.url.PeerUrls;
+import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ public final class ClusterOptions extends KvOptions<ClusterOptions.Builder> {
 	private ClusterOptions(Builder builder) {
 		super(builder);
 		try {
-			this.values.peerUrls = List.copyOf(PeerUrls.parse(peerUrls()));
+			this.values.peerUrls = List.copyOf(EtcdUrl.ofMember(peerUrls()));
 		}
 		catch (EtcdException ex) {
 			throw new IllegalArgumentException(

@@ -33,9 +33,9 @@ import dev.kvserver.server.internal.service.rpc.LargeResponses;
 import dev.kvserver.server.internal.service.rpc.RequestStep;
 import dev.kvserver.server.internal.service.rpc.ResponseHeaders;
 import dev.kvserver.server.internal.service.rpc.UnaryCompletion;
+import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.support.metrics.MemberMetrics;
-import dev.kvserver.server.internal.support.url.PeerUrls;
 
 /**
  * {@code etcdserverpb.Cluster} (etcd-contract section 2.11).
@@ -100,7 +100,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 	public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> observer) {
 		UnaryCompletion<MemberAddResponse> completion = new UnaryCompletion<>(observer);
 		RequestStep.now(completion, () -> {
-			List<String> urls = PeerUrls.parse(request.getPeerURLsList());
+			List<String> urls = EtcdUrl.ofMember(request.getPeerURLsList());
 			this.authorizer.checkAdmin(this.authorizer.ofCall());
 			add(urls, request.getIsLearner(), completion);
 		});
@@ -137,7 +137,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 		UnaryCompletion<MemberUpdateResponse> completion = new UnaryCompletion<>(observer);
 		RequestStep.now(completion, () -> {
 			if (this.membership.member(request.getID()) != null) {
-				PeerUrls.parse(request.getPeerURLsList());
+				EtcdUrl.ofMember(request.getPeerURLsList());
 			}
 			this.consensus.proposer()
 				.propose(InternalRaftRequest.newBuilder().setMemberUpdate(request).build(), listing(completion,

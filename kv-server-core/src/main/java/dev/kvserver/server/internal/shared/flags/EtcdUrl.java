@@ -11,6 +11,11 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import com.google.common.escape.Escaper;
+import com.google.common.net.PercentEscaper;
+import dev.kvserver.api.EtcdError;
+import io.netty.util.NetUtil;
+
 /**
  * A URL to listen on or to advertise. Invalid URLs are rejected with the same error
  * messages as in etcd and Go.
@@ -19,7 +24,7 @@ import java.util.regex.Pattern;
  * @param host the host and port as written, with an IPv6 address in brackets. For a Unix
  * domain socket, the first part of its path, which may be empty
  * @param path the rest of the path of a Unix domain socket; otherwise empty
- * @param text the whole URL
+ * @param text the whole URL, as etcd prints it
  */
 public record EtcdUrl(String scheme, String host, String path, String text) {
 
@@ -29,7 +34,15 @@ public record EtcdUrl(String scheme, String host, String path, String text) {
 
 	private static final Pattern BAD_CHARACTER = Pattern.compile("[ #/?@^`{|}\\\\]");
 
-	private static final Pattern ESCAPE = Pattern.compile("%.{0,2}");
+	private static final Pattern USER = Pattern.compile("[\\w\\-.~!$&'()*+,;=:@%]*");
+
+	private static final Pattern BAD_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2}).{0,2}");
+
+	/** A host may only have escapes for characters that are not ASCII. */
+	private static final Pattern BAD_HOST_ESCAPE = Pattern.compile("%(?![89A-Fa-f]\\p{XDigit}).{0,2}");
+
+	/** Only escapes the characters of a valid host that are not ASCII. */
+	private static final Escaper HOST_ESCAPER = new PercentEscaper("!\"$%&'()*+,-.:;<=>[]_~", false);
 
 	/** The escaped percent sign before the zone of an IPv6 address. */
 	private static final String ZONE = "%25";
@@ -74,6 +87,29 @@ public record EtcdUrl(String scheme, String host, String path, String text) {
 		}
 		members.values().forEach((urls) -> urls.sort(null));
 		return members;
+	}
+
+	/**
+	 * Validates and sorts the peer URLs of a member.
+	 * @param urls the URLs in a request or in the options
+	 * @return their texts, sorted, including duplicates
+	 * @throws dev.kvserver.api.EtcdException {@code MEMBER_BAD_URLS} if there is no URL,
+	 * or an invalid one
+	 */
+	public static List<String> ofMember(List<String> urls) {
+		List<String> texts = new ArrayList<>();
+		try {
+			for (String url : urls) {
+				texts.add(parse(url.strip()).text());
+			}
+		}
+		catch (FlagException ex) {
+			throw EtcdError.MEMBER_BAD_URLS.exception();
+		}
+		if (texts.isEmpty()) {
+			throw EtcdError.MEMBER_BAD_URLS.exception();
+		}
+		return texts.stream().sorted().toList();
 	}
 
 	/**
@@ -136,15 +172,27 @@ public record EtcdUrl(String scheme, String host, String path, String text) {
 		else if (text.split("/", 2)[0].contains(":")) {
 			throw invalid(text, "first path segment in URL cannot contain colon");
 		}
-		String canonical = (scheme.isEmpty() ? "" : scheme + ":") + rest;
+		if (rest.contains("#")) {
+			requireEscapes(text, BAD_ESCAPE, rest.substring(rest.indexOf('#')));
+			rest = (rest.indexOf('#') == rest.length() - 1) ? rest.substring(0, rest.length() - 1) : rest;
+		}
+		String start = scheme.isEmpty() ? "" : scheme + ":";
 		if (!rest.startsWith("//")) {
-			return new EtcdUrl(scheme, "", rest, canonical);
+			return new EtcdUrl(scheme, "", rest, start + rest);
 		}
 		Matcher end = HOST_END.matcher(rest);
 		int hostEnd = end.find(2) ? end.start() : rest.length();
-		String host = rest.substring(2, hostEnd);
+		int hostStart = Math.max(2, rest.lastIndexOf('@', hostEnd - 1) + 1);
+		String user = rest.substring(2, hostStart);
+		String host = rest.substring(hostStart, hostEnd);
+		String tail = rest.substring(hostEnd);
 		requireHost(text, host);
-		return new EtcdUrl(scheme, host, rest.startsWith("/", hostEnd) ? rest.substring(hostEnd) : "", canonical);
+		if (!USER.matcher(user).matches()) {
+			throw invalid(text, "net/url: invalid userinfo");
+		}
+		requireEscapes(text, BAD_ESCAPE, user);
+		String printed = rest.equals("//") ? start : start + "//" + user + HOST_ESCAPER.escape(host) + tail;
+		return new EtcdUrl(scheme, host, tail.startsWith("/") ? tail : "", printed);
 	}
 
 	private static void requireHost(String text, String host) throws FlagException {
@@ -158,13 +206,20 @@ public record EtcdUrl(String scheme, String host, String path, String text) {
 		if (!PORT.matcher(port).matches()) {
 			throw invalid(text, "invalid port " + GoText.quote(port) + " after host");
 		}
-		Matcher escape = ESCAPE.matcher(host.startsWith("[") ? host.replaceFirst(ZONE, "") : host);
-		if (escape.find()) {
-			throw invalid(text, "invalid URL escape " + GoText.quote(escape.group()));
+		requireEscapes(text, BAD_HOST_ESCAPE, host.startsWith("[") ? host.replaceFirst(ZONE, "") : host);
+		if (host.startsWith("[") && !NetUtil.isValidIpV6Address(host.substring(1, bracket))) {
+			throw invalid(text, "invalid IP-literal");
 		}
 		Matcher character = BAD_CHARACTER.matcher(host);
 		if (character.find()) {
 			throw invalid(text, "invalid character " + GoText.quote(character.group()) + " in host name");
+		}
+	}
+
+	private static void requireEscapes(String text, Pattern bad, String part) throws FlagException {
+		Matcher escape = bad.matcher(part);
+		if (escape.find()) {
+			throw invalid(text, "invalid URL escape " + GoText.quote(escape.group()));
 		}
 	}
 

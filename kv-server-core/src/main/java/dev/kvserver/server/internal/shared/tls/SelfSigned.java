@@ -24,21 +24,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-
 import dev.kvserver.api.internal.OwnerOnly;
-import dev.kvserver.api.internal.tls.ServerTrustManager;
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.support.crypto.Der;
-import dev.kvserver.server.internal.support.crypto.MemberTrustManager;
 import dev.kvserver.server.internal.support.crypto.PemKeys;
 import dev.kvserver.server.tls.TlsMaterial;
-import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsSource;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.util.NetUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -108,34 +99,6 @@ public final class SelfSigned implements TlsSource {
 		this.directory = directory;
 		this.hosts = Set.copyOf(hosts);
 		this.validity = validity;
-	}
-
-	/**
-	 * Creates the context for connections to other members of the cluster. Certificates
-	 * that members create themselves are not verified, as in etcd. Blocks to load the
-	 * keys and certificates.
-	 * @param tls the options of the peer port; with {@code null}, the member has no
-	 * certificate and trusts the authorities of the JVM
-	 * @return the context
-	 * @throws TlsException if the keys or certificates cannot be loaded
-	 */
-	public static SSLContext contextForMembers(@Nullable TlsOptions tls) {
-		KeyManager @Nullable [] keys = null;
-		TrustManagerFactory trust = null;
-		if (tls != null) {
-			TlsMaterial material = tls.source().load();
-			keys = material.clientKeys().getKeyManagers();
-			trust = (tls.source() instanceof SelfSigned) ? InsecureTrustManagerFactory.INSTANCE : material.trust();
-		}
-		try {
-			SSLContext context = SSLContext.getInstance("TLS");
-			TrustManager[] servers = ServerTrustManager.of((trust != null) ? trust.getTrustManagers() : null);
-			context.init(keys, MemberTrustManager.of(servers), null);
-			return context;
-		}
-		catch (GeneralSecurityException ex) {
-			throw new IllegalStateException("Each JDK supports TLS", ex);
-		}
 	}
 
 	@Override

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
 
+import dev.kvserver.server.internal.shared.tls.MemberTls;
 import dev.kvserver.server.internal.shared.tls.PemFiles;
-import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import dev.kvserver.server.internal.transport.PortLeakCheck;
 import dev.kvserver.server.tls.CapturedLog;
 import dev.kvserver.server.tls.ClientAuthentication;
@@ -212,8 +212,8 @@ class TlsChainTests {
 			.provider((side == Checked.CLIENT_OF_OPENSSL) ? TlsProvider.OPENSSL : TlsProvider.JDK)
 			.clientAuth(ClientAuthentication.REQUIRE)
 			.build();
-		SSLContext client = SelfSigned
-			.contextForMembers(TlsOptions.builder((side == Checked.SERVER) ? checking : checked).build());
+		SSLContext client = MemberTls
+			.context(TlsOptions.builder((side == Checked.SERVER) ? checking : checked).build());
 		CapturedLog unread = CapturedLog.ofRejections();
 		try (unread; OpenPort port = new OpenPort((options) -> options.tls(server))) {
 			boolean served = isServed(client, port);

@@ -19,6 +19,7 @@ import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.etcd.internal.log.LogOutputs;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.flags.FlagException;
+import dev.kvserver.server.internal.shared.tls.MemberTls;
 import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import dev.kvserver.server.tls.TlsOptions;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
@@ -89,7 +90,7 @@ class PeerTlsTests {
 	void memberWithoutACertificateVerifiesOthersWithItsAuthorities() throws Exception {
 		FlagValues plain = new FlagValues();
 		plain.set(EtcdFlag.PEER_TRUSTED_CA_FILE, certificate("server", "localhost", "cert.pem"));
-		SSLContext tls = SelfSigned.contextForMembers(TlsFlags.ofPeers(plain, this.directory));
+		SSLContext tls = MemberTls.context(TlsFlags.ofPeers(plain, this.directory));
 
 		try (KvServer other = new ServerProcess(this.flags, Map.of()).start()) {
 			int port = ((InetSocketAddress) other.peerAddresses().get(0)).getPort();

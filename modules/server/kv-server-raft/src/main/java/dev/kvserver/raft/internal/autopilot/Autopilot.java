@@ -22,6 +22,7 @@ import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.shared.backup.BackupDriver;
 import dev.kvserver.server.internal.shared.failure.MembershipException;
+import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.internal.shared.report.KvFormatStatus;
@@ -31,7 +32,6 @@ import dev.kvserver.server.internal.support.loop.LoopThread;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.internal.support.metrics.MetricRegistry;
-import dev.kvserver.server.internal.support.url.PeerUrls;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
@@ -420,10 +420,10 @@ public final class Autopilot implements AutoCloseable {
 			self.getVotersList().forEach((place) -> urls.addAll(place.getPeerUrlsList()));
 			if (withSpares) {
 				PeerOptions peers = requireNonNull(Autopilot.this.server.options().cluster().peers());
-				peers.initialMembers().values().forEach((each) -> urls.addAll(PeerUrls.parse(each)));
+				peers.initialMembers().values().forEach((each) -> urls.addAll(EtcdUrl.ofMember(each)));
 				requireNonNull(peers.autopilot()).spares()
 					.values()
-					.forEach((each) -> urls.addAll(PeerUrls.parse(each)));
+					.forEach((each) -> urls.addAll(EtcdUrl.ofMember(each)));
 			}
 			if (this.last != null) {
 				this.last.members().forEach((member) -> urls.addAll(member.getPeerURLsList()));

@@ -22,9 +22,9 @@ import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.FutureCompletion;
+import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
-import dev.kvserver.server.internal.support.url.PeerUrls;
 import org.slf4j.Logger;
 
 /**
@@ -77,7 +77,7 @@ final class MemberChanges {
 		InternalRaftRequest.Builder request = InternalRaftRequest.newBuilder();
 		return switch (step.action()) {
 			case ADD -> {
-				List<String> urls = PeerUrls.parse(member.getPeerURLsList());
+				List<String> urls = EtcdUrl.ofMember(member.getPeerURLsList());
 				long id = MemberIdentity.ofAddedMember(urls, Instant.now().getEpochSecond());
 				yield request.setMemberAdd(Member.newBuilder().setID(id).addAllPeerURLs(urls).setIsLearner(true))
 					.build();

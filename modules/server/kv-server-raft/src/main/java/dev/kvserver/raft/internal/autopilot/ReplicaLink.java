@@ -9,7 +9,7 @@ import dev.kvserver.client.internal.endpoint.HeapBuffers;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.raft.internal.peer.PeerCredentials;
 import dev.kvserver.server.internal.service.watch.grpc.ResponseParts;
-import dev.kvserver.server.internal.shared.tls.SelfSigned;
+import dev.kvserver.server.internal.shared.tls.MemberTls;
 import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -72,9 +72,9 @@ public final class ReplicaLink implements AutoCloseable {
 
 	private static ChannelCredentials credentials(URI url, @Nullable TlsOptions tls) {
 		return PeerCredentials.isSecure(url)
-				? NettySslContextChannelCredentials.create(new JdkSslContext(SelfSigned.contextForMembers(tls), true,
-						null, IdentityCipherSuiteFilter.INSTANCE_DEFAULTING_TO_SUPPORTED_CIPHERS, HTTP2,
-						ClientAuth.NONE, null, false))
+				? NettySslContextChannelCredentials.create(new JdkSslContext(MemberTls.context(tls), true, null,
+						IdentityCipherSuiteFilter.INSTANCE_DEFAULTING_TO_SUPPORTED_CIPHERS, HTTP2, ClientAuth.NONE,
+						null, false))
 				: InsecureChannelCredentials.create();
 	}
 

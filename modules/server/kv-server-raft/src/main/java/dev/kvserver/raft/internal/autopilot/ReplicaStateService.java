@@ -16,7 +16,7 @@ import dev.kvserver.raft.internal.RaftConsensus;
 import dev.kvserver.raft.internal.files.MemberProgress;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
-import dev.kvserver.server.internal.support.url.PeerUrls;
+import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import dev.kvserver.server.options.KvServerOptions;
 
 import static java.util.Objects.requireNonNull;
@@ -73,7 +73,7 @@ final class ReplicaStateService extends ReplicaGrpc.ReplicaImplBase {
 	}
 
 	private static Place place(String name, List<String> urls) {
-		return Place.newBuilder().setName(name).addAllPeerUrls(PeerUrls.parse(urls)).build();
+		return Place.newBuilder().setName(name).addAllPeerUrls(EtcdUrl.ofMember(urls)).build();
 	}
 
 	ReplicaCalls calls() {

@@ -19,7 +19,7 @@ import com.google.protobuf.util.JsonFormat;
 import dev.kvserver.server.internal.shared.failure.JvmShutdown;
 import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.internal.shared.flags.HostNames;
-import dev.kvserver.server.internal.shared.tls.SelfSigned;
+import dev.kvserver.server.internal.shared.tls.MemberTls;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
@@ -73,7 +73,7 @@ public final class ClusterBootstrap {
 		this.name = server.name();
 		this.options = server.cluster();
 		this.timeout = TIMEOUT.plus(this.options.electionTimeout());
-		this.sockets = SelfSigned.contextForMembers(this.options.port().tls()).getSocketFactory();
+		this.sockets = MemberTls.context(this.options.port().tls()).getSocketFactory();
 	}
 
 	/**

@@ -13,7 +13,7 @@ import javax.net.ssl.SSLSocket;
 
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.shared.flags.EtcdUrl;
-import dev.kvserver.server.internal.shared.tls.SelfSigned;
+import dev.kvserver.server.internal.shared.tls.MemberTls;
 import dev.kvserver.server.internal.support.tls.ClientCertificates;
 import dev.kvserver.server.tls.TlsOptions;
 import org.jspecify.annotations.Nullable;
@@ -38,13 +38,13 @@ public final class PeerCredentials {
 	 */
 	PeerCredentials(@Nullable TlsOptions tls) {
 		this.tls = tls;
-		this.context = SelfSigned.contextForMembers(tls);
+		this.context = MemberTls.context(tls);
 	}
 
 	/** Loads keys and certificates again, for later connections. Blocks. */
 	void reload() {
 		try {
-			this.context = SelfSigned.contextForMembers(this.tls);
+			this.context = MemberTls.context(this.tls);
 		}
 		catch (TlsException ex) {
 			logger.warn("The previous certificate is kept for connections to other members", ex);

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.internal.shared.tls.SelfSigned;
+import dev.kvserver.server.internal.shared.tls.MemberTls;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
@@ -134,7 +134,7 @@ class KeyUsageTests {
 
 	private boolean memberConnects(KvServer server, X509Bundle own) throws Exception {
 		int port = ((InetSocketAddress) server.peerAddresses().get(0)).getPort();
-		SSLContext context = SelfSigned.contextForMembers(tls(own).build());
+		SSLContext context = MemberTls.context(tls(own).build());
 		try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket("localhost", port)) {
 			SSLParameters parameters = socket.getSSLParameters();
 			parameters.setEndpointIdentificationAlgorithm("HTTPS");

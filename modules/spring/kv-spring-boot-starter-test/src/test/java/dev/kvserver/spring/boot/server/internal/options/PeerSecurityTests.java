@@ -17,7 +17,7 @@ import javax.net.ssl.TrustManager;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.tls.ClusterSecret;
-import dev.kvserver.server.internal.shared.tls.SelfSigned;
+import dev.kvserver.server.internal.shared.tls.MemberTls;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortOptions;
@@ -108,7 +108,7 @@ class PeerSecurityTests {
 		this.server.withPropertyValues("kv.cluster.listen-addresses=http://127.0.0.1:0", "kv.cluster.secret=" + SECRET)
 			.run((context) -> {
 				TlsOptions member = ClusterSecret.of(SECRET).options(false);
-				assertThat(isAccepted(context, SelfSigned.contextForMembers(member).getSocketFactory())).isTrue();
+				assertThat(isAccepted(context, MemberTls.context(member).getSocketFactory())).isTrue();
 				assertThat(isAccepted(context, SocketFactory.getDefault())).isFalse();
 				assertThat(output).contains("(mutual tls by secret)").doesNotContain(SECRET);
 			});
