@@ -9,6 +9,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.Text;
+
 /**
  * Converts between {@link ByteString} and arrays, without copying if possible. Both sides
  * treat the bytes as immutable.
@@ -43,22 +45,12 @@ public final class Bytes {
 	}
 
 	/**
-	 * Returns a readable form for messages and logs. Bytes other than printable ASCII are
-	 * shown as {@code \xNN}.
+	 * Returns a readable form for messages and logs.
 	 * @param bytes the content
 	 * @return the text
 	 */
 	public static String toText(byte[] bytes) {
-		StringBuilder text = new StringBuilder(bytes.length);
-		for (byte b : bytes) {
-			if (b >= 0x20 && b < 0x7f) {
-				text.append((char) b);
-			}
-			else {
-				text.append(String.format("\\x%02x", b & 0xff));
-			}
-		}
-		return text.toString();
+		return Text.quote(wrap(bytes), "");
 	}
 
 	/** Captures a byte string's backing array if the string spans the whole array. */
