@@ -209,7 +209,7 @@
 						<!-- They do not use Spring Boot. -->
 						<exclude>**/BucketTests.java</exclude>
 						<exclude>**/KvListenerMethodTests.java</exclude>
-						<exclude>**/ShedLockProviderTests.java</exclude>
+						<exclude>**/ShedLock*Tests.java</exclude>
 					</excludes>
 					<classpathDependencyExcludes>dev.kvserver:kv-spring-config</classpathDependencyExcludes>
 				</configuration>

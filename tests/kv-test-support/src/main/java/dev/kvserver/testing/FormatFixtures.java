@@ -24,9 +24,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * The frozen samples of all formats. Each level that this build supports needs all of
- * them. {@code -Dkv.fixtures.create=true} creates those that are missing, and never
- * replaces one.
+ * The frozen samples of all formats. Each level that was ever released needs all of them,
+ * since stored data opens in every later release. {@code -Dkv.fixtures.create=true}
+ * creates those that are missing, and never replaces one.
  */
 public final class FormatFixtures {
 
@@ -143,7 +143,9 @@ public final class FormatFixtures {
 		while (!Files.exists(root.resolve(MODULE))) {
 			root = requireNonNull(root.getParent(), MODULE);
 		}
-		for (int level = Build.CURRENT.minLevel(); level <= Build.CURRENT.maxLevel(); level++) {
+		assertTrue(Build.CURRENT.supports(Build.FIRST_LEVEL),
+				"Every release reads the data of all earlier ones." + ADVICE);
+		for (int level = Build.FIRST_LEVEL; level <= Build.CURRENT.maxLevel(); level++) {
 			Path directory = root.resolve(MODULE + "/src/test/resources/formats/level-" + level);
 			Path file = directory.resolve(name);
 			if (!Files.exists(file)) {

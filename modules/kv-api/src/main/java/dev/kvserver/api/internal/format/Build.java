@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * before it.
  *
  * @param version the Maven version, for display only
- * @param minLevel the lowest level that it reads and writes
+ * @param minLevel the lowest level that it reads and writes; every release has the first
+ * level here
  * @param defaultLevel the highest level that it activates
  * @param maxLevel the highest level that it reads and writes
  */
