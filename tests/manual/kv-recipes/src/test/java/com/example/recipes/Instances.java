@@ -18,7 +18,8 @@ final class Instances {
 		return new SpringApplicationBuilder(Application.class, recipe)
 			.properties("spring.config.name=" + configuration, "spring.application.name=recipe",
 					"server.address=127.0.0.1", "server.port=0", "kv.server.mode=external",
-					"kv.client.endpoints=" + server.endpoint(), "kv.client.request-timeout=60s")
+					"kv.client.endpoints=" + server.endpoint(), "kv.client.request-timeout=60s",
+					"kv.rate-limit.secret=of the test")
 			.properties(properties)
 			.run();
 	}

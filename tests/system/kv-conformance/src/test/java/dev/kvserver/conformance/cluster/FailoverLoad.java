@@ -181,7 +181,9 @@ final class FailoverLoad implements AutoCloseable {
 	}
 
 	private static Bucket bucket(KvClient client) {
-		return new KvProxyManager(client, new KvRateLimitProperties()).getProxy("a", () -> LIMIT);
+		KvRateLimitProperties properties = new KvRateLimitProperties();
+		properties.setSecret("of the test");
+		return new KvProxyManager(client, properties).getProxy("a", () -> LIMIT);
 	}
 
 	private static KvCounter counter(KvClient client) {

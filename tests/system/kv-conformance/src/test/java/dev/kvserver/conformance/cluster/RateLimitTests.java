@@ -162,7 +162,9 @@ class RateLimitTests {
 	}
 
 	private static ProxyManager<String> buckets(KvClient client) {
-		return new KvProxyManager(client, new KvRateLimitProperties());
+		KvRateLimitProperties properties = new KvRateLimitProperties();
+		properties.setSecret("of the test");
+		return new KvProxyManager(client, properties);
 	}
 
 	private KvClient connect(List<String> endpoints, Duration timeout) {

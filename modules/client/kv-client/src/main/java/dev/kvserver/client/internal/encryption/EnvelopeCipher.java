@@ -82,8 +82,13 @@ final class EnvelopeCipher {
 	 * fingerprint never reveals a wrapping key.
 	 */
 	List<String> fingerprints() {
+		return derive("fingerprint");
+	}
+
+	/** Returns 128 bits for each secret. The purpose must be shorter than a header. */
+	List<String> derive(String purpose) {
 		return this.masterKeys.stream()
-			.map((key) -> hmac(key).doFinal("fingerprint".getBytes(StandardCharsets.UTF_8)))
+			.map((key) -> hmac(key).doFinal(purpose.getBytes(StandardCharsets.UTF_8)))
 			.map((hash) -> HexFormat.of().formatHex(hash, 0, TAG_BYTES))
 			.toList();
 	}

@@ -94,6 +94,14 @@ public final class ValueEncryption {
 	}
 
 	/**
+	 * Returns a secret for the names of rate limits, and those that the previous secrets
+	 * give. None of them reveals the secret that it comes from.
+	 */
+	public List<String> rateLimitSecrets() {
+		return cipher().derive("rate limits");
+	}
+
+	/**
 	 * Returns the fingerprints to record in the store: all except the {@link #setLeftover
 	 * leftovers}.
 	 */

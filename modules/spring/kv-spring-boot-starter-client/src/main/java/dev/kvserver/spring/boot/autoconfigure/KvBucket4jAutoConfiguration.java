@@ -2,17 +2,18 @@ package dev.kvserver.spring.boot.autoconfigure;
 
 import java.util.stream.Stream;
 
-import io.github.bucket4j.distributed.proxy.AbstractProxyManagerBuilder;
-import io.github.bucket4j.distributed.proxy.AsyncProxyManager;
-import io.github.bucket4j.distributed.proxy.ProxyManager;
-
 import dev.kvserver.client.KvClient;
 import dev.kvserver.spring.boot.internal.ratelimit.KvProxyManager;
 import dev.kvserver.spring.boot.internal.sharing.ConditionalOnMissingOrWrappingBean;
+import dev.kvserver.spring.boot.internal.sharing.DeclaredBeans;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
-
+import io.github.bucket4j.distributed.proxy.AbstractProxyManagerBuilder;
+import io.github.bucket4j.distributed.proxy.AsyncProxyManager;
+import io.github.bucket4j.distributed.proxy.ProxyManager;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -66,9 +67,24 @@ public final class KvBucket4jAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean(name = "kvRateLimitFeature")
 	static SharedFeature kvRateLimitFeature() {
-		return new SharedFeature(KvProxyManager.FEATURE,
-				(beans) -> Stream.of(ProxyManager.class, AsyncProxyManager.class, AbstractProxyManagerBuilder.class)
-					.anyMatch((type) -> beans.isAutoConfigured(type) && beans.injects(type)));
+		return new SharedFeature(KvProxyManager.FEATURE, KvBucket4jAutoConfiguration::isUsed);
+	}
+
+	/** Reports a missing secret at startup, instead of for the first request. */
+	@Bean
+	@ConditionalOnMissingBean(name = "kvRateLimitSecretCheck")
+	SmartInitializingSingleton kvRateLimitSecretCheck(KvClient client, KvRateLimitProperties properties,
+			ConfigurableListableBeanFactory beans) {
+		return () -> {
+			if (isUsed(new DeclaredBeans(beans))) {
+				new KvProxyManager(client, properties).requireSecret();
+			}
+		};
+	}
+
+	private static boolean isUsed(DeclaredBeans beans) {
+		return Stream.of(ProxyManager.class, AsyncProxyManager.class, AbstractProxyManagerBuilder.class)
+			.anyMatch((type) -> beans.isAutoConfigured(type) && beans.injects(type));
 	}
 
 }

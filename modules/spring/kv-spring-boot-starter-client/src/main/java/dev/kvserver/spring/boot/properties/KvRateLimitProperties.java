@@ -25,7 +25,8 @@ public class KvRateLimitProperties implements KvPropertyGroup {
 
 	/**
 	 * Random text that is hashed with the name of each bucket, so that nobody can test
-	 * guessed names or choose their slots. Changing this value resets the buckets.
+	 * guessed names or choose their slots. Changing this value resets the buckets. When
+	 * not set, it is derived from 'kv.encryption.secret'.
 	 */
 	private @Nullable String secret;
 

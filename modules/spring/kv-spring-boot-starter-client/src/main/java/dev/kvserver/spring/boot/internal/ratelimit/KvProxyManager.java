@@ -1,27 +1,16 @@
 package dev.kvserver.spring.boot.internal.ratelimit;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
-import io.github.bucket4j.distributed.ExpirationAfterWriteStrategy;
-import io.github.bucket4j.distributed.proxy.AbstractProxyManager;
-import io.github.bucket4j.distributed.proxy.AbstractProxyManagerBuilder;
-import io.github.bucket4j.distributed.proxy.ClientSideConfig;
-import io.github.bucket4j.distributed.remote.CommandResult;
-import io.github.bucket4j.distributed.remote.MutableBucketEntry;
-import io.github.bucket4j.distributed.remote.Request;
-import io.github.bucket4j.distributed.versioning.BackwardCompatibilityException;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.KvClient;
@@ -37,7 +26,19 @@ import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.runtime.FeatureRegistry;
 import dev.kvserver.client.internal.update.Change;
 import dev.kvserver.client.internal.update.KeyUpdates;
+import dev.kvserver.spring.boot.internal.ratelimit.BucketPlaces.Place;
 import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
+import io.github.bucket4j.distributed.ExpirationAfterWriteStrategy;
+import io.github.bucket4j.distributed.proxy.AbstractProxyManager;
+import io.github.bucket4j.distributed.proxy.AbstractProxyManagerBuilder;
+import io.github.bucket4j.distributed.proxy.ClientSideConfig;
+import io.github.bucket4j.distributed.remote.CommandResult;
+import io.github.bucket4j.distributed.remote.MutableBucketEntry;
+import io.github.bucket4j.distributed.remote.Request;
+import io.github.bucket4j.distributed.versioning.BackwardCompatibilityException;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -69,7 +70,7 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 
 	private final int slots;
 
-	private final String secret;
+	private final BucketPlaces places;
 
 	/**
 	 * The timeout for a whole command; {@code null} if only its requests have a timeout.
@@ -95,10 +96,15 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 		this.prefix = properties.getPrefix();
 		this.budget = SingletonSupplier.of(() -> parts.budgets().get(BudgetKind.RATE_LIMITS, this.prefix));
 		this.slots = properties.getSlots();
-		this.secret = Objects.requireNonNullElse(properties.getSecret(), "").strip();
+		this.places = new BucketPlaces(properties, parts.encryption(), parts.reader());
 		this.timeout = config.getRequestTimeoutNanos()
 			.map((nanos) -> new RequestTimeout(Duration.ofNanos(nanos), false))
 			.orElse(null);
+	}
+
+	/** Fails unless there is a secret for the names. Makes no request. */
+	public void requireSecret() {
+		this.places.current("");
 	}
 
 	@Override
@@ -119,8 +125,48 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 	@Override
 	protected <T> CompletableFuture<CommandResult<T>> executeAsync(String key, Request<T> request) {
 		this.features.use(FEATURE);
-		ByteString id = hash(key);
-		return update(id, (slot, now) -> apply(request, id, slot, now));
+		Place place = this.places.current(key);
+		Supplier<CompletableFuture<CommandResult<T>>> command = () -> update(place,
+				(slot, now) -> apply(request, place.id(), slot, now));
+		List<Place> earlier = this.places.earlier(key);
+		if (earlier.isEmpty()) {
+			return command.get();
+		}
+		CompletableFuture<Boolean> moved = CompletableFuture.completedFuture(false);
+		for (Place from : earlier) {
+			moved = moved.thenCompose((before) -> move(from, place));
+		}
+		CompletableFuture<CommandResult<T>> result = new CompletableFuture<>();
+		Futures.onDone(moved.thenCompose((done) -> result.isDone() ? result : cancelledWith(result, command.get())),
+				(value, failure) -> Futures.complete(result, value, failure));
+		return result;
+	}
+
+	private static <R> CompletableFuture<R> cancelledWith(CompletableFuture<?> caller, CompletableFuture<R> work) {
+		Futures.onDone(caller, (value, failure) -> work.cancel(false));
+		return work;
+	}
+
+	/**
+	 * Moves a bucket, unless the target has one. Instances that still use the earlier
+	 * place then keep their own bucket there.
+	 */
+	private CompletableFuture<Boolean> move(Place from, Place to) {
+		return update(from, (slot, now) -> Change.none(Optional.ofNullable(slot.get(from.id()))))
+			.thenCompose((found) -> found.map((bucket) -> insert(to, bucket))
+				.orElseGet(() -> CompletableFuture.completedFuture(false)))
+			.thenCompose((inserted) -> inserted ? remove(from) : CompletableFuture.completedFuture(false));
+	}
+
+	private CompletableFuture<Boolean> insert(Place place, Slot.StoredBucket bucket) {
+		return update(place, (slot, now) -> {
+			if (slot.get(place.id()) != null) {
+				return Change.none(false);
+			}
+			slot.put(place.id(), bucket);
+			makeRoom(slot, place.id(), TimeUnit.MILLISECONDS.toNanos(now));
+			return slot.toChange(now, true);
+		});
 	}
 
 	@Override
@@ -130,9 +176,14 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 
 	@Override
 	protected CompletableFuture<Void> removeAsync(String key) {
-		ByteString id = hash(key);
 		return CompletableFuture
-			.allOf(update(id, (slot, now) -> slot.remove(id) ? slot.toChange(now, true) : Change.none(false)));
+			.allOf(Stream.concat(Stream.of(this.places.current(key)), this.places.earlier(key).stream())
+				.map(this::remove)
+				.toArray(CompletableFuture<?>[]::new));
+	}
+
+	private CompletableFuture<Boolean> remove(Place place) {
+		return update(place, (slot, now) -> slot.remove(place.id()) ? slot.toChange(now, true) : Change.none(false));
 	}
 
 	private <T> Change<CommandResult<T>> apply(Request<T> request, ByteString id, Slot slot, long now) {
@@ -197,10 +248,8 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 		}
 	}
 
-	private <R> CompletableFuture<R> update(ByteString id, BiFunction<Slot, Long, Change<R>> function) {
-		ByteString key = ByteString
-			.copyFromUtf8(this.prefix + Math.floorMod(id.asReadOnlyByteBuffer().getLong(), this.slots));
-		CompletableFuture<R> update = this.updates.submit(key, this.scheduler.requestTimeout(), (entry) -> {
+	private <R> CompletableFuture<R> update(Place place, BiFunction<Slot, Long, Change<R>> function) {
+		CompletableFuture<R> update = this.updates.submit(place.key(), this.scheduler.requestTimeout(), (entry) -> {
 			long now = this.scheduler.timer().now().toEpochMilli();
 			return function.apply(decode(entry, now), now);
 		});
@@ -230,11 +279,6 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 							+ "another use, change 'kv.rate-limit.prefix'");
 		}
 		return new Slot();
-	}
-
-	private ByteString hash(String key) {
-		byte[] text = (this.secret + '\0' + key).getBytes(StandardCharsets.UTF_8);
-		return ByteString.copyFrom(Hashing.sha256().hashBytes(text).asBytes(), 0, Slot.ID_BYTES);
 	}
 
 	private void warn(Object kind, String message) {

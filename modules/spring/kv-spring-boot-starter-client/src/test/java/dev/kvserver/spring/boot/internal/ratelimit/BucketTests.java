@@ -82,7 +82,7 @@ class BucketTests {
 
 	private final KvClient client = instance(this.server.store(), Duration.ZERO);
 
-	private final ProxyManager<String> buckets = new KvProxyManager(this.client, new KvRateLimitProperties());
+	private final ProxyManager<String> buckets = new KvProxyManager(this.client, withoutSecret());
 
 	@AfterEach
 	void close() {
@@ -143,13 +143,19 @@ class BucketTests {
 	}
 
 	private static KvProxyManager.Builder builder(KvClient client, int slots) {
-		KvRateLimitProperties properties = new KvRateLimitProperties();
+		KvRateLimitProperties properties = withoutSecret();
 		properties.setSlots(slots);
 		return new KvProxyManager.Builder(client, properties);
 	}
 
 	private static Bucket bucket(ProxyManager<String> manager, String name) {
 		return manager.getProxy(name, () -> TEN);
+	}
+
+	private static KvRateLimitProperties withoutSecret() {
+		KvRateLimitProperties properties = new KvRateLimitProperties();
+		properties.setSecret("");
+		return properties;
 	}
 
 	private KvClient instance(KvStore store, Duration skew) {
@@ -161,6 +167,7 @@ class BucketTests {
 	@Test
 	void beanKeepsItsBucketsInTheStore() {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(KvBucket4jAutoConfiguration.class))
+			.withPropertyValues("kv.rate-limit.secret=")
 			.withBean(KvClient.class, () -> instance(this.server.store(), Duration.ZERO))
 			.run((context) -> assertThat(bucket(context.getBean(KvProxyManager.class), "a").tryConsume(3)).isTrue());
 		assertThat(bucket(this.buckets, "a").getAvailableTokens()).isEqualTo(7);
@@ -359,7 +366,7 @@ class BucketTests {
 	@Test
 	void builderBeanHasThePropertiesAndTheTimeout() {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(KvBucket4jAutoConfiguration.class))
-			.withPropertyValues("kv.rate-limit.prefix=own/")
+			.withPropertyValues("kv.rate-limit.secret=", "kv.rate-limit.prefix=own/")
 			.withBean(KvClient.class,
 					() -> instance(new LateResponses(this.client.store(), new CompletableFuture<>()), Duration.ZERO))
 			.run((context) -> {
@@ -394,7 +401,7 @@ class BucketTests {
 
 	@Test
 	void secretChangesTheSlot() {
-		KvRateLimitProperties properties = new KvRateLimitProperties();
+		KvRateLimitProperties properties = withoutSecret();
 		properties.setSecret("another");
 		assertThat(bucket(this.buckets, "a").tryConsume(10)).isTrue();
 		assertThat(bucket(new KvProxyManager(this.client, properties), "a").tryConsume(10)).isTrue();
@@ -494,7 +501,7 @@ class BucketTests {
 		Instant now = this.clock.now();
 		try (KvClient frozen = instance(this.client.store(),
 				Duration.between(now, Instant.parse("2030-01-01T00:00:00Z")))) {
-			Bucket bucket = bucket(new KvProxyManager(frozen, new KvRateLimitProperties()), "a");
+			Bucket bucket = bucket(new KvProxyManager(frozen, withoutSecret()), "a");
 			assertThat(bucket.tryConsume(3)).isTrue();
 			FormatFixtures.checkKeys("rate-limit", frozen.store(),
 					(entry) -> FormatFixtures.text(entry.getKey(), entry.getValue()),
