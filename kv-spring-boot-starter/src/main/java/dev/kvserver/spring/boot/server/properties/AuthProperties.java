@@ -28,7 +28,7 @@ public class AuthProperties {
 	 * Whether clients have to authenticate, either as a declared user or as a user that
 	 * root has added. If authentication was enabled through this property, 'false'
 	 * disables it again. When not set, clients can enable and disable authentication, as
-	 * in etcd.
+	 * in etcd. In an application with Spring Security, 'false' admits all clients.
 	 */
 	private @Nullable Boolean enabled;
 

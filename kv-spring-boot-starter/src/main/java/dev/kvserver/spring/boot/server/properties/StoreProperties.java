@@ -11,8 +11,8 @@ import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
+import dev.kvserver.spring.boot.internal.support.PathProperty;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.convert.DurationUnit;
@@ -46,10 +46,10 @@ public class StoreProperties {
 	private @Nullable String name;
 
 	/**
-	 * Data directory (etcd: --data-dir). Created if it does not exist. Only one server
-	 * can use it at a time. On Kubernetes, it defaults to a directory in /var/lib/kv if a
-	 * volume is mounted there. An empty value keeps the data in memory, even on
-	 * Kubernetes. A directory requires 'kv-spring-boot-starter-rocksdb'.
+	 * Data directory, as a path or a 'file:' URL (etcd: --data-dir). Created if it does
+	 * not exist. Only one server can use it at a time. On Kubernetes, it defaults to a
+	 * directory in /var/lib/kv if a volume is mounted there. An empty value rules out
+	 * that default. A directory requires 'kv-spring-boot-starter-rocksdb'.
 	 */
 	private @Nullable String dataDir;
 
@@ -257,13 +257,17 @@ public class StoreProperties {
 			throw new InvalidConfigurationPropertyValueException("kv.server.store.data-dir", null,
 					"It is required when 'kv.server.store.type' is 'rocksdb'.");
 		}
-		return mapper.set("data-dir", this.dataDir, (options, path) -> options.dataDirectory(Path.of(path)))
-			.set("wal-dir", this.walDir, (options, path) -> options.walDirectory(Path.of(path)))
+		return mapper
+			.set("data-dir", this.dataDir,
+					(options, path) -> options.dataDirectory(PathProperty.parseStoreDirectory(path)))
+			.set("wal-dir", this.walDir,
+					(options, path) -> options.walDirectory(PathProperty.parseStoreDirectory(path)))
 			.set("jdbc.copy-dir", (database != null) ? this.jdbc.getCopyDir() : null,
-					(options, path) -> options.copyDirectory(Path.of(path)))
+					(options, path) -> options.copyDirectory(PathProperty.parse(path)))
 			.set("jdbc.key-quota", (database != null) ? this.jdbc.getKeyQuota() : null,
 					(options, size) -> options.keyQuotaBytes(size.toBytes()))
-			.set("restore-from", this.restoreFrom, (options, path) -> options.restore(RestoreOptions.of(Path.of(path))))
+			.set("restore-from", this.restoreFrom,
+					(options, path) -> options.restore(RestoreOptions.of(PathProperty.parse(path))))
 			.set("restore-bump-revision", this.restoreBumpRevision, this::bumpRevision)
 			.get()
 			.build();

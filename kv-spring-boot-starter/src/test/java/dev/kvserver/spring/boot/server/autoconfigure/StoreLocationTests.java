@@ -1,5 +1,6 @@
 package dev.kvserver.spring.boot.server.autoconfigure;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -10,11 +11,19 @@ import java.util.List;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.spring.boot.internal.support.PathProperty;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -43,6 +52,67 @@ class StoreLocationTests {
 					deployed.withPropertyValues("kv.server.store.type=auto"),
 					deployed.withPropertyValues(DATA_DIR + this.directory))) {
 				each.run((context) -> assertThat(context).hasNotFailed());
+			}
+		}
+	}
+
+	@Test
+	void eachPathCanBeAFileUrl() {
+		Path data = this.directory.resolve("my data");
+		Path wal = this.directory.resolve("wal");
+		Path snapshot = this.directory.resolve("snapshot.db");
+		ApplicationContextRunner plain = this.runner.withPropertyValues(DATA_DIR + data,
+				"kv.server.store.wal-dir=" + wal);
+		write(plain);
+		plain.run((context) -> context.getBean(KvServer.class).saveSnapshot(snapshot));
+		assertHasData(this.runner.withPropertyValues(DATA_DIR + data.toUri(), "kv.server.store.wal-dir=file:" + wal));
+		assertHasData(this.runner.withPropertyValues(DATA_DIR + "file:" + this.directory.resolve("restored"),
+				"kv.server.store.restore-from=" + snapshot.toUri()));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "file:/data, /data", "file:///data, /data", "FILE://localhost/a%20b, /a b", "file:data, data",
+			"file:/100%, /100%", "' /data ', /data", "/a%20b, /a%20b" })
+	void valueNamesItsPath(String value, String path) {
+		assertThat(PathProperty.parse(value)).isEqualTo(Path.of(path));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "s3://bucket/data", "classpath:data", "optional:file:/data", "file://host/data", "file:",
+			"${NO_SUCH_VARIABLE}" })
+	void otherSchemesAreRefused(String value) {
+		assertFails(this.runner.withPropertyValues(DATA_DIR + value), "kv.server.store.data-dir");
+	}
+
+	@Test
+	@DisabledOnOs(OS.WINDOWS)
+	void colonMayBePartOfAName() {
+		for (String name : List.of("backup-10:30.db", "./data:1", "/data/s3:/x")) {
+			assertThat(PathProperty.parse(name)).isEqualTo(Path.of(name));
+		}
+	}
+
+	/** A relative folder lies in the working directory, which a test cannot change. */
+	@Test
+	@DisabledOnOs(OS.WINDOWS)
+	void storeInAFolderNamedLikeTheUrlIsNotReplaced() throws IOException {
+		Path meant = this.directory.resolve("data");
+		Path literal = Path.of("file:" + meant).toAbsolutePath();
+		try {
+			write(this.runner.withPropertyValues(DATA_DIR + literal));
+			ApplicationContextRunner url = this.runner.withPropertyValues(DATA_DIR + "file:" + meant);
+			assertFails(url, "The data is in the folder '" + literal + "'", "move", "to '" + meant + "'");
+			assertThat(meant).doesNotExist();
+			FileSystemUtils.copyRecursively(literal, meant);
+			FileSystemUtils.deleteRecursively(literal);
+			assertHasData(url);
+		}
+		finally {
+			FileSystemUtils.deleteRecursively(literal);
+			// Another build may use the parents at the same time, so stop at one in use.
+			File parent = literal.toFile().getParentFile();
+			while (parent.delete()) {
+				parent = parent.getParentFile();
 			}
 		}
 	}
