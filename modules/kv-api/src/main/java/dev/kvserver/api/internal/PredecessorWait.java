@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import com.google.protobuf.ByteString;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvStore.Watch;
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
@@ -40,7 +43,12 @@ public final class PredecessorWait {
 
 	private final ByteString prefix;
 
-	private final TxnRequest readOlder;
+	private final Compare ownKeyExists;
+
+	private final @Nullable Predicate<KeyValue> blocks;
+
+	/** Replaced by a read without a limit once keys that do not block have filled it. */
+	private volatile RangeRequest older;
 
 	private final int permits;
 
@@ -49,7 +57,8 @@ public final class PredecessorWait {
 	private volatile @Nullable Deletion awaited;
 
 	/**
-	 * Creates an instance without sending a request.
+	 * Creates an instance that waits for all keys with the prefix, as etcd does. Sends no
+	 * request.
 	 * @param reads runs a read-only transaction
 	 * @param watches watches the store
 	 * @param prefix the prefix of the keys to wait for
@@ -60,15 +69,25 @@ public final class PredecessorWait {
 	public PredecessorWait(Function<TxnRequest, CompletableFuture<TxnResponse>> reads,
 			BiFunction<WatchCreateRequest, KvStore.WatchListener, KvStore.Watch> watches, ByteString prefix,
 			ByteString key, long createRevision, int permits) {
+		this(reads, watches, prefix, key, createRevision, permits, null);
+	}
+
+	/**
+	 * Creates an instance that waits only for some keys with the prefix.
+	 * @param blocks selects these keys, and is given their values; {@code null} for all
+	 */
+	public PredecessorWait(Function<TxnRequest, CompletableFuture<TxnResponse>> reads,
+			BiFunction<WatchCreateRequest, KvStore.WatchListener, KvStore.Watch> watches, ByteString prefix,
+			ByteString key, long createRevision, int permits, @Nullable Predicate<KeyValue> blocks) {
 		this.permits = permits;
 		this.reads = reads;
 		this.watches = watches;
 		this.prefix = prefix;
-		RequestOp older = Requests.op(LockKeys.newestBefore(prefix, createRevision, permits));
-		this.readOlder = TxnRequest.newBuilder()
-			.addCompare(Requests.createdAt(key, createRevision))
-			.addSuccess(older)
-			.addFailure(older)
+		this.blocks = blocks;
+		this.ownKeyExists = Requests.createdAt(key, createRevision);
+		this.older = LockKeys.newestBefore(prefix, createRevision, permits)
+			.toBuilder()
+			.setKeysOnly(blocks == null)
 			.build();
 	}
 
@@ -99,7 +118,10 @@ public final class PredecessorWait {
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	private void findOlder() {
 		if (!this.done.isDone()) {
-			this.reads.apply(this.readOlder).whenComplete(this::found);
+			RequestOp read = Requests.op(this.older);
+			this.reads
+				.apply(TxnRequest.newBuilder().addCompare(this.ownKeyExists).addSuccess(read).addFailure(read).build())
+				.whenComplete(this::found);
 		}
 	}
 
@@ -108,8 +130,14 @@ public final class PredecessorWait {
 			this.done.completeExceptionally((failure != null) ? failure : EtcdError.STOPPED.exception());
 			return;
 		}
-		List<KeyValue> older = read.getResponses(0).getResponseRange().getKvsList();
-		if (older.size() < this.permits) {
+		List<KeyValue> found = read.getResponses(0).getResponseRange().getKvsList();
+		List<KeyValue> older = (this.blocks != null) ? found.stream().filter(this.blocks).limit(this.permits).toList()
+				: found;
+		if (older.size() < this.permits && found.size() == this.older.getLimit() && !found.isEmpty()) {
+			this.older = this.older.toBuilder().clearLimit().build();
+			findOlder();
+		}
+		else if (older.size() < this.permits) {
 			this.done.complete(read);
 		}
 		else {

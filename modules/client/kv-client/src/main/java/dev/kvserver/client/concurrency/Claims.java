@@ -3,7 +3,6 @@ package dev.kvserver.client.concurrency;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.client.internal.read.StoreReader;
 
@@ -15,13 +14,14 @@ final class Claims {
 
 	/**
 	 * Reads all keys that a new request would wait for, the oldest first.
-	 * @param key the prefix of the keys, without the slash
+	 * @param spec the request
 	 * @param identity extracts the identity from a key's value
 	 */
-	static List<KvClaim> read(StoreReader reader, String key, UnaryOperator<String> identity) {
-		return reader.range(LockKeys.oldest(LockKeys.prefix(Keys.of(key))).toBuilder().clearLimit().build())
+	static List<KvClaim> read(StoreReader reader, LockSpec spec, UnaryOperator<String> identity) {
+		return reader.range(LockKeys.oldest(spec.queuePrefix()).toBuilder().clearLimit().build())
 			.getKvsList()
 			.stream()
+			.filter(spec::waitsFor)
 			.map((claim) -> new KvClaim(identity.apply(claim.getValue().toStringUtf8()), claim.getCreateRevision()))
 			.toList();
 	}

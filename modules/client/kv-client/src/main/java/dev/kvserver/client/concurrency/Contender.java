@@ -32,10 +32,10 @@ import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.Compare;
-import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.proto.mvccpb.KeyValue;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
@@ -348,7 +348,7 @@ final class Contender {
 				retry(error, this::attempt);
 			}
 			else {
-				enter(session, !isExpired());
+				enter(session, isExpired() ? Entry.LOOK : firstEntry());
 			}
 		});
 	}
@@ -359,54 +359,56 @@ final class Contender {
 		return this.outcome.isDone();
 	}
 
+	private Entry firstEntry() {
+		return (this.spec.kind() == LockSpec.Kind.PERMIT) ? Entry.QUEUE_IF_SAME_PERMITS : Entry.QUEUE;
+	}
+
 	/**
-	 * Creates this contender's key. If {@code queues} is {@code false}, the key is only
-	 * created if no other key blocks it.
+	 * Creates this contender's key if the lock is vacant. Otherwise, the same transaction
+	 * reads the other keys, which may all belong to locks with longer names.
 	 */
-	private void enter(Session session, boolean queues) {
+	private void enter(Session session, Entry entry) {
 		ByteString key = LockKeys.key(this.spec.ownPrefix(), session.id());
 		RequestOp put = Requests.putOp(key, this.spec.value(), session.id());
-		List<RequestOp> queue = queues ? List.of(put) : List.of();
-		boolean counts = this.spec.kind() == LockSpec.Kind.PERMIT;
 		TxnRequest enter = TxnRequest.newBuilder()
-			.addCompare(LockKeys.none(this.spec.awaitedPrefix()))
+			.addAllCompare(this.spec.vacancy())
 			.addSuccess(put)
-			.addAllFailure(counts ? countAndCheckPermits(queue) : queue)
+			.addFailure(Requests.op(Requests.prefix(this.spec.queuePrefix()).build()))
+			.addAllFailure(switch (entry) {
+				case LOOK -> List.<RequestOp>of();
+				case QUEUE -> List.of(put);
+				case QUEUE_IF_SAME_PERMITS -> List.of(ifSamePermits(put));
+			})
 			.build();
 		Write write = Write.of(enter).revocable().usingReserve();
 		Futures.onDone(inSpan(() -> this.writer.submit(write)), (entered, error) -> {
 			if (entered == null) {
 				rejected(session, error);
 			}
-			else if (counts && !entered.getSucceeded()) {
-				counted(session, key, entered, queues);
-			}
-			else if (entered.getSucceeded() || queues) {
-				entered(session, key, entered.getHeader().getRevision(), entered.getSucceeded());
+			else if (entered.getSucceeded()) {
+				entered(session, key, entered.getHeader().getRevision(), true);
 			}
 			else {
-				reject(session, new TimeoutException());
+				counted(session, key, entered, entry);
 			}
 		});
 	}
 
 	/**
-	 * Returns the operations that count a semaphore's keys and check that all keys
-	 * specify the same number of permits. Each value begins with that number and a space.
-	 * "!" is the next character after the space in ASCII, so a lower and an upper bound
-	 * are enough to check this prefix.
+	 * Runs an operation if all keys specify the same number of permits. Each value begins
+	 * with that number and a space. "!" is the next character after the space in ASCII,
+	 * so a lower and an upper bound are enough to check this prefix.
 	 */
-	private List<RequestOp> countAndCheckPermits(List<RequestOp> queue) {
-		TxnRequest ifSamePermits = TxnRequest.newBuilder()
+	private RequestOp ifSamePermits(RequestOp operation) {
+		return Requests.op(TxnRequest.newBuilder()
 			.addCompare(allValues(Compare.CompareResult.GREATER, this.spec.permits() + " "))
 			.addCompare(allValues(Compare.CompareResult.LESS, this.spec.permits() + "!"))
-			.addAllSuccess(queue)
-			.build();
-		return List.of(Requests.op(LockKeys.oldest(this.spec.awaitedPrefix())), Requests.op(ifSamePermits));
+			.addSuccess(operation)
+			.build());
 	}
 
 	private Compare allValues(Compare.CompareResult result, String bound) {
-		return LockKeys.none(this.spec.awaitedPrefix())
+		return LockKeys.none(this.spec.queuePrefix())
 			.toBuilder()
 			.setTarget(Compare.CompareTarget.VALUE)
 			.setResult(result)
@@ -415,30 +417,50 @@ final class Contender {
 	}
 
 	/**
-	 * Handles the response that counted a semaphore's keys. If the request must not wait,
-	 * it creates its key only after it has seen a free permit. Otherwise, many
-	 * non-waiting requests could block each other with their keys.
+	 * Handles the response that has read the other keys. If the request must not wait, it
+	 * creates its key only after it has seen a free permit. Otherwise, many non-waiting
+	 * requests could block each other with their keys.
 	 */
-	private void counted(Session session, ByteString key, TxnResponse entered, boolean queued) {
-		RangeResponse older = entered.getResponses(0).getResponseRange();
-		boolean free = older.getCount() < this.spec.permits();
-		if (!entered.getResponses(1).getResponseTxn().getSucceeded()) {
-			String permits = LockSpec.permitsOf(older.getKvs(0).getValue());
-			reject(session,
-					new KvException(Status.Code.FAILED_PRECONDITION,
-							"The semaphore %s was requested with %d permits, but is in use with %s".formatted(
-									Text.quote(this.spec.name()), this.spec.permits(), Text.quote(permits)),
-							null));
+	private void counted(Session session, ByteString key, TxnResponse entered, Entry entry) {
+		List<KeyValue> older = entered.getResponses(0)
+			.getResponseRange()
+			.getKvsList()
+			.stream()
+			.filter(this.spec::waitsFor)
+			.toList();
+		boolean free = older.size() < this.spec.permits();
+		boolean queued = entry == Entry.QUEUE
+				|| (entry == Entry.QUEUE_IF_SAME_PERMITS && entered.getResponses(1).getResponseTxn().getSucceeded());
+		KvException mismatch = (this.spec.kind() == LockSpec.Kind.PERMIT) ? findOtherPermits(older) : null;
+		if (mismatch != null && queued) {
+			rejected(session, mismatch);
+		}
+		else if (mismatch != null) {
+			reject(session, mismatch);
 		}
 		else if (queued) {
 			entered(session, key, entered.getHeader().getRevision(), free);
 		}
-		else if (free && !this.outcome.isDone()) {
-			enter(session, true);
-		}
-		else {
+		else if (this.outcome.isDone() || (entry == Entry.LOOK && !free)) {
 			reject(session, new TimeoutException());
 		}
+		else {
+			// If the server has found other permits, they belong to longer names.
+			enter(session, (entry == Entry.LOOK) ? firstEntry() : Entry.QUEUE);
+		}
+	}
+
+	private @Nullable KvException findOtherPermits(List<KeyValue> older) {
+		for (KeyValue other : older) {
+			String permits = LockSpec.permitsOf(other.getValue());
+			if (!permits.equals(Integer.toString(this.spec.permits()))) {
+				return new KvException(Status.Code.FAILED_PRECONDITION,
+						"The semaphore %s was requested with %d permits, but is in use with %s"
+							.formatted(Text.quote(this.spec.name()), this.spec.permits(), Text.quote(permits)),
+						null);
+			}
+		}
+		return null;
 	}
 
 	private void reject(Session unused, Exception reason) {
@@ -497,7 +519,8 @@ final class Contender {
 	private void await(OwnedKey position) {
 		this.queued = position;
 		PredecessorWait next = new PredecessorWait((read) -> inSpan(() -> this.reader.readAsync(read)),
-				this.reader::stream, this.spec.awaitedPrefix(), position.key(), position.token(), this.spec.permits());
+				this.reader::stream, this.spec.queuePrefix(), position.key(), position.token(), this.spec.permits(),
+				this.spec::waitsFor);
 		boolean expired;
 		synchronized (this) {
 			this.failure = null;
@@ -594,6 +617,13 @@ final class Contender {
 	/** Sends a request within the span of this wait, if the wait is traced. */
 	private <T> T inSpan(Supplier<T> request) {
 		return (this.outcome instanceof TracedFuture<?> traced) ? traced.span().run(request) : request.get();
+	}
+
+	/** What a request does if the lock is not vacant. */
+	private enum Entry {
+
+		LOOK, QUEUE, QUEUE_IF_SAME_PERMITS
+
 	}
 
 	/** How long a request is willing to wait. */

@@ -47,8 +47,8 @@ import dev.kvserver.client.watch.KvWatchListener;
  * lead in the order in which they have joined. A candidate that loses the leadership
  * joins the election again, until it is closed.
  * <p>
- * Each candidate has a key below {@code <prefix><name>/}, and the candidate with the
- * oldest key leads. To make a leader step down from outside, delete that key.
+ * Each candidate has a key directly below {@code <prefix><name>/}, and the candidate with
+ * the oldest key leads. To make a leader step down from outside, delete that key.
  * <p>
  * Elections are shared with all clients of the same store. That includes
  * {@code etcdctl elect}, etcd's Election service, and the package {@code concurrency} of
@@ -190,9 +190,8 @@ public final class KvElection implements AutoCloseable {
 	 */
 	public static KvElection join(KvClient client, String prefix, String name, String identity, Duration timeToLive,
 			Duration handOverTimeout, KvElectionListener listener) {
-		String key = keyOf(prefix, name);
-		LockSpec spec = new LockSpec(LockSpec.Kind.ELECTION, key, key, ByteString.copyFromUtf8(identity), 1);
-		KvElection election = new KvElection(client, spec, timeToLive, handOverTimeout, listener);
+		KvElection election = new KvElection(client, spec(prefix, name, identity), timeToLive, handOverTimeout,
+				listener);
 		election.start(ClientInternals.of(client).tracing());
 		return election;
 	}
@@ -405,7 +404,7 @@ public final class KvElection implements AutoCloseable {
 	 * @throws RuntimeException if the server cannot be reached, or returns an error
 	 */
 	public List<KvClaim> queue() {
-		return Claims.read(this.reader, this.spec.key(), UnaryOperator.identity());
+		return Claims.read(this.reader, this.spec, UnaryOperator.identity());
 	}
 
 	/**
@@ -417,11 +416,12 @@ public final class KvElection implements AutoCloseable {
 	 * @throws RuntimeException if the server cannot be reached, or returns an error
 	 */
 	public static List<KvClaim> queue(KvClient client, String prefix, String name) {
-		return Claims.read(ClientInternals.of(client).reader(), keyOf(prefix, name), UnaryOperator.identity());
+		return Claims.read(ClientInternals.of(client).reader(), spec(prefix, name, ""), UnaryOperator.identity());
 	}
 
-	private static String keyOf(String prefix, String name) {
-		return prefix + KeyNames.escape(KeyNames.checkName(name));
+	private static LockSpec spec(String prefix, String name, String identity) {
+		String key = prefix + KeyNames.escape(KeyNames.checkName(name));
+		return new LockSpec(LockSpec.Kind.ELECTION, key, key, ByteString.copyFromUtf8(identity), 1);
 	}
 
 	/**
@@ -531,8 +531,10 @@ public final class KvElection implements AutoCloseable {
 
 		@Override
 		public void onEvents(List<KvEvent> changes) {
-			changes.forEach((change) -> this.keys.compute(change.key(),
-					(key, old) -> change.isDelete() ? null : change.entry()));
+			changes.stream()
+				.filter((change) -> change.keyText().lastIndexOf('/') == KvElection.this.spec.key().length())
+				.forEach((change) -> this.keys.compute(change.key(),
+						(key, old) -> change.isDelete() ? null : change.entry()));
 			List<KvEntry> sorted = this.keys.values()
 				.stream()
 				.sorted(Comparator.comparingLong(KvEntry::createRevision))

@@ -30,8 +30,11 @@ import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.internal.key.KeyNames;
+import dev.kvserver.client.internal.lease.LockScope;
 import dev.kvserver.client.internal.lease.OwnedKey;
+import dev.kvserver.client.internal.lease.QueueRole;
 import dev.kvserver.client.internal.lease.SessionPool;
+import dev.kvserver.client.internal.parts.Accessor;
 import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.internal.read.StoreReader;
 import dev.kvserver.client.internal.runtime.ClientLifecycle;
@@ -69,15 +72,27 @@ import static java.util.Objects.requireNonNull;
  * etcd's Go client. For these clients, the prefix is part of the lock's name, as in
  * {@code locks/prices}.
  * <p>
- * As in etcd, a request for the lock {@code a} also waits for the holder of {@code a/b}.
- * A request for {@code a/b} does not wait for the holder of {@code a}. So avoid a name
- * that starts with another lock's name followed by a slash. Also use each name for only
- * one kind: a lock, a read-write lock or a semaphore.
+ * A name is any text: {@code a} and {@code a/b} are different locks. Those other clients
+ * still exclude holders of the same name, but their requests for {@code a} also wait for
+ * {@code a/b}. A plain lock excludes the readers and the writer of a read-write lock with
+ * the same name.
+ * <p>
+ * <b>If this object is a Spring bean</b>, the blocking methods follow the rules of
+ * {@code @KvLocked}, except for semaphores with several permits. A thread that has
+ * acquired a lock sees current rows, or the call fails. A lock that is acquired within a
+ * transaction is not released before that transaction has ended, even if it is closed,
+ * and the thread can acquire it again until then. If it is lost, the transaction is
+ * rolled back. Within a transaction, a method without a wait time throws a
+ * {@code KvLockTimeoutException} after 30 seconds.
  * <p>
  * This class is thread-safe. {@link #releaseAll()} and {@link #close()} release all locks
  * that were acquired through this object. Closing the client does the same.
  */
 public final class KvLocks implements AutoCloseable {
+
+	static {
+		Accessor.LOCK_SCOPE.define(KvLocks.class, (locks) -> (scope) -> locks.scope = scope);
+	}
 
 	private static final int MAX_IDLE_LEASES = 8;
 
@@ -87,7 +102,9 @@ public final class KvLocks implements AutoCloseable {
 	 */
 	private static final Duration RESPONSE_TIME = Duration.ofSeconds(1);
 
-	/** A semaphore's permits or ShedLock's expiry time precede the holder in a value. */
+	/**
+	 * A mark, a number of permits or an expiry time can precede the holder in a value.
+	 */
 	private static final Pattern HOLDER = Pattern.compile("(?:\\S+ )??holder=(.*)", Pattern.DOTALL);
 
 	private final StoreReader reader;
@@ -121,6 +138,8 @@ public final class KvLocks implements AutoCloseable {
 	private final Map<String, Deque<Contender>> queues = new HashMap<>();
 
 	private final LockOwners owners;
+
+	private volatile @Nullable LockScope scope;
 
 	/**
 	 * Creates locks with the prefix {@code locks/} and a time to live of 10 seconds.
@@ -253,18 +272,30 @@ public final class KvLocks implements AutoCloseable {
 		return new KvReadWriteLock(this, spec(LockSpec.Kind.READ, name, 1), spec(LockSpec.Kind.WRITE, name, 1));
 	}
 
-	private LockSpec lockOf(String name) {
+	LockSpec lockOf(String name) {
 		return spec(LockSpec.Kind.LOCK, name, 1);
 	}
 
 	private LockSpec spec(LockSpec.Kind kind, String name, int permits) {
-		String value = (kind == LockSpec.Kind.PERMIT) ? permits + " " + this.holder : this.holder;
+		String value = switch (kind) {
+			case PERMIT -> permits + " " + this.holder;
+			case READ, WRITE -> this.holder;
+			case LOCK, ELECTION -> QueueRole.marked(this.prefix + name, this.holder);
+		};
 		return new LockSpec(kind, KeyNames.checkName(name), this.prefix + name, ByteString.copyFromUtf8(value),
 				permits);
 	}
 
 	KvOwnership acquire(LockSpec spec) throws InterruptedException {
-		return requireNonNull(await(contender(spec, Wait.UNLIMITED), this::join));
+		LockScope limit = scopeOf(spec);
+		if (limit == null || !limit.isInTransaction()) {
+			return requireNonNull(inScope(spec, () -> request(spec, null)));
+		}
+		KvOwnership lock = tryAcquire(spec, limit.maxWait());
+		if (lock == null) {
+			throw limit.timeout(spec.name());
+		}
+		return lock;
 	}
 
 	CompletableFuture<KvOwnership> acquireAsync(LockSpec spec) {
@@ -272,18 +303,63 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	@Nullable KvOwnership tryAcquire(LockSpec spec) {
-		return awaitUninterruptibly(contender(spec, Wait.NONE));
+		return inScope(spec, () -> requestIfFree(spec));
 	}
 
 	@Nullable KvOwnership tryAcquire(LockSpec spec, Duration wait) throws InterruptedException {
+		return inScope(spec, () -> request(spec, wait));
+	}
+
+	/** Several permits exclude nobody from a row, so no transaction needs them. */
+	private @Nullable LockScope scopeOf(LockSpec spec) {
+		return (spec.permits() == 1) ? this.scope : null;
+	}
+
+	/**
+	 * Within a transaction, the thread enters the lock on behalf of that transaction, and
+	 * the caller gets a further hold on it.
+	 */
+	private <E extends Exception> @Nullable KvOwnership inScope(LockSpec spec, LockRequest<E> request) throws E {
+		LockScope scope = scopeOf(spec);
+		LockRequest<E> scoped = request.in(scope, spec.name());
+		if (scope == null || !scope.isInTransaction()) {
+			return scoped.send();
+		}
+		boolean shared = spec.kind() == LockSpec.Kind.READ && this.owners.get(spec.name()) == null;
+		if (spec.kind() != LockSpec.Kind.READ) {
+			this.owners.releaseUnusedReadLock(spec.name());
+		}
+		String entered = shared ? LockOwners.readLock(spec.name()) : spec.name();
+		ThreadBoundLock lock = new ThreadBoundLock(this, entered, this.owners, scope);
+		if (!lock.enter(scoped)) {
+			return null;
+		}
+		Hold hold = this.owners.require(entered).ownership().another();
+		lock.leave();
+		return hold;
+	}
+
+	@Nullable KvOwnership requestIfFree(LockSpec spec) {
+		return awaitUninterruptibly(contender(spec, Wait.NONE), this::join);
+	}
+
+	/**
+	 * Requests a lock without regard to the scope. A wait of {@code null} has no limit.
+	 */
+	@Nullable KvOwnership request(LockSpec spec, @Nullable Duration wait) throws InterruptedException {
+		if (wait == null) {
+			return await(contender(spec, Wait.UNLIMITED), this::join);
+		}
 		if (wait.isNegative() || wait.isZero()) {
 			return await(contender(spec, Wait.NONE), this::join);
 		}
-		return await(contender(spec, Wait.LIMITED), (contender) -> {
-			CompletableFuture<KvOwnership> outcome = join(contender);
-			contender.expireAfter(wait);
-			return outcome;
-		});
+		return await(contender(spec, Wait.LIMITED), (contender) -> join(contender, wait));
+	}
+
+	private CompletableFuture<KvOwnership> join(Contender contender, Duration wait) {
+		CompletableFuture<KvOwnership> outcome = join(contender);
+		contender.expireAfter(wait);
+		return outcome;
 	}
 
 	/**
@@ -329,7 +405,7 @@ public final class KvLocks implements AutoCloseable {
 	 * @return the lock; objects with the same name are equal, and are the same lock
 	 */
 	public Lock lock(String name) {
-		return new ThreadBoundLock(this, name, this.owners);
+		return new ThreadBoundLock(this, name, this.owners, this.scope);
 	}
 
 	/**
@@ -355,15 +431,14 @@ public final class KvLocks implements AutoCloseable {
 	 * Reads who holds a lock and who waits for it, in all clients, with one linearizable
 	 * read. A client's further requests, which wait within that client, are not listed.
 	 * <p>
-	 * The list has everything that a new request would wait for, which includes the
-	 * claims to {@code a/b} if the name is {@code a}. A semaphore or a read-write lock
-	 * can have several holders at the beginning of the list.
+	 * A semaphore or a read-write lock can have several holders at the beginning of the
+	 * list.
 	 * @param name the name of a lock, a read-write lock or a semaphore, not empty
 	 * @return the holder, followed by the waiters in order; empty if the lock is free
 	 * @throws RuntimeException if the server cannot be reached, or returns an error
 	 */
 	public List<KvClaim> queue(String name) {
-		return Claims.read(this.reader, lockOf(name).key(), (value) -> {
+		return Claims.read(this.reader, lockOf(name), (value) -> {
 			Matcher named = HOLDER.matcher(value);
 			return named.matches() ? named.group(1) : "";
 		});
@@ -512,14 +587,16 @@ public final class KvLocks implements AutoCloseable {
 		startNext(name, null);
 	}
 
-	/** Waits without reacting to interrupts. */
-	KvOwnership acquireUninterruptibly(String name) {
-		return requireNonNull(awaitUninterruptibly(contender(lockOf(name), Wait.UNLIMITED)));
+	/** Like {@link #request}, but does not react to interrupts. */
+	@Nullable KvOwnership acquireUninterruptibly(String name, @Nullable Duration wait) {
+		return (wait == null) ? awaitUninterruptibly(contender(lockOf(name), Wait.UNLIMITED), this::join)
+				: awaitUninterruptibly(contender(lockOf(name), Wait.LIMITED), (contender) -> join(contender, wait));
 	}
 
-	private @Nullable KvOwnership awaitUninterruptibly(Contender contender) {
+	private static @Nullable KvOwnership awaitUninterruptibly(Contender contender,
+			Function<Contender, CompletableFuture<KvOwnership>> join) {
 		try {
-			return BlockingCall.drive(() -> join(contender)).join();
+			return BlockingCall.drive(() -> join.apply(contender)).join();
 		}
 		catch (CompletionException ex) {
 			return nullIfTimedOut(ex);

@@ -13,7 +13,7 @@ import dev.kvserver.client.lease.KvOwnership;
  * <p>
  * Like other locks, it is granted in request order, so a waiting writer blocks later
  * readers. The lock is not reentrant, and cannot be upgraded: a holder that requests it
- * again may wait for itself.
+ * again may wait for itself. See {@link KvLocks} for the rules within a transaction.
  */
 public final class KvReadWriteLock {
 

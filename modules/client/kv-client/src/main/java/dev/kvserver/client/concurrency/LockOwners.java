@@ -85,6 +85,23 @@ final class LockOwners {
 		this.locks.remove(self(name));
 	}
 
+	/** The name under which a thread holds a read lock for its transaction. */
+	static String readLock(String name) {
+		return name + "\0read";
+	}
+
+	/**
+	 * Releases a read lock that the calling thread has closed, but that its transaction
+	 * keeps. The thread's request for the write lock would wait for it.
+	 */
+	void releaseUnusedReadLock(String name) {
+		ReentrantOwnership held = get(readLock(name));
+		if (held != null && held.ownership().isOnly() && held.ownership().isHeld()) {
+			remove(readLock(name));
+			held.ownership().closeAndWait();
+		}
+	}
+
 	/** Forgets the locks of the calling thread. */
 	void removeAll() {
 		this.locks.keySet().removeIf((owner) -> owner.thread().equals(Thread.currentThread()));
@@ -134,7 +151,7 @@ final class LockOwners {
 	 * @param expiry completes when the lock has expired; cancelling it prevents the
 	 * expiry. {@code null} if the lock has no time to live
 	 */
-	record ReentrantOwnership(KvOwnership ownership, int times, @Nullable CompletableFuture<Void> expiry) {
+	record ReentrantOwnership(Hold ownership, int times, @Nullable CompletableFuture<Void> expiry) {
 
 		/** Stops the timer, and returns whether the lock is still held. */
 		boolean keep() {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
+import dev.kvserver.api.internal.Checks;
 import io.grpc.NameResolver;
 
 import dev.kvserver.api.internal.Futures;
@@ -28,8 +29,8 @@ import dev.kvserver.client.watch.KvWatch;
 /**
  * Registration and discovery of services. The keys and values have the same format as in
  * the {@code naming} package of etcd's Go client, so programs in both languages find each
- * other. The instances of the service {@code orders} are the keys below {@code orders/}.
- * No other keys are allowed below that prefix.
+ * other. The instances of the service {@code orders} are the keys directly below
+ * {@code orders/}, so {@code orders/v2} is another service.
  * <p>
  * gRPC channels resolve a service by its name:
  *
@@ -110,8 +111,11 @@ public final class KvServices {
 	 * @param service the name of the service, not empty
 	 * @param instance the instance; it replaces any instance with the same id
 	 * @return the registration
+	 * @throws IllegalArgumentException if the id contains a slash
 	 */
 	public KvRegistration register(String service, KvServiceInstance instance) {
+		Checks.require(!instance.id().contains("/"), "id", instance.id(),
+				"no slash, which would make it part of the name of the service");
 		this.features.use("service registration");
 		Registration registration = new Registration(this.writer, this.leases, this.watcher, this.scheduler,
 				this.lifecycle, this.timeToLive, checked(service), instance);

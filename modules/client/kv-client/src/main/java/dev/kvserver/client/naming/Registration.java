@@ -23,6 +23,8 @@ import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.client.lease.KvLease;
 import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,6 +75,9 @@ final class Registration implements KvRegistration, Recoverable {
 	/** Whether another instance has taken over the key. Guarded by this. */
 	private boolean replaced;
 
+	/** The lease with which the key was set last, 0 before the first time. */
+	private volatile long lastLease;
+
 	private volatile boolean closed;
 
 	Registration(StoreWriter writer, Leases leases, StoreWatcher watcher, ClientScheduler scheduler,
@@ -117,17 +122,28 @@ final class Registration implements KvRegistration, Recoverable {
 	}
 
 	private void put(KvLease next) {
-		Futures.onDone(
-				this.writer.submit(Write.of(Requests.putOp(Keys.of(this.key), this.value, next.id())).idempotent()),
-				(response, failure) -> {
-					if (failure != null) {
-						next.close();
-						scheduleRetry(failure);
-					}
-					else {
-						done(next);
-					}
-				});
+		Futures.onDone(this.writer.submit(Write.of(putOperation(next)).idempotent()), (response, failure) -> {
+			if (failure != null) {
+				next.close();
+				scheduleRetry(failure);
+			}
+			else {
+				done(next);
+			}
+		});
+	}
+
+	/** Only the first write replaces another instance. */
+	private RequestOp putOperation(KvLease next) {
+		ByteString name = Keys.of(this.key);
+		RequestOp put = Requests.putOp(name, this.value, next.id());
+		long last = this.lastLease;
+		if (last == 0) {
+			return put;
+		}
+		TxnRequest ifOwn = Requests.txnIf(Requests.hasLease(name, last), put);
+		return Requests
+			.op(Requests.txnIf(Requests.hasLease(name, 0), put).toBuilder().addFailure(Requests.op(ifOwn)).build());
 	}
 
 	private void done(KvLease next) {
@@ -137,7 +153,7 @@ final class Registration implements KvRegistration, Recoverable {
 			this.backoff.reset();
 			this.lease = next;
 			this.watch = changes;
-			this.replaced = false;
+			this.lastLease = next.id();
 		}
 		if (this.closed) {
 			end(next);
@@ -158,6 +174,7 @@ final class Registration implements KvRegistration, Recoverable {
 			replaced(own);
 		}
 		else if (entry != null && entry.lease() == own.id()) {
+			regained(own);
 			// The value may be stale, since an update can overtake an earlier write.
 			if (!entry.value().equals(this.value)) {
 				rewrite(own);
@@ -202,6 +219,12 @@ final class Registration implements KvRegistration, Recoverable {
 
 	private synchronized boolean isCurrent(KvLease own) {
 		return this.lease == own && !this.scheduler.isClosed();
+	}
+
+	private synchronized void regained(KvLease own) {
+		if (this.lease == own) {
+			this.replaced = false;
+		}
 	}
 
 	private synchronized void replaced(KvLease own) {

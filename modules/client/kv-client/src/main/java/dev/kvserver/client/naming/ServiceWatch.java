@@ -90,7 +90,9 @@ final class ServiceWatch implements KvWatchListener {
 
 	private synchronized void apply(KvEvent event) {
 		String id = event.keyText().substring(this.prefix.length());
-		KvServiceInstance instance = event.isDelete() ? null : InstanceJson.read(id, event.value());
+		// The key orders/v2/a belongs to the service orders/v2.
+		KvServiceInstance instance = (event.isDelete() || id.contains("/")) ? null
+				: InstanceJson.read(id, event.value());
 		if (instance != null) {
 			this.known.put(id, instance);
 			this.lost.remove(id);

@@ -106,8 +106,8 @@ class KvLocksTests {
 		KvClaim reader = new KvClaim("me", mine.readWriteLock("a/shared").acquireRead().token());
 		assertThat(this.others.queue("a/permits")).containsExactly(permit);
 		assertThat(this.others.queue("a/shared")).containsExactly(reader);
-		assertThat(this.others.queue("a")).containsExactly(permit, reader);
-		assertThat(this.others.tryAcquire("a")).isNull();
+		assertThat(this.others.queue("a")).isEmpty();
+		assertThat(this.others.tryAcquire("a/shared")).isNull();
 	}
 
 	@Test

@@ -7,6 +7,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
@@ -18,20 +19,25 @@ import org.junit.jupiter.params.provider.CsvSource;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.EventLog;
+import dev.kvserver.client.ForwardingStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
 import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.lease.OwnKeyWatch;
+import dev.kvserver.client.internal.runtime.Recoverable;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.testing.Waiting;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.tuple;
 
 /**
@@ -49,7 +55,19 @@ class KvServicesTests {
 
 	private final KvStore direct = this.server.server().store();
 
-	private final KvClient client = ClientInternals.withTimer(KvClient.builder(this.direct), this.timer)
+	private final AtomicInteger writes = new AtomicInteger();
+
+	private final KvStore counted = new ForwardingStore(this.direct) {
+
+		@Override
+		public CompletableFuture<TxnResponse> txn(TxnRequest request) {
+			return super.txn(request)
+				.whenComplete((response, failure) -> KvServicesTests.this.writes.incrementAndGet());
+		}
+
+	};
+
+	private final KvClient client = ClientInternals.withTimer(KvClient.builder(this.counted), this.timer)
 		.executor(Runnable::run)
 		.build();
 
@@ -106,6 +124,41 @@ class KvServicesTests {
 		// Events may come before the response.
 		Waiting.await("the new registration").until(registration::isRegistered);
 		assertThat(requireNonNull(this.client.get("orders/10.0.0.1:80")).lease()).isNotEqualTo(lease);
+	}
+
+	@Test
+	void longerNameIsAnotherService() {
+		this.services.register("orders", A).registered().join();
+		this.services.register("orders/v2", B).registered().join();
+		assertThat(this.services.instances("orders")).containsExactly(A);
+		assertThat(this.services.instances("orders/v2")).containsExactly(B);
+		assertThatIllegalArgumentException()
+			.isThrownBy(() -> this.services.register("orders", new KvServiceInstance("v2/a", "a:1", Map.of())))
+			.withMessageContaining("no slash");
+	}
+
+	@Test
+	void replacedInstanceThatLosesItsLeaseLeavesItsSuccessorAlone() {
+		String key = "orders/10.0.0.1:80";
+		KvRegistration former = this.services.register("orders", A);
+		former.registered().join();
+		long lease = requireNonNull(this.client.get(key)).lease();
+		KvRegistration successor = this.services.register("orders", A.withMetadata(Map.of("zone", "a")));
+		successor.registered().join();
+		KvEntry entry = requireNonNull(this.client.get(key));
+		int writes = this.writes.get();
+		this.direct.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build()).join();
+		Recoverable recovery = (Recoverable) former;
+		// The renewal fails, and the instance grants a lease, with which it recovers.
+		this.timer.advance(Duration.ofSeconds(4));
+		await().until(() -> this.writes.get() > writes && recovery.recover() == Recoverable.Progress.DONE);
+		assertThat(requireNonNull(this.client.get(key)).modRevision()).isEqualTo(entry.modRevision());
+		successor.close();
+		await().until(() -> {
+			this.timer.advance(OwnKeyWatch.DELAY);
+			KvEntry current = this.client.get(key);
+			return current != null && current.lease() != entry.lease() && former.isRegistered();
+		});
 	}
 
 	@Test

@@ -81,8 +81,7 @@ final class HttpServices {
 		known.usedNanos = System.nanoTime();
 		return this.services.instancesAsync(this.prefix + service)
 			.thenApply((found) -> found.stream()
-				// As in names(), the key http/orders/v2/a belongs to orders/v2.
-				.filter((instance) -> !instance.id().contains("/") && hasValidAddress(instance))
+				.filter(HttpServices::hasValidAddress)
 				.<ServiceInstance>map((instance) -> of(service, instance))
 				.toList());
 	}
@@ -94,7 +93,10 @@ final class HttpServices {
 	private static boolean hasValidAddress(KvServiceInstance instance) {
 		try {
 			String authority = HostAndPort.fromString(instance.address()).toString();
-			return !instance.host().isEmpty() && authority.equals(new URI("http://" + authority).getRawAuthority());
+			// A URI would take these for a part of a name, or for the end of a user's
+			// name.
+			return !instance.host().isEmpty() && !authority.contains(",") && !authority.contains("@")
+					&& authority.equals(new URI("http://" + authority).getRawAuthority());
 		}
 		catch (URISyntaxException | IllegalArgumentException ex) {
 			return false;

@@ -151,7 +151,7 @@ class DiscoveryTests {
 		KvClient store = context.getBean(KvClient.class);
 		List<String> valid = List.of("10.0.0.5:80", "[::1]:80", "shop_web_1:80", "shop.example.org");
 		List<String> malformed = List.of("10.0.0.5:90900", "10.0.0.5:-1", "10.0.0.5:http", "http://10.0.0.5:80",
-				"10.0.0.5/shop", "my shop:80", ":80", "[::1:80");
+				"10.0.0.5/shop", "my shop:80", ":80", "[::1:80", "10.0.0.5,10.0.0.6", "a,b:80", "user@shop:80");
 		Map<String, String> addresses = new HashMap<>(Map.of("http/shop/v2/a", "10.0.0.6:80"));
 		Stream.concat(valid.stream(), malformed.stream())
 			.forEach((address) -> addresses.put("http/shop/" + address.replace('/', '_'), address));

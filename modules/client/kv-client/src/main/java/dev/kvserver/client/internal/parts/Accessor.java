@@ -7,6 +7,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.client.internal.call.KvTimer;
+import dev.kvserver.client.internal.lease.LockScope;
 
 /**
  * Reaches a private member of a public type from other packages, without adding to its
@@ -25,6 +26,9 @@ public final class Accessor<T> {
 
 	/** Creates a view of {@code KvValues} that also deletes below another prefix. */
 	public static final Accessor<Function<String, Object>> ALSO_DELETING = new Accessor<>();
+
+	/** Sets the scope of {@code KvLocks}. */
+	public static final Accessor<Consumer<LockScope>> LOCK_SCOPE = new Accessor<>();
 
 	private volatile @Nullable Function<Object, T> member;
 

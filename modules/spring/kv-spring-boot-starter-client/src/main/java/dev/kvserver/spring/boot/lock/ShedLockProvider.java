@@ -3,7 +3,6 @@ package dev.kvserver.spring.boot.lock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -34,6 +33,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.key.KeyNames;
+import dev.kvserver.client.internal.lease.QueueRole;
 import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.internal.read.StoreReader;
 import dev.kvserver.client.internal.runtime.ClientScheduler;
@@ -44,6 +44,8 @@ import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.client.internal.write.WriteEvidence;
 import dev.kvserver.client.spi.KvTracer;
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
@@ -70,6 +72,8 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 
 	/** The tolerated clock skew between instances. */
 	private static final Duration CLOCK_DIFFERENCE = Duration.ofSeconds(10);
+
+	private static final int MAX_ATTEMPTS = 10;
 
 	private final StoreReader reader;
 
@@ -119,16 +123,24 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 		this.features.use("ShedLock");
 		ByteString name = Keys.of(this.prefix + KeyNames.escape(configuration.getName()));
 		ByteString queue = LockKeys.prefix(name);
-		if (isTaken(queue)) {
+		RangeResponse seen = read(queue);
+		if (isTaken(queue, seen)) {
 			return Optional.empty();
 		}
 		long lease = await(grant(configuration.getLockAtMostUntil()), "No lease was granted");
 		ByteString key = LockKeys.key(queue, lease);
-		TxnRequest take = Requests.txnIf(LockKeys.none(queue),
-				Requests.putOp(key, value(configuration.getLockAtMostUntil()), lease));
+		RequestOp put = Requests.putOp(key, value(configuration.getLockAtMostUntil()), lease);
 		Optional<SimpleLock> taken = Optional.empty();
 		try {
-			TxnResponse response = write(take);
+			TxnResponse response = write(Requests.txnIf(noneSince(queue, seen), put));
+			for (int attempt = 1; !response.getSucceeded() && attempt < MAX_ATTEMPTS; attempt++) {
+				// The new key may belong to a lock with a longer name.
+				seen = read(queue);
+				if (isTaken(queue, seen)) {
+					break;
+				}
+				response = write(Requests.txnIf(noneSince(queue, seen), put));
+			}
 			if (response.getSucceeded()) {
 				taken = Optional.of(keep(new AcquiredLock(configuration, key, response.getHeader().getRevision(), lease,
 						new CompletableFuture<>())));
@@ -151,11 +163,24 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 		return lock;
 	}
 
-	private boolean isTaken(ByteString queue) {
-		List<KeyValue> oldest = await(limited(this.reader.rangeAsync(LockKeys.oldest(queue))),
-				"The lock cannot be read")
-			.getKvsList();
-		return !oldest.isEmpty() && !(hasEnded(oldest.get(0)) && delete(oldest.get(0)));
+	private RangeResponse read(ByteString queue) {
+		return await(limited(this.reader.rangeAsync(LockKeys.oldest(queue).toBuilder().clearLimit().build())),
+				"The lock cannot be read");
+	}
+
+	/** Deletes the keys of holders whose time has ended. */
+	private boolean isTaken(ByteString queue, RangeResponse seen) {
+		return seen.getKvsList()
+			.stream()
+			.anyMatch((key) -> QueueRole.of(queue, key) != QueueRole.NONE && !(hasEnded(key) && delete(key)));
+	}
+
+	private static Compare noneSince(ByteString queue, RangeResponse seen) {
+		return LockKeys.none(queue)
+			.toBuilder()
+			.setResult(Compare.CompareResult.LESS)
+			.setCreateRevision(seen.getHeader().getRevision() + 1)
+			.build();
 	}
 
 	private ByteString value(Instant until) {

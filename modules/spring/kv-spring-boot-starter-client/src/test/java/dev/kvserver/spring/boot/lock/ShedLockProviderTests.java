@@ -94,6 +94,14 @@ class ShedLockProviderTests extends AbstractExtensibleLockProviderIntegrationTes
 		assertThat(this.client.getAll(this.prefix + name + "/")).hasSize(1);
 	}
 
+	@Test
+	void holderOfALongerNameDoesNotBlockAJob() {
+		this.client.put(this.prefix + "job/part/1f", "holder=other");
+		SimpleLock lock = getLockProvider().lock(lockConfig("job")).orElseThrow();
+		assertThat(getLockProvider().lock(lockConfig("job"))).isEmpty();
+		lock.unlock();
+	}
+
 	/** The original has ten times as many iterations. */
 	@Test
 	@Override

@@ -5,8 +5,8 @@ import { readKeys } from './keys.js';
 /** Values of contenders are short names. */
 const MAX_VALUE_BYTES = 1024;
 
-/** What KvLocks writes: the permits of a semaphore, and the holder. */
-const HOLDER = /^(?:([1-9]\d*) )?holder=([^]*)$/;
+/** What KvLocks writes: the permits of a semaphore or the mark of a plain lock, and the holder. */
+const HOLDER = /^(?:([1-9]\d*) |plain )?holder=([^]*)$/;
 
 /** What ShedLock writes: the end of the lock, and the holder. */
 const SHEDLOCK = /^(\d{4}-\d\d-\d\dT[\d:.]+Z) holder=([^]*)$/;
