@@ -110,11 +110,10 @@ class LockedTransactionsTests {
 		assertThat(reserved()).isEqualTo(INCREMENTS);
 	}
 
-	/** Shows that the test above can fail. */
 	@Test
-	void lockInsideTheTransactionLosesIncrements() throws Exception {
+	void lockInsideTheTransactionLosesNoIncrement() throws Exception {
 		incrementInAllInstances((instance) -> instance.warehouse().reserveWithTheLockInside(this.item));
-		assertThat(reserved()).isLessThan(INCREMENTS);
+		assertThat(reserved()).isEqualTo(INCREMENTS);
 	}
 
 	private static void incrementInAllInstances(Increment increment) throws Exception {
@@ -159,8 +158,9 @@ class LockedTransactionsTests {
 	void lockIsKeptUntilTheTransactionOfTheCallerEnds() {
 		this.first.transaction(() -> {
 			this.first.warehouse().reserveSeparately(this.item);
-			List<KvClaim> holder = queue();
+			assertThat(queue()).isEmpty();
 			this.first.warehouse().reserveWithJdbc(this.item);
+			List<KvClaim> holder = queue();
 			this.first.warehouse().reserveWithJdbc(this.item);
 			assertThat(queue()).hasSize(1).isEqualTo(holder);
 		});

@@ -48,7 +48,6 @@ class Warehouse {
 		entities.find(Stock.class, item).reserved++;
 	}
 
-	/** The mistake that the annotation prevents. */
 	@Transactional
 	void reserveWithTheLockInside(String item) throws InterruptedException {
 		KvOwnership lock = this.locks.acquire("stock/" + item);

@@ -134,7 +134,7 @@ public class KvLockRegistry implements ExpirableLockRegistry<DistributedLock>, R
 
 		RegistryLock(String name) {
 			this.name = name;
-			this.lock = KvLockRegistry.this.locks.lock(name);
+			this.lock = ((ExpiringLock) KvLockRegistry.this.locks.lock(name)).withoutScope();
 		}
 
 		private <E extends Exception> boolean acquire(@Nullable Duration timeToLive, Attempt<E> attempt) throws E {

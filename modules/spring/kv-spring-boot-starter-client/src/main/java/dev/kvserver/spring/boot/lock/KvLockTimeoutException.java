@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when a {@link KvLocked} method has not run, because its lock was not acquired in
- * time. The message names the lock and its holder.
+ * time, or when {@code KvLocks} has waited too long within a transaction. The message
+ * names the lock and its holder. A web request that fails with it gets the status 503.
  */
 public class KvLockTimeoutException extends KvException {
 

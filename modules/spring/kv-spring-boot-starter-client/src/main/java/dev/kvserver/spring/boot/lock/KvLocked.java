@@ -20,12 +20,17 @@ import org.springframework.aot.hint.annotation.Reflective;
  * </pre>
  *
  * The lock is acquired before the method's transaction begins, and is released after that
- * transaction has ended. If the caller has already begun a transaction, the lock is kept
- * until that one ends. A thread can enter a lock that it already holds through this
+ * transaction has ended. If the method joins a transaction of its caller, the lock is
+ * kept until that one ends. A thread can enter a lock that it already holds through this
  * annotation or through {@link KvLocks#lock}.
  * <p>
- * The method can still see old data if its caller has already read it, in a transaction
- * or with JPA's {@code open-in-view}.
+ * The method sees current rows. Entities that Hibernate has loaded before the lock are
+ * reloaded in place. If one has unsaved changes and its row has changed too, the call
+ * fails with an {@code OptimisticLockingFailureException}. It fails with an
+ * {@code IllegalTransactionStateException} if the caller's transaction has already used
+ * MySQL or MariaDB with {@code REPEATABLE READ}, or if another JPA provider has an open
+ * entity manager. Detached entities and other values that the caller has read stay as
+ * they are.
  * <p>
  * If the lock is lost, the method's thread is interrupted, its transaction is rolled
  * back, and the call ends with a {@link KvLockLostException}. <b>The annotation does not
@@ -55,16 +60,21 @@ public @interface KvLocked {
 	 * {@code methodName}, {@code target}, {@code targetClass} and {@code args} of
 	 * {@code #root}. A constant name needs single quotes, as in {@code "'prices'"}.
 	 * <p>
-	 * The application does not start if the expression is malformed or refers to an
-	 * unknown argument. If the result is {@code null} or empty, the call fails with an
-	 * {@link IllegalArgumentException} before the method runs.
-	 * @return the expression; its result must be convertible to a string, as numbers,
-	 * enums and UUIDs are
+	 * If the result is a collection or an array, as with
+	 * {@code #order.lines.!['stock/' + item]}, the call takes each of those locks once,
+	 * in sorted order. There can be up to 1,000 names. An empty collection takes no lock.
+	 * <p>
+	 * Placeholders are resolved. The application does not start if the expression is
+	 * malformed or refers to an unknown argument. The call fails with an
+	 * {@link IllegalArgumentException} before the method runs if a name is empty, or if a
+	 * name or an operand of its concatenation is {@code null} or of an unsupported type.
+	 * @return the expression; it can consist of simple values, such as strings, numbers,
+	 * enums, UUIDs and dates, and of records of those
 	 */
 	String value();
 
 	/**
-	 * How long a call waits for the lock before it fails with a
+	 * How long a call waits for all of its locks before it fails with a
 	 * {@link KvLockTimeoutException}. Placeholders are resolved. The call can take one
 	 * request timeout longer, since it then asks the server for the holder. Without a
 	 * wait, an unavailable server causes the client's usual exception.

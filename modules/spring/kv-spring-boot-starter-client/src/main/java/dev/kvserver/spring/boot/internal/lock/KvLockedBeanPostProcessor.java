@@ -2,7 +2,9 @@ package dev.kvserver.spring.boot.internal.lock;
 
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
@@ -11,6 +13,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.spring.boot.internal.support.MethodAdvisingPostProcessor;
 import dev.kvserver.spring.boot.lock.KvLocked;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -30,10 +33,15 @@ import org.springframework.util.function.SingletonSupplier;
 
 import static java.util.Objects.requireNonNull;
 
-/** Creates proxies for beans with methods that are annotated with {@link KvLocked}. */
+/**
+ * Creates proxies for beans with methods that are annotated with {@link KvLocked}, and
+ * connects the {@link KvLocks} beans with the transaction managers.
+ */
 public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor {
 
 	private static final long serialVersionUID = 1L;
+
+	private static final Set<String> KOTLIN_RESULTS = Set.of("kotlinx.coroutines.flow.Flow", "kotlinx.coroutines.Job");
 
 	private final transient ConfigurableListableBeanFactory beans;
 
@@ -53,8 +61,8 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 		return (invocation) -> {
 			Method method = targetMethod(invocation);
 			Settings settings = settings(method);
-			String name = settings.name().evaluate(invocation, factory);
-			return LockedCall.enter(locks.get(), name, settings.maxWait()).proceed(invocation);
+			Collection<String> names = settings.name().evaluate(invocation, factory);
+			return LockedCall.enter(invocation, locks.get(), names, settings.maxWait()).proceed();
 		};
 	}
 
@@ -75,16 +83,33 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 			KvLocked locked = requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, KvLocked.class));
 			Duration maxWait = DurationStyle.detectAndParse(resolve(locked.maxWait()));
 			Assert.isTrue(!maxWait.isNegative(), "its 'maxWait' must not be negative");
-			return new Settings(new LockName(locked.value(), method), maxWait);
+			return new Settings(new LockName(resolve(locked.value()), method), maxWait);
 		});
 	}
 
 	private static boolean isBlocking(Method method) {
 		Class<?> result = method.getReturnType();
 		return !KotlinDetector.isSuspendingFunction(method)
-				&& ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) == null
+				&& ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) == null && !isKotlinResult(result)
 				&& Stream.of(Future.class, CompletionStage.class, Flow.Publisher.class)
 					.noneMatch((type) -> type.isAssignableFrom(result));
+	}
+
+	/** Spring only knows these types if Reactor's bridge to coroutines is present. */
+	private static boolean isKotlinResult(Class<?> type) {
+		return KOTLIN_RESULTS.contains(type.getName())
+				|| Stream.of(type.getInterfaces()).anyMatch(KvLockedBeanPostProcessor::isKotlinResult);
+	}
+
+	@Override
+	public Object postProcessBeforeInitialization(Object bean, String beanName) {
+		if (LockedCall.TRANSACTIONS) {
+			Transactions.observe(bean);
+			if (bean instanceof KvLocks locks) {
+				ClientInternals.setLockScope(locks, new TransactionScope(locks, TransactionScope.MAX_WAIT));
+			}
+		}
+		return bean;
 	}
 
 	/**
@@ -100,8 +125,8 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 			proxy.removeAdvisor(0);
 			proxy.addAdvisor((int) Stream.of(proxy.getAdvisors()).takeWhile(this::precedesLock).count(), lock);
 			if (LockedCall.TRANSACTIONS) {
-				proxy.addAdvisor(new DefaultPointcutAdvisor(lock.getPointcut(),
-						(MethodInterceptor) Transactions::protectCommit));
+				proxy.addAdvisor(
+						new DefaultPointcutAdvisor(lock.getPointcut(), (MethodInterceptor) LockedCall::protectCommit));
 			}
 		}
 		return result;

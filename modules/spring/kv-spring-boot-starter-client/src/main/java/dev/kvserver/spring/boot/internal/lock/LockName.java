@@ -2,45 +2,69 @@ package dev.kvserver.spring.boot.internal.lock;
 
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.BeanUtils;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.context.expression.MethodBasedEvaluationContext;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.ParameterNameDiscoverer;
+import org.springframework.core.convert.TypeDescriptor;
+import org.springframework.expression.Operation;
+import org.springframework.expression.OperatorOverloader;
 import org.springframework.expression.ParseException;
+import org.springframework.expression.TypeConverter;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.CompoundExpression;
 import org.springframework.expression.spel.ast.InlineMap;
+import org.springframework.expression.spel.ast.OpPlus;
 import org.springframework.expression.spel.ast.PropertyOrFieldReference;
 import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ObjectUtils;
 
 import static java.util.Objects.requireNonNull;
 
-/** The expression for the name of a method's lock. Thread-safe. */
+/** The expression for the names of a method's locks. Thread-safe. */
 public final class LockName {
 
 	private static final ParameterNameDiscoverer PARAMETERS = new DefaultParameterNameDiscoverer();
 
 	private static final Set<String> ROOT_PROPERTIES = Set.of("method", "methodName", "target", "targetClass", "args");
 
+	/** Each lock takes a lease and two requests. */
+	private static final int MAX_NAMES = 1_000;
+
+	/** The variable with the {@link OperandCheck}. No parameter has such a name. */
+	private static final String CHECK = "transient";
+
 	private final Method method;
+
+	private final String source;
 
 	private final SpelExpression expression;
 
 	/** Throws an {@link IllegalArgumentException} if the expression is invalid. */
 	LockName(String text, Method method) {
 		this.method = method;
-		this.expression = parse(text);
+		this.source = text;
+		SpelNode tree = parse(text).getAST();
 		List<String> variables = new ArrayList<>(List.of("#root", "#this"));
 		@Nullable String[] names = PARAMETERS.getParameterNames(method);
 		for (int i = 0; i < method.getParameterCount(); i++) {
@@ -49,7 +73,8 @@ public final class LockName {
 				variables.add("#" + names[i]);
 			}
 		}
-		check(this.expression.getAST(), variables, true);
+		check(tree, variables, true);
+		this.expression = parse(withChecks(text, tree));
 	}
 
 	private static SpelExpression parse(String text) {
@@ -78,18 +103,101 @@ public final class LockName {
 		}
 	}
 
-	/** Returns the name for a call, not empty. */
-	String evaluate(MethodInvocation call, BeanFactory beans) {
+	/**
+	 * SpEL turns any operand of a concatenation into text, even {@code null}, and has no
+	 * hook for that. It has one for a multiplication by an unknown object, which binds
+	 * tighter. So {@code a + b} becomes {@code a * check + check * b}.
+	 */
+	private static String withChecks(String text, SpelNode tree) {
+		NavigableSet<Integer> positions = new TreeSet<>();
+		findAdditions(tree, positions);
+		StringBuilder checked = new StringBuilder(text);
+		positions.descendingSet().forEach((at) -> checked.replace(at, at + 1, " * #%1$s + #%1$s * ".formatted(CHECK)));
+		return checked.toString();
+	}
+
+	private static void findAdditions(SpelNode node, Set<Integer> positions) {
+		if (node instanceof OpPlus && node.getChildCount() == 2) {
+			positions.add(node.getStartPosition());
+		}
+		for (int i = 0; i < node.getChildCount(); i++) {
+			findAdditions(node.getChild(i), positions);
+		}
+	}
+
+	/** Returns the names for a call, sorted, so that no two calls wait for each other. */
+	SortedSet<String> evaluate(MethodInvocation call, BeanFactory beans) {
 		Object target = requireNonNull(call.getThis());
 		Root root = new Root(this.method, this.method.getName(), target, AopProxyUtils.ultimateTargetClass(target),
 				call.getArguments());
 		MethodBasedEvaluationContext context = new MethodBasedEvaluationContext(root, this.method, call.getArguments(),
 				PARAMETERS);
 		context.setBeanResolver(new BeanFactoryResolver(beans));
-		String name = this.expression.getValue(context, String.class);
-		Assert.hasLength(name, () -> "The name of the lock of " + ClassUtils.getQualifiedMethodName(this.method)
-				+ " is null or empty: " + this.expression.getExpressionString());
-		return name;
+		OperandCheck check = new OperandCheck();
+		context.setVariable(CHECK, check);
+		context.setOperatorOverloader(check);
+		Object result = this.expression.getValue(context);
+		Collection<?> values = (result instanceof Collection<?> all) ? all : ObjectUtils.isArray(result)
+				? Arrays.asList(ObjectUtils.toObjectArray(result)) : Collections.singleton(result);
+		SortedSet<String> names = new TreeSet<>();
+		for (Object value : values) {
+			String name = (value != null) ? text(checkPart(value), context.getTypeConverter()) : "";
+			Assert.hasLength(name, () -> problem("is null or empty"));
+			names.add(name);
+			Assert.isTrue(names.size() <= MAX_NAMES, () -> problem("yields more than " + MAX_NAMES
+					+ " names. Split the work into several calls, or use one lock for all of it"));
+		}
+		return names;
+	}
+
+	private static String text(Object value, TypeConverter converter) {
+		TypeDescriptor type = TypeDescriptor.forObject(value);
+		TypeDescriptor text = TypeDescriptor.valueOf(String.class);
+		return String.valueOf(converter.canConvert(type, text) ? converter.convertValue(value, type, text) : value);
+	}
+
+	private Object checkPart(@Nullable Object value) {
+		if (value == null) {
+			throw new IllegalArgumentException(problem("has a part that is null"));
+		}
+		Assert.isTrue(!(value instanceof Collection<?>) && !ObjectUtils.isArray(value),
+				() -> problem("has a collection as a part. To lock each element, "
+						+ "use a projection such as #items.!['stock/' + #this]"));
+		Assert.isTrue(hasStableText(value),
+				() -> problem("has a part of the type " + value.getClass().getName()
+						+ ", whose text can differ between calls and instances. "
+						+ "Use its id, or call toString() if that identifies it"));
+		return value;
+	}
+
+	private static boolean hasStableText(@Nullable Object value) {
+		if (value == null || BeanUtils.isSimpleValueType(value.getClass())) {
+			return true;
+		}
+		return value instanceof Record && Stream.of(value.getClass().getRecordComponents())
+			.allMatch((part) -> hasStableText(new DirectFieldAccessor(value).getPropertyValue(part.getName())));
+	}
+
+	private String problem(String problem) {
+		return "The name of the lock of " + ClassUtils.getQualifiedMethodName(this.method) + ", " + this.source + ", "
+				+ problem;
+	}
+
+	/**
+	 * Multiplied by a value, it checks that value and yields it. See {@link #withChecks}.
+	 */
+	private final class OperandCheck implements OperatorOverloader {
+
+		@Override
+		public boolean overridesOperation(Operation operation, @Nullable Object left, @Nullable Object right) {
+			return left instanceof OperandCheck || right instanceof OperandCheck;
+		}
+
+		@Override
+		public Object operate(Operation operation, @Nullable Object left, @Nullable Object right) {
+			return checkPart((left instanceof OperandCheck) ? right : left);
+		}
+
 	}
 
 	/**

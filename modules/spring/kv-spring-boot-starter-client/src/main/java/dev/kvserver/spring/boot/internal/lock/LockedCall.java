@@ -1,6 +1,8 @@
 package dev.kvserver.spring.boot.internal.lock;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -21,16 +23,24 @@ import org.springframework.util.ClassUtils;
 
 import static java.util.Objects.requireNonNull;
 
-/** A call that has entered its lock. Only the calling thread uses it. */
+/** A call that has entered its locks. Only the calling thread uses it. */
 final class LockedCall {
 
 	static final boolean TRANSACTIONS = ClassUtils.isPresent(
 			"org.springframework.transaction.support.TransactionSynchronizationManager",
 			LockedCall.class.getClassLoader());
 
-	private final ExpiringLock lock;
+	private final MethodInvocation invocation;
 
-	private final OwnedKey ownership;
+	/** Whether the method suspends a transaction of its caller. */
+	private final boolean separate;
+
+	private final List<ExpiringLock> locks = new ArrayList<>();
+
+	private final List<OwnedKey> ownerships = new ArrayList<>();
+
+	/** Only set for a separate method. */
+	private @Nullable EntityArguments arguments;
 
 	/** The thread, until the method has ended. Guarded by this. */
 	private @Nullable Thread running = Thread.currentThread();
@@ -38,18 +48,54 @@ final class LockedCall {
 	/** Guarded by this. */
 	private boolean interrupted;
 
-	private LockedCall(ExpiringLock lock) {
-		this.lock = lock;
-		this.ownership = lock.ownership();
+	private LockedCall(MethodInvocation invocation) {
+		this.invocation = invocation;
+		this.separate = TRANSACTIONS && Transactions.isSuspendedBy(invocation);
 	}
 
-	/** Waits for the lock, or enters it again if the thread already holds it. */
-	static LockedCall enter(KvLocks locks, String name, Duration maxWait) {
-		ExpiringLock lock = (ExpiringLock) locks.lock(name);
+	/**
+	 * Waits for the locks in their order, or enters those again that the thread holds.
+	 * After a failure, the call has none of them.
+	 */
+	static LockedCall enter(MethodInvocation invocation, KvLocks locks, Collection<String> names, Duration maxWait) {
+		LockedCall call = new LockedCall(invocation);
 		try {
-			if (lock.tryLock(TimeUnit.NANOSECONDS.convert(maxWait), TimeUnit.NANOSECONDS)) {
-				return new LockedCall(lock);
+			call.enterAll(locks, names, maxWait);
+			return call;
+		}
+		catch (RuntimeException | Error ex) {
+			call.leave();
+			throw ex;
+		}
+	}
+
+	private void enterAll(KvLocks locks, Collection<String> names, Duration maxWait) {
+		long begin = System.nanoTime();
+		OwnedKey acquired = null;
+		for (String name : names) {
+			ExpiringLock lock = ((ExpiringLock) locks.lock(name)).withoutScope();
+			boolean first = acquired == null && !lock.isEntered();
+			if (first && TRANSACTIONS && !this.separate) {
+				CurrentRows.beforeWait(name);
 			}
+			// A time above 0 gives the server a moment to grant a lock that is free.
+			long left = Math.max(1, TimeUnit.NANOSECONDS.convert(maxWait) - (System.nanoTime() - begin));
+			if (!tryLock(lock, name, maxWait.isZero() ? 0 : left)) {
+				leave();
+				throw timeout(locks, name, maxWait);
+			}
+			this.locks.add(lock);
+			this.ownerships.add(lock.ownership());
+			acquired = first ? lock.ownership() : acquired;
+		}
+		if (acquired != null && TRANSACTIONS) {
+			afterWait(acquired);
+		}
+	}
+
+	private static boolean tryLock(ExpiringLock lock, String name, long waitNanos) {
+		try {
+			return lock.tryLock(waitNanos, TimeUnit.NANOSECONDS);
 		}
 		catch (InterruptedException ex) {
 			throw KvException.interrupted(ex);
@@ -57,10 +103,19 @@ final class LockedCall {
 		catch (ConcurrentModificationException ex) {
 			throw new KvLockLostException(name, null);
 		}
-		throw timeout(locks, name, maxWait);
 	}
 
-	private static KvLockTimeoutException timeout(KvLocks locks, String name, Duration maxWait) {
+	private void afterWait(OwnedKey acquired) {
+		if (!this.separate) {
+			CurrentRows.afterWait(acquired);
+		}
+		else if (CurrentRows.JPA) {
+			this.arguments = new EntityArguments(this.invocation.getArguments());
+			this.arguments.reload(acquired);
+		}
+	}
+
+	static KvLockTimeoutException timeout(KvLocks locks, String name, Duration maxWait) {
 		String message = "The lock " + Text.quote(name) + " was not acquired within "
 				+ DurationStyle.SIMPLE.print(maxWait);
 		List<KvClaim> queue;
@@ -79,39 +134,64 @@ final class LockedCall {
 				null);
 	}
 
-	/** Returns the call to advice that runs within the lock. */
-	static LockedCall of(MethodInvocation invocation) {
-		return (LockedCall) requireNonNull(
-				((ProxyMethodInvocation) invocation).getUserAttribute(LockedCall.class.getName()));
-	}
-
-	/** Runs the method, and then leaves the lock, unless a transaction still needs it. */
-	@Nullable Object proceed(MethodInvocation invocation) throws Throwable {
-		((ProxyMethodInvocation) invocation).setUserAttribute(LockedCall.class.getName(), this);
-		boolean kept = TRANSACTIONS && Transactions.keepUntilCompletion(this);
+	/** Runs the method, and then leaves the locks. A transaction may still keep them. */
+	@Nullable Object proceed() throws Throwable {
+		((ProxyMethodInvocation) this.invocation).setUserAttribute(LockedCall.class.getName(), this);
+		if (!this.separate) {
+			keepUntilCompletion();
+		}
 		Runnable interrupt = this::interrupt;
-		this.ownership.onLost(interrupt);
+		this.ownerships.forEach((ownership) -> ownership.onLost(interrupt));
 		Object result = null;
 		Exception failure = null;
-		boolean held;
+		String lost;
 		try {
-			result = invocation.proceed();
+			result = this.invocation.proceed();
 		}
 		catch (Exception ex) {
 			failure = ex;
 		}
 		finally {
-			this.ownership.removeOnLost(interrupt);
+			this.ownerships.forEach((ownership) -> ownership.removeOnLost(interrupt));
 			endInterruption();
-			held = kept ? this.ownership.isHeld() : leave();
+			try {
+				if (this.arguments != null && this.arguments.areChanged()) {
+					keepUntilCompletion();
+				}
+			}
+			finally {
+				lost = leave();
+			}
 		}
-		if (!held) {
-			throw new KvLockLostException(name(), failure);
+		if (lost != null) {
+			throw new KvLockLostException(lost, failure);
 		}
 		if (failure != null) {
 			throw failure;
 		}
 		return result;
+	}
+
+	/**
+	 * The advice within the method's own transaction. Without it, a method that ends with
+	 * an {@link InterruptedException} would commit half of its work, since Spring does
+	 * not roll back on a checked exception.
+	 */
+	static @Nullable Object protectCommit(MethodInvocation invocation) throws Throwable {
+		LockedCall call = (LockedCall) requireNonNull(
+				((ProxyMethodInvocation) invocation).getUserAttribute(LockedCall.class.getName()));
+		call.keepUntilCompletion();
+		Object result = invocation.proceed();
+		if (call.arguments != null) {
+			call.arguments.requireCurrentIfChanged(call.ownerships.get(0).name());
+		}
+		return result;
+	}
+
+	private void keepUntilCompletion() {
+		if (TRANSACTIONS) {
+			this.locks.forEach(Transactions::keepUntilCompletion);
+		}
 	}
 
 	private synchronized void interrupt() {
@@ -132,24 +212,20 @@ final class LockedCall {
 		}
 	}
 
-	String name() {
-		return this.ownership.name();
-	}
-
-	boolean isHeld() {
-		return this.ownership.isHeld();
-	}
-
-	/** Leaves the lock, and returns whether it was held until now. */
-	boolean leave() {
-		boolean held = isHeld();
-		try {
-			this.lock.unlock();
-			return held;
+	/** Leaves the locks, and returns the name of one that was lost, if any. */
+	private @Nullable String leave() {
+		String lost = null;
+		while (!this.locks.isEmpty()) {
+			OwnedKey ownership = this.ownerships.remove(this.ownerships.size() - 1);
+			lost = ownership.isHeld() ? lost : ownership.name();
+			try {
+				this.locks.remove(this.locks.size() - 1).unlock();
+			}
+			catch (ConcurrentModificationException ex) {
+				lost = ownership.name();
+			}
 		}
-		catch (ConcurrentModificationException ex) {
-			return false;
-		}
+		return lost;
 	}
 
 }

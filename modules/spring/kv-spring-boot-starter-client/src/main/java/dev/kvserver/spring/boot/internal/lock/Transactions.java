@@ -1,80 +1,144 @@
 package dev.kvserver.spring.boot.internal.lock;
 
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+
 import dev.kvserver.api.internal.Text;
+import dev.kvserver.client.internal.lease.ExpiringLock;
 import dev.kvserver.spring.boot.lock.KvLockLostException;
 import org.aopalliance.intercept.MethodInvocation;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** The code that needs {@code spring-tx}, which is optional. */
+import static java.util.Objects.requireNonNull;
+
+/** Ties locks to Spring's transactions. Needs {@code spring-tx}, which is optional. */
 final class Transactions {
 
 	private static final Log logger = LogFactory.getLog(Transactions.class);
 
+	/** How many locks the thread's transactions keep, including suspended ones. */
+	private static final ThreadLocal<@Nullable Integer> kept = new ThreadLocal<>();
+
+	private static final TransactionExecutionListener LISTENER = new Listener();
+
 	private Transactions() {
+	}
+
+	/** Listens to a bean if it is a transaction manager. */
+	static void observe(Object bean) {
+		if (bean instanceof AbstractPlatformTransactionManager manager) {
+			// The application may have set a collection that cannot be changed.
+			List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+			listeners.add(LISTENER);
+			manager.setTransactionExecutionListeners(listeners);
+		}
 	}
 
 	static boolean isTransactionAdvice(Advisor advisor) {
 		return advisor.getAdvice() instanceof TransactionInterceptor;
 	}
 
-	/**
-	 * The advice within the method's own transaction. Without it, a method that ends with
-	 * an {@link InterruptedException} would commit half of its work, since Spring does
-	 * not roll back on a checked exception.
-	 */
-	static @Nullable Object protectCommit(MethodInvocation invocation) throws Throwable {
-		if (isActive()) {
-			failCommitIfLost(LockedCall.of(invocation));
-		}
-		return invocation.proceed();
-	}
-
-	/**
-	 * Leaves the lock of a call when the thread's transaction has ended.
-	 * @return {@code false} if the thread has no transaction, in which case this method
-	 * does nothing
-	 */
-	static boolean keepUntilCompletion(LockedCall call) {
-		if (!isActive()) {
-			return false;
-		}
-		failCommitIfLost(call);
-		TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-
-			@Override
-			public void afterCompletion(int status) {
-				if (!call.leave() && status != STATUS_ROLLED_BACK) {
-					logger.warn("The lock " + Text.quote(call.name())
-							+ " was lost while its transaction was being committed");
-				}
-			}
-
-		});
-		return true;
-	}
-
-	private static boolean isActive() {
+	static boolean isActive() {
 		return TransactionSynchronizationManager.isActualTransactionActive()
 				&& TransactionSynchronizationManager.isSynchronizationActive();
 	}
 
-	private static void failCommitIfLost(LockedCall call) {
-		TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+	static boolean keepsLocks() {
+		return kept.get() != null;
+	}
 
-			@Override
-			public void beforeCommit(boolean readOnly) {
-				if (!call.isHeld()) {
-					throw new KvLockLostException(call.name(), null);
+	/** Whether a call is going to suspend the thread's transaction. */
+	static boolean isSuspendedBy(MethodInvocation call) {
+		if (!isActive() || !(((ProxyMethodInvocation) call).getProxy() instanceof Advised proxy)) {
+			return false;
+		}
+		Method method = call.getMethod();
+		Class<?> type = AopUtils.getTargetClass(requireNonNull(call.getThis()));
+		for (Advisor advisor : proxy.getAdvisors()) {
+			TransactionAttributeSource source = (advisor.getAdvice() instanceof TransactionInterceptor advice)
+					? advice.getTransactionAttributeSource() : null;
+			TransactionDefinition own = (source != null) ? source.getTransactionAttribute(method, type) : null;
+			if (own != null) {
+				return own.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW
+						|| own.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NOT_SUPPORTED;
+			}
+		}
+		return false;
+	}
+
+	/**
+	 * Keeps a lock until the thread's transaction has ended, and prevents its commit if
+	 * the lock is lost. Does nothing without a transaction.
+	 */
+	static void keepUntilCompletion(ExpiringLock lock) {
+		if (isActive()) {
+			TransactionSynchronizationManager
+				.registerSynchronization(new KeptLock(lock.ownership().name(), lock.enterAgain()));
+			Integer count = kept.get();
+			kept.set((count != null) ? count + 1 : 1);
+		}
+	}
+
+	private record KeptLock(String name, ExpiringLock.Entry entry) implements TransactionSynchronization {
+
+		@Override
+		public void beforeCommit(boolean readOnly) {
+			if (this.entry.isLost()) {
+				throw new KvLockLostException(this.name, null);
+			}
+		}
+
+		@Override
+		public void afterCompletion(int status) {
+			Integer count = kept.get();
+			kept.set((count != null && count > 1) ? count - 1 : null);
+			if (!this.entry.leave() && status != STATUS_ROLLED_BACK) {
+				logger
+					.warn("The lock " + Text.quote(this.name) + " was lost while its transaction was being committed");
+			}
+		}
+
+	}
+
+	private static final class Listener implements TransactionExecutionListener {
+
+		@Override
+		public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+			if (failure == null) {
+				CurrentRows.afterBegin();
+			}
+		}
+
+		/**
+		 * Checks the locks again, since no synchronization can make sure that it runs
+		 * after all others.
+		 */
+		@Override
+		public void beforeCommit(TransactionExecution transaction) {
+			if (keepsLocks() && transaction.isNewTransaction() && isActive()) {
+				for (TransactionSynchronization each : TransactionSynchronizationManager.getSynchronizations()) {
+					if (each instanceof KeptLock lock) {
+						lock.beforeCommit(transaction.isReadOnly());
+					}
 				}
 			}
+		}
 
-		});
 	}
 
 }

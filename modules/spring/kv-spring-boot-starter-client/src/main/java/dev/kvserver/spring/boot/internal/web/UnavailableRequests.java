@@ -8,6 +8,7 @@ import org.apache.commons.logging.LogFactory;
 
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.Throttle;
+import dev.kvserver.spring.boot.lock.KvLockTimeoutException;
 
 /**
  * Support for 503 responses, shared by servlet and reactive applications. Thread-safe.
@@ -30,13 +31,13 @@ final class UnavailableRequests {
 	private final Throttle warnings = new Throttle(Duration.ofSeconds(10));
 
 	/**
-	 * Returns whether an unavailable or full store has caused a failure, and logs it if
-	 * so.
+	 * Returns whether an unavailable or full store or a busy lock has caused a failure,
+	 * and logs it if so.
 	 */
 	boolean report(Throwable failure) {
 		Throwable cause = failure;
 		for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
-			if (CallFailures.isUnavailableOrFull(cause)) {
+			if (CallFailures.isUnavailableOrFull(cause) || cause instanceof KvLockTimeoutException) {
 				log(cause);
 				return true;
 			}

@@ -28,6 +28,7 @@ import dev.kvserver.spring.boot.lock.HiddenLockedMethod;
 import dev.kvserver.spring.boot.lock.KvLockLostException;
 import dev.kvserver.spring.boot.lock.KvLockTimeoutException;
 import dev.kvserver.spring.boot.lock.KvLocked;
+import kotlinx.coroutines.flow.SharedFlow;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-/** The annotation without transactions, which {@code kv-drop-in} tests on a database. */
+/** The annotation without transactions, which the JDBC starter tests on databases. */
 @Timeout(120)
 class KvLockedTests {
 
@@ -266,7 +267,7 @@ class KvLockedTests {
 			value = { "Malformed, not a valid expression", "Blank, not a valid expression",
 					"Misspelled, no argument #itme", "Unquoted, 'prices' with the quotes", "NegativeWait, maxWait",
 					"UnknownWait, 'soon' is not a valid duration", "Reactive, a reactive type", "Later, a future",
-					"Private, private", "Static, static", "Final, final" })
+					"KotlinFlow, a reactive type", "Private, private", "Static, static", "Final, final" })
 	void methodThatCannotBeLockedFailsTheStart(String bean, String reason) throws ClassNotFoundException {
 		this.empty.withBean(Class.forName(getClass().getName() + "$" + bean))
 			.run((context) -> assertThat(context).getFailure()
@@ -412,6 +413,15 @@ class KvLockedTests {
 		@KvLocked("'a'")
 		Mono<String> run() {
 			return Mono.empty();
+		}
+
+	}
+
+	static class KotlinFlow {
+
+		@KvLocked("'a'")
+		SharedFlow<String> run() {
+			throw new UnsupportedOperationException();
 		}
 
 	}

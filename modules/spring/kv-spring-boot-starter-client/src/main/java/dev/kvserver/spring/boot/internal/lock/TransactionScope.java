@@ -1,0 +1,55 @@
+package dev.kvserver.spring.boot.internal.lock;
+
+import java.time.Duration;
+
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.internal.lease.ExpiringLock;
+import dev.kvserver.client.internal.lease.LockScope;
+import dev.kvserver.client.internal.lease.OwnedKey;
+
+/** Applies the rules of {@code @KvLocked} to the methods of a {@link KvLocks} bean. */
+final class TransactionScope implements LockScope {
+
+	/** The default of the annotation. */
+	static final Duration MAX_WAIT = Duration.ofSeconds(30);
+
+	private final KvLocks locks;
+
+	private final Duration maxWait;
+
+	TransactionScope(KvLocks locks, Duration maxWait) {
+		this.locks = locks;
+		this.maxWait = maxWait;
+	}
+
+	@Override
+	public boolean isInTransaction() {
+		return Transactions.isActive() || Transactions.keepsLocks();
+	}
+
+	@Override
+	public Duration maxWait() {
+		return this.maxWait;
+	}
+
+	@Override
+	public RuntimeException timeout(String name) {
+		return LockedCall.timeout(this.locks, name, this.maxWait);
+	}
+
+	@Override
+	public void beforeWait(String name) {
+		CurrentRows.beforeWait(name);
+	}
+
+	@Override
+	public void afterWait(OwnedKey lock) {
+		CurrentRows.afterWait(lock);
+	}
+
+	@Override
+	public void keep(ExpiringLock lock) {
+		Transactions.keepUntilCompletion(lock);
+	}
+
+}

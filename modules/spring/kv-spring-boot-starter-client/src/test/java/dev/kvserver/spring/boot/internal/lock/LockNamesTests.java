@@ -1,0 +1,162 @@
+package dev.kvserver.spring.boot.internal.lock;
+
+import java.time.LocalDate;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
+import dev.kvserver.spring.boot.fixture.InMemoryServer;
+import dev.kvserver.spring.boot.internal.web.UnavailableFilter;
+import dev.kvserver.spring.boot.lock.KvLockTimeoutException;
+import dev.kvserver.spring.boot.lock.KvLocked;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+/** What the expression of {@code @KvLocked} can yield. */
+@Timeout(120)
+class LockNamesTests {
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(InMemoryServer.class, KvClientAutoConfiguration.class,
+				KvCoordinationAutoConfiguration.class))
+		.withPropertyValues("kv.client.request-timeout=30s", "region=north")
+		.withBean("orders", Orders.class);
+
+	@Test
+	void partsHaveAStableText() {
+		this.runner.run((context) -> {
+			Orders orders = context.getBean(Orders.class);
+			assertThat(orders.invoice(7L)).containsExactly("invoices/7");
+			assertThat(orders.invoice(Thread.State.NEW)).containsExactly("invoices/NEW");
+			assertThat(orders.invoice(LocalDate.of(2020, 1, 2))).containsExactly("invoices/2020-01-02");
+			assertThat(orders.invoice(new Line("tea"))).containsExactly("invoices/Line[item=tea]");
+			assertThat(orders.computed(3)).containsExactly("a+b/7/-2");
+			assertThat(orders.regional(null)).containsExactly("north/none");
+		});
+	}
+
+	@Test
+	void otherPartsFailBeforeTheMethodRuns() {
+		this.runner.run((context) -> {
+			Orders orders = context.getBean(Orders.class);
+			assertRejected(() -> orders.invoice(null), "a part that is null");
+			assertRejected(() -> orders.invoice(new Customer("ada")), "Use its id");
+			assertRejected(() -> orders.invoice(new Line(new Customer("ada"))), "Use its id");
+			assertRejected(() -> orders.invoice(Optional.of("a")), "Use its id");
+			assertRejected(() -> orders.invoice(List.of("a")), "projection");
+			assertRejected(() -> orders.named(new Customer("ada")), "Use its id");
+			assertRejected(() -> orders.named(List.of("a", "")), "null or empty");
+			assertRejected(() -> orders.place(List.of(new Line(null))), "a part that is null");
+		});
+	}
+
+	private static void assertRejected(ThrowingCallable call, String reason) {
+		assertThatIllegalArgumentException().isThrownBy(call).withMessageContainingAll("Orders.", reason);
+	}
+
+	@Test
+	void collectionLocksEachNameOnceInSortedOrder() {
+		this.runner.run((context) -> {
+			Orders orders = context.getBean(Orders.class);
+			assertThat(
+					orders.place(List.of(new Line("tea"), new Line("tea/green"), new Line("coffee"), new Line("tea"))))
+				.containsExactly("stock/coffee", "stock/tea", "stock/tea/green");
+			assertThat(orders.named(new long[] { 2, 1 })).containsExactly("1", "2");
+			assertThat(orders.place(List.of())).isEmpty();
+			assertThat(context.getBean(KvLocks.class).held()).isEmpty();
+			assertRejected(() -> orders.named(IntStream.rangeClosed(0, 1_000).toArray()), "more than 1000 names");
+		});
+	}
+
+	@Test
+	void timeoutReleasesTheOtherLocksAndGivesStatus503() {
+		this.runner.run((context) -> {
+			Orders orders = context.getBean(Orders.class);
+			KvLocks locks = context.getBean(KvLocks.class);
+			KvOwnership taken = locks.acquire("b");
+			assertThatExceptionOfType(KvLockTimeoutException.class)
+				.isThrownBy(() -> orders.named(Set.of("a", "b", "c")))
+				.withMessageContaining("'b'");
+			assertThat(locks.held()).containsExactly(taken);
+			MockHttpServletResponse response = new MockHttpServletResponse();
+			new UnavailableFilter().doFilter(new MockHttpServletRequest(), response, (in, out) -> orders.named("b"));
+			assertThat(response.getStatus()).isEqualTo(503);
+		});
+	}
+
+	public record Line(@Nullable Object item) {
+	}
+
+	/** Spring's conversion service takes its constructor as a sign of a value type. */
+	public static class Customer {
+
+		public Customer(String name) {
+		}
+
+	}
+
+	/** Each method returns the names of the held locks, in the order of their tokens. */
+	public static class Orders {
+
+		private final KvLocks locks;
+
+		Orders(KvLocks locks) {
+			this.locks = locks;
+		}
+
+		private List<String> held() {
+			return this.locks.held()
+				.stream()
+				.sorted(Comparator.comparingLong(KvOwnership::token))
+				.map(KvOwnership::name)
+				.toList();
+		}
+
+		@KvLocked("'invoices/' + #customer")
+		List<String> invoice(@Nullable Object customer) {
+			return held();
+		}
+
+		@KvLocked(value = "#names", maxWait = "0")
+		List<String> named(Object names) {
+			return held();
+		}
+
+		@KvLocked("#lines.!['stock/' + item]")
+		List<String> place(List<Line> lines) {
+			return held();
+		}
+
+		@KvLocked("'${region}/' + @orders.orNone(#name)")
+		List<String> regional(@Nullable String name) {
+			return held();
+		}
+
+		@KvLocked("'a+b/'+(1 + #number * 2) + '/' + (-#number + +1)")
+		List<String> computed(int number) {
+			return held();
+		}
+
+		public String orNone(@Nullable String name) {
+			return (name != null) ? name : "none";
+		}
+
+	}
+
+}

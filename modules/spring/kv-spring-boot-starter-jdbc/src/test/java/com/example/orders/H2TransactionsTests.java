@@ -1,0 +1,16 @@
+package com.example.orders;
+
+/** The quick form, which needs no database server. */
+class H2TransactionsTests extends TransactionsContract {
+
+	@Override
+	Shop open() {
+		return Shop.onH2();
+	}
+
+	@Override
+	int rounds() {
+		return 6;
+	}
+
+}

@@ -1,0 +1,18 @@
+package com.example.orders;
+
+import dev.kvserver.testing.MySql;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+
+@Tag("mysql")
+class MySqlTransactionsTests extends SnapshotsContract {
+
+	@AutoClose
+	private final MySql database = MySql.create();
+
+	@Override
+	Shop open() {
+		return Shop.on(this.database);
+	}
+
+}

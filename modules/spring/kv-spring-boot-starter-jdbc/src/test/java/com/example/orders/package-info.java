@@ -1,0 +1,2 @@
+/** An application with JPA, locks and caches. */
+package com.example.orders;
