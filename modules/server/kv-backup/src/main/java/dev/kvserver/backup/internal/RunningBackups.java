@@ -164,18 +164,22 @@ final class RunningBackups implements BackupDriver.Running {
 		return open;
 	}
 
-	/**
-	 * Each upload adds an object and a version of the manifest, so a backlog waits as
-	 * long as the interval allows. The time that is left for the upload is a fifth of the
-	 * interval, and up to half of it if the last round was slow.
-	 */
 	private boolean isDue(BackupSource.@Nullable Backlog backlog) {
 		long passedNanos = System.nanoTime() - this.roundNanos;
 		long intervalNanos = this.options.interval().toNanos();
-		long uploadNanos = Longs.constrainToRange(ROUNDS_RESERVED * this.roundTookNanos, intervalNanos / 5,
-				intervalNanos / 2);
-		return (backlog != null) ? passedNanos >= intervalNanos - uploadNanos || backlog.bytes() >= URGENT_BYTES
+		return (backlog != null)
+				? passedNanos >= uploadDelayNanos(intervalNanos, this.roundTookNanos) || backlog.bytes() >= URGENT_BYTES
 				: passedNanos >= intervalNanos;
+	}
+
+	/**
+	 * Returns how long changes wait for their upload. Each upload adds an object and a
+	 * version of the manifest, so it begins as late as it can: a fifth of the interval is
+	 * left for it, and up to half if the last round was slow.
+	 */
+	static long uploadDelayNanos(long intervalNanos, long roundTookNanos) {
+		return intervalNanos
+				- Longs.constrainToRange(ROUNDS_RESERVED * roundTookNanos, intervalNanos / 5, intervalNanos / 2);
 	}
 
 	private BackupSource.@Nullable Backlog backlog(@Nullable Manifest manifest) {

@@ -39,6 +39,11 @@ import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.LifecycleRule;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -176,6 +181,42 @@ class S3BackupTests {
 		}
 		finally {
 			s3.resume();
+		}
+	}
+
+	@Test
+	void versioningIsReportedUntilTheBucketHasTheRuleOfTheManual() {
+		assertThat(s3.request("PUT", "versioned").exit()).isZero();
+		try (S3Client admin = S3Client.builder()
+			.endpointOverride(S3Location.parse(s3.location("versioned")).endpoint())
+			.forcePathStyle(true)
+			.httpClientBuilder(UrlConnectionHttpClient.builder())
+			.region(Region.US_EAST_1)
+			.credentialsProvider(() -> AwsBasicCredentials.create(S3Process.ACCESS_KEY, S3Process.SECRET_KEY))
+			.build()) {
+			admin.putBucketVersioning((put) -> put.bucket("versioned")
+				.versioningConfiguration((versioning) -> versioning.status("Enabled")));
+			assertThat(logOfFirstBackup("versioned/orders/first")).contains("keeps all old versions");
+			LifecycleRule rule = LifecycleRule.builder()
+				.id("kv-backup")
+				.status("Enabled")
+				.filter((filter) -> filter.prefix("orders/"))
+				.noncurrentVersionExpiration((old) -> old.noncurrentDays(1))
+				.expiration((expiration) -> expiration.expiredObjectDeleteMarker(true))
+				.abortIncompleteMultipartUpload((upload) -> upload.daysAfterInitiation(1))
+				.build();
+			admin.putBucketLifecycleConfiguration(
+					(put) -> put.bucket("versioned").lifecycleConfiguration((lifecycle) -> lifecycle.rules(rule)));
+			assertThat(logOfFirstBackup("versioned/orders/second")).doesNotContain("has versioning");
+		}
+	}
+
+	private static String logOfFirstBackup(String path) {
+		try (CommandProcess server = new CommandProcess(Ports.reserveNetwork() + 1,
+				List.of("--backup-location=" + s3.location(path)))) {
+			server.start();
+			server.awaitLog("Verified the backup");
+			return String.join("\n", server.output());
 		}
 	}
 
