@@ -31,6 +31,17 @@ public interface KvCodec<T> {
 	T decode(ByteString bytes);
 
 	/**
+	 * Returns the encoder for the result of an update. A codec overrides this to keep the
+	 * stored parts that {@link #decode} skips, such as those of a newer version.
+	 * @param stored the bytes of the value that is being updated
+	 * @param current their decoded value, which the update may modify after this call
+	 * @return encodes the new value; by default, it calls {@link #encode}
+	 */
+	default Function<T, ByteString> encoderForUpdate(ByteString stored, T current) {
+		return this::encode;
+	}
+
+	/**
 	 * Decodes the value of a key.
 	 * @param entry the entry as it is stored
 	 * @return the value

@@ -287,23 +287,22 @@ public final class KvStm {
 	 */
 	public <T> @Nullable T update(KvValues<T> values, String key, UnaryOperator<@Nullable T> function) {
 		ByteString name = name(values, key);
-		T before = get(values, key);
+		KvEntry before = current(name);
 		checkNotUpdating(name);
+		BufferedWrite own = this.writes.get(name);
 		this.updating.add(name);
-		T after;
+		Change<@Nullable T> change;
 		try {
-			after = function.apply(before);
+			change = values.change(function, name, before, own == null, null);
 		}
 		finally {
 			this.updating.remove(name);
 		}
-		BufferedWrite own = this.writes.get(name);
-		Change<?> change = values.change(name, before != null, (own != null) ? null : read(name), after, null);
 		BufferedWrite write = BufferedWrite.of(name, change, before != null, own);
 		if (write != null) {
 			add(write);
 		}
-		return after;
+		return change.result();
 	}
 
 	/**

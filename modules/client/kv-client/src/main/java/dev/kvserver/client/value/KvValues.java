@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -247,9 +248,10 @@ public final class KvValues<T> {
 	 * if nobody has changed the key in the meantime. Otherwise, it calls the function
 	 * again with the newer value.
 	 * <p>
-	 * The value keeps the time at which it expires. If the result has the same bytes as
-	 * the stored value, nothing is written. Otherwise, each update creates its own
-	 * revision.
+	 * The value keeps the time at which it expires, and the stored parts that the codec
+	 * {@linkplain KvCodec#encoderForUpdate does not know}. If the result has the same
+	 * bytes as the stored value, nothing is written. Otherwise, each update creates its
+	 * own revision.
 	 * <p>
 	 * To avoid conflicts, updates to the same key take turns, both within a client and
 	 * between clients. If many callers update the same key, the function can receive a
@@ -330,38 +332,41 @@ public final class KvValues<T> {
 	private @Nullable T updateInOrder(String key, @Nullable Duration timeToLive, UnaryOperator<@Nullable T> function) {
 		ByteString name = name(key);
 		return this.updates.<@Nullable T>run(name, KvStm.DEFAULT_TIMEOUT,
-				(stored) -> apply(function, name, stored, timeToLive));
+				(stored) -> change(function, name, stored, true, timeToLive));
 	}
 
 	private CompletableFuture<@Nullable T> updateCombined(String key, @Nullable Duration timeToLive,
 			UnaryOperator<@Nullable T> function) {
 		ByteString name = name(key);
 		Supplier<CompletableFuture<@Nullable T>> update = () -> this.updates.<@Nullable T>submit(name,
-				KvStm.DEFAULT_TIMEOUT, (stored) -> apply(function, name, stored, timeToLive));
+				KvStm.DEFAULT_TIMEOUT, (stored) -> change(function, name, stored, true, timeToLive));
 		return this.encrypted ? this.encryption.<@Nullable T>afterGate(update) : update.get();
 	}
 
-	private Change<@Nullable T> apply(UnaryOperator<@Nullable T> function, ByteString name, @Nullable KvEntry stored,
-			@Nullable Duration timeToLive) {
-		T after = function.apply((stored != null) ? typed(stored).value() : null);
-		return change(name, stored != null, stored, after, timeToLive);
-	}
-
 	/**
-	 * Determines the write for an update. Nothing is written if the stored entry already
-	 * has the same value. The time to live applies only to a newly created value.
+	 * Calls the function of an update, and determines the write. Nothing is written if
+	 * the stored entry already has the same value. The time to live applies only to a
+	 * newly created value.
+	 * @param isStored whether the current entry is in the store, and not a transaction's
+	 * own write
 	 */
 	@SuppressWarnings("NullAway") // it ignores the nullness of type arguments
-	Change<@Nullable T> change(ByteString name, boolean exists, @Nullable KvEntry stored, @Nullable T after,
-			@Nullable Duration timeToLive) {
+	Change<@Nullable T> change(UnaryOperator<@Nullable T> function, ByteString name, @Nullable KvEntry current,
+			boolean isStored, @Nullable Duration timeToLive) {
+		if (current == null) {
+			T created = function.apply(null);
+			return (created != null) ? Change.<@Nullable T>put(encrypt(name, encode(created)), timeToLive, created)
+					: Change.<@Nullable T>none(null);
+		}
+		KvEntry plaintext = decrypt(current);
+		T before = this.codec.decodeValueOf(plaintext);
+		Function<T, ByteString> encoder = this.codec.encoderForUpdate(plaintext.value(), before);
+		T after = function.apply(before);
 		if (after == null) {
-			return exists ? Change.<@Nullable T>delete(null) : Change.<@Nullable T>none(null);
+			return Change.<@Nullable T>delete(null);
 		}
-		ByteString encoded = encode(after);
-		if (!exists) {
-			return Change.<@Nullable T>put(encrypt(name, encoded), timeToLive, after);
-		}
-		return (stored != null && isUnchanged(stored, encoded)) ? Change.<@Nullable T>none(after)
+		ByteString encoded = encoder.apply(after);
+		return (isStored && isUnchanged(current, encoded)) ? Change.<@Nullable T>none(after)
 				: Change.<@Nullable T>replace(encrypt(name, encoded), after);
 	}
 

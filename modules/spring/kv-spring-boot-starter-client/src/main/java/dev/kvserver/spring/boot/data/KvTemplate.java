@@ -17,7 +17,7 @@ import org.springframework.core.ParameterizedTypeReference;
  * Typed values and transactions. Values are plain JSON without class names, so {@code
  * etcdctl} and clients in other languages can read and write them. A {@code String} is
  * stored as its text, and {@code byte[]} and {@link ByteString} as they are. Writing a
- * type with a field that Jackson does not write or cannot read back throws an
+ * value that would not come back whole from its JSON throws an
  * {@link IllegalArgumentException}. Thread-safe.
  */
 public final class KvTemplate {

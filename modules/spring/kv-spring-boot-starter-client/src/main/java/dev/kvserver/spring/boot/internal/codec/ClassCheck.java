@@ -29,8 +29,6 @@ import tools.jackson.databind.deser.AbstractDeserializer;
 import tools.jackson.databind.deser.SettableBeanProperty;
 import tools.jackson.databind.deser.ValueInstantiator;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
-import tools.jackson.databind.deser.jdk.JDKKeyDeserializer;
-import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedField;
 import tools.jackson.databind.introspect.AnnotatedMember;
@@ -46,15 +44,15 @@ import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.PropertyWriter;
 import tools.jackson.databind.ser.bean.BeanSerializerBase;
 import tools.jackson.databind.ser.impl.UnknownSerializer;
-import tools.jackson.databind.ser.jdk.JDKKeySerializers;
 
 import org.springframework.util.ClassUtils;
 
 /**
  * Rejects a type with state that Jackson does not write, or cannot read back. It follows
  * the declared types of properties and elements, and the subtypes that Jackson knows. It
- * never sees a value, so a type that passes in a test also passes in production. Custom
- * serializers and deserializers are trusted. Thread-safe.
+ * fails with the first value of a type, even if that value would lose nothing. The rest,
+ * such as map keys and custom serializers, is left to the {@link ValueCheck}.
+ * Thread-safe.
  */
 final class ClassCheck {
 
@@ -157,7 +155,6 @@ final class ClassCheck {
 					checkContainer(type, holder);
 				}
 				else if (type.hasRawClass(Map.Entry.class)) {
-					checkKey(type.containedTypeOrUnknown(0), holder);
 					visit(type.containedTypeOrUnknown(1), holder);
 				}
 				else if (!visitSubtypes(type, holder) || !type.isAbstract()) {
@@ -183,36 +180,7 @@ final class ClassCheck {
 					}
 				}
 			}
-			if (type.isMapLikeType()) {
-				checkKey(type.getKeyType(), holder);
-			}
 			visit(type.getContentType(), holder);
-		}
-
-		/**
-		 * Rejects keys for which Jackson falls back to {@code toString()}, unless the
-		 * application has a deserializer for that text.
-		 */
-		private void checkKey(JavaType key, @Nullable AnnotatedMember holder) {
-			boolean custom = holder != null && (this.annotations.findKeySerializer(this.config, holder) != null
-					|| this.annotations.findKeyDeserializer(this.config, holder) != null);
-			Class<?> type = key.getRawClass();
-			boolean ofJdk = type.getClassLoader() == null || type.getName().matches("javax?\\..*");
-			if (!custom && this.writing.findKeySerializer(key, null) instanceof JDKKeySerializers.Default && !ofJdk
-					&& !ClassCheck.this.unchecked.contains(type.getName()) && !hasCustomKeyDeserializer(key)) {
-				this.problems.add("As the key of a map, a " + type.getName() + " is written with toString(). Annotate "
-						+ "the field or the method that has its text with @JsonKey, which may be toString() itself");
-			}
-		}
-
-		private boolean hasCustomKeyDeserializer(JavaType key) {
-			try {
-				return !(this.reading.findKeyDeserializer(key, null) instanceof JDKKeyDeserializer);
-			}
-			catch (InvalidDefinitionException ex) {
-				// There is no deserializer at all.
-				return false;
-			}
 		}
 
 		/** Visits the known subtypes, and returns whether the JSON contains a type id. */
@@ -263,11 +231,6 @@ final class ClassCheck {
 			if (!(byProperties ? creator.canCreateUsingDefault() || creator.canCreateFromObjectWith() : scalar)) {
 				this.problems.add("Jackson cannot create a " + name + ". Give it a constructor without parameters, "
 						+ "or annotate one with @JsonCreator. A nested class must be static");
-			}
-			else if (byProperties && isJdkClass(type.getRawClass()) && bean.getPropertyCount() == 0) {
-				// Jackson does not describe the fields of a JDK class.
-				this.problems
-					.add("Jackson reads nothing into a " + name + ". Register a serializer and a deserializer");
 			}
 			else if (byProperties) {
 				checkProperties(type, writer, bean, holder);

@@ -1,5 +1,6 @@
 package dev.kvserver.spring.boot.internal.codec;
 
+import java.lang.reflect.Proxy;
 import java.lang.reflect.Type;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
@@ -7,13 +8,18 @@ import java.util.IllformedLocaleException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.value.KvCodec;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JacksonSerializable;
@@ -21,22 +27,28 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.deser.jdk.JDKKeyDeserializer;
 import tools.jackson.databind.ext.javatime.ser.ZonedDateTimeSerializer;
+import tools.jackson.databind.introspect.AnnotatedMethod;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.BeanPropertyWriter;
+import tools.jackson.databind.ser.ValueSerializerModifier;
 
+import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Encodes values as JSON with Jackson. Deserialization is lenient, so that other versions
  * of a class can read the values. This leniency would hide state that Jackson loses, so a
- * type must pass the {@link ClassCheck} before it is written. Values are not checked.
+ * type must pass the {@link ClassCheck} before it is written, and a value must pass the
+ * {@link ValueCheck}. An update keeps what only other versions of the class know.
  * Thread-safe.
  *
  * @param <T> the type of the values
@@ -47,15 +59,19 @@ public final class JsonCodec<T> implements KvCodec<T> {
 
 	private final ObjectWriter writer;
 
-	private final ClassCheck check;
+	private final Storage storage;
+
+	private final CheckedShapes checked;
 
 	private final JavaType type;
 
 	private JsonCodec(Storage storage, Type type) {
 		JsonMapper mapper = storage.mapper();
-		this.check = storage.check();
+		this.storage = storage;
 		JavaType resolved = mapper.constructType(type);
 		this.type = resolved;
+		this.checked = storage.shapes()
+			.computeIfAbsent(resolved, (absent) -> new CheckedShapes(storage.fields(), storage.simpleClasses()));
 		this.reader = mapper.readerFor(resolved);
 		this.writer = mapper.writer();
 	}
@@ -80,12 +96,16 @@ public final class JsonCodec<T> implements KvCodec<T> {
 	 */
 	private static Storage forStorage(JsonMapper application, List<Class<?>> unchecked) {
 		JsonMapper.Builder source = application.rebuild();
+		JsonMerge merge = new JsonMerge();
 		JsonMapper mapper = JsonMapper.builder()
 			// The application's modules come later, and so take precedence.
 			.addModule(jdkTypes())
+			.addModule(ExactNumbers.module())
 			.addModules(application.registeredModules())
 			.addModule(
-					new SimpleModule(JsonCodec.class.getName()).addAbstractTypeMapping(Set.class, LinkedHashSet.class))
+					new SimpleModule(JsonCodec.class.getName()).addAbstractTypeMapping(Set.class, LinkedHashSet.class)
+						.setSerializerModifier(new Proxies())
+						.setDeserializerModifier(merge))
 			.mixInHandler(source.mixInHandler())
 			.subtypeResolver(source.subtypeResolver())
 			.typeFactory(source.typeFactory())
@@ -102,7 +122,10 @@ public final class JsonCodec<T> implements KvCodec<T> {
 			.disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE,
 					DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
 			.build();
-		return new Storage(mapper, new ClassCheck(mapper, unchecked.stream().map(Class::getName).toList()));
+		List<String> names = unchecked.stream().map(Class::getName).toList();
+		StoredFields fields = new StoredFields(mapper);
+		return new Storage(mapper, new ClassCheck(mapper, names), new ValueCheck(mapper, fields, names), fields,
+				CheckedShapes.simpleClasses(mapper), new ConcurrentHashMap<>(), merge);
 	}
 
 	/**
@@ -119,7 +142,51 @@ public final class JsonCodec<T> implements KvCodec<T> {
 
 	@Override
 	public ByteString encode(T value) {
-		this.check.require(this.type);
+		this.storage.classCheck().require(this.type);
+		ByteString json = write(value);
+		if (!this.checked.contains(value)) {
+			check(value, json);
+			this.checked.add(value);
+		}
+		return json;
+	}
+
+	@Override
+	public Function<T, ByteString> encoderForUpdate(ByteString stored, T current) {
+		ByteString before = write(current);
+		return before.equals(stored) ? this::encode : (value) -> {
+			ByteString after = encode(value);
+			ByteString merged = this.storage.merge().merge(stored, before, after);
+			if (!merged.equals(after)) {
+				check(value, merged);
+			}
+			return merged;
+		};
+	}
+
+	private void check(T value, ByteString json) {
+		ValueCheck check = this.storage.valueCheck();
+		if (check.isUnchecked(this.type.getRawClass())) {
+			return;
+		}
+		String loss;
+		try {
+			loss = check.lossOf(value, decode(json));
+		}
+		catch (JacksonException ex) {
+			throw refusal("Jackson cannot read it back: " + ex.getOriginalMessage(), ex);
+		}
+		if (loss != null) {
+			throw refusal("The " + loss, null);
+		}
+	}
+
+	private IllegalArgumentException refusal(String problem, @Nullable Throwable cause) {
+		return new IllegalArgumentException("A value of " + this.type.toCanonical() + " is not stored as JSON. "
+				+ problem + ". To store a class without this check, add it to 'kv.json.unchecked-classes'", cause);
+	}
+
+	private ByteString write(T value) {
 		boolean generic = this.type.isContainerType() || this.type.hasGenericTypes();
 		return ByteString.copyFrom(this.writer.writeValueAsBytes(generic ? new GenericValue(this.type, value) : value));
 	}
@@ -209,7 +276,26 @@ public final class JsonCodec<T> implements KvCodec<T> {
 
 	}
 
-	private record Storage(JsonMapper mapper, ClassCheck check) {
+	/** Leaves out the getters that a proxy adds to its class, such as its target. */
+	@SuppressWarnings("serial")
+	private static final class Proxies extends ValueSerializerModifier {
+
+		@Override
+		public List<BeanPropertyWriter> changeProperties(SerializationConfig config, BeanDescription.Supplier bean,
+				List<BeanPropertyWriter> properties) {
+			Class<?> type = bean.getBeanClass();
+			if (ValueCheck.isProxy(type) && !Proxy.isProxyClass(type)) {
+				properties.removeIf((property) -> property.getMember() instanceof AnnotatedMethod getter
+						&& ReflectionUtils.findMethod(type.getSuperclass(), getter.getName()) == null);
+			}
+			return properties;
+		}
+
+	}
+
+	/** What all codecs of an application share. */
+	private record Storage(JsonMapper mapper, ClassCheck classCheck, ValueCheck valueCheck, StoredFields fields,
+			Set<Class<?>> simpleClasses, Map<JavaType, CheckedShapes> shapes, JsonMerge merge) {
 	}
 
 }

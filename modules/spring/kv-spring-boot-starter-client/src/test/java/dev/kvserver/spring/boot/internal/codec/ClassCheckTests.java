@@ -122,7 +122,7 @@ class ClassCheckTests {
 				arguments(new Zoo(with(new Cat(), (it) -> it.lives = 1)), "'lives'"),
 				arguments(new Unlisted(new Kind(1)), "knows no subtype"), arguments(DataSize.ofBytes(1), "DataSize"),
 				arguments(ResponseEntity.ok("a"), "Jackson"),
-				arguments(BitSet.valueOf(new long[] { 1 }), "reads nothing"));
+				arguments(BitSet.valueOf(new long[] { 1 }), "another value"));
 	}
 
 	@Test

@@ -73,7 +73,7 @@ import org.springframework.core.ResolvableType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** A class is refused or stored, whatever its values are. */
+/** Classes and values that are refused or stored. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JsonCodecTests {
 
@@ -135,20 +135,17 @@ class JsonCodecTests {
 	}
 
 	@Test
-	void whatDependsOnTheValueIsStoredAsJacksonWritesIt() {
-		assertThat(assertStored(Details.class, new Details(Map.of("price", new BigDecimal("1.50"), "count", 5L))))
-			.isEqualTo(new Details(Map.of("price", 1.5, "count", 5)));
-		assertThat(assertStored(Animal.class, new Dog())).isExactlyInstanceOf(Animal.class);
-		assertThat(assertStored(Day.class, new Day(LocalDate.of(1930, 1, 1))))
-			.isEqualTo(new Day(LocalDate.of(2030, 1, 1)));
-		assertThat(assertStored(Access.class, new Access("a", "b", new Connection(1))))
-			.hasAllNullFieldsOrPropertiesExcept("connection");
+	void valueThatWouldComeBackAsAnotherIsRefused() {
+		assertRefused(Details.class, new Details(Map.of("price", new BigDecimal("1.50"))), "BigDecimal");
+		assertRefused(Animal.class, new Dog(), "Dog");
+		assertRefused(Day.class, new Day(LocalDate.of(1930, 1, 1)), "date");
+		assertRefused(Access.class, new Access("a", "b", new Connection(1)), "password");
 	}
 
 	@Test
 	void zonedTimeKeepsItsZoneOrFollowsItsPattern() {
 		ZonedDateTime time = ZonedDateTime.parse("2030-07-01T23:00+02:00[Europe/Berlin]");
-		assertThat(assertStored(Times.class, new Times(time, Map.of(time, time))))
+		assertThat(assertStored(Times.class, new Times(time.withFixedOffsetZone(), Map.of(time, time))))
 			.isEqualTo(new Times(time.withFixedOffsetZone(), Map.of(time, time)));
 	}
 
@@ -253,9 +250,9 @@ class JsonCodecTests {
 	@Test
 	void sameValueInAnotherFormIsStored() {
 		assertStored(Holders.class, new Holders(null, null, null, null));
-		assertStored(Calendar.class, Calendar.getInstance(TimeZone.getTimeZone("Asia/Tokyo")));
+		assertStored(Calendar.class, Calendar.getInstance(TimeZone.getTimeZone("UTC")));
 		assertStored(OffsetDateTime.class, OffsetDateTime.parse("2030-07-01T23:00:00.000000001+02:00"));
-		assertStored(JsonNode.class, JsonNodeFactory.instance.objectNode().put("price", new BigDecimal("1.10")));
+		assertStored(JsonNode.class, JsonNodeFactory.instance.objectNode().put("price", new BigDecimal("1.1")));
 		assertStored(Details.class, new Details(Map.of("a", 5L, "b", 0.1f, "c", BigInteger.TEN)));
 		assertStored(Set.class, Set.of(5L, 6L));
 		assertStored(Built.class, new Built.Builder().name("a").build());

@@ -9,12 +9,10 @@ import java.util.UUID;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonKey;
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.KeyDeserializer;
@@ -28,10 +26,9 @@ import tools.jackson.databind.module.SimpleModule;
 import dev.kvserver.client.value.KvCodec;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** The keys of maps, which are only checked where a class declares their type. */
+/** The keys of maps, which JSON stores as text. */
 class MapKeyTests {
 
 	private static final Map<Sku, Integer> COUNTS = Map.of(new Sku("a"), 1);
@@ -41,17 +38,17 @@ class MapKeyTests {
 	@Test
 	void declaredKeyThatWouldComeBackAsAnotherIsRefused() {
 		assertThat(copy(PLAIN, new Declared(COUNTS), Sku.class)).isNotEqualTo(new Declared(COUNTS));
-		assertThatIllegalArgumentException().isThrownBy(() -> copy(PLAIN, new Declared(Map.of())))
+		assertThatIllegalArgumentException().isThrownBy(() -> copy(PLAIN, new Declared(COUNTS)))
 			.withMessageContainingAll(Sku.class.getName(), "@JsonKey");
 	}
 
 	@ParameterizedTest
 	@MethodSource
-	void keyThatTheCheckOfTheClassDoesNotSeeIsWrittenWithToString(Object value) {
-		assertThat(codec(PLAIN, value).encode(value).toStringUtf8()).contains("{\"#a\":1}");
+	void undeclaredKeyIsRefused(Object value) {
+		assertThatIllegalArgumentException().isThrownBy(() -> copy(PLAIN, value)).withMessageContaining("@JsonKey");
 	}
 
-	static List<Object> keyThatTheCheckOfTheClassDoesNotSeeIsWrittenWithToString() {
+	static List<Object> undeclaredKeyIsRefused() {
 		return List.of(new Wrapped(COUNTS), new Custom(COUNTS), new Untyped(COUNTS));
 	}
 
@@ -89,18 +86,12 @@ class MapKeyTests {
 		JsonMapper mapper = JsonMapper.builder()
 			.addModule(new SimpleModule().addKeyDeserializer(Locale.class, german))
 			.build();
-		assertThat(copy(mapper, new Titles(Map.of(Locale.GERMANY, "a"))))
+		assertThat(copy(mapper, new Titles(Map.of(Locale.GERMANY, "a")), Locale.class))
 			.isEqualTo(new Titles(Map.of(Locale.GERMAN, "a")));
 	}
 
 	@Test
-	void valueBeyondTheLimitsOfTheParserIsWrittenButCannotBeRead() {
-		for (Object content : List.of(Map.of("a\ud83d", 1), Map.of("a".repeat(50_001), 1), BigInteger.TEN.pow(1_000))) {
-			Untyped value = new Untyped(content);
-			KvCodec<Object> codec = codec(PLAIN, value);
-			ByteString json = codec.encode(value);
-			assertThatExceptionOfType(JacksonException.class).isThrownBy(() -> codec.decode(json));
-		}
+	void valueAtTheLimitsOfTheParserIsStored() {
 		Untyped largest = new Untyped(Map.of("a".repeat(50_000), BigInteger.TEN.pow(999)));
 		assertThat(copy(PLAIN, largest)).isEqualTo(largest);
 	}

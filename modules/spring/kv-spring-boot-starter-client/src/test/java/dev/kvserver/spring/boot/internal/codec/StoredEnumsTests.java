@@ -37,8 +37,10 @@ class StoredEnumsTests {
 			assertStored(mapper, new Order(status, EnumSet.of(status), map, new EnumMap<>(map)),
 					"{'status':'?','set':['?'],'map':{'?':'?'},'enumMap':{'?':'?'}}".replace("?", status.name()));
 		}
-		assertThat(codec(mapper, Map.class).encode(Map.of(Status.PAID, Status.PAID)))
-			.isEqualTo(json("{'PAID':'PAID'}"));
+		@SuppressWarnings("unchecked")
+		KvCodec<Object> untyped = (KvCodec<Object>) JsonCodec.codecs(() -> mapper, List.of(Status.class))
+			.apply(Map.class);
+		assertThat(untyped.encode(Map.of(Status.PAID, Status.PAID))).isEqualTo(json("{'PAID':'PAID'}"));
 	}
 
 	@Test

@@ -1,0 +1,181 @@
+package dev.kvserver.spring.boot.internal.codec;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvValues;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvTemplateAutoConfiguration;
+import dev.kvserver.spring.boot.data.KvTemplate;
+import dev.kvserver.spring.boot.fixture.InMemoryServer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+/** An older class updates the values that a newer one has written. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RollingUpdateTests {
+
+	private static final String LINES = "{'lines':[{'sku':'a','count':1,'x':1},{'sku':'b','count':1,'x':2}]}";
+
+	private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+
+	private final KvTemplate kv;
+
+	private final KvValues<String> texts;
+
+	RollingUpdateTests() {
+		TestPropertyValues
+			.of("kv.client.request-timeout=1m", "kv.encryption.secret=0123456789abcdefghijklmnopqrstuvwxyz")
+			.applyTo(this.context);
+		this.context.register(InMemoryServer.class, KvClientAutoConfiguration.class, KvTemplateAutoConfiguration.class);
+		this.context.refresh();
+		this.kv = this.context.getBean(KvTemplate.class);
+		this.texts = KvValues.of(this.kv.client(), "", KvCodec.text());
+	}
+
+	@AfterAll
+	void close() {
+		this.context.close();
+	}
+
+	@Test
+	void eachKindOfUpdateKeepsUnknownPropertiesAndPutDropsThem() {
+		String unknown = ",'x':{'price':1.50,'zero':-0.0,'none':null,'all':[true,'\\n']}}";
+		UnaryOperator<@Nullable Line> addOne = (line) -> new Line("a", requireNonNull(line).count() + 1);
+		for (boolean encrypted : List.of(false, true)) {
+			KvValues<String> json = encrypted ? this.texts.encrypted() : this.texts;
+			KvValues<Line> lines = encrypted ? this.kv.values("", Line.class).encrypted()
+					: this.kv.values("", Line.class);
+			long revision = json.put("a", quoted("{ 'sku':'a', 'count':1" + unknown));
+			lines.update("a", (line) -> line);
+			assertThat(requireNonNull(json.entry("a")).entry().modRevision()).isEqualTo(revision);
+			lines.update("a", addOne);
+			lines.updateAsync("a", addOne).join();
+			this.kv.atomically((tx) -> {
+				tx.update(lines, "a", addOne);
+				return tx.update(lines, "a", addOne);
+			});
+			assertThat(json.get("a")).isEqualTo(quoted("{'sku':'a','count':5" + unknown));
+			lines.put("a", new Line("a", 1));
+			assertThat(json.get("a")).isEqualTo(quoted("{'sku':'a','count':1}"));
+		}
+	}
+
+	@Test
+	void elementsKeepTheirOwnProperties() {
+		assertThat(updateLines(LINES, new Line("b", 1), new Line("a", 2)))
+			.isEqualTo("{'lines':[{'sku':'b','count':1,'x':2},{'sku':'a','count':2,'x':1}]}");
+		assertThat(updateLines(LINES, new Line("b", 5))).isEqualTo("{'lines':[{'sku':'b','count':5,'x':2}]}");
+		assertThat(updateLines(LINES, new Line("c", 1), new Line("a", 3), new Line("b", 1)))
+			.isEqualTo("{'lines':[{'sku':'c','count':1},{'sku':'a','count':3,'x':1},{'sku':'b','count':1,'x':2}]}");
+	}
+
+	@Test
+	void elementThatMayHaveBeenReplacedFailsTheUpdate() {
+		assertThatIllegalArgumentException().isThrownBy(() -> updateLines(LINES, new Line("c", 1), new Line("b", 1)))
+			.withMessageContaining("'id'");
+		assertThat(this.texts.get("a")).isEqualTo(quoted(LINES));
+		assertThat(updateLines("{'lines':[{'sku':'a','count':1}],'x':1}", new Line("c", 1)))
+			.isEqualTo("{'lines':[{'sku':'c','count':1}],'x':1}");
+		assertThat(update("{'all':[{'id':1,'name':'a','x':1},{'id':2,'name':'b','x':2}]}", People.class,
+				(people) -> new People(List.of(new Person(3, "b"), new Person(1, "c")))))
+			.isEqualTo("{'all':[{'id':3,'name':'b'},{'id':1,'name':'c','x':1}]}");
+	}
+
+	@Test
+	void whatTheUpdateRemovesStaysRemoved() {
+		assertThat(
+				update("{'lines':{'a':{'sku':'a','count':1,'x':1},'b':{'sku':'b','count':1,'x':2}},'note':'n','x':3}",
+						Stock.class, (stock) -> new Stock(Map.of("b", new Line("b", 2)), null)))
+			.isEqualTo("{'lines':{'b':{'sku':'b','count':2,'x':2}},'x':3}");
+		assertThat(update("{'remark':'n','x':1}", Stock.class, (stock) -> new Stock(null, null))).isEqualTo("{'x':1}");
+		assertThat(update("{'remark':'n','x':1}", Stock.class, (stock) -> stock)).isEqualTo("{'note':'n','x':1}");
+		assertThat(update("{'@type':'Circle','radius':1,'x':1}", Shape.class, (circle) -> new Square(2)))
+			.isEqualTo("{'@type':'Square','side':2}");
+	}
+
+	@Test
+	void changeInPlaceKeepsAnUnknownConstantAndAllDigits() {
+		assertThat(update("{'rate':0.12345678901234567891,'state':'NEWER','tags':[]}", Job.class, (job) -> {
+			job.tags.add("a");
+			return job;
+		})).isEqualTo("{'rate':0.12345678901234567891,'state':'NEWER','tags':['a']}");
+	}
+
+	private String updateLines(String stored, Line... lines) {
+		return update(stored, Order.class, (order) -> new Order(List.of(lines)));
+	}
+
+	private <T> String update(String stored, Class<T> type, UnaryOperator<T> function) {
+		this.texts.put("a", quoted(stored));
+		this.kv.values("", type).update("a", (old) -> function.apply(requireNonNull(old)));
+		return requireNonNull(this.texts.get("a")).replace('"', '\'');
+	}
+
+	private static String quoted(String json) {
+		return json.replace('\'', '"');
+	}
+
+	@JsonIgnoreProperties(ignoreUnknown = true)
+	record Line(String sku, int count) {
+	}
+
+	record Order(List<Line> lines) {
+	}
+
+	record Person(long id, String name) {
+	}
+
+	record People(List<Person> all) {
+	}
+
+	@JsonInclude(JsonInclude.Include.NON_NULL)
+	record Stock(@Nullable Map<String, Line> lines, @JsonAlias("remark") @Nullable String note) {
+	}
+
+	@JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+	sealed interface Shape {
+
+	}
+
+	record Circle(int radius) implements Shape {
+	}
+
+	record Square(int side) implements Shape {
+	}
+
+	enum State {
+
+		@JsonEnumDefaultValue
+		UNKNOWN
+
+	}
+
+	static class Job {
+
+		public double rate;
+
+		public State state = State.UNKNOWN;
+
+		public List<String> tags = new ArrayList<>();
+
+	}
+
+}
