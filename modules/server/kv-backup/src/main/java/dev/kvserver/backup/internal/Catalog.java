@@ -135,7 +135,7 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 	/** Returns the heads. For a timeline without a manifest, only the end is known. */
 	private List<TimelineHead> owners() {
 		Timeline last = Iterables.getLast(this.timelines, null);
-		if (last == null || last.manifest() != null || last.snapshots().isEmpty()) {
+		if (last == null || last.manifest() != null || last.end() == null) {
 			return heads().stream().map(Manifest::asHead).toList();
 		}
 		TimedPosition end = requireNonNull(last.end());

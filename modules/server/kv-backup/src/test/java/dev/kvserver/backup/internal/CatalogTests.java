@@ -181,6 +181,9 @@ class CatalogTests {
 		assertThat(readHeads(first, lost(2, raised))).map(TimelineHead::damaged).containsExactly(true);
 		BackupObject segment = new BackupObject(name(2), false, raised, position(raised + 1, at(2)), BackupKeys.PLAIN,
 				"0");
+		assertThat(readHeads(List.of(segment), first)).as("before its first snapshot")
+			.map(TimelineHead::damaged)
+			.containsExactly(true);
 		for (BackupObject later : List.of(segment, snapshot(name(2), raised + 1))) {
 			assertThat(readHeads(List.of(later), first, restored)).map(TimelineHead::damaged).containsExactly(true);
 		}
