@@ -70,6 +70,21 @@ class IfEmptyTests extends BackupFixture {
 		}
 	}
 
+	/** The first and the third store of an application get no writes. */
+	@Test
+	@Tag("integration")
+	void aRaisedFirstRevisionNeitherCountsAsAWriteNorIsRepeated() {
+		long revision = Integer.MAX_VALUE;
+		for (int i = 0; i < 5; i++) {
+			try (KvServer server = start(server(null, this.options).continueRevisions(true))) {
+				assertThat(server.status().revision()).isGreaterThan(revision);
+				assertThat(StoreContent.of(server).keys()).hasSize(i / 2);
+				revision = (i % 2 == 1) ? put(server, "key" + i, "value") : server.status().revision();
+				assertThat(awaitArchived(server).problems()).isEmpty();
+			}
+		}
+	}
+
 	@Test
 	void aServerWithDataKeepsIt() {
 		KvServer server = startVerified("data");
