@@ -1,13 +1,11 @@
-"""Common functions of the benchmark scripts: building and starting servers, requests, and the load generator h2load."""
+"""Common functions of the benchmark scripts: building and starting servers, requests, and tables."""
 import json
 import os
-import re
 import socket
 import ssl
 import statistics
 import subprocess
 import sys
-import tempfile
 import time
 import urllib.request
 from contextlib import contextmanager
@@ -16,7 +14,8 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 GO = ROOT / 'tests' / 'system' / 'kv-conformance' / 'etcd'
 ETCD = GO / 'bin' / 'etcd'
-COMMAND = ROOT / 'modules' / 'server' / 'kv-etcd' / 'target' / 'etcd' / 'bin' / 'etcd'
+# KV_COMMAND selects another build.
+COMMAND = Path(os.environ.get('KV_COMMAND', ROOT / 'modules/server/kv-etcd/target/etcd/bin/etcd'))
 TARGET = ROOT / 'tests' / 'performance' / 'kv-benchmarks' / 'target'
 
 
@@ -55,8 +54,8 @@ def free_port():
 
 
 def cpu_seconds(process):
-    fields = Path(f'/proc/{process.pid}/stat').read_text().rpartition(')')[2].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf('SC_CLK_TCK')
+    """Reads the clock that clock_getcpuclockid names, which is finer than the ticks in /proc."""
+    return time.clock_gettime(~process.pid << 3 | 2)
 
 
 def megabytes(process, kind='VmRSS'):
@@ -93,6 +92,31 @@ def medians(rounds):
     return [statistics.median(figure) for figure in zip(*rounds)]
 
 
+def digits(number, count=3):
+    return f'{float(f"{number:.{count}g}"):,.12g}'
+
+
+def duration(seconds):
+    unit, size = next((each for each in (('s', 1), ('ms', 1e-3), ('µs', 1e-6)) if seconds >= each[1]), ('ns', 1e-9))
+    return f'{digits(seconds / size, 2)} {unit}'
+
+
+def factor(ratio):
+    """How many times better KV Server is. A loss is bold."""
+    text = digits(ratio, 2)
+    return f'**{text}×**' if text.startswith('0') else f'{text}×'
+
+
+def rate_cells(ours, theirs):
+    """The cells of a row, from the rate, p99 and processor time of both sides. Times are in seconds."""
+    return [f'{digits(ours[0])}/s', f'{digits(theirs[0])}/s', factor(ours[0] / theirs[0]),
+            *(f'{duration(ours[i])} / {duration(theirs[i])}' for i in (1, 2))]
+
+
+def print_row(*cells):
+    print('| ' + ' | '.join(cells) + ' |', flush=True)
+
+
 def print_lines(lines):
     for line in lines:
         print(line, flush=True)
@@ -118,36 +142,6 @@ def open_url(address, path, body, timeout, certificate):
     return urllib.request.urlopen(f'{scheme}://{address}{path}', body, timeout, context=context)
 
 
-class H2load:
-    """A run of h2load, which repeats one request for some seconds."""
-
-    def __init__(self, path, body, *arguments):
-        self.path, self.body, self.arguments = path, body, arguments
-
-    def run(self, server, seconds):
-        """Returns how many requests were sent, requests a second, and their 99th percentile in ms."""
-        with self.command(server, seconds) as command, tempfile.NamedTemporaryFile('r') as log:
-            report = output([*command, f'--log-file={log.name}'])
-            times = sorted(int(line.split()[2]) for line in log)  # in microseconds
-        if int(re.search(r'(\d+) failed', report).group(1)) or not times:
-            sys.exit(f'{server.name}: {report}')
-        rate = float(re.search(r'([\d.]+) req/s', report).group(1))
-        return len(times), rate, times[len(times) * 99 // 100] / 1000
-
-    @contextmanager
-    def command(self, server, seconds):
-        with tempfile.NamedTemporaryFile(buffering=0) as body:
-            body.write(self.body)
-            yield ['h2load', f'--duration={seconds}', f'--data={body.name}', *self.arguments,
-                   *server.h2load_target(self.path)]
-
-
-def grpc(method, message, streams=32, connections=8):
-    return H2load(f'/etcdserverpb.KV/{method}', b'\0' + len(message).to_bytes(4, 'big') + message,
-                  '--no-tls-proto=h2c', f'--max-concurrent-streams={streams}', f'--clients={connections}',
-                  '--header=content-type: application/grpc', '--header=te: trailers')
-
-
 def field(number, content):
     """A field of a message: bytes, or another message."""
     length = len(content)
@@ -156,5 +150,4 @@ def field(number, content):
 
 
 KEY = b'load/' + 59 * b'0'  # the first one that the program load writes
-ONE_KEY = field(1, KEY)
-PUT = ONE_KEY + field(2, 256 * b'v')
+PUT = field(1, KEY) + field(2, 256 * b'v')

@@ -9,6 +9,7 @@ import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing, suppress
+from functools import partial
 from pathlib import Path
 from random import uniform
 
@@ -76,14 +77,8 @@ class Postgres:
         return server
 
     def kine(self):
-        """Its pool is unlimited by default, and would exceed the connections of PostgreSQL."""
-        server = self.serve(lambda url: [
-            'kine', f'--endpoint=postgres://kv@127.0.0.1:{self.port}/postgres?sslmode=disable',
-            f'--listen-address={url}', '--metrics-bind-address=0', '--slow-sql-threshold=0',
-            '--datastore-max-open-connections=32', '--datastore-max-idle-connections=32'])
-        while server.process.poll() is None and subprocess.run(
-                [GO / 'bin' / 'etcdctl', f'--endpoints={server.address}', 'get', '/'], capture_output=True).returncode:
-            time.sleep(0.1)
+        server = self.serve(partial(kine_command, f'postgres://kv@127.0.0.1:{self.port}/postgres?sslmode=disable'))
+        await_kine(server)
         return server
 
     def measure(self, servers, operation, **flags):
@@ -100,6 +95,18 @@ class Postgres:
         self.process.terminate()
         self.process.wait()
         shutil.rmtree(self.directory)
+
+
+def kine_command(database, url):
+    """Its pool is unlimited by default, and would exceed the connections of the database."""
+    return ['kine', f'--endpoint={database}', f'--listen-address={url}', '--metrics-bind-address=0',
+            '--slow-sql-threshold=0', '--datastore-max-open-connections=32', '--datastore-max-idle-connections=32']
+
+
+def await_kine(server):
+    while server.process.poll() is None and subprocess.run(
+            [GO / 'bin' / 'etcdctl', f'--endpoints={server.address}', 'get', '/'], capture_output=True).returncode:
+        time.sleep(0.1)
 
 
 def cells(rate, p99, micros):

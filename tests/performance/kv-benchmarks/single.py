@@ -1,6 +1,5 @@
-"""Single servers, also with TLS or in an application, and loads for them."""
+"""Single servers, also with TLS or in an application."""
 import copy
-import re
 import shutil
 import subprocess
 import sys
@@ -11,64 +10,36 @@ import starter
 from common import TARGET, free_port, load, open_url, output, post
 
 KEYS = 100_000
+# The options of OpenSSL, and the algorithm of JWTs.
+KEY_TYPES = {'ec': (['ec', '-pkeyopt', 'ec_paramgen_curve:P-256'], 'ES256'), 'rsa': (['rsa:2048'], 'RS256')}
 EXPOSE = '--kv.server.grpc.expose-on-application-server=true'
-
-
-class Watched:
-    """100 puts a second for 1,000 watchers. The p99 is that of the events.
-
-    The watch-latency of etcd's benchmark is of no use here. It sends its first 100 puts without pauses, and starts the
-    clock at the response, so the faster server gets the longer queue in the client.
-    """
-
-    def run(self, server, seconds):
-        figures = load(server, 'put', rate=100, calls=16, watchers=1000, seconds=seconds)
-        return figures['count'], figures['rate'], figures['events']['p99']
-
-
-class Checked:
-    """A run of h2load that fails if the server has refused its calls."""
-
-    def __init__(self, h2load):
-        self.h2load = h2load
-
-    def run(self, server, seconds):
-        failed = server.failed_calls()
-        figures = self.h2load.run(server, seconds)
-        # etcd reports some of the calls that are cancelled at the end as unauthenticated.
-        if server.failed_calls() - failed > 256 + figures[0] / 100:
-            sys.exit(f'{server.name} has refused calls')
-        return figures
 
 
 class Server:
     """A server on a free port of its own, with an empty directory on this disk."""
 
     def __init__(self, name, command, secure):
-        """The command is a function of this server that returns its arguments."""
-        self.name = name
+        """The command is a function of this server that returns its arguments. "secure" is the type of a key."""
+        self.name, self.secure = name, secure
         self.directory = tempfile.mkdtemp(prefix='compare-', dir=TARGET)
         self.address = f'127.0.0.1:{free_port()}'
         # With TLS, etcd's gRPC is slower on an address that also serves HTTP.
         self.http_address = f'127.0.0.1:{free_port()}' if secure else self.address
-        self.certificate, self.key = self.create_certificate() if secure else (None, None)
+        self.certificate, self.key = self.create_certificate(secure) if secure else (None, None)
         self.url = f'{"https" if secure else "http"}://{self.address}'
         with open(f'{self.directory}/log', 'wb') as log:
             self.process = subprocess.Popen(command(self), stdout=log, stderr=log, cwd=self.directory)
 
-    def create_certificate(self):
+    def create_certificate(self, kind):
         certificate, key = f'{self.directory}/server.crt', f'{self.directory}/server.key'
-        output(['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-subj',
-                '/O=benchmark', '-addext', 'subjectAltName=IP:127.0.0.1', '-out', certificate, '-keyout', key])
+        output(['openssl', 'req', '-x509', '-newkey', *KEY_TYPES[kind][0], '-nodes', '-subj', '/O=benchmark',
+                '-addext', 'subjectAltName=IP:127.0.0.1', '-out', certificate, '-keyout', key])
         return certificate, key
 
     def prepare(self):
-        """Waits for the start, and enables authentication if the server uses TLS, or else writes the keys."""
+        """Waits for the start, and writes the keys."""
         self.await_ready()
-        if self.certificate:
-            self.enable_auth()
-        else:
-            load(self, 'fill', keys=KEYS, calls=8)
+        load(self, 'fill', keys=KEYS, calls=8)
 
     def await_ready(self):
         for _ in range(600):
@@ -90,20 +61,6 @@ class Server:
     def post(self, path, **request):
         return post(self.http_address, f'/v3/{path}', request, certificate=self.certificate)
 
-    def h2load_target(self, path):
-        if not self.certificate:
-            return [self.url + path]
-        token = self.post('auth/authenticate', name='user', password='user')['token']
-        return [f'--header=token: {token}', self.url + path]
-
-    def failed_calls(self):
-        """The number of failed KV calls. h2load does not see the status of gRPC."""
-        metrics = open_url(self.http_address, '/metrics', None, 30, self.certificate).read().decode()
-        # The calls that are running when h2load ends are cancelled.
-        return sum(float(count) for count in re.findall(
-            r'^grpc_server_handled_total{grpc_code="(?!OK|Canceled|Unavailable).*"etcdserverpb.KV".*} (\S+)$', metrics,
-            re.MULTILINE))
-
     def close(self):
         self.process.kill()
         self.process.wait()
@@ -115,7 +72,8 @@ def with_flags(program):
     def command(server):
         peer = f'http://127.0.0.1:{free_port()}'
         tls = [f'--cert-file={server.certificate}', f'--key-file={server.key}',
-               f'--listen-client-http-urls=https://{server.http_address}']
+               f'--listen-client-http-urls=https://{server.http_address}',
+               f'--auth-token=jwt,priv-key={server.key},sign-method={KEY_TYPES[server.secure or "ec"][1]}']
         return [program, f'--data-dir={server.directory}/data', '--log-level=error', '--quota-backend-bytes=8589934592',
                 f'--listen-client-urls={server.url}', f'--advertise-client-urls={server.url}',
                 f'--listen-peer-urls={peer}', f'--initial-advertise-peer-urls={peer}',
@@ -128,9 +86,11 @@ class Application(Server):
 
     def __init__(self, *arguments):
         self.spring_port, path = free_port(), starter.build()
+        in_memory = '--kv.server.store.type=memory' in arguments
         super().__init__('the application', lambda _: [
             'java', '-Xmx256m', '-cp', path, 'dev.kvserver.empty.LoadedApplication', '--server.port=0',
-            f'--kv.server.store.data-dir={self.directory}/data', f'--kv.server.listen.addresses={self.address}',
+            *([] if in_memory else [f'--kv.server.store.data-dir={self.directory}/data']),
+            f'--kv.server.listen.addresses={self.address}',
             '--spring.grpc.server.address=127.0.0.1', f'--spring.grpc.server.port={self.spring_port}', *arguments],
             False)
 

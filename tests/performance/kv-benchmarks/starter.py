@@ -6,7 +6,7 @@ from contextlib import contextmanager, suppress
 from functools import cache
 from pathlib import Path
 
-from common import PUT, ROOT, TARGET, cpu_seconds, free_port, grpc, medians, megabytes, output, post, print_lines
+from common import PUT, ROOT, TARGET, cpu_seconds, free_port, medians, megabytes, output, post, print_lines
 
 SOURCE = TARGET.parent / 'empty-app'
 BUILT = TARGET / 'empty-app'
@@ -72,9 +72,9 @@ def put_with_template(process, _):
 
 
 def put_with_grpc(_, address):
-    call = grpc('Put', PUT)
+    body = b'\0' + len(PUT).to_bytes(4, 'big') + PUT
     subprocess.run(['curl', '-sSf', '--http2-prior-knowledge', '-H', 'content-type: application/grpc', '--data-binary',
-                    '@-', f'http://{address}{call.path}'], input=call.body, stdout=subprocess.DEVNULL, check=True)
+                    '@-', f'http://{address}/etcdserverpb.KV/Put'], input=body, stdout=subprocess.DEVNULL, check=True)
 
 
 def put_with_json(_, address):

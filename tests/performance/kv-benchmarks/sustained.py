@@ -1,4 +1,4 @@
-"""Measures each set-up under uninterrupted load, and writes the first tables of docs/reference/performance.md."""
+"""Measures each set-up under uninterrupted load beside etcd."""
 import os
 import re
 import sys
@@ -7,16 +7,25 @@ from contextlib import ExitStack, closing
 from functools import partial
 from statistics import median
 
-from common import COMMAND, ETCD, build_command, load, medians, megabytes, output, post
+from common import COMMAND, ETCD, build_command, load, medians, megabytes, output, post, print_row, rate_cells
 from database import Postgres
 from members import Cluster
-from page import PAGE, Random, WithDatabase, set_cost
-from pages import Page, factor, rate_cells, set_in_summary
 from rounds import Side
 from single import EXPOSE, KEYS, Application
 
 RETENTION = '--auto-compaction-retention=10s'
 MAX_GROWTH, MAX_RUNS = 1.05, 4
+
+
+class Random:
+    """A run of the program load, with random values."""
+
+    def __init__(self, operation, **flags):
+        self.operation, self.flags = operation, flags
+
+    def run(self, server, seconds):
+        figures = load(server, self.operation, seconds=seconds, **self.flags)
+        return figures['count'], figures['rate'], figures['p99']
 
 
 def members(program, size, stack):
@@ -30,7 +39,7 @@ def members(program, size, stack):
 def on_postgres(stack):
     database = stack.enter_context(closing(Postgres()))
     instances = [database.instance(RETENTION, heap_megabytes=512) for _ in range(2)]
-    return lambda what: WithDatabase(what, instances, database)
+    return lambda what: Side(what, instances[0], [instance.process for instance in instances], database)
 
 
 def application(*arguments):
@@ -119,14 +128,8 @@ def run(given):
         for name, set_up in set_ups.items():
             print(name if name in sizes else f'etcd, cluster size {name}', flush=True)
             runs[name].append(measure(set_up, given))
+    print('| | KV Server | etcd | Factor | p99 | Processor time | Memory |')
     for name, size in sizes.items():
         puts, gets, memory = zip(medians_of(name), medians_of(size))
-        PAGE.set('Sustained puts', name, rate_cells(*puts, True))
-        PAGE.set('Sustained gets', name, rate_cells(*gets, True))
-        if name in (ONE, THREE, DATABASE):
-            set_cost('Memory under sustained puts', name, *memory, '{:,.0f} MB'.format)
-        if name in (DEFAULTS, SPRINGS, THREE):
-            Page('README.md').set('Speed', name, [factor(ours[0] / theirs[0]) for ours, theirs in (gets, puts)])
-        if name == THREE:
-            set_in_summary('Sustained puts a second', puts[0][0], etcd=puts[1][0])
-    PAGE.draw()
+        print_row(f'{name}: puts', *rate_cells(*puts), '{:,.0f} MB / {:,.0f} MB'.format(*memory))
+        print_row(f'{name}: gets', *rate_cells(*gets), '')

@@ -3,17 +3,10 @@ package dev.kvserver.empty;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-import com.google.protobuf.ByteString;
-import dev.kvserver.proto.etcdserverpb.KVGrpc;
-import dev.kvserver.proto.etcdserverpb.RangeResponse;
-import dev.kvserver.proto.mvccpb.KeyValue;
-import io.grpc.BindableService;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.ServerServiceDefinition;
-import io.grpc.stub.ServerCalls;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerExecutorProvider;
@@ -49,24 +42,6 @@ public class LoadedApplication {
 	GrpcServerExecutorProvider grpcExecutor() {
 		ExecutorService pool = Executors.newWorkStealingPool();
 		return () -> pool;
-	}
-
-	/** Shows what Spring's gRPC server takes for a get if the service does no work. */
-	@Bean
-	@Profile("constant")
-	BindableService constantService() {
-		RangeResponse constant = RangeResponse.newBuilder()
-			.addKvs(KeyValue.newBuilder()
-				.setKey(ByteString.copyFrom(new byte[64]))
-				.setValue(ByteString.copyFrom(new byte[256])))
-			.build();
-		return () -> ServerServiceDefinition.builder("Constant")
-			.addMethod(KVGrpc.getRangeMethod().toBuilder().setFullMethodName("Constant/Range").build(),
-					ServerCalls.asyncUnaryCall((request, response) -> {
-						response.onNext(constant);
-						response.onCompleted();
-					}))
-			.build();
 	}
 
 }

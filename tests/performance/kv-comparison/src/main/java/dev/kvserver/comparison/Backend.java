@@ -41,6 +41,11 @@ interface Backend {
 		return lock::unlock;
 	}
 
+	/** Does nothing under a lock. */
+	default void locked(String name) {
+		acquire(name).run();
+	}
+
 	default Lock obtain(String name) {
 		throw new UnsupportedOperationException("Locks are not compared with this product");
 	}

@@ -9,6 +9,7 @@ import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvServerStatus;
+import dev.kvserver.spring.boot.lock.KvLocked;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.distributed.proxy.ProxyManager;
@@ -77,6 +78,11 @@ class KvBackend implements Backend {
 	@Override
 	public Bucket bucket(String key, BucketConfiguration configuration) {
 		return this.buckets.getObject().getProxy(key, () -> configuration);
+	}
+
+	@Override
+	@KvLocked("#name")
+	public void locked(String name) {
 	}
 
 	@Override

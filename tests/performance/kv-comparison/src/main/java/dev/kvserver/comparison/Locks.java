@@ -43,6 +43,15 @@ class Locks {
 		});
 	}
 
+	/** Each thread calls a method that is locked under a name of its own. */
+	Load.Result methods(int threads, long nanos) throws Exception {
+		String prefix = ProcessHandle.current().pid() + "-";
+		return Load.run(threads, 1, nanos, (random) -> {
+			this.backend.locked(prefix + Thread.currentThread().getName());
+			return true;
+		});
+	}
+
 	/**
 	 * All threads compete for one lock. Those that still wait at the end count for the
 	 * longest wait. They do not count for the rate, which would otherwise include the

@@ -16,7 +16,10 @@ enum Row {
 	NEAR,
 
 	/** Locks. The first row warms up the others, which mostly wait. */
-	OWN_LOCKS, IDLE_LOCK, SHARED_LOCK;
+	OWN_LOCKS, IDLE_LOCK, SHARED_LOCK,
+
+	/** An empty method under a lock of its own for each thread. */
+	LOCKED;
 
 	/** Whether its sum is checked. */
 	boolean hasTotal() {

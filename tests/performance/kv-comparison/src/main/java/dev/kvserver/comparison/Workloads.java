@@ -131,6 +131,7 @@ class Workloads {
 			case LIMIT -> repeat(nanos, (random) -> take("limit"));
 			case LIMITS -> repeat(nanos, (random) -> take(CLIENTS[random.nextInt(CLIENTS.length)]));
 			case OWN_LOCKS -> this.locks.separate(8, nanos);
+			case LOCKED -> this.locks.methods(8, nanos);
 			case IDLE_LOCK -> this.locks.separate(1, nanos);
 			case SHARED_LOCK -> this.locks.share(4, nanos);
 		};

@@ -1,0 +1,111 @@
+"""Times each feature beside its peer, and prints the rows from the worst ratio of processor time to the best."""
+import json
+import re
+import sys
+import time
+import traceback
+from argparse import ArgumentParser, Namespace
+from collections.abc import Iterator
+from contextlib import ExitStack
+from dataclasses import dataclass
+from statistics import median
+
+from common import COMMAND, GO, build_command, duration, factor, output
+from pairs import PAIRS, SPRING_PAIRS, SPRING_ROWS, Served, Start, spring_cells
+from rows import Call, Row, Rows
+
+# A JVM is warm if its JIT compilers work for less than this share of a run.
+WARM = 0.2
+
+
+@dataclass(frozen=True)
+class Result:
+    """The processor time of an operation in each run, in seconds."""
+
+    name: str
+    peer: str
+    ours: list[float]
+    theirs: list[float]
+
+    def ratio(self) -> float:
+        return median(self.theirs) / median(self.ours)
+
+    def __str__(self) -> str:
+        ratios = [theirs / ours for ours, theirs in zip(self.ours, self.theirs, strict=True)]
+        return (f'| {self.name} | {self.peer} | {duration(median(self.ours))} | {duration(median(self.theirs))} | '
+                f'{factor(self.ratio())} | {min(ratios):.2g} to {max(ratios):.2g} |')
+
+
+def make(call: Call, server: Served, **more: float) -> int:
+    """Returns the number of operations."""
+    flags = [f'-{name}={value}' for name, value in {**call.flags, **more}.items()]
+    return int(json.loads(output([GO / 'bin' / call.program, *flags, call.operation, server.address]))['count'])
+
+
+def one_run(call: Call, server: Served, seconds: float) -> tuple[float, float]:
+    """Returns the processor time of an operation without the JIT compilers, and the share that those have worked."""
+    side, begin = server.side, time.monotonic()
+    cpu, compilers = side.cpu_seconds(), side.compiler_seconds()
+    count = make(call, server, seconds=seconds)
+    side.await_idle()
+    compiled = side.compiled_since(compilers)
+    return (side.cpu_seconds() - cpu - compiled) / count, compiled / (time.monotonic() - begin)
+
+
+def measure(row: Row, servers: list[Served], given: Namespace) -> list[list[float]]:
+    """Warms both servers up, and lets them take turns."""
+    deadline = time.monotonic() + given.warm_up
+    while one_run(row.call, servers[0], 2 * given.seconds)[1] > WARM and time.monotonic() < deadline:
+        pass
+    rounds = [[one_run(row.call, server, given.seconds)[0] for server in servers] for _ in range(given.rounds)]
+    return [list(runs) for runs in zip(*rounds, strict=True)]
+
+
+def of_servers(name: str, peer: str, rows: list[Row], starts: list[Start], given: Namespace) -> Iterator[Result]:
+    wanted = [row for row in rows if re.search(given.rows, f'{name}: {row.name}')]
+    with ExitStack() as stack:
+        servers = [start(stack) for start in starts if wanted]
+        written: list[Call] = []
+        for row in wanted:
+            for call in [call for call in row.data if call not in written]:
+                written.append(call)
+                for server in servers:
+                    make(call, server)
+                    server.side.await_idle()
+            yield Result(f'{name}: {row.name}', peer, *measure(row, servers, given))
+
+
+def of_spring(name: str, peer: str, set_ups: list[str], rows: list[str], given: Namespace) -> Iterator[Result]:
+    wanted = [row for row in rows if re.search(given.rows, f'{name}: {SPRING_ROWS[row]}')]
+    cells = [f'{set_up}/{row}' for row in wanted for set_up in set_ups]
+    runs = spring_cells(cells, 2 * given.seconds, round(20 + 3 * given.warm_up * len(wanted))) if cells else {}
+    for row in wanted:
+        yield Result(f'{name}: {SPRING_ROWS[row]}', peer, *(runs[f'{set_up}/{row}'] for set_up in set_ups))
+
+
+def add_options(options: ArgumentParser) -> None:
+    options.add_argument('--rows', default='', help='only the rows whose "SET-UP: NAME" contains this expression')
+    options.add_argument('--seed', type=int, default=time.time_ns() % 1_000_000, help='draws the sizes (a new one)')
+    options.add_argument('--history', type=int, default=20_000, help='the puts that watchers catch up with (20,000)')
+    options.add_argument('--seconds', type=float, default=0.3, help='the least time of a run (0.3)')
+    options.add_argument('--rounds', type=int, default=3, help='how often each row is measured (3)')
+    options.add_argument('--warm-up', type=float, default=3, help='the most seconds that a row waits to be warm (3)')
+
+
+def run(given: Namespace) -> None:
+    build_command()
+    output([COMMAND, 'prepare'])
+    rows, results, failed = Rows(given.seed, given.history), [], False
+    parts = [of_servers(name, peer, getattr(rows, kind)(), starts, given) for name, peer, kind, *starts in PAIRS]
+    parts += [of_spring(name, peer, [ours, theirs], names, given) for name, peer, ours, theirs, names in SPRING_PAIRS]
+    for part in parts:
+        try:
+            for result in part:
+                print(result, file=sys.stderr, flush=True)
+                results.append(result)
+        except (Exception, SystemExit):  # the other set-ups go on
+            traceback.print_exc()
+            failed = True
+    print(f'\n| Seed {given.seed} | Peer | KV Server | The peer | Ratio | Single runs |\n|---|---|---:|---:|---:|---:|')
+    print(*sorted(results, key=Result.ratio), sep='\n')
+    sys.exit('Some set-ups have failed' if failed else None)

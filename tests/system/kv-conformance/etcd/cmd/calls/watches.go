@@ -1,0 +1,133 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"math/rand/v2"
+	"sync"
+
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc"
+)
+
+// A history has this many quiet keys, which are written once, and as many busy ones, which get all other puts.
+const historyKeys = 500
+
+var watchOperations = map[string]operation{
+	"history":       plain(history),
+	"resume-keys":   catchingUp(func(start int64) []watcher { return eachKey("quiet/", start, false) }),
+	"resume-ranges": catchingUp(func(start int64) []watcher { return eachKey("quiet/", start, true) }),
+	"replay-keys":   catchingUp(func(start int64) []watcher { return eachKey("busy/", start, false) }),
+	"replay":        catchingUp(func(start int64) []watcher { return wholePrefix(start, false) }),
+	"replay-prev":   catchingUp(func(start int64) []watcher { return wholePrefix(start, true) }),
+	"create-watch":  createAndCancel,
+}
+
+// A watcher has caught up when it gets the event of its last revision.
+type watcher struct {
+	request *pb.WatchCreateRequest
+	last    int64
+}
+
+// history makes as many puts as there are keys.
+func history() {
+	must(client.Put(ctx, "filled/"+*prefix, ""))
+	text := value()
+	inParallel(*keys, func(i int) {
+		name := fmt.Sprintf("%sbusy/%03d", *prefix, rand.IntN(historyKeys))
+		if step := *keys / historyKeys; i%step == 0 {
+			name = fmt.Sprintf("%squiet/%03d", *prefix, i/step%historyKeys)
+		}
+		must(client.Put(ctx, name, text))
+	})
+}
+
+// eachKey has watchers of single keys, or of the prefixes that these keys are. A quiet one starts at a random revision
+// before its event, and a busy one at the start of the history.
+func eachKey(folder string, start int64, ranges bool) (all []watcher) {
+	found := must(client.Get(ctx, *prefix+folder, clientv3.WithPrefix(), clientv3.WithKeysOnly())).Kvs
+	for _, i := range rand.Perm(len(found))[:min(*count, len(found))] {
+		request := &pb.WatchCreateRequest{Key: found[i].Key, StartRevision: start}
+		if folder == "quiet/" {
+			request.StartRevision += rand.Int64N(found[i].ModRevision - start + 1)
+		}
+		if ranges {
+			request.RangeEnd = []byte(clientv3.GetPrefixRangeEnd(string(found[i].Key)))
+		}
+		all = append(all, watcher{request, found[i].ModRevision})
+	}
+	return all
+}
+
+// wholePrefix has watchers of all keys, whose starts are spread over the history.
+func wholePrefix(start int64, previous bool) (all []watcher) {
+	last := must(client.Get(ctx, *prefix, clientv3.WithLastRev()...)).Kvs[0].ModRevision
+	for i := range int64(*count) {
+		all = append(all, watcher{&pb.WatchCreateRequest{Key: []byte(*prefix), PrevKv: previous,
+			RangeEnd: []byte(clientv3.GetPrefixRangeEnd(*prefix)), StartRevision: start + i*(last-start)/int64(*count)}, last})
+	}
+	return all
+}
+
+func catchingUp(watchers func(start int64) []watcher) operation {
+	return func() func() {
+		all := watchers(firstFill() + 1)
+		return func() {
+			var running sync.WaitGroup
+			for i := range *streams {
+				running.Go(func() { catchUp(all[i*len(all) / *streams : (i+1)*len(all) / *streams]) })
+			}
+			running.Wait()
+		}
+	}
+}
+
+func openWatch(scope context.Context) pb.Watch_WatchClient {
+	return must(pb.NewWatchClient(client.ActiveConnection()).Watch(scope, grpc.MaxCallRecvMsgSize(1<<30)))
+}
+
+func create(request *pb.WatchCreateRequest) *pb.WatchRequest {
+	return &pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: request}}
+}
+
+// catchUp relies on the server's numbering of the watchers, which begins at 0.
+func catchUp(all []watcher) {
+	scope, cancel := context.WithCancel(ctx)
+	defer cancel()
+	stream := openWatch(scope)
+	go func() {
+		for _, each := range all {
+			check(stream.Send(create(each.request)))
+		}
+	}()
+	for left := len(all); left > 0; {
+		response := must(stream.Recv())
+		if response.Canceled {
+			log.Fatal("cancelled: ", response)
+		}
+		if n := len(response.Events); n > 0 && response.Events[n-1].Kv.ModRevision == all[response.WatchId].last {
+			left--
+		}
+	}
+}
+
+func createAndCancel() func() {
+	stream := openWatch(ctx)
+	return func() {
+		for range *count {
+			check(stream.Send(create(&pb.WatchCreateRequest{Key: []byte(randomKey())})))
+		}
+		for range *count {
+			id := must(stream.Recv()).WatchId
+			check(stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CancelRequest{
+				CancelRequest: &pb.WatchCancelRequest{WatchId: id}}}))
+		}
+		for range *count {
+			if response := must(stream.Recv()); !response.Canceled {
+				log.Fatal("not cancelled: ", response)
+			}
+		}
+	}
+}
