@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.text.Utf8;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.CompactionResponse;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
@@ -122,7 +122,7 @@ public interface KvStore {
 	 * @return its value, or {@code null} if the key does not exist
 	 */
 	default @Nullable ByteString get(String key, Duration timeout) {
-		RangeRequest request = RangeRequest.newBuilder().setKey(Keys.of(key)).build();
+		RangeRequest request = RangeRequest.newBuilder().setKey(Utf8.encode("key", key)).build();
 		RangeResponse response = await(range(request), timeout);
 		return (response.getKvsCount() > 0) ? response.getKvs(0).getValue() : null;
 	}
@@ -135,7 +135,7 @@ public interface KvStore {
 	 * @return the revision of the write
 	 */
 	default long put(String key, ByteString value, Duration timeout) {
-		PutRequest request = PutRequest.newBuilder().setKey(Keys.of(key)).setValue(value).build();
+		PutRequest request = PutRequest.newBuilder().setKey(Utf8.encode("key", key)).setValue(value).build();
 		return await(put(request), timeout).getHeader().getRevision();
 	}
 
@@ -146,7 +146,7 @@ public interface KvStore {
 	 * @return whether it existed
 	 */
 	default boolean delete(String key, Duration timeout) {
-		DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(Keys.of(key)).build();
+		DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(Utf8.encode("key", key)).build();
 		return await(deleteRange(request), timeout).getDeleted() > 0;
 	}
 

@@ -17,7 +17,7 @@ import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.api.internal.Text;
+import dev.kvserver.api.internal.text.Utf8;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.parts.Accessor;
@@ -165,7 +165,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the revision of the write
 	 */
 	public long put(String key, String value) {
-		return put(key, Text.utf8("value", value));
+		return put(key, Utf8.encode("value", value));
 	}
 
 	/**

@@ -2,6 +2,8 @@ package dev.kvserver.api.internal;
 
 import com.google.protobuf.ByteString;
 
+import dev.kvserver.api.internal.text.Utf8;
+
 /** Builds keys and range ends according to etcd's rules. */
 public final class Keys {
 
@@ -15,7 +17,7 @@ public final class Keys {
 
 	/** Encodes a key as UTF-8, and refuses half of a surrogate pair. */
 	public static ByteString of(String key) {
-		return Text.utf8("key", key);
+		return Utf8.encode("key", key);
 	}
 
 	/** Returns the start of the range that covers all keys with the given prefix. */

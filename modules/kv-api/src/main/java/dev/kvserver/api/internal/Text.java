@@ -6,7 +6,7 @@ import java.util.HexFormat;
 
 import com.google.protobuf.ByteString;
 
-/** Converts users' text for the store, and for logs and exceptions. */
+/** Quotes users' text for logs and exceptions. */
 public final class Text {
 
 	private static final int MAX_SHOWN_BYTES = 256;
@@ -16,22 +16,6 @@ public final class Text {
 	private static final HexFormat ESCAPES = HexFormat.of().withPrefix("\\x");
 
 	private Text() {
-	}
-
-	/**
-	 * Encodes text as UTF-8.
-	 * @param name what the text is, such as "key"
-	 * @throws IllegalArgumentException if it has half of a surrogate pair, which would
-	 * become a question mark
-	 */
-	public static ByteString utf8(String name, String text) {
-		for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
-			if (Character.getType(text.codePointAt(i)) == Character.SURROGATE) {
-				throw new IllegalArgumentException(
-						name + ": half of a surrogate pair at index " + i + " (expected: whole characters)");
-			}
-		}
-		return ByteString.copyFromUtf8(text);
 	}
 
 	/** Quotes text as {@link #quote(ByteString, String)} does, with apostrophes. */

@@ -1,6 +1,6 @@
 package dev.kvserver.client.internal.key;
 
-import dev.kvserver.api.internal.Text;
+import dev.kvserver.api.internal.text.Utf8;
 
 /** The names of locks and counters, which become parts of keys. */
 public final class KeyNames {
@@ -13,7 +13,7 @@ public final class KeyNames {
 		if (name.isEmpty()) {
 			throw new IllegalArgumentException("name: '' (expected: not empty)");
 		}
-		Text.utf8("name", name);
+		Utf8.encode("name", name);
 		return name;
 	}
 
