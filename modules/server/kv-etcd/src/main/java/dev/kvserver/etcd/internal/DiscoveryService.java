@@ -123,7 +123,7 @@ final class DiscoveryService {
 			.connectTimeout(values.duration(EtcdFlag.DISCOVERY_DIAL_TIMEOUT))
 			.requestTimeout(values.duration(EtcdFlag.DISCOVERY_REQUEST_TIMEOUT));
 		ClientTlsFiles tls = tls(values);
-		if (tls != null && endpoints.stream().noneMatch((endpoint) -> endpoint.startsWith("http://"))) {
+		if (tls != null && endpoints.stream().noneMatch((endpoint) -> endpoint.matches("(?i)http://.*"))) {
 			tls.applyTo(builder);
 		}
 		String user = values.text(EtcdFlag.DISCOVERY_USER);

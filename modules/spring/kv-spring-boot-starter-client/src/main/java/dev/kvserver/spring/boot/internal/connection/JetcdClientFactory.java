@@ -42,7 +42,7 @@ public final class JetcdClientFactory {
 		if (tls != null) {
 			builder.sslContext(tls);
 		}
-		else if (endpoints.stream().anyMatch((endpoint) -> "https".equals(endpoint.getScheme()))) {
+		else if (endpoints.stream().anyMatch((endpoint) -> "https".equalsIgnoreCase(endpoint.getScheme()))) {
 			// The scheme alone does not enable TLS in jetcd.
 			builder.sslContext(ClientTls.ofJava());
 		}
