@@ -3,8 +3,6 @@
 // The table only shows data from the event stream, so that changes from all clients appear in all browsers.
 // All text is set as text, never as HTML.
 
-const TIMEOUT_MILLIS = 25_000; // the server sends all flags after each change, and every 10 seconds
-const RETRY_MILLIS = 2_000;
 const POLL_MILLIS = 1_000;
 const MAX_TEXT = 200;
 
@@ -79,43 +77,22 @@ function remove(name) {
 
 // --- Event stream
 
-let stream;
-let timer;
 let connected; // undefined until the first attempt has ended
 let available; // whether the store responds; undefined until that is known
 
-function connect() {
-	stream?.close();
-	stream = new EventSource('api/flags');
-	stream.onopen = () => {
-		received();
+// The flags are null while the connection is lost.
+function received({ data: flags }) {
+	if (flags && !connected) {
 		showSettings(); // the application may have restarted with different settings
-	};
-	stream.onerror = lost;
-	stream.onmessage = ({ data }) => {
-		received();
-		const flags = JSON.parse(data);
+	}
+	connected = Boolean(flags);
+	showState();
+	if (flags) {
 		const names = new Set(flags.map((flag) => flag.name));
 		[...rows.keys()].filter((name) => !names.has(name)).forEach(remove);
 		flags.forEach(show);
 		byId('empty').hidden = rows.size > 0;
-	};
-}
-
-function received() {
-	connected = true;
-	showState();
-	clearTimeout(timer);
-	timer = setTimeout(lost, TIMEOUT_MILLIS);
-}
-
-// EventSource does not reconnect after every kind of failure, and does not detect a silent server.
-function lost() {
-	connected = false;
-	showState();
-	stream.close();
-	clearTimeout(timer);
-	timer = setTimeout(connect, RETRY_MILLIS);
+	}
 }
 
 // While the store is unavailable, the stream stays open, but its flags may be stale.
@@ -141,8 +118,8 @@ function state(name, text) {
 
 // --- Requests
 
-// Slashes in the name are slashes in the path.
-const flagUrl = (name) => `api/flags/${name.split('/').map(encodeURIComponent).join('/')}`;
+// A name must not become a path, since the browser would turn 'w/../beta' into 'beta'.
+const flagUrl = (name) => `api/flags/?${new URLSearchParams({ name })}`;
 
 const read = (url) => fetch(url).then((response) => response.ok && response.json()).catch(() => null);
 
@@ -287,7 +264,7 @@ for (const code of navigator.clipboard ? document.querySelectorAll('footer code'
 	}));
 }
 
-connect();
+new SharedWorker('flag-stream.js').port.onmessage = received;
 contest('lock', { first: 'holds', giveUp: 'Release' });
 contest('election', { first: 'leads', giveUp: 'Resign' });
 poll(showCalls);

@@ -17,15 +17,16 @@ import org.springframework.stereotype.Component;
 @Component
 class CallCounter implements KvServerInterceptor {
 
+	private static final Metadata.Key<String> CLIENT = Metadata.Key.of("kv-client", Metadata.ASCII_STRING_MARSHALLER);
+
 	private final Map<String, Long> counts = new ConcurrentSkipListMap<>();
 
 	@Override
 	public <Q, R> ServerCall.Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers,
 			ServerCallHandler<Q, R> next) {
-		String method = call.getMethodDescriptor().getFullMethodName();
-		// An open console polls its own service, which would drown the other calls.
-		if (!method.startsWith("inspectpb.Inspect/")) {
-			this.counts.merge(method, 1L, Long::sum);
+		// An open console keeps calling, which would drown the other calls.
+		if (!"console".equals(headers.get(CLIENT))) {
+			this.counts.merge(call.getMethodDescriptor().getFullMethodName(), 1L, Long::sum);
 		}
 		return next.startCall(call, headers);
 	}

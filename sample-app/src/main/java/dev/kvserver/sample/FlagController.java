@@ -14,10 +14,13 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * HTTP API for the flags.
+ * HTTP API for the flags. People can type {@code /api/flags/beta}. Programs must use
+ * {@code /api/flags/?name=beta}, since clients and proxies would turn a name such as
+ * {@code w/../beta} into the path of another flag.
  */
 @RestController
 @RequestMapping("/api/flags")
@@ -34,16 +37,18 @@ class FlagController {
 		return this.flags.list();
 	}
 
-	@GetMapping("/{*name}")
-	ResponseEntity<Flag> find(@PathVariable String name) {
-		return ResponseEntity.ofNullable(this.flags.find(flag(name)));
+	@GetMapping("/{*path}")
+	ResponseEntity<Flag> find(@PathVariable String path, @RequestParam(required = false) @Nullable String name) {
+		return ResponseEntity.ofNullable(this.flags.find(flag(path, name)));
 	}
 
 	/** The request body is the flag's value. Without a body, the value is empty. */
-	@PutMapping(path = "/{*name}", consumes = MediaType.TEXT_PLAIN_VALUE)
-	Flag set(@PathVariable String name, @RequestBody(required = false) @Nullable String body) {
+	@PutMapping(path = "/{*path}", consumes = MediaType.TEXT_PLAIN_VALUE)
+	Flag set(@PathVariable String path, @RequestParam(required = false) @Nullable String name,
+			@RequestBody(required = false) @Nullable String body) {
+		String flag = flag(path, name);
 		String value = (body != null) ? body : "";
-		return new Flag(flag(name), value, this.flags.set(flag(name), value));
+		return new Flag(flag, value, this.flags.set(flag, value));
 	}
 
 	/** Sets several flags. */
@@ -52,18 +57,18 @@ class FlagController {
 		return status(this.flags.setAll(values) ? HttpStatus.NO_CONTENT : HttpStatus.CONFLICT);
 	}
 
-	@DeleteMapping("/{*name}")
-	ResponseEntity<Void> delete(@PathVariable String name) {
-		return status(this.flags.delete(flag(name)) ? HttpStatus.NO_CONTENT : HttpStatus.NOT_FOUND);
+	@DeleteMapping("/{*path}")
+	ResponseEntity<Void> delete(@PathVariable String path, @RequestParam(required = false) @Nullable String name) {
+		return status(this.flags.delete(flag(path, name)) ? HttpStatus.NO_CONTENT : HttpStatus.NOT_FOUND);
 	}
 
 	private static ResponseEntity<Void> status(HttpStatus status) {
 		return ResponseEntity.status(status).build();
 	}
 
-	/** Removes the leading slash. Other slashes are part of the name. */
-	private static String flag(String path) {
-		return path.substring(Math.min(1, path.length()));
+	/** The leading slash of a path is not part of the name. */
+	private static String flag(String path, @Nullable String name) {
+		return (name != null) ? name : path.substring(Math.min(1, path.length()));
 	}
 
 }

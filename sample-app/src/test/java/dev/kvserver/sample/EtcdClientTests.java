@@ -67,16 +67,17 @@ class EtcdClientTests {
 	}
 
 	@Test
-	void pollsOfTheConsoleAreNotCounted(@Autowired CallCounter counter) {
+	void callsOfTheConsoleAreNotCounted(@Autowired CallCounter counter) {
 		Map<String, Long> before = Map.copyOf(counter.counts());
-		String overview = RestClient.create()
+		String response = RestClient.create()
 			.post()
-			.uri("http://localhost:{port}/console/api/inspect/overview", this.clientPort)
+			.uri("http://localhost:{port}/console/api/kv/range", this.clientPort)
+			.header("Grpc-Metadata-Kv-Client", "console")
 			.contentType(MediaType.APPLICATION_JSON)
-			.body("{}")
+			.body("{\"key\":\"YQ==\"}")
 			.retrieve()
 			.body(String.class);
-		assertThat(overview).contains("callCounter");
+		assertThat(response).contains("revision");
 		assertThat(counter.counts()).isEqualTo(before);
 	}
 

@@ -62,6 +62,14 @@ class FlagControllerTests {
 		assertThat(this.mvc.delete().uri("/api/flags/old")).hasStatus(HttpStatus.NOT_FOUND);
 	}
 
+	@Test
+	void nameInTheQueryIsNoPath() {
+		this.kv.putAll(Map.of("flags/beta", "on", "flags/w/../beta", "on"));
+		assertThat(this.mvc.delete().uri("/api/flags/?name={name}", "w/../beta")).hasStatus(HttpStatus.NO_CONTENT);
+		assertThat(this.kv).key("flags/w/../beta").doesNotExist();
+		assertThat(this.kv).key("flags/beta").hasValue("on");
+	}
+
 	/** The server's time stands still until the test moves it. */
 	@Test
 	void flagEndsWithItsLease() {

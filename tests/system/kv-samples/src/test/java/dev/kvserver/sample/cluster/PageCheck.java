@@ -45,15 +45,21 @@ final class PageCheck implements WebSocket.Listener {
 
 	private int commands;
 
+	/** The host and port of the browser's debugger. */
+	private String debugger = "";
+
 	public static void main(String[] args) throws Exception {
 		Process browser = new ProcessBuilder(args[0], "--headless=new", "--no-sandbox", "--disable-gpu",
-				"--disable-dev-shm-usage", "--no-first-run", "--remote-debugging-port=0",
+				"--disable-dev-shm-usage", "--no-first-run", "--disable-background-networking",
+				"--disable-component-update", "--remote-debugging-port=0",
 				"--user-data-dir=" + Path.of(args[1]).toAbsolutePath(), "about:blank")
 			.redirectOutput(ProcessBuilder.Redirect.DISCARD)
 			.start();
 		try {
 			PageCheck page = new PageCheck();
-			WebSocket tab = page.open(browser, args[2]);
+			page.debugger = find(DEVTOOLS,
+					new BufferedReader(new InputStreamReader(browser.getErrorStream(), StandardCharsets.UTF_8)));
+			WebSocket tab = page.open(args[2]);
 			switch (args[3]) {
 				case "sample" -> page.checkSample(tab, args[2]);
 				case "instance" -> page.checkInstance(tab);
@@ -71,10 +77,16 @@ final class PageCheck implements WebSocket.Listener {
 		}
 	}
 
-	private WebSocket open(Process browser, String web) throws Exception {
-		String debugger = find(DEVTOOLS,
-				new BufferedReader(new InputStreamReader(browser.getErrorStream(), StandardCharsets.UTF_8)));
-		String page = request("PUT", "http://" + debugger + "/json/new?" + web + "/", "");
+	private WebSocket open(String web) throws Exception {
+		return attach(request("PUT", "http://" + this.debugger + "/json/new?" + web + "/", ""));
+	}
+
+	private WebSocket worker() throws Exception {
+		String targets = request("GET", "http://" + this.debugger + "/json/list", "");
+		return attach(targets.substring(targets.indexOf("\"shared_worker\"")));
+	}
+
+	private WebSocket attach(String page) {
 		Matcher socket = SOCKET.matcher(page);
 		if (!socket.find()) {
 			throw new IllegalStateException("No page: " + page);
@@ -84,6 +96,7 @@ final class PageCheck implements WebSocket.Listener {
 
 	private void checkSample(WebSocket tab, String web) throws Exception {
 		checkFlags(tab, web);
+		checkNames(tab);
 		checkStarter(tab);
 		showsText(tab, "#store dd", "^Memory$");
 		showsText(tab, "#interceptors dd", "^audit . callCounter$");
@@ -95,6 +108,8 @@ final class PageCheck implements WebSocket.Listener {
 		if (command(tab, "#ports").inputReader().lines().noneMatch("flags/dark-mode"::equals)) {
 			throw new IllegalStateException("Spring Boot's gRPC server does not serve the flags");
 		}
+		checkConsole(tab, web);
+		checkTabs(web);
 	}
 
 	/** The application has a data directory. */
@@ -122,7 +137,7 @@ final class PageCheck implements WebSocket.Listener {
 
 		ProcessHandle.of(processId).orElseThrow().destroyForcibly();
 		showsText(tab, "#status", "the store is not available");
-		evaluate(tab, "received()");
+		evaluate(tab, "received({ data: [] })");
 		showsText(tab, "#status", "the store is not available");
 		evaluate(tab, "location.pathname = '/cluster.html'");
 		showsText(tab, "#status", "the cluster has no majority");
@@ -147,10 +162,45 @@ final class PageCheck implements WebSocket.Listener {
 				"document.getElementById('error').textContent.includes('needs a name')");
 		run("etcdctl", "del", "flags/page-rest");
 		shows(tab, "no row for a deleted flag", "!(" + row("page-rest", "two") + ")");
-		evaluate(tab, "lost()");
+		WebSocket worker = worker();
+		evaluate(worker, "lost(); clearTimeout(timer)");
+		showsText(tab, "#status", "connection lost");
 		run("etcdctl", "put", "flags/page-form", "4");
+		evaluate(worker, "lost()");
 		shows(tab, "changes while the connection was lost", row("page-form", "4"));
 		shows(tab, "that the stream is open again", "document.getElementById('status').textContent === 'live'");
+	}
+
+	/** None of these names may change the flag "page". */
+	private void checkNames(WebSocket tab) throws Exception {
+		run("etcdctl", "put", "flags/page", "kept");
+		for (String name : List.of("w/../page", "./page", "..", "/page", "page;a", "page?name=page#", "a+%2F&b")) {
+			submit(tab, name, "on");
+			shows(tab, "the flag " + name, row(name, "on"));
+			click(tab, "[aria-label=\"Delete " + name + "\"]");
+			shows(tab, "no row for " + name, "!(" + row(name, "on") + ")");
+			shows(tab, "the other flag", row("page", "kept"));
+		}
+	}
+
+	private void checkConsole(WebSocket tab, String web) throws Exception {
+		String before = request("GET", web + "/api/calls", "");
+		evaluate(tab, "location = document.querySelector('nav .button').href + '#/keys?key=flags/page'");
+		showsText(tab, "kv-key .facts", "Version");
+		String after = request("GET", web + "/api/calls", "");
+		if (!after.equals(before)) {
+			throw new IllegalStateException("The console has changed the calls from " + before + " to " + after);
+		}
+	}
+
+	/** A browser has only six connections to a server. */
+	private void checkTabs(String web) throws Exception {
+		for (int i = 0; i < 7; i++) {
+			WebSocket tab = open(web);
+			shows(tab, "the flags in tab " + i, row("page", "kept"));
+			submit(tab, "page-tab", "tab " + i);
+			shows(tab, "a flag set in tab " + i, row("page-tab", "tab " + i));
+		}
 	}
 
 	private void checkStarter(WebSocket tab) throws Exception {
