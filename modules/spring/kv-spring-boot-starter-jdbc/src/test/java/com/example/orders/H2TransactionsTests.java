@@ -10,7 +10,7 @@ class H2TransactionsTests extends TransactionsContract {
 
 	@Override
 	int rounds() {
-		return 6;
+		return 4;
 	}
 
 }

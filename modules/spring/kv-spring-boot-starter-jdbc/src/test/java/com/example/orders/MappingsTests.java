@@ -1,6 +1,7 @@
 package com.example.orders;
 
 import java.lang.reflect.Proxy;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -357,6 +358,16 @@ class MappingsTests {
 			assertThat(customer().name).isEqualTo("new");
 			assertThat(invoice().lines).hasSize(1);
 			assertThat(invoice().readers).hasSize(1);
+		});
+	}
+
+	@Test
+	void changeThatLooksLikeRoundingIsReloaded() {
+		reading(() -> {
+			Company company = customer();
+			sql("UPDATE Customer SET created = DATE_TRUNC('SECOND', created)");
+			lock();
+			assertThat(company.created).isEqualTo(Instant.ofEpochSecond(1_000));
 		});
 	}
 

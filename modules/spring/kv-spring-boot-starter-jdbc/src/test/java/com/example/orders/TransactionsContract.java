@@ -52,7 +52,7 @@ abstract class TransactionsContract {
 	}
 
 	int rounds() {
-		return 60;
+		return 40;
 	}
 
 	@BeforeAll

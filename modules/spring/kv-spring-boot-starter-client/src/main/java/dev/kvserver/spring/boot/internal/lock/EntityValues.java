@@ -85,7 +85,7 @@ final class EntityValues {
 			return anyPart(embedded, loaded, stored, this::isStale);
 		}
 		if (!type.isCollectionType()) {
-			return !this.comparison.isStoredAs(type, loaded, stored);
+			return !this.comparison.isSame(type, loaded, stored);
 		}
 		PersistentCollection<?> collection = wrapper(loaded);
 		CollectionPersister persister = (collection != null && collection.wasInitialized()) ? persister(collection)
@@ -99,6 +99,14 @@ final class EntityValues {
 				((CollectionType) type).getElementType(this.session.getFactory()),
 				(snapshot != null) ? snapshot : collection.getSnapshot(persister),
 				(stored instanceof PersistentCollection<?> copy) ? copy.getSnapshot(persister) : stored);
+	}
+
+	/** Like {@link #isStale}, except for a value that its column may have rounded. */
+	boolean isChangedByOthers(Type type, @Nullable Object loaded, @Nullable Object stored) {
+		if (type instanceof ComponentType embedded) {
+			return anyPart(embedded, loaded, stored, this::isChangedByOthers);
+		}
+		return isStale(type, loaded, stored) && !StoredValues.isRounded(loaded, stored);
 	}
 
 	private static boolean anyPart(ComponentType type, @Nullable Object first, @Nullable Object second,

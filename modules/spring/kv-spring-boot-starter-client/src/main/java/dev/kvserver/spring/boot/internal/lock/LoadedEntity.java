@@ -118,7 +118,8 @@ final class LoadedEntity {
 			boolean collection = this.types[i].isCollectionType();
 			// An update writes all columns, not only those that the application has set.
 			boolean written = isUnsaved(i) || (!collection && persister().getPropertyUpdateability()[i]);
-			if (written && (collection || !isRowLocked())) {
+			if (written && (collection || !isRowLocked())
+					&& this.values.isChangedByOthers(this.types[i], this.loaded[i], this.stored[i])) {
 				return false;
 			}
 			this.stale.set(i, !isUnsaved(i) && this.entry.getStatus() != Status.DELETED);

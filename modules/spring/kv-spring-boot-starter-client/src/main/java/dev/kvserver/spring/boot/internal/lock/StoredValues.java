@@ -54,14 +54,10 @@ final class StoredValues {
 	}
 
 	/**
-	 * Like {@link #isSame}, but a column may have rounded a value that this session has
-	 * saved, such as the nanoseconds of {@code Instant.now()}.
+	 * Whether a column would store one value as the other, for example without the
+	 * nanoseconds of {@code Instant.now()}.
 	 */
-	boolean isStoredAs(Type type, @Nullable Object saved, @Nullable Object stored) {
-		return isSame(type, saved, stored) || isRounded(saved, stored);
-	}
-
-	private static boolean isRounded(@Nullable Object saved, @Nullable Object stored) {
+	static boolean isRounded(@Nullable Object saved, @Nullable Object stored) {
 		if (saved instanceof BigDecimal exact && stored instanceof BigDecimal rounded) {
 			return exact.scale() > rounded.scale()
 					&& exact.setScale(rounded.scale(), RoundingMode.HALF_UP).compareTo(rounded) == 0;
