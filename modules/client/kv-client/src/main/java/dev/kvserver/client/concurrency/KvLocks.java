@@ -91,7 +91,7 @@ import static java.util.Objects.requireNonNull;
 public final class KvLocks implements AutoCloseable {
 
 	static {
-		Accessor.LOCK_SCOPE.define(KvLocks.class, (locks) -> (scope) -> locks.scope = scope);
+		Accessor.LOCK_SCOPE.define(KvLocks.class, (locks) -> (scope) -> locks.scope = (LockScope) scope);
 	}
 
 	private static final int MAX_IDLE_LEASES = 8;

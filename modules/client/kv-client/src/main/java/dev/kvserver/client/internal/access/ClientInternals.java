@@ -3,7 +3,6 @@ package dev.kvserver.client.internal.access;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
 import dev.kvserver.client.internal.call.KvTimer;
-import dev.kvserver.client.internal.lease.LockScope;
 import dev.kvserver.client.internal.parts.Accessor;
 import dev.kvserver.client.internal.parts.ClientParts;
 
@@ -19,11 +18,6 @@ public final class ClientInternals {
 			throw new IllegalArgumentException("The client is not initialized. Create it with KvClient.builder");
 		}
 		return parts;
-	}
-
-	/** Applies a scope to the later requests of a {@code KvLocks}. */
-	public static void setLockScope(Object locks, LockScope scope) {
-		Accessor.LOCK_SCOPE.of(locks).accept(scope);
 	}
 
 	/** Gives a builder a timer, which its client does not close. */

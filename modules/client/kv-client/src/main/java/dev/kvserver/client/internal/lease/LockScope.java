@@ -2,9 +2,11 @@ package dev.kvserver.client.internal.lease;
 
 import java.time.Duration;
 
+import dev.kvserver.client.internal.parts.Accessor;
+
 /**
  * Ties the locks that a thread waits for to that thread's database transactions, of which
- * this module knows nothing. All methods are called by that thread.
+ * this module knows nothing. That thread calls the methods that a scope implements.
  */
 public interface LockScope {
 
@@ -27,5 +29,10 @@ public interface LockScope {
 
 	/** Keeps a lock that the thread holds until its current transaction ends, if any. */
 	void keep(ExpiringLock lock);
+
+	/** Applies this scope to the later requests of a {@code KvLocks}. */
+	default void applyTo(Object locks) {
+		Accessor.LOCK_SCOPE.of(locks).accept(this);
+	}
 
 }

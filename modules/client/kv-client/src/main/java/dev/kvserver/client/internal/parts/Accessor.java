@@ -27,8 +27,8 @@ public final class Accessor<T> {
 	/** Creates a view of {@code KvValues} that also deletes below another prefix. */
 	public static final Accessor<Function<String, Object>> ALSO_DELETING = new Accessor<>();
 
-	/** Sets the scope of {@code KvLocks}. */
-	public static final Accessor<Consumer<LockScope>> LOCK_SCOPE = new Accessor<>();
+	/** Sets the {@code LockScope} of {@code KvLocks}. */
+	public static final Accessor<Consumer<Object>> LOCK_SCOPE = new Accessor<>();
 
 	private volatile @Nullable Function<Object, T> member;
 

@@ -13,7 +13,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.spring.boot.internal.support.MethodAdvisingPostProcessor;
 import dev.kvserver.spring.boot.lock.KvLocked;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -106,7 +105,7 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 		if (LockedCall.TRANSACTIONS) {
 			Transactions.observe(bean);
 			if (bean instanceof KvLocks locks) {
-				ClientInternals.setLockScope(locks, new TransactionScope(locks, TransactionScope.MAX_WAIT));
+				new TransactionScope(locks, TransactionScope.MAX_WAIT).applyTo(locks);
 			}
 		}
 		return bean;

@@ -8,7 +8,6 @@ import java.util.concurrent.locks.Lock;
 
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.concurrency.KvReadWriteLock;
-import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
@@ -122,7 +121,7 @@ class TransactionScopeTests {
 	@Test
 	void waitIsLimited() {
 		inTransaction((locks) -> {
-			ClientInternals.setLockScope(locks, new TransactionScope(locks, Duration.ofMillis(10)));
+			new TransactionScope(locks, Duration.ofMillis(10)).applyTo(locks);
 			KvOwnership taken = locks.acquireAsync("a").join();
 			for (ThrowingCallable call : List.<ThrowingCallable>of(() -> locks.acquire("a"), locks.lock("a")::lock,
 					locks.lock("a")::lockInterruptibly, locks.readWriteLock("a")::acquireWrite)) {
