@@ -5,10 +5,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 
-import com.google.common.base.CharMatcher;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest.AlarmAction;
@@ -238,7 +238,7 @@ public final class KvAdmin {
 	}
 
 	private <T> T logged(String operation, Supplier<T> work) {
-		String text = CharMatcher.javaIsoControl().replaceFrom(operation, '?');
+		String text = Text.escape(operation);
 		logger.info("The operation '{}' begins", text);
 		try {
 			// Fail fast if there is no leader, instead of waiting for a timeout.

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.proto.authpb.Permission;
 import dev.kvserver.proto.authpb.Role;
 import dev.kvserver.proto.authpb.User;
@@ -154,14 +155,15 @@ final class DeclarationPlan {
 
 	private void deleteUser(String name) {
 		if (this.state.user(name) != null) {
-			add("user '" + name + "' deleted",
+			add("user " + Text.quote(name) + " deleted",
 					request().setAuthUserDelete(AuthUserDeleteRequest.newBuilder().setName(name)));
 		}
 	}
 
 	private void setUser(String name, DeclaredUser user) {
 		User stored = this.state.user(name);
-		claim(DeclarationMetadata.USER + name, (stored != null) ? "existing user '" + name + "' taken over" : "");
+		claim(DeclarationMetadata.USER + name,
+				(stored != null) ? "existing user " + Text.quote(name) + " taken over" : "");
 		if (stored == null) {
 			addUser(name, user);
 		}
@@ -172,7 +174,7 @@ final class DeclarationPlan {
 			}
 		}
 		else if (!hasPassword(name, user, stored.getPassword())) {
-			add("password of '" + name + "'",
+			add("password of " + Text.quote(name),
 					request().setAuthUserChangePassword(AuthUserChangePasswordRequest.newBuilder()
 						.setName(name)
 						.setHashedPassword(encodedHash(name, user))));
@@ -187,7 +189,7 @@ final class DeclarationPlan {
 
 	/** Root never gets the no-password option, since it cannot be recreated later. */
 	private void addUser(String name, DeclaredUser user) {
-		add("user '" + name + "'",
+		add("user " + Text.quote(name),
 				request().setAuthUserAdd(AuthUserAddRequest.newBuilder()
 					.setName(name)
 					.setHashedPassword(encodedHash(name, user))
@@ -225,7 +227,7 @@ final class DeclarationPlan {
 	private void grantRoles(String name, Set<String> roles) {
 		for (String role : roles) {
 			if (!storedRoles(name).contains(role)) {
-				add("user '" + name + "'", request()
+				add("user " + Text.quote(name), request()
 					.setAuthUserGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(role)));
 			}
 		}
@@ -234,7 +236,7 @@ final class DeclarationPlan {
 	private void revokeOtherRoles(String name, Set<String> roles) {
 		for (String role : storedRoles(name)) {
 			if (!roles.contains(role)) {
-				add("user '" + name + "'", request()
+				add("user " + Text.quote(name), request()
 					.setAuthUserRevokeRole(AuthUserRevokeRoleRequest.newBuilder().setName(name).setRole(role)));
 			}
 		}
@@ -242,16 +244,16 @@ final class DeclarationPlan {
 
 	private void addRole(String name) {
 		boolean exists = this.state.role(name) != null;
-		claim(DeclarationMetadata.ROLE + name, exists ? "existing role '" + name + "' taken over" : "");
+		claim(DeclarationMetadata.ROLE + name, exists ? "existing role " + Text.quote(name) + " taken over" : "");
 		if (!exists) {
-			add("role '" + name + "'", request().setAuthRoleAdd(AuthRoleAddRequest.newBuilder().setName(name)));
+			add("role " + Text.quote(name), request().setAuthRoleAdd(AuthRoleAddRequest.newBuilder().setName(name)));
 		}
 	}
 
 	private void grantPermissions(String name, DeclaredRole role) {
 		for (Permission permission : permissions(role)) {
 			if (!storedPermissions(name).contains(permission)) {
-				add("role '" + name + "'", request().setAuthRoleGrantPermission(
+				add("role " + Text.quote(name), request().setAuthRoleGrantPermission(
 						AuthRoleGrantPermissionRequest.newBuilder().setName(name).setPerm(permission)));
 			}
 		}
@@ -261,7 +263,7 @@ final class DeclarationPlan {
 		List<Permission> permissions = permissions(role);
 		for (Permission stored : storedPermissions(name)) {
 			if (!permissions.contains(stored)) {
-				add("role '" + name + "'",
+				add("role " + Text.quote(name),
 						request().setAuthRoleRevokePermission(AuthRoleRevokePermissionRequest.newBuilder()
 							.setRole(name)
 							.setKey(stored.getKey())
@@ -291,7 +293,7 @@ final class DeclarationPlan {
 
 	private void deleteRole(String name) {
 		if (this.state.role(name) != null) {
-			add("role '" + name + "' deleted",
+			add("role " + Text.quote(name) + " deleted",
 					request().setAuthRoleDelete(AuthRoleDeleteRequest.newBuilder().setRole(name)));
 		}
 	}

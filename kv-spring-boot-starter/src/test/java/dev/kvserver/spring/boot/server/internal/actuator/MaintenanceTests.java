@@ -69,7 +69,7 @@ class MaintenanceTests {
 			assertFails(admin::disarm, "server stopped");
 		}
 		assertThat(output).contains("The operation 'defragment one' is done",
-				"The operation 'remove a?b' has failed: etcdserver: member not found");
+				"The operation 'remove a\\x0ab' has failed: etcdserver: member not found");
 	}
 
 	@Test

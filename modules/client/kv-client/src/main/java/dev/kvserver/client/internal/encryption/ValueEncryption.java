@@ -10,7 +10,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.TextFormat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +17,7 @@ import org.slf4j.LoggerFactory;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.SavedText;
+import dev.kvserver.api.internal.Text;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.Throttle;
@@ -41,8 +41,6 @@ public final class ValueEncryption {
 	private static final int MIN_CHARACTERS = 32;
 
 	private static final int MIN_DIFFERENT_CHARACTERS = 8;
-
-	private static final int MAX_LOGGED_KEY_BYTES = 200;
 
 	private static final Logger logger = LoggerFactory.getLogger(ValueEncryption.class);
 
@@ -265,9 +263,9 @@ public final class ValueEncryption {
 		long count = this.rejected.incrementAndGet();
 		if (this.warnings.tryAcquire()) {
 			logger.warn(
-					"The value of '{}' cannot be decrypted ({} so far). It is forged, or its writer has another "
+					"The value of {} cannot be decrypted ({} so far). It is forged, or its writer has another "
 							+ "'kv.encryption.secret'. Sessions and caches take it for absent, and listeners skip it",
-					TextFormat.escapeBytes(key.substring(0, Math.min(key.size(), MAX_LOGGED_KEY_BYTES))), count);
+					Text.quote(key), count);
 		}
 	}
 
