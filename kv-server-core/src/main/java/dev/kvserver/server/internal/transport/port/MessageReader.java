@@ -59,11 +59,11 @@ final class MessageReader {
 
 	/**
 	 * Creates a reader without data.
-	 * @param head defines the compression
+	 * @param compressed whether the call declares a compression
 	 * @param maxBytes the maximum size of a message
 	 */
-	MessageReader(GrpcHead head, int maxBytes) {
-		this.compressed = head.isCompressed();
+	MessageReader(boolean compressed, int maxBytes) {
+		this.compressed = compressed;
 		this.maxBytes = maxBytes;
 	}
 
@@ -80,7 +80,8 @@ final class MessageReader {
 		}
 		int have = this.to - this.from;
 		if (this.to + count > this.bytes.length) {
-			byte[] larger = (have + count > this.bytes.length) ? new byte[capacity(have + count)] : this.bytes;
+			int capacity = capacity(have + count);
+			byte[] larger = (capacity > this.bytes.length) ? new byte[capacity] : this.bytes;
 			System.arraycopy(this.bytes, this.from, larger, 0, have);
 			this.bytes = larger;
 			this.from = 0;
@@ -92,9 +93,13 @@ final class MessageReader {
 
 	/**
 	 * Returns the new buffer size: twice the size that is needed now, but not more than
-	 * the whole message.
+	 * the whole message. Messages that wait for the service get spare room, or each
+	 * further small frame would copy all of them.
 	 */
 	private int capacity(int needed) {
+		if (hasNext()) {
+			return needed + needed / 4;
+		}
 		int whole = (needed >= PREFIX_BYTES && this.to - this.from >= PREFIX_BYTES)
 				? (int) Math.min(Integer.MAX_VALUE - 8, PREFIX_BYTES + size()) : needed;
 		return Math.max(needed, Math.min(whole, 2 * needed));

@@ -150,7 +150,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 				? base.withDeadlineAfter(CallTimeout.nanos(timeout), TimeUnit.NANOSECONDS, NO_TIMERS)
 				: base.withCancellation();
 		this.counted = new CountedCall<>(this.call, method.counters(), head.version());
-		this.reader = new MessageReader(head, owner.maxMessageBytes());
+		this.reader = new MessageReader(head.isCompressed(), owner.maxMessageBytes());
 	}
 
 	private static ScheduledExecutorService discardingScheduler() {
