@@ -36,9 +36,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
-	/** Messages are requested in batches, since each batch may cost a thread switch. */
-	private static final int READ_BATCH = 16;
-
 	private final Lessor lessor;
 
 	private final ResponseHeaders headers;
@@ -219,8 +216,8 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 			return;
 		}
 		if (this.limit.hasRoom(this.pending.size())) {
-			this.requested = READ_BATCH;
-			this.responses.request(READ_BATCH);
+			this.requested = this.limit.batch();
+			this.responses.request(this.requested);
 		}
 		else if (this.pending.isEmpty()) {
 			this.requested = 1;

@@ -98,7 +98,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 		this.quota = quota;
 		this.readers = readers;
 		this.large = new LargeResponses(memory, readers);
-		this.renewals = new RenewalLimit(proposalBytes);
+		this.renewals = new RenewalLimit(proposalBytes, this.streams::size);
 		this.authorizer = authorizer;
 	}
 

@@ -265,7 +265,9 @@ class LeaseServiceTests {
 		assertThat(call.next()).isEqualTo(keptAlive(2, 100, 2));
 	}
 
-	/** Of the 1,024 renewals that the memory allows, one stream gets half. */
+	/**
+	 * Of the 1,024 renewals that the memory allows, one stream gets half, plus a batch.
+	 */
 	@Test
 	void streamReadsAheadWhileARenewalWaits() throws InterruptedException {
 		KeepAliveCall call = waitingForTheRevokeOf(1);
@@ -282,7 +284,7 @@ class LeaseServiceTests {
 		for (int i = 0; i < 1_000; i++) {
 			other.next();
 		}
-		assertThat(this.headersMade.availablePermits() - 1_000).isLessThan(50);
+		assertThat(this.headersMade.availablePermits() - 1_000).isLessThan(300);
 		assertThat(call.hasArrived()).isFalse();
 
 		revoke(1);
