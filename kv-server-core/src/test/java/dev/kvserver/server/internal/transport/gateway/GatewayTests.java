@@ -233,7 +233,9 @@ class GatewayTests {
 			assertThatClosingRemovesTheWaiter(own, own.openInTwoSteps("/v3/lock/lock", waiter));
 			for (String pipelined : List.of("GET /version HTTP/1.1\r\nHost: x\r\n\r\n".repeat(10),
 					"POST /v3/kv/range HTTP/1.1\r\nHost: x\r\nContent-Length: 50000\r\n\r\n" + " ".repeat(50_000))) {
-				assertThatClosingRemovesTheWaiter(own, own.open("/v3/lock/lock", waiter).send(pipelined));
+				GatewayServer.Open waiting = own.open("/v3/lock/lock", waiter);
+				own.awaitKeys(2);
+				assertThatClosingRemovesTheWaiter(own, waiting.send(pipelined));
 			}
 		}
 	}

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvserver.raft.internal.autopilot.MemberRouter;
 import dev.kvserver.raft.internal.autopilot.MemberRouter.Route;
 import dev.kvserver.raft.internal.autopilot.ReplicaLink;
@@ -57,6 +59,12 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 	/** A response is held both as bytes and as parsed objects, which are larger. */
 	private static final int RESPONSE_FACTOR = 3;
 
+	/**
+	 * How many messages of a keep-alive stream are read at once. They are tiny, and each
+	 * read costs thread switches, which would limit the number of a client's leases.
+	 */
+	private static final int RENEWAL_BATCH = 256;
+
 	private final ServerCall<Q, A> call;
 
 	private final Supplier<Metadata> headers;
@@ -79,6 +87,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
 	private final boolean oneResponse;
 
+	/** How many streamed messages are requested at once. */
+	private final int batch;
+
 	private final long deadlineNanos;
 
 	/**
@@ -94,11 +105,10 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
 	private boolean repeatable = true;
 
-	/** Whether a streamed message was requested and has not arrived yet. */
+	/** The streamed messages that were requested and have not arrived yet. */
+	private int awaitedRequests;
 
-	private boolean awaitsRequest;
-
-	private boolean awaitsResponse;
+	private int awaitedResponses;
 
 	/** The sizes of the last streamed messages, which may still be buffered. */
 
@@ -133,6 +143,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 		this.onEnd = onEnd;
 		this.oneRequest = call.getMethodDescriptor().getType().clientSendsOneMessage();
 		this.oneResponse = call.getMethodDescriptor().getType().serverSendsOneMessage();
+		this.batch = LeaseGrpc.getLeaseKeepAliveMethod()
+			.getFullMethodName()
+			.equals(call.getMethodDescriptor().getFullMethodName()) ? RENEWAL_BATCH : 1;
 		this.deadlineNanos = routes.deadlineNanos();
 	}
 
@@ -193,7 +206,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 		opened.start(new Responses(route, opened), this.headers.get());
 		this.upstream = opened;
 		this.route = route;
-		this.awaitsResponse = false;
+		this.awaitedResponses = 0;
 		if (this.request != null) {
 			opened.sendMessage(this.request);
 		}
@@ -206,19 +219,19 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 	private void pump() {
 		ClientCall<Q, A> member = this.upstream;
 		long bytes = CALL_BYTES + ((this.waiter != null) ? ReplicaLink.WINDOW_BYTES : 0);
-		if (member != null && !this.oneRequest && !this.awaitsRequest) {
+		if (member != null && !this.oneRequest && this.awaitedRequests == 0) {
 			if (!this.halfClosed && member.isReady()) {
-				this.awaitsRequest = true;
+				this.awaitedRequests = this.batch;
 				this.repeatable = false;
 				this.requestBytes = 0;
-				this.call.request(1);
+				this.call.request(this.batch);
 			}
 			bytes += this.requestBytes;
 		}
-		if (member != null && !this.oneResponse && !this.awaitsResponse) {
+		if (member != null && !this.oneResponse && this.awaitedResponses == 0) {
 			if (this.call.isReady()) {
-				this.awaitsResponse = true;
-				member.request(1);
+				this.awaitedResponses = this.batch;
+				member.request(this.batch);
 			}
 			else {
 				bytes += ReplicaLink.WINDOW_BYTES + MemoryAccount.arrayBytes(this.responseBytes);
@@ -241,11 +254,19 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 				this.request = message;
 			}
 			else if (this.upstream != null) {
-				this.awaitsRequest = false;
-				this.requestBytes = size(message);
-				this.upstream.sendMessage(message);
+				Q sent = withoutPadding(message);
+				this.awaitedRequests--;
+				this.requestBytes += size(sent);
+				this.upstream.sendMessage(sent);
 			}
 		});
+	}
+
+	/** Drops the unknown fields of a renewal, so that a batch of them is small. */
+	@SuppressWarnings("unchecked") // the type stays the same
+	private Q withoutPadding(Q message) {
+		return (message instanceof LeaseKeepAliveRequest renewal)
+				? (Q) LeaseKeepAliveRequest.newBuilder().setID(renewal.getID()).build() : message;
 	}
 
 	@Override
@@ -377,7 +398,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 			@SuppressWarnings("unchecked") // the responses of Watch are streams
 			A message = (encoded != null) ? (A) ResponseParts.unwrap(encoded) : received;
 			run(() -> {
-				ForwardedCall.this.awaitsResponse = false;
+				ForwardedCall.this.awaitedResponses--;
 				ForwardedCall.this.responseBytes = (encoded != null) ? encoded.length : size(message);
 				ResponseHolder port = ForwardedCall.this.holder;
 				if (port != null && ForwardedCall.this.reserved != null) {
