@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.InvalidOptionException;
+import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.DeclaredRole;
 import dev.kvserver.server.options.DeclaredUser;
@@ -109,8 +110,8 @@ final class AuthDeclarationMapper {
 
 	private static AuthDeclaration withUser(AuthDeclaration declaration, String name, AuthProperties.User user) {
 		String property = property("users", name);
-		String password = user.getPassword();
-		String encoded = user.getPasswordHash();
+		String password = saved(property + ".password", user.getPassword());
+		String encoded = saved(property + ".password-hash", user.getPasswordHash());
 		requireResolved(property + ".password", password);
 		requireResolved(property + ".password-hash", encoded);
 		String hash = (encoded != null) ? ENCODER_ID.matcher(encoded.strip()).replaceFirst("") : null;
@@ -118,6 +119,15 @@ final class AuthDeclarationMapper {
 		DeclaredUser declared = checked(property + ".password",
 				() -> new DeclaredUser(password, hash, Set.copyOf(user.getRoles())));
 		return checked(property + ".roles", () -> declaration.withUser(name, declared));
+	}
+
+	/** A secret is often the content of a file. */
+	private static @Nullable String saved(String property, @Nullable String secret) {
+		if (secret != null && SavedText.isGarbled(secret)) {
+			throw new InvalidPropertiesException("The property '" + property + "' is not UTF-8.",
+					"Save its file as UTF-8.");
+		}
+		return (secret != null) ? SavedText.withoutMark(secret) : null;
 	}
 
 	private static String property(String map, String name) {

@@ -126,6 +126,7 @@ class AuthDeclarationMapperTests {
 			users.app.roles=reeder | users.app.roles | Use a declared role: [root]
 			users.app.password= | users.app.password | Use a password, or none at all
 			users.app.password=s3cret${MISSING} | users.app.password | Set the environment variable
+			users.app.password=s3cret\uFFFD | users.app.password | Save its file as UTF-8
 			users.app.password=LONG | users.app.password | Use at most 72 bytes
 			users.app.password=HASH | users.app.password | set a hash as the password hash
 			users.app.password-hash=s3cret | users.app.password-hash | Use the 60 characters of a bcrypt hash
@@ -147,6 +148,16 @@ class AuthDeclarationMapperTests {
 			.run((context) -> assertThat(Throwables.getStackTraceAsString(requireNonNull(context.getStartupFailure())))
 				.contains("'" + PREFIX + property + "'", remedy)
 				.doesNotContain(SECRET, HASH));
+	}
+
+	@Test
+	void byteOrderMarkIsNotPartOfAPasswordOrItsHash() {
+		this.runner
+			.withPropertyValues(PREFIX + "enabled=true", PREFIX + "users.root.password=\uFEFF" + SECRET,
+					PREFIX + "users.app.password-hash=\uFEFF{bcrypt}" + HASH)
+			.run((context) -> assertThat(context.getBean(KvServer.class).options().auth().declaration())
+				.isEqualTo(AuthDeclaration.ENABLED.withUser("root", new DeclaredUser(SECRET, null, Set.of()))
+					.withUser("app", new DeclaredUser(null, HASH, Set.of()))));
 	}
 
 	@Test

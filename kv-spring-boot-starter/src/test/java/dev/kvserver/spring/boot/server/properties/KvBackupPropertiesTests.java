@@ -99,6 +99,15 @@ class KvBackupPropertiesTests {
 		assertThat(options.toString()).doesNotContain(KEY, "hidden");
 	}
 
+	@Test
+	void byteOrderMarkIsNotPartOfTheCredentials() {
+		BackupLocation location = ((S3Location) BackupLocation.of("s3://bucket")).withCredentials("id", "hidden");
+		assertThat(options("kv.backup.location=s3://bucket", "kv.backup.s3.access-key=\uFEFFid",
+				"kv.backup.s3.secret-key=\uFEFFhidden")
+			.store()
+			.backup()).isEqualTo(BackupOptions.builder(location).build());
+	}
+
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """
 			location=/backups                           | location        | file:/directory

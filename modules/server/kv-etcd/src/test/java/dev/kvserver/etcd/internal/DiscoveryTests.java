@@ -100,6 +100,19 @@ class DiscoveryTests {
 		}
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "HTTP", "HTTPS" })
+	void schemeOfTheDiscoveryServiceMayHaveCapitals(String scheme) throws Exception {
+		try (KvServer service = service(scheme)) {
+			FlagValues flags = flagsWithService("a", service);
+			flags.set(EtcdFlag.DISCOVERY_ENDPOINTS, scheme + "://127.0.0.1:" + service.port());
+			flags.set(EtcdFlag.DISCOVERY_CACERT, "");
+			flags.set(EtcdFlag.DISCOVERY_INSECURE_SKIP_TLS_VERIFY, "true");
+			assertThatExceptionOfType(FlagException.class).isThrownBy(() -> DiscoveryService.join(flags))
+				.withMessageContaining("size key not found");
+		}
+	}
+
 	@Test
 	void discoveryServiceNeedsTheSizeOfTheCluster() throws Exception {
 		try (KvServer service = service()) {
@@ -149,8 +162,12 @@ class DiscoveryTests {
 	}
 
 	private KvServer service() throws IOException, FlagException, FatalException {
+		return service("https");
+	}
+
+	private KvServer service(String scheme) throws IOException, FlagException, FatalException {
 		FlagValues flags = MemberFlags.of(this.directory, "service", Ports.reserve());
-		flags.set(EtcdFlag.LISTEN_CLIENT_URLS, "https://127.0.0.1:0");
+		flags.set(EtcdFlag.LISTEN_CLIENT_URLS, scheme + "://127.0.0.1:0");
 		flags.set(EtcdFlag.AUTO_TLS, "true");
 		return new ServerProcess(flags, Map.of()).start();
 	}

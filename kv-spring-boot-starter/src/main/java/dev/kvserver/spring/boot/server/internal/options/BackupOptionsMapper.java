@@ -5,6 +5,7 @@ import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.backup.BackupKeys;
 import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.BackupOptions;
@@ -106,7 +107,8 @@ public final class BackupOptionsMapper {
 			String id = properties.getAccessKey();
 			String secret = properties.getSecretKey();
 			if (StringUtils.hasText(id) && StringUtils.hasText(secret)) {
-				return ((S3Location) location).withCredentials(id.strip(), secret.strip());
+				return ((S3Location) location).withCredentials(SavedText.withoutMark(id).strip(),
+						SavedText.withoutMark(secret).strip());
 			}
 			if (StringUtils.hasText(id) || StringUtils.hasText(secret)) {
 				throw new InvalidPropertiesException(

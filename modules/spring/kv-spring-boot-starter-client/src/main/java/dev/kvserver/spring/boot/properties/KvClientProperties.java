@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
+import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 
@@ -83,7 +84,7 @@ public class KvClientProperties implements KvPropertyGroup {
 	}
 
 	public void setUsername(@Nullable String username) {
-		this.username = StringUtils.hasText(username) ? username : null;
+		this.username = StringUtils.hasText(username) ? SavedText.withoutMark(username) : null;
 	}
 
 	public @Nullable String getPassword() {
@@ -91,7 +92,7 @@ public class KvClientProperties implements KvPropertyGroup {
 	}
 
 	public void setPassword(@Nullable String password) {
-		this.password = password;
+		this.password = (password != null) ? SavedText.withoutMark(password) : null;
 	}
 
 	public Tls getTls() {

@@ -5,17 +5,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.client.internal.read.StoreReader;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
-import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -33,7 +34,8 @@ final class BucketPlaces {
 
 	private final int slots;
 
-	private final @Nullable String configured;
+	/** The configured secret, and its form with a byte order mark if it has one. */
+	private final List<String> configured;
 
 	private final Supplier<List<String>> derived;
 
@@ -47,7 +49,8 @@ final class BucketPlaces {
 		String secret = properties.getSecret();
 		this.prefix = properties.getPrefix();
 		this.slots = properties.getSlots();
-		this.configured = (secret != null) ? secret.strip() : null;
+		this.configured = (secret != null)
+				? Stream.of(SavedText.withoutMark(secret), secret).map(String::strip).distinct().toList() : List.of();
 		this.derived = SingletonSupplier.of(() -> derive(encryption));
 		this.reader = reader;
 	}
@@ -71,14 +74,14 @@ final class BucketPlaces {
 	 * @throws InvalidPropertiesException if there is no secret
 	 */
 	Place current(String name) {
-		return (this.configured != null) ? place("", this.configured, name)
-				: place(DERIVED, this.derived.get().get(0), name);
+		return this.configured.isEmpty() ? place(DERIVED, this.derived.get().get(0), name)
+				: place("", this.configured.get(0), name);
 	}
 
 	/** Returns the other places that the bucket may have, the latest first. */
 	List<Place> earlier(String name) {
-		if (this.configured != null) {
-			return List.of();
+		if (!this.configured.isEmpty()) {
+			return (this.configured.size() > 1) ? List.of(place("", this.configured.get(1), name)) : List.of();
 		}
 		List<Place> places = new ArrayList<>();
 		this.derived.get().stream().skip(1).forEach((secret) -> places.add(place(DERIVED, secret, name)));

@@ -23,6 +23,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -65,12 +67,13 @@ class JetcdAutoConfigurationTests {
 		}
 	}
 
-	@Test
-	void jetcdUsesTlsForHttpsEndpointsWithoutABundle() throws Exception {
+	@ParameterizedTest
+	@ValueSource(strings = { "https", "HTTPS" })
+	void jetcdUsesTlsForHttpsEndpointsWithoutABundle(String scheme) throws Exception {
 		try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
 			this.clientRunner
 				.withPropertyValues("kv.server.mode=external",
-						"kv.client.endpoints=https://127.0.0.1:" + server.getLocalPort())
+						"kv.client.endpoints=" + scheme + "://127.0.0.1:" + server.getLocalPort())
 				.run((context) -> {
 					ByteSequence key = ByteSequence.from("a", StandardCharsets.UTF_8);
 					CompletableFuture<?> response = context.getBean(Client.class).getKVClient().get(key);

@@ -150,6 +150,14 @@ class KvClientAutoConfigurationTests {
 	}
 
 	@Test
+	void byteOrderMarkIsNotPartOfTheLogin() {
+		this.contextRunner.withPropertyValues("kv.client.username=\uFEFFapp", "kv.client.password=\uFEFFs3cret")
+			.run((context) -> assertThat(context.getBean(KvConnectionDetails.class))
+				.extracting(KvConnectionDetails::getUsername, KvConnectionDetails::getPassword)
+				.containsExactly("app", "s3cret"));
+	}
+
+	@Test
 	void namespaceIsThePrefixOfAllKeys() {
 		this.contextRunner.withPropertyValues("kv.client.namespace=app/").run((context) -> {
 			KvClient client = context.getBean(KvClient.class);

@@ -74,6 +74,20 @@ class BucketSecretTests {
 	}
 
 	@Test
+	void byteOrderMarkIsNotPartOfTheSecret() {
+		assertThat(bucket(configured("\uFEFFrandom\r\n")).tryConsume(3)).isTrue();
+		assertThat(bucket(configured("random")).getAvailableTokens()).isEqualTo(7);
+	}
+
+	/** A mark that follows a space is kept, as the first release kept each mark. */
+	@Test
+	void bucketThatWasStoredWithTheMarkIsMoved() {
+		assertThat(bucket(configured(" \uFEFFrandom")).tryConsume(3)).isTrue();
+		assertThat(bucket(configured("\uFEFFrandom\r\n")).tryConsume(3)).isTrue();
+		assertThat(bucket(configured("random")).getAvailableTokens()).isEqualTo(4);
+	}
+
+	@Test
 	void removalCoversTheEarlierPlaces() {
 		assertThat(bucket(plain()).tryConsume(3)).isTrue();
 		derived(FIRST).removeProxy("api-key");
@@ -105,8 +119,12 @@ class BucketSecretTests {
 	}
 
 	private ProxyManager<String> plain() {
+		return configured("");
+	}
+
+	private ProxyManager<String> configured(String secret) {
 		KvRateLimitProperties properties = new KvRateLimitProperties();
-		properties.setSecret("");
+		properties.setSecret(secret);
 		return new KvProxyManager(client(), properties);
 	}
 
