@@ -90,6 +90,8 @@ class ServerOptionsTests {
 		this.values.set(EtcdFlag.CORS, "https://admin.example.com, HTTP://Localhost:3000/,http://[::1]:80");
 		assertThat(options().port().httpAccess().origins()).containsOnly("https://admin.example.com",
 				"http://localhost:3000", "http://[::1]");
+		this.values.set(EtcdFlag.CORS, "https://[::1],http://[FD00::1]:3000/");
+		assertThat(options().port().httpAccess().origins()).containsOnly("https://[::1]", "http://[fd00::1]:3000");
 		this.values.set(EtcdFlag.CORS, "");
 		assertThat(options().port().httpAccess()).isEqualTo(HttpAccess.SAME_ORIGIN);
 	}

@@ -45,7 +45,7 @@ public enum FlagKind {
 	GATES("string");
 
 	/** Unlike etcd's URLs, an origin may lack the port, and end with a slash. */
-	private static final Pattern ORIGIN = Pattern.compile("\\*|(?i)https?://[\\w.-]+(:\\d+)?/?");
+	private static final Pattern ORIGIN = Pattern.compile("\\*|(?i)https?://([\\w.-]+|\\[[0-9a-f:]+])(:\\d+)?/?");
 
 	private final String goType;
 
