@@ -84,7 +84,7 @@ storage:
   size: 12Gi
   className: ""
 
-# The heap is at most half of the memory limit. 1Gi is enough for about 500,000 keys, see docs/operate/tuning.md.
+# The heap is at most half of the memory limit. 1Gi is enough for about 500,000 keys, see docs/operate/server.md.
 resources:
   requests:
     cpu: 500m

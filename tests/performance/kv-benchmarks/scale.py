@@ -14,7 +14,7 @@ from members import Cluster
 
 MAX_ETCD_KEYS = 5_000_000  # about the 8 GB that etcd advises at most
 WINDOW_SECONDS = 10
-# From the sizing guide in docs/operate/tuning.md.
+# From the sizing guide in docs/operate/server.md.
 SHORT_PAUSES = '-XX:MaxGCPauseMillis=15 -XX:G1NewSizePercent=1 -XX:MaxTenuringThreshold=1 -XX:G1MixedGCCountTarget=96'
 
 

@@ -16,7 +16,6 @@ import com.jayway.jsonpath.JsonPath;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -43,7 +42,8 @@ class PropertiesPageTests {
 
 			## Common properties
 
-			The server starts without any setting. These twenty cover what most applications change.
+			The server starts without any setting. These twenty cover what most applications change:
+
 			""";
 
 	private static final String COMMON = """
@@ -142,6 +142,11 @@ class PropertiesPageTests {
 	}
 
 	@Test
+	void commonPropertiesExist() throws IOException {
+		assertThat(COMMON.lines()).isSubsetOf(properties().keySet());
+	}
+
+	@Test
 	void propertiesInTheMigrationGuideExist() throws IOException {
 		String guide = Files.readString(PAGE.resolveSibling("../operate/migration.md"));
 		assertThat(Pattern.compile("`(kv\\.[a-z.-]*[a-z])[`=]").matcher(guide).results().map((name) -> name.group(1)))
@@ -164,8 +169,8 @@ class PropertiesPageTests {
 
 	private static String page() throws IOException {
 		SortedMap<String, Map<String, @Nullable Object>> properties = properties();
-		StringBuilder page = new StringBuilder(HEAD).append(TABLE);
-		COMMON.lines().forEach((name) -> page.append(row(requireNonNull(properties.get(name), name))));
+		StringBuilder page = new StringBuilder(HEAD);
+		COMMON.lines().forEach((name) -> page.append("- `%s`\n".formatted(name)));
 		page.append(GROUPS);
 		String section = "";
 		for (Map.Entry<String, Map<String, @Nullable Object>> property : properties.entrySet()) {

@@ -109,7 +109,7 @@ class MemoryPlanTests {
 		List<MemoryPlan> plans = List.of(plan(KvServerOptions.builder(), MemoryPlan.inApplication(128 * MEGABYTE)),
 				plan(KvServerOptions.builder(), MemoryPlan.inApplication(heap)),
 				plan(member(true), MemoryPlan.inApplication(heap)), plan(member(false), MemoryPlan.inOwnProcess(heap)));
-		assertThat(guide()).contains(Stream.of(MemoryShare.values())
+		assertThat(page("reference/limits.md")).contains(Stream.of(MemoryShare.values())
 			.map((share) -> row("`" + share.name().toLowerCase(Locale.ROOT).replace('_', '-') + "`",
 					plans.stream()
 						.map((plan) -> String.format(Locale.ROOT, "%.1f", plan.bytes(share) / (double) MEGABYTE))))
@@ -127,7 +127,7 @@ class MemoryPlanTests {
 			rows.add(row((megabytes < 1_024) ? megabytes + " MB" : megabytes / 1_024 + " GB", plans.map((plan) -> String
 				.format(Locale.ROOT, "%,d", plan.bytes(MemoryShare.DATA) / KEY_BYTES / 10_000 * 10_000))));
 		}
-		assertThat(guide()).contains(rows);
+		assertThat(page("operate/server.md")).contains(rows);
 	}
 
 	@Test
@@ -141,8 +141,8 @@ class MemoryPlanTests {
 		}
 	}
 
-	private static String guide() throws IOException {
-		return Files.readString(Path.of("..", "docs", "operate", "tuning.md"));
+	private static String page(String path) throws IOException {
+		return Files.readString(Path.of("..", "docs", path));
 	}
 
 	private static String row(String name, Stream<String> cells) {
