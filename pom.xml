@@ -49,7 +49,7 @@
 
 		<java.version>17</java.version>
 		<maven.deploy.skip>false</maven.deploy.skip>
-		<!-- The usual build only runs tests without a tag. See docs/contribute/tests.md -->
+		<!-- The usual build only runs tests without a tag. See docs/contribute/CONTRIBUTING.md -->
 		<groups>none()</groups>
 		<!-- The class archive of the command takes half a minute. -->
 		<class-archive.skip>true</class-archive.skip>

@@ -50,7 +50,7 @@ class CompatibilityTests {
 
 	private static final Path PAGE = Path.of("..", "docs", "contribute", "conformance.md");
 
-	private static final Pattern ROW = Pattern.compile("^\\| `([^`]+)` \\| (yes|no)\\b[^|]*\\|[^|]*\\|$");
+	private static final Pattern ROW = Pattern.compile("^\\| `([^`]+)` \\| (yes|no) \\|$");
 
 	private static final List<ServiceDescriptor> SERVICES = List.of(KVGrpc.getServiceDescriptor(),
 			WatchGrpc.getServiceDescriptor(), LeaseGrpc.getServiceDescriptor(), ClusterGrpc.getServiceDescriptor(),

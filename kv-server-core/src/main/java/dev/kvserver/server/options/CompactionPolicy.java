@@ -6,7 +6,7 @@ import java.util.function.Function;
 import dev.kvserver.api.internal.Checks;
 
 /**
- * How much history automatic compaction keeps (etcd-contract section 6.9).
+ * How much history automatic compaction keeps.
  */
 public sealed interface CompactionPolicy {
 

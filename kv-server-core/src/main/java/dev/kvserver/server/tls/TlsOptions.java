@@ -10,7 +10,7 @@ import dev.kvserver.server.internal.support.crypto.CipherSuites;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TLS options of a port (etcd-contract sections 4.1 and 6.4).
+ * The TLS options of a port (etcd-contract section 4.1).
  */
 public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 

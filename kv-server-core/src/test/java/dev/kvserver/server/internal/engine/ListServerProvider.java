@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 /**
- * The smallest log, a list for one server. It is the example in docs/contribute/log.md.
+ * The smallest log, a list for one server. It is the example in
+ * docs/contribute/extending.md.
  */
 public final class ListServerProvider implements ServerProvider {
 

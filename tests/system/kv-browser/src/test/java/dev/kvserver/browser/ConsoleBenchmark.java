@@ -29,7 +29,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Measures the console with a million keys, and at 10,000 changes a second. It logs its
- * figures. Not part of the build; see docs/contribute/build.md.
+ * figures. Not part of the build; run it with
+ * {@code -Dtest=ConsoleBenchmark -Pall-modules -DargLine=}.
  */
 class ConsoleBenchmark {
 

@@ -19,7 +19,7 @@ import dev.kvserver.testing.Waiting;
 
 /**
  * Takes a picture of each screen, light, dark and narrow, into target/pictures. Not part
- * of the build; see docs/contribute/build.md.
+ * of the build; see docs/contribute/CONTRIBUTING.md.
  */
 class Pictures {
 

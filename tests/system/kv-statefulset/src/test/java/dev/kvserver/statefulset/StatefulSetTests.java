@@ -21,8 +21,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applications with one template run as the pods of a simulated StatefulSet, under a load
- * whose history is checked. docs/contribute/longer-tests.md describes the system
- * properties.
+ * whose history is checked.
+ * <p>
+ * {@code -Dkv.pods.rounds} and {@code -Dkv.pods.clusters} set the length of the random
+ * test, and {@code -Dkv.pods.events=GROW,LATE_SIZE} chooses its first rounds.
+ * {@code -Dkv.pods.megabytes} sets the data of a member that replaces itself, and
+ * {@code -Dkv.pods.updates} the number of rolling updates. With
+ * {@code -Dkv.pods.dns-defaults=true}, the JVMs cache DNS lookups for the default time.
+ * The logs of the pods are in {@code target/simulation-SEED}.
  */
 @TestInstance(Lifecycle.PER_CLASS)
 @Execution(ExecutionMode.CONCURRENT)

@@ -20,7 +20,7 @@ import dev.kvserver.server.internal.store.storage.WriteBatch;
 
 /**
  * Reads and writes users, roles and the two auth settings. The format is the same as in
- * etcd's database (etcd-contract appendix C.1), so a snapshot copies the bytes unchanged.
+ * etcd's database (docs/contribute/formats.md), so a snapshot copies the bytes unchanged.
  */
 final class AuthBuckets {
 

@@ -6,7 +6,7 @@ import dev.kvserver.server.internal.store.storage.Bucket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The buckets of etcd's database (etcd-contract appendix C.1), sorted by name as in the
+ * The buckets of etcd's database (docs/contribute/formats.md), sorted by name as in the
  * file.
  */
 enum DatabaseBucket {

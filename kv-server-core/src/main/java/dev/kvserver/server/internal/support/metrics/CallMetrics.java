@@ -11,7 +11,7 @@ import dev.kvserver.server.internal.shared.report.MetricType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Metrics of gRPC calls (etcd-contract section 5.2). Thread-safe.
+ * Metrics of gRPC calls, as etcd has them. Thread-safe.
  */
 public final class CallMetrics {
 

@@ -3,10 +3,9 @@ package dev.kvserver.server.internal.support.metrics;
 import java.util.List;
 
 /**
- * Metrics of the store, by etcd's rules (etcd-contract section 5.1): reads and writes
- * include the operations in transactions and those that a request performs internally;
- * deletes are counted by request and not by key; only transactions with more than one
- * operation count.
+ * Metrics of the store, by etcd's rules: reads and writes include the operations in
+ * transactions and those that a request performs internally; deletes are counted by
+ * request and not by key; only transactions with more than one operation count.
  */
 public final class StoreMetrics {
 

@@ -20,8 +20,7 @@ import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.support.metrics.Histogram;
 
 /**
- * A call that updates the metrics in the same way as etcd does (etcd-contract section
- * 5.2):
+ * A call that updates the metrics in the same way as etcd does:
  * <ul>
  * <li>A unary call starts when its request arrives. The call is not counted if the
  * request is missing, malformed or too large. A counted call has one message in each

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Periodic and revision mode (etcd-contract section 6.9), with a manual clock. */
+/** Periodic and revision mode, with a manual clock. */
 class AutoCompactorTests implements Proposer {
 
 	private final ManualClock clock = new ManualClock(0);

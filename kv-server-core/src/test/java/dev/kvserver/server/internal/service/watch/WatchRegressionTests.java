@@ -17,8 +17,8 @@ import static dev.kvserver.server.internal.service.watch.WatchFixture.watchAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Former bugs of etcd's watches (etcd-contract section 7, with etcd's issue numbers).
- * Small limits and single turns of the loop make them likely.
+ * Former bugs of etcd's watches, with etcd's issue numbers. Small limits and single turns
+ * of the loop make them likely.
  */
 class WatchRegressionTests {
 

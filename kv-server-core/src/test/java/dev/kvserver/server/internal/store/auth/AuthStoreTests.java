@@ -232,7 +232,7 @@ class AuthStoreTests {
 		this.store.checkUnchanged(new AuthInfo("root", this.store.state().revision()));
 	}
 
-	/** Appendix C.1 of the contract: the buckets auth, authUsers and authRoles. */
+	/** As in etcd's database: the buckets auth, authUsers and authRoles. */
 	@Test
 	void theBucketsHaveEtcdsFormat() {
 		addUser("u");

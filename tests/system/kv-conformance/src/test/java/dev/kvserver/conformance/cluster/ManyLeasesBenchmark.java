@@ -26,9 +26,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * One client keeps 20,000 leases alive on one stream, and must not lose any. That needs
- * an idle machine, so this class is not part of the build; see
- * docs/contribute/longer-tests.md. {@code -Dkv.setup} selects servers by a regular
- * expression.
+ * an idle machine, so this class is not part of the build. It needs PostgreSQL, and
+ * {@code go -C tests/system/kv-conformance/etcd build -o bin/ ./cmd/keepalive}.
+ * {@code -Dkv.setup} selects servers by a regular expression.
  */
 @Timeout(300)
 class ManyLeasesBenchmark {

@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 /**
  * Sends the same requests to a real etcd and to the candidate, and compares the metrics
- * after each part (etcd-contract section 5).
+ * after each part.
  */
 @Tag("real-etcd")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -31,8 +31,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * Checks each row of etcd's table of metrics (etcd-contract sections 5.2 and 5.5) on a
- * running server after requests of all types.
+ * Checks each row of etcd's table of metrics, {@code etcd-metrics.txt}, on a running
+ * server after requests of all types.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MetricsTableTests {

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Watch over real gRPC (etcd-contract sections 2.9 and 9). */
+/** Watch over real gRPC (etcd-contract section 2.9). */
 @Timeout(300)
 class WatchServiceTests {
 

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.server.internal.shared.flags.FlagException;
 
 /**
- * etcd's configuration file (etcd-contract section 6.1), parsed from YAML or JSON by the
- * caller. Keys are the names of flags in any case, except in four sections: <pre>
+ * etcd's configuration file, parsed from YAML or JSON by the caller. Keys are the names
+ * of flags in any case, except in four sections: <pre>
  *   client-transport-security:  { cert-file, key-file, client-cert-auth, ... }
  *   peer-transport-security:    the same for other members
  *   socket-options:             { reuse-port, reuse-address }

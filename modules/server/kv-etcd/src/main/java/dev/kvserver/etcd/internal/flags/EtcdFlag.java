@@ -38,10 +38,9 @@ import static dev.kvserver.etcd.internal.flags.FlagKind.UINT64;
 import static dev.kvserver.etcd.internal.flags.FlagKind.URLS;
 
 /**
- * The flags of etcd 3.7 (etcd-contract section 6), in the order of its help, and
- * {@linkplain FlagGroup#OWN a few more}. Each constant is named after its environment
- * variable, without {@code ETCD_}. This table only describes the flags; the command
- * decides which option a flag sets.
+ * The flags of etcd 3.7, in the order of its help, and {@linkplain FlagGroup#OWN a few
+ * more}. Each constant is named after its environment variable, without {@code ETCD_}.
+ * This table only describes the flags; the command decides which option a flag sets.
  */
 public enum EtcdFlag {
 

@@ -9,8 +9,7 @@ import dev.kvserver.server.internal.shared.flags.GoText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * etcd's feature gates (etcd-contract section 6.9), for example
- * {@code Name=true,Other=false}. Immutable.
+ * etcd's feature gates, for example {@code Name=true,Other=false}. Immutable.
  */
 public final class FeatureGates {
 
