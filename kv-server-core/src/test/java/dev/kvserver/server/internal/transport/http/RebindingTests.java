@@ -28,12 +28,32 @@ class RebindingTests {
 			/version    | kv.example:2379   | true  | 200
 			""")
 	void onlyABrowserWithAnUnknownNameIsRefused(String path, String host, boolean browser, int status) {
+		HttpRoutes routes = new HttpRoutes(List.of(route(path)), List.of(), () -> false, null);
+		assertThat(get(routes, path, host, browser)).startsWith("HTTP/1.1 " + status);
+	}
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', textBlock = """
+			/metrics | evil.example:2381 | true  | 421
+			/metrics | localhost:2381    | true  | 200
+			/metrics | listed.example    | true  | 200
+			/metrics | kv.example:2381   | false | 200
+			/health  | kv.example:2381   | true  | 200
+			""")
+	void addressForMetricsHasTheSameRule(String path, String host, boolean browser, int status) {
+		HttpRoutes routes = new HttpRoutes(List.of(route(path)), List.of(), () -> false, null);
+		assertThat(get(routes.forMetrics(), path, host, browser)).startsWith("HTTP/1.1 " + status);
+	}
+
+	private static HttpRoute route(String path) {
+		return HttpRoute.get(path, (query) -> CompletableFuture.completedFuture(KvHttpResponse.text(200, "x")));
+	}
+
+	private static String get(HttpRoutes routes, String path, String host, boolean browser) {
 		try (TestHttp1Connection connection = new TestHttp1Connection(
-				HttpAccess.of(List.of(), List.of("*", "listed.example")),
-				HttpRoute.get(path, (query) -> CompletableFuture.completedFuture(KvHttpResponse.text(200, "x"))))) {
-			assertThat(connection.send("GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\n"
-					+ (browser ? BROWSER : "User-Agent: Prometheus/3.0") + "\r\n\r\n"))
-				.startsWith("HTTP/1.1 " + status);
+				HttpAccess.of(List.of(), List.of("*", "listed.example")), routes)) {
+			return connection.send("GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\n"
+					+ (browser ? BROWSER : "User-Agent: Prometheus/3.0") + "\r\n\r\n");
 		}
 	}
 

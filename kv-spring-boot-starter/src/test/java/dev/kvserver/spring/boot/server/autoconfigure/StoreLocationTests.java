@@ -101,7 +101,8 @@ class StoreLocationTests {
 		try {
 			write(this.runner.withPropertyValues(DATA_DIR + literal));
 			ApplicationContextRunner url = this.runner.withPropertyValues(DATA_DIR + "file:" + meant);
-			assertFails(url, "The data is in the folder '" + literal + "'", "move", "to '" + meant + "'");
+			assertFails(url, "The data is in the folder '" + literal + "'",
+					"move all its content into '" + meant + "'");
 			assertThat(meant).doesNotExist();
 			FileSystemUtils.copyRecursively(literal, meant);
 			FileSystemUtils.deleteRecursively(literal);

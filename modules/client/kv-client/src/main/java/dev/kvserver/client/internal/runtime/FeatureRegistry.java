@@ -9,6 +9,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Records where the users of a client keep caches and sessions, for the console. The
  * store does not show that: a local cache has no keys. Also reports when the application
@@ -30,18 +32,49 @@ public final class FeatureRegistry {
 
 	private final CompletableFuture<String> firstUse = new CompletableFuture<>();
 
+	private volatile @Nullable String unchecked;
+
+	private volatile Consumer<String> check = this::remember;
+
 	public FeatureRegistry(String namespace) {
 		this.namespace = namespace;
 	}
 
 	/**
 	 * Records the use of a feature that only works if all instances have the same store.
-	 * After the first call, this only reads a field.
+	 * Throws what the {@linkplain #checkWith check} throws.
 	 * @param feature completes the sentence "The application uses ..."
 	 */
 	public void use(String feature) {
+		this.check.accept(feature);
+		mention(feature);
+	}
+
+	/**
+	 * Like {@link #use}, but never fails. This suits a feature that a framework may use
+	 * without the application having asked for it.
+	 */
+	public void mention(String feature) {
 		if (!this.firstUse.isDone()) {
 			this.firstUse.complete(feature);
+		}
+	}
+
+	/**
+	 * Sets a check that can refuse each {@link #use} by throwing an exception. It is
+	 * called immediately if a feature was already used.
+	 */
+	public void checkWith(Consumer<String> check) {
+		this.check = check;
+		String used = this.unchecked;
+		if (used != null) {
+			check.accept(used);
+		}
+	}
+
+	private void remember(String feature) {
+		if (this.unchecked == null) {
+			this.unchecked = feature;
 		}
 	}
 

@@ -98,7 +98,7 @@ public class KvMetadataStore implements ListenableMetadataStore, AutoCloseable {
 	}
 
 	private void noteUse() {
-		ClientInternals.of(this.client).features().use("Spring Integration's metadata");
+		ClientInternals.of(this.client).features().mention("Spring Integration's metadata");
 	}
 
 	private void put(KvStm stm, String key, String value) {

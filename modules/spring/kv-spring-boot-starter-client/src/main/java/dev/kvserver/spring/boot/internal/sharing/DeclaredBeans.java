@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import dev.kvserver.spring.boot.internal.support.AnnotatedMethods;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -69,8 +70,12 @@ public final class DeclaredBeans {
 		List<Type> types = new ArrayList<>();
 		try {
 			creators(name).forEach((creator) -> types.addAll(List.of(creator.getGenericParameterTypes())));
-			applicationClass(name)
-				.forEach((bean) -> ReflectionUtils.doWithFields(bean, (field) -> types.add(field.getGenericType())));
+			applicationClass(name).forEach((bean) -> {
+				ReflectionUtils.doWithFields(bean, (field) -> types.add(field.getGenericType()));
+				ReflectionUtils.doWithMethods(bean,
+						(setter) -> types.addAll(List.of(setter.getGenericParameterTypes())),
+						(method) -> method.isAnnotationPresent(Autowired.class));
+			});
 		}
 		catch (TypeNotPresentException | IllegalStateException | LinkageError ex) {
 			// The class of a library refers to an optional dependency that is absent.

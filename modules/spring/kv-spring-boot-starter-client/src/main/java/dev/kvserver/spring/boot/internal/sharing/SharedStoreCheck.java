@@ -24,9 +24,9 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Checks that features that need a shared store are not used with a private store. In a
- * {@link Deployment}, declaring a {@link SharedFeature} causes startup to fail. In all
- * other cases, one warning is logged when the client reports the first use of a shared
- * feature.
+ * {@link Deployment}, declaring a {@link SharedFeature} causes startup to fail, and a
+ * feature that no bean reveals fails when it is used. In all other cases, one warning is
+ * logged when the client reports the first use of a shared feature.
  * <p>
  * The check runs when all beans exist, but before requests and jobs are accepted. By
  * then, a single server has written its data directory, and the replicas could no longer
@@ -115,9 +115,10 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 		String deployment = Deployment.evidence(this.factory, this.environment);
 		if (sharing == Sharing.PRIVATE && deployment != null) {
 			reject(declared, deployment);
+			parts.features().checkWith((used) -> reject(used, deployment));
 		}
 		if (!declared.isEmpty()) {
-			parts.features().use(declared);
+			parts.features().mention(declared);
 		}
 		// In a context hierarchy, only the context that defines the client warns.
 		if (this.beans.has(KvClient.class)) {

@@ -59,17 +59,19 @@ public final class PathProperty {
 		if (ObjectUtils.isEmpty(literal.list())) {
 			return parse(value);
 		}
-		String misplaced = "The data is in the folder '" + literal + "'. Stop the application, and move that folder ";
+		String misplaced = "The data is in the folder '" + literal
+				+ "'. Stop the application, and move all its content ";
 		Path meant;
 		try {
 			meant = parse(value);
 		}
 		catch (IllegalArgumentException ex) {
-			throw new IllegalArgumentException(misplaced + "to a path that you set here. " + ex.getMessage(), ex);
+			throw new IllegalArgumentException(misplaced + "into a directory that you set here. " + ex.getMessage(),
+					ex);
 		}
 		Path target = meant.toAbsolutePath();
 		Assert.isTrue(target.toFile().equals(literal),
-				() -> misplaced + "or all its content to '" + target + "', which this value means");
+				() -> misplaced + "into '" + target + "', which this value means");
 		return meant;
 	}
 

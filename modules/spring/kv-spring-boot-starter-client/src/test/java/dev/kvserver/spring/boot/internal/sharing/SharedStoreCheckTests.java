@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.internal.sharing;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.locks.Lock;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -47,6 +49,7 @@ import org.springframework.integration.support.leader.LockRegistryLeaderInitiato
 import org.springframework.integration.support.locks.LockRegistry;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Applications whose store is private, on a platform and elsewhere. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -88,7 +91,7 @@ class SharedStoreCheckTests {
 
 	@ParameterizedTest
 	@ValueSource(classes = { LocksUser.class, CountersUser.class, LeadershipUser.class, ServicesUser.class,
-			MetadataUser.class })
+			MetadataUser.class, SetterUser.class })
 	void injectionCountsAsUse(Class<?> bean) {
 		assertRejected(this.pod.withBean(bean));
 		this.pod.withBean(bean)
@@ -132,12 +135,35 @@ class SharedStoreCheckTests {
 	@ValueSource(strings = { "locks", "semaphores", "counters", "leader election", "service discovery", "ShedLock",
 			"Spring Integration's metadata" })
 	void otherFeaturesWarnOnceWhenTheyAreUsed(String feature, CapturedOutput output) {
-		this.pod.run((context) -> {
+		this.runner.run((context) -> {
 			assertThat(output).doesNotContain(PRIVATE);
 			use(feature, context);
 			use("counters", context);
 			assertThat(output).containsOnlyOnce(PRIVATE).contains("uses " + feature + ", but");
 		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "locks", "semaphores", "counters", "leader election", "ShedLock" })
+	void featureThatIsLookedUpFailsInADeployment(String feature) {
+		this.pod.run((context) -> {
+			assertThatThrownBy(() -> use(feature, context)).hasMessageContainingAll("uses " + feature + ", but",
+					"kv.server.mode=standalone");
+			assertThatThrownBy(() -> use("locks", context)).hasMessageContaining(PRIVATE);
+		});
+		this.pod.withPropertyValues("kv.server.mode=standalone").run((context) -> use(feature, context));
+	}
+
+	@Test
+	void featureThatIsUsedDuringTheStartFailsIt() {
+		assertRejected(this.pod.withBean(Migration.class));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "service discovery", "Spring Integration's metadata" })
+	void featureThatAFrameworkUsesUnaskedOnlyWarns(String feature, CapturedOutput output) {
+		this.pod.run((context) -> use(feature, context));
+		assertThat(output).containsOnlyOnce(PRIVATE);
 	}
 
 	private static void use(String feature, ApplicationContext context) throws InterruptedException {
@@ -217,6 +243,26 @@ class SharedStoreCheckTests {
 
 		@Autowired
 		@Nullable KvLeadership leadership;
+
+	}
+
+	static class SetterUser {
+
+		@Nullable Lock lock;
+
+		@Autowired
+		void setLocks(KvLocks locks) {
+			this.lock = locks.lock("a");
+		}
+
+	}
+
+	record Migration(KvClient client) implements InitializingBean {
+
+		@Override
+		public void afterPropertiesSet() {
+			new KvCounters(this.client).counter("a");
+		}
 
 	}
 
