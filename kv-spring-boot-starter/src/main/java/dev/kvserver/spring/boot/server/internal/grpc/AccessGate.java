@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 import dev.kvserver.server.internal.access.SecurityInterceptors;
+import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
@@ -87,11 +88,16 @@ public final class AccessGate {
 					+ this.reason + ". If only this application uses the store, close the port with "
 					+ "'kv.server.listen.enabled=false'");
 		}
-		else if (!this.beans.hasGuard() && own.values().stream().noneMatch(GrpcLibraries::isSpringSecurity)) {
+		else if (!this.beans.hasGuard() && own.values().stream().noneMatch(AccessGate::isKnown)) {
 			logger.warn("The interceptors " + own.keySet() + " decide who may use the KV store, since a "
 					+ "SecurityFilterChain does not apply to it. If they do not check the caller, declare users with "
 					+ "'kv.server.auth.enabled=true'. Otherwise, 'kv.server.auth.enabled=false' ends this warning");
 		}
+	}
+
+	/** Spring Security's interceptor decides, and the test fixture's admits the test. */
+	private static boolean isKnown(ServerInterceptor own) {
+		return GrpcLibraries.isSpringSecurity(own) || own instanceof KvBuiltInInterceptor;
 	}
 
 }
