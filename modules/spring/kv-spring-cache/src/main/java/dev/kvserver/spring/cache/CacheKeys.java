@@ -48,6 +48,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import com.google.common.hash.Hashing;
+import com.google.common.primitives.Longs;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.util.ObjectUtils;
@@ -96,6 +97,17 @@ final class CacheKeys {
 			return EntryId.local(key);
 		}
 		return EntryId.of((text.length() > MAX_LENGTH) ? "sha256:" + Hashing.sha256().hashString(text, UTF_8) : text);
+	}
+
+	/** Returns a whole number as a long, an int and a string, and else nothing. */
+	static List<Object> formsOfNumber(Object key) {
+		Long number = (key instanceof Integer || key instanceof Long || key instanceof String)
+				? Longs.tryParse(key.toString()) : null;
+		if (number == null || !number.toString().equals(key.toString())) {
+			return List.of();
+		}
+		return (number.longValue() == number.intValue()) ? List.of(number, number.intValue(), key.toString())
+				: List.of(number, key.toString());
 	}
 
 	/** Returns the name of the type that makes a key local. */

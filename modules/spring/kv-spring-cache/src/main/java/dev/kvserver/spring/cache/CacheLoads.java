@@ -2,6 +2,7 @@ package dev.kvserver.spring.cache;
 
 import java.net.URLEncoder;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -58,6 +59,9 @@ final class CacheLoads {
 	/** The key types that prevent sharing, and for which a warning was already logged. */
 	private final Set<String> loggedTypes = ConcurrentHashMap.newKeySet();
 
+	/** The classes of the keys that this instance has looked up. */
+	private final Set<Class<?>> keyClasses = ConcurrentHashMap.newKeySet();
+
 	CacheLoads(String cache, KvTimer timer, ChangeFeed feed, NearCache copy, CacheWriter writer,
 			@Nullable SharedValues shared, KvLocks locks) {
 		this.cache = cache;
@@ -83,6 +87,15 @@ final class CacheLoads {
 		return id;
 	}
 
+	/**
+	 * Returns the other entries that a change may mean. If no lookup has used the class
+	 * of its key, the entry for {@code 7} may well be under {@code 7L} or {@code "7"}.
+	 */
+	List<EntryId> otherForms(Object key) {
+		return this.keyClasses.contains(key.getClass()) ? List.of()
+				: CacheKeys.formsOfNumber(key).stream().filter((form) -> !form.equals(key)).map(CacheKeys::id).toList();
+	}
+
 	/** Called for a lookup that cannot wait for the store to confirm the copy. */
 	void keepConfirmed() {
 		this.feed.keepConfirmed();
@@ -93,6 +106,7 @@ final class CacheLoads {
 	 * has failed.
 	 */
 	CompletableFuture<CacheMiss> begin(Object key, EntryId id) {
+		this.keyClasses.add(key.getClass());
 		return this.feed.confirm()
 			.thenCompose((epoch) -> (epoch == null) ? CompletableFuture.<@Nullable FeedEpoch>completedFuture(null)
 					: this.writer.settled(id).thenCompose((settled) -> this.feed.confirm()))

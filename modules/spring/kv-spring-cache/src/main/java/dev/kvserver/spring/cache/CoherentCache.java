@@ -1,5 +1,6 @@
 package dev.kvserver.spring.cache;
 
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -459,7 +460,9 @@ final class CoherentCache implements Cache {
 		Consumer<RuntimeException> report = (ex) -> errorHandler().handleCachePutError(ex, this, key, value);
 		CacheMiss looked = this.missed;
 		if (looked == null && this.caller != Caller.CACHEABLE) {
+			CompletableFuture<?> others = evictOtherForms(key, report);
 			write(key, value, report);
+			finish(others, report);
 			return;
 		}
 		// Nothing is stored if there is no epoch, for example after a failed lookup.
@@ -536,12 +539,31 @@ final class CoherentCache implements Cache {
 
 	@Override
 	public void evict(Object key) {
-		remove(CacheKeys.id(key), false, (ex) -> errorHandler().handleCacheEvictError(ex, this, key));
+		Consumer<RuntimeException> report = (ex) -> errorHandler().handleCacheEvictError(ex, this, key);
+		CompletableFuture<?> others = evictOtherForms(key, report);
+		remove(CacheKeys.id(key), false, report);
+		finish(others, report);
 	}
 
 	@Override
 	public boolean evictIfPresent(Object key) {
-		return remove(CacheKeys.id(key), true, (ex) -> errorHandler().handleCacheEvictError(ex, this, key));
+		Consumer<RuntimeException> report = (ex) -> errorHandler().handleCacheEvictError(ex, this, key);
+		CompletableFuture<?> others = evictOtherForms(key, report);
+		boolean present = remove(CacheKeys.id(key), true, report);
+		finish(others, report);
+		return present;
+	}
+
+	/**
+	 * The type of an annotation's key follows from an expression, and so easily differs
+	 * from the type under which another method has cached the value.
+	 */
+	private CompletableFuture<?> evictOtherForms(Object key, Consumer<RuntimeException> report) {
+		List<EntryId> ids = (this.caller != Caller.UNKNOWN) ? this.parts.loads().otherForms(key) : List.of();
+		ids.forEach(this.parts.loads()::abandon);
+		return CompletableFuture.allOf(ids.stream()
+			.map((id) -> noteEviction(id, this.parts.writer().evict(id, waits(), false), report))
+			.toArray(CompletableFuture[]::new));
 	}
 
 	@Override

@@ -101,6 +101,28 @@ class CacheTransactionTests {
 	}
 
 	@Test
+	void changeReachesTheEntryOfTheSameNumberInAnotherType() {
+		LongStream.rangeClosed(1, 4).forEach((id) -> assertEverywhere(id, "old"));
+		this.jdbc.update("update book set title = 'new'");
+		this.one.books().evict(1);
+		this.one.write((status) -> this.one.books().evict("2"));
+		this.one.books().put(3, "new");
+		this.one.books().evict("04");
+		LongStream.rangeClosed(1, 3).forEach((id) -> assertEverywhere(id, "new"));
+		assertEverywhere(4, "old");
+	}
+
+	@Test
+	void typesThatAreBothLookedUpHaveTheirOwnEntries() {
+		assertEverywhere(1, "old");
+		assertThat(this.one.instance().cache().get(1, () -> "number")).isEqualTo("number");
+		this.jdbc.update("update book set title = 'new'");
+		this.one.books().evict(1);
+		assertThat(this.one.instance().cache().get(1)).isNull();
+		assertEverywhere(1, "old");
+	}
+
+	@Test
 	void clearIsRepeatedAndKeepsLaterPuts() {
 		this.one.write((status) -> {
 			this.one.books().save(3, "replaced");
@@ -376,6 +398,15 @@ class CacheTransactionTests {
 		@CacheEvict(key = "#id")
 		public void rename(long id, String title) {
 			this.jdbc.update("update book set title = ? where id = ?", title, id);
+		}
+
+		@CacheEvict
+		public void evict(Object key) {
+		}
+
+		@CachePut(key = "#key")
+		public String put(Object key, String title) {
+			return title;
 		}
 
 		@CacheEvict(allEntries = true)
