@@ -30,15 +30,17 @@ import dev.kvserver.spring.boot.internal.codec.StoredFields.StoredField;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.util.ObjectUtils;
+
 /**
  * Remembers which classes have passed the {@link ValueCheck} at which place in the values
  * of one type, since reading each value back would make a write much slower.
  * <p>
  * Whether a part comes back mostly depends on its class and its place alone. A value
  * whose parts have all been seen at their places therefore needs no check. Parts for
- * which the content matters, such as a date with a format, are never remembered. Zero,
- * {@code false} and an empty text say nothing about other values, since they would also
- * come back if they were lost. Thread-safe.
+ * which the content matters are never remembered, but a time with a format is read back
+ * alone. Zero, {@code false} and an empty text say nothing about other values, since they
+ * would also come back if they were lost. Thread-safe.
  */
 final class CheckedShapes {
 
@@ -150,11 +152,17 @@ final class CheckedShapes {
 		for (int index = 0; index < shape.places().length; index++) {
 			StoredField field = shape.fields().get(index);
 			Object value = field.of(owner);
-			if ((value != null && !field.plain()) || !visit(shape.places()[index], value, depth + 1, adds)) {
+			if ((value != null && !field.plain() && !keepsItsFormat(field, value))
+					|| !visit(shape.places()[index], value, depth + 1, adds)) {
 				return false;
 			}
 		}
 		return true;
+	}
+
+	private static boolean keepsItsFormat(StoredField field, Object value) {
+		JsonMapper formatter = field.formatter();
+		return formatter != null && comesBack(formatter, value);
 	}
 
 	/** Tells apart the values of one class that can fare differently. */
@@ -172,7 +180,7 @@ final class CheckedShapes {
 		if (value instanceof Enum<?> constant) {
 			return constant.ordinal();
 		}
-		return Boolean.FALSE.equals(value) ? 0 : 1;
+		return (Boolean.FALSE.equals(value) || ObjectUtils.isEmpty(value)) ? 0 : 1;
 	}
 
 	private static boolean isOrdinary(Object value) {

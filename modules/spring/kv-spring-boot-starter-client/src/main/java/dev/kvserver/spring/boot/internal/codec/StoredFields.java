@@ -5,7 +5,9 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.time.temporal.Temporal;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -103,18 +105,18 @@ final class StoredFields {
 			Method getter = property.hasGetter() ? property.getGetter().getAnnotated() : null;
 			if (field != null && isState(field) && members.stream().noneMatch(StoredFields::selectsProperties)) {
 				fields.add(new StoredField(field, (getter != null && getter.trySetAccessible()) ? getter : null,
-						members.stream().noneMatch(StoredFields::converts)));
+						members.stream().noneMatch(StoredFields::converts), formatter(field, members)));
 			}
 		}
 		Set<String> names = new HashSet<>();
 		ReflectionUtils.doWithFields(type, (field) -> {
 			if (!names.add(field.getName())) {
-				fields.add(new StoredField(field, null, false));
+				fields.add(new StoredField(field, null, false, null));
 			}
 			else if (field.isAnnotationPresent(JsonValue.class) || field.isAnnotationPresent(JsonAnyGetter.class)) {
 				// Jackson does not count these as properties.
 				fields.removeIf((known) -> known.field().equals(field));
-				fields.add(new StoredField(field, null, true));
+				fields.add(new StoredField(field, null, true, null));
 			}
 		}, StoredFields::isState);
 		try (JsonGenerator generator = this.mapper.createGenerator(Writer.nullWriter())) {
@@ -125,6 +127,21 @@ final class StoredFields {
 					(byProperties || (writer instanceof JsonValueSerializer && fields.size() == 1))
 							&& !converts(context.introspectClassAnnotations(this.mapper.constructType(type))));
 		}
+	}
+
+	private @Nullable JsonMapper formatter(Field field, List<AnnotatedMember> members) {
+		List<JsonFormat> formats = members.stream()
+			.map((member) -> member.getAnnotation(JsonFormat.class))
+			.distinct()
+			.toList();
+		boolean time = Temporal.class.isAssignableFrom(field.getType()) || field.getType() == Date.class;
+		if (!time || formats.size() != 1 || formats.get(0) == null
+				|| members.stream().anyMatch(StoredFields::convertsWithoutFormat)) {
+			return null;
+		}
+		return this.mapper.rebuild()
+			.withConfigOverride(field.getType(), (type) -> type.setFormat(JsonFormat.Value.from(formats.get(0))))
+			.build();
 	}
 
 	private static boolean isState(Field field) {
@@ -139,11 +156,15 @@ final class StoredFields {
 	}
 
 	private static boolean converts(Annotated annotated) {
-		JsonProperty property = annotated.getAnnotation(JsonProperty.class);
 		JsonFormat format = annotated.getAnnotation(JsonFormat.class);
+		return (format != null && (!format.pattern().isEmpty() || format.shape() != JsonFormat.Shape.STRING))
+				|| convertsWithoutFormat(annotated);
+	}
+
+	private static boolean convertsWithoutFormat(Annotated annotated) {
+		JsonProperty property = annotated.getAnnotation(JsonProperty.class);
 		JsonDeserialize reader = annotated.getAnnotation(JsonDeserialize.class);
 		return (property != null && property.access() != JsonProperty.Access.AUTO)
-				|| (format != null && (!format.pattern().isEmpty() || format.shape() != JsonFormat.Shape.STRING))
 				|| (reader != null && reader.builder() == Void.class)
 				|| CONVERTING.stream().anyMatch(annotated::hasAnnotation);
 	}
@@ -162,8 +183,10 @@ final class StoredFields {
 	 * A field that is stored.
 	 *
 	 * @param plain whether no annotation converts its value
+	 * @param formatter writes and reads its value alone, if it is a time that only
+	 * {@link JsonFormat} converts
 	 */
-	record StoredField(Field field, @Nullable Method getter, boolean plain) {
+	record StoredField(Field field, @Nullable Method getter, boolean plain, @Nullable JsonMapper formatter) {
 
 		@Nullable Object of(Object owner) {
 			return ReflectionUtils.getField(this.field, owner);

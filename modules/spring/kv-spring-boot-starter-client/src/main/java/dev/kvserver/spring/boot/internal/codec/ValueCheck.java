@@ -4,6 +4,7 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.math.BigInteger;
+import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.Calendar;
 import java.util.Collection;
@@ -23,6 +24,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
+import com.google.common.collect.Ordering;
 import dev.kvserver.spring.boot.internal.codec.StoredFields.Layout;
 import dev.kvserver.spring.boot.internal.codec.StoredFields.StoredField;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,9 @@ final class ValueCheck {
 
 	private static final String OTHER_VALUE = "comes back with another value. Check its getter, its setter and its "
 			+ "annotations, such as @JsonFormat and the access of @JsonProperty";
+
+	private static final String OTHER_TIME = "comes back with another value, such as without its fraction of a second "
+			+ "or its zone. Truncate it first, or use a class of java.time without a pattern of @JsonFormat";
 
 	private final JsonMapper mapper;
 
@@ -98,7 +103,8 @@ final class ValueCheck {
 		else if (container instanceof PriorityQueue<?> queue) {
 			comparator = queue.comparator();
 		}
-		return Comparator.naturalOrder().equals(comparator) ? null : comparator;
+		return (Comparator.naturalOrder().equals(comparator) || Ordering.natural().equals(comparator)) ? null
+				: comparator;
 	}
 
 	/** A loss is the path from the compared object, followed by a space and the cause. */
@@ -222,7 +228,8 @@ final class ValueCheck {
 				return otherClass(value, copy);
 			}
 			if (StoredFields.isClosed(copy.getClass()) || value instanceof Enum || value instanceof JsonNode) {
-				return isSameLeaf(value, copy) ? null : " " + OTHER_VALUE;
+				boolean time = value instanceof Temporal || value instanceof Date || value instanceof Calendar;
+				return isSameLeaf(value, copy) ? null : " " + (time ? OTHER_TIME : OTHER_VALUE);
 			}
 			if (this.compared.put(value, copy) == copy) {
 				return null;

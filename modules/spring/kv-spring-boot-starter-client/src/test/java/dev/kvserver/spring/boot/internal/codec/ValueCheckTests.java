@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Comparator;
@@ -21,13 +22,16 @@ import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonRawValue;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.value.KvCodec;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +56,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 /** A write or a read that would lose information fails. */
 @SuppressWarnings({ "JavaUtilDate", "ArrayRecordComponent" }) // as in older classes
 class ValueCheckTests {
+
+	private static final LocalDateTime NOON = LocalDateTime.of(2030, 1, 1, 12, 0);
 
 	/** The first value is stored, and must not make the codec trust the second. */
 	@ParameterizedTest
@@ -83,6 +89,8 @@ class ValueCheckTests {
 				arguments(new Login(null, 0), new Login(null, 7), "value.id"),
 				arguments(new Masked(""), new Masked("4111"), "value.number"),
 				arguments(new Day(LocalDate.of(2030, 1, 1)), new Day(LocalDate.of(1930, 1, 1)), "@JsonFormat"),
+				arguments(new Event(NOON), new Event(NOON.withNano(1)), "Truncate it first"),
+				arguments(Roles.of("admin"), Roles.of(), "value.names"),
 				arguments(new Raw(null), new Raw("{}"), "cannot read it back"),
 				arguments(new Hiding(0), new Hiding(1), "value.legs"),
 				arguments(new Dated(new Timestamp(1)), new Dated(micros), "value.date"),
@@ -112,6 +120,19 @@ class ValueCheckTests {
 	}
 
 	@Test
+	void formattedTimeIsCheckedWithoutReadingTheWholeValue() {
+		KvCodec<Object> codec = codec(Meeting.class);
+		Meeting meeting = new Meeting();
+		codec.encode(meeting);
+		int created = Meeting.created.get();
+		meeting.start = NOON.plusHours(1);
+		assertThat(codec.encode(meeting).toStringUtf8()).contains("2030-01-01 13:00");
+		assertThat(Meeting.created).hasValue(created);
+		meeting.end = new Date(1);
+		assertThatIllegalArgumentException().isThrownBy(() -> codec.encode(meeting)).withMessageContaining("value.end");
+	}
+
+	@Test
 	void remediesOfTheMessagesWork() {
 		KvCodec<Object> kennels = codec(Kennel.class);
 		assertThat(((Kennel) kennels.decode(kennels.encode(new Kennel(new Dog())))).animal()).isInstanceOf(Dog.class);
@@ -119,6 +140,8 @@ class ValueCheckTests {
 			.isEqualTo("{\"id\":1}");
 		assertThat(codec(Zoo.class, JsonMapper.shared(), Dog.class).encode(new Zoo(List.of(new Dog()))).toStringUtf8())
 			.contains("barks");
+		assertThat(codec(Event.class, JsonMapper.shared(), LocalDateTime.class).encode(new Event(NOON.withNano(1)))
+			.toStringUtf8()).contains("12:00:00");
 		assertThat(codec(Ranking.class).encode(new Ranking(Set.of(1, 2))).toStringUtf8()).contains("[2,1]");
 	}
 
@@ -148,6 +171,7 @@ class ValueCheckTests {
 		assertThat(codec(Herd.class).encode(new Herd(animals)).toStringUtf8()).contains("49");
 		assertThat(codec(Any.class).encode(any(List.of(5L, 0.1f, Set.of("a"), new int[] { 1 }))).toStringUtf8())
 			.contains("[5,0.1,[\"a\"],[1]]");
+		assertThat(codec(Any.class).encode(any(ImmutableSortedSet.of(2, 1))).toStringUtf8()).contains("[1,2]");
 	}
 
 	@ParameterizedTest
@@ -262,6 +286,43 @@ class ValueCheckTests {
 	}
 
 	record Day(@JsonFormat(pattern = "yy-MM-dd") LocalDate date) {
+	}
+
+	record Event(@JsonFormat(pattern = "yyyy-MM-dd HH:mm:ss") LocalDateTime time) {
+	}
+
+	static class Meeting {
+
+		static final AtomicInteger created = new AtomicInteger();
+
+		@JsonFormat(pattern = "yyyy-MM-dd HH:mm")
+		private LocalDateTime start = NOON;
+
+		@JsonFormat(pattern = "yyyy-MM-dd HH:mm", timezone = "GMT+8")
+		public Date end = new Date(60_000);
+
+		Meeting() {
+			created.incrementAndGet();
+		}
+
+		public LocalDateTime getStart() {
+			return this.start;
+		}
+
+	}
+
+	/** Without names, it comes back with the default. */
+	@JsonInclude(JsonInclude.Include.NON_EMPTY)
+	static class Roles {
+
+		public List<String> names = List.of("user");
+
+		static Roles of(String... names) {
+			Roles roles = new Roles();
+			roles.names = new ArrayList<>(List.of(names));
+			return roles;
+		}
+
 	}
 
 	record Raw(@JsonRawValue @Nullable String json) {
