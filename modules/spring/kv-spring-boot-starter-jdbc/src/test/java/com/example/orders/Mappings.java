@@ -2,6 +2,10 @@ package com.example.orders;
 
 import java.io.Serializable;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.sql.Blob;
+import java.sql.Clob;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +30,7 @@ import jakarta.persistence.Id;
 import jakarta.persistence.IdClass;
 import jakarta.persistence.Inheritance;
 import jakarta.persistence.InheritanceType;
+import jakarta.persistence.Lob;
 import jakarta.persistence.ManyToMany;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OneToMany;
@@ -34,18 +39,21 @@ import jakarta.persistence.OrderColumn;
 import jakarta.persistence.PostLoad;
 import jakarta.persistence.Transient;
 import jakarta.persistence.Version;
+import org.hibernate.Hibernate;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.Filter;
 import org.hibernate.annotations.FilterDef;
 import org.hibernate.annotations.Immutable;
+import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.annotations.ParamDef;
+import org.hibernate.type.SqlTypes;
 
 /** Entities with the mappings that applications have. */
 final class Mappings {
 
 	static final Class<?>[] TYPES = { Customer.class, Company.class, Profile.class, Invoice.class, Line.class,
-			Price.class, Slot.class, Rate.class, Cached.class };
+			Price.class, Slot.class, Rate.class, Cached.class, Document.class };
 
 	private Mappings() {
 	}
@@ -234,6 +242,70 @@ final class Mappings {
 		int place;
 
 		int taken;
+
+	}
+
+	/** Has the same text in columns of several kinds. */
+	@Entity(name = "Document")
+	static class Document {
+
+		@Id
+		@GeneratedValue
+		Long id;
+
+		Blob scan = Hibernate.getLobHelper().createBlob(new byte[] { '-' });
+
+		Clob transcript = Hibernate.getLobHelper().createClob("-");
+
+		@Lob
+		String text = "-";
+
+		@JdbcTypeCode(SqlTypes.JSON)
+		Map<String, String> labels = new HashMap<>(Map.of("text", "-"));
+
+		@JdbcTypeCode(SqlTypes.JSON)
+		Summary summary = new Summary();
+
+		String[] words = { "-" };
+
+		List<String> parts = new ArrayList<>(List.of("-"));
+
+		List<String> contents() {
+			try {
+				return List.of(new String(this.scan.getBytes(1, (int) this.scan.length()), StandardCharsets.UTF_8),
+						this.transcript.getSubString(1, (int) this.transcript.length()), this.text,
+						this.labels.get("text"), this.summary.text, this.words[0], String.join("", this.parts));
+			}
+			catch (SQLException ex) {
+				throw new IllegalStateException(ex);
+			}
+		}
+
+		void append(String suffix) {
+			List<String> contents = contents();
+			writeBlob(contents.get(0) + suffix);
+			writeClob(contents.get(1) + suffix);
+			this.text += suffix;
+			this.labels.merge("text", suffix, String::concat);
+			this.summary.text += suffix;
+			this.words[0] += suffix;
+			this.parts.add(suffix);
+		}
+
+		void writeBlob(String content) {
+			this.scan = Hibernate.getLobHelper().createBlob(content.getBytes(StandardCharsets.UTF_8));
+		}
+
+		void writeClob(String content) {
+			this.transcript = Hibernate.getLobHelper().createClob(content);
+		}
+
+	}
+
+	/** Has no {@code equals} method. */
+	public static class Summary {
+
+		public String text = "-";
 
 	}
 

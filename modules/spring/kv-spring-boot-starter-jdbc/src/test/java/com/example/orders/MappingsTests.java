@@ -17,6 +17,7 @@ import com.example.orders.Mappings.Address;
 import com.example.orders.Mappings.Cached;
 import com.example.orders.Mappings.Company;
 import com.example.orders.Mappings.Customer;
+import com.example.orders.Mappings.Document;
 import com.example.orders.Mappings.Invoice;
 import com.example.orders.Mappings.Line;
 import com.example.orders.Mappings.Phone;
@@ -70,9 +71,13 @@ class MappingsTests {
 
 	private long invoiceId;
 
+	Shop open() {
+		return Shop.onH2();
+	}
+
 	@BeforeAll
 	void start() {
-		this.shop = Shop.onH2();
+		this.shop = open();
 		StatementInspector inspector = (sql) -> {
 			this.statements.add(sql);
 			return sql;
@@ -171,6 +176,53 @@ class MappingsTests {
 		});
 		assertThat(customer().employees).isEqualTo(6);
 		assertThat(customer().address.city).isEqualTo("newer");
+	}
+
+	@Test
+	void largeObjectsJsonAndArraysAreReloaded() {
+		long id = this.transactions.execute((status) -> persist(new Document()).id);
+		Instance.inView(this.unit, () -> {
+			Document document = this.transactions.execute((status) -> document(id));
+			elsewhere(() -> document(id).append("a"));
+			lock();
+			transaction(() -> document.append("b"));
+		});
+		transaction(() -> {
+			Document document = document(id);
+			elsewhere(() -> document(id).append("c"));
+			lock();
+			document.append("d");
+		});
+		transaction(() -> assertThat(document(id).contents()).containsOnly("-abcd"));
+	}
+
+	@Test
+	void largeObjectsJsonAndArraysOnlyConflictIfTheyHaveChanged() {
+		long id = this.transactions.execute((status) -> persist(new Document()).id);
+		transaction(() -> {
+			document(id).append("a");
+			lock();
+		});
+		transaction(() -> assertThat(document(id).contents()).containsOnly("-a"));
+		assertConflict(() -> document(id).writeBlob("mine"), () -> document(id).writeBlob("ours"));
+		assertConflict(() -> document(id).writeClob("mine"), () -> document(id).writeClob("ours"));
+	}
+
+	@Test
+	void unsavedChangeDoesNotOverwriteALargeObject() {
+		long id = this.transactions.execute((status) -> persist(new Document()).id);
+		Instance.inView(this.unit, () -> {
+			Document document = this.transactions.execute((status) -> document(id));
+			document.text = "mine";
+			elsewhere(() -> document(id).writeBlob("ours"));
+			lock();
+			transaction(this.entities::flush);
+		});
+		transaction(() -> assertThat(document(id).contents()).startsWith("ours", "-", "mine"));
+	}
+
+	private Document document(long id) {
+		return this.entities.find(Document.class, id);
 	}
 
 	@Test

@@ -46,8 +46,6 @@ final class EntityManagers {
 			bypassCache(manager);
 			LoadedEntities entities = new LoadedEntities(manager);
 			entities.reload(entities.all(), lock.name());
-			// A pool without auto-commit has begun a transaction for those queries.
-			entities.disconnectIfIdle();
 		}
 	}
 

@@ -40,18 +40,16 @@ final class EntityReload {
 	 * Changes nothing and throws an {@link ObjectOptimisticLockingFailureException} if an
 	 * entity has unsaved changes, and its row has changed too.
 	 */
-	static void run(SessionImplementor session, List<LoadedEntity> entities, String lock) {
-		session.doWork((connection) -> {
-			try (SessionImplementor second = open(session, connection)) {
-				loadCopies(second, entities);
-				batchLoadedCollections(second, entities);
-				for (LoadedEntity entity : entities) {
-					if (!entity.compareWithCopy()) {
-						throw conflict(session, entity, lock);
-					}
+	static void run(SessionImplementor session, Connection connection, List<LoadedEntity> entities, String lock) {
+		try (SessionImplementor second = open(session, connection)) {
+			loadCopies(second, entities);
+			batchLoadedCollections(second, entities);
+			for (LoadedEntity entity : entities) {
+				if (!entity.compareWithCopy()) {
+					throw conflict(session, entity, lock);
 				}
 			}
-		});
+		}
 		entities.forEach(LoadedEntity::update);
 		entities.forEach(LoadedEntity::detachIfGone);
 		entities.forEach(LoadedEntity::finishUpdate);

@@ -101,12 +101,16 @@ final class EntityValues {
 				(stored instanceof PersistentCollection<?> copy) ? copy.getSnapshot(persister) : stored);
 	}
 
-	/** Like {@link #isStale}, except for a value that its column may have rounded. */
+	/**
+	 * Like {@link #isStale}, except for a value that its column may have rounded, and for
+	 * a large object with the same content.
+	 */
 	boolean isChangedByOthers(Type type, @Nullable Object loaded, @Nullable Object stored) {
 		if (type instanceof ComponentType embedded) {
 			return anyPart(embedded, loaded, stored, this::isChangedByOthers);
 		}
-		return isStale(type, loaded, stored) && !StoredValues.isRounded(loaded, stored);
+		return isStale(type, loaded, stored) && !StoredValues.isRounded(loaded, stored)
+				&& !StoredValues.hasSameContent(loaded, stored);
 	}
 
 	private static boolean anyPart(ComponentType type, @Nullable Object first, @Nullable Object second,

@@ -46,12 +46,18 @@ final class LoadedEntities {
 	 * Otherwise, the waiters could leave no connection for the holder.
 	 */
 	void disconnectIfIdle() {
-		LogicalConnectionImplementor connection = this.session.getJdbcCoordinator().getLogicalConnection();
-		if (connection.isPhysicallyConnected() && !TransactionSynchronizationManager.isActualTransactionActive()
-				&& !this.session.isTransactionInProgress()
-				&& !connection.getResourceRegistry().hasRegisteredResources()) {
-			connection.manualDisconnect();
+		if (connection().isPhysicallyConnected() && isIdle()) {
+			connection().manualDisconnect();
 		}
+	}
+
+	private boolean isIdle() {
+		return !TransactionSynchronizationManager.isActualTransactionActive() && !this.session.isTransactionInProgress()
+				&& !connection().getResourceRegistry().hasRegisteredResources();
+	}
+
+	private LogicalConnectionImplementor connection() {
+		return this.session.getJdbcCoordinator().getLogicalConnection();
 	}
 
 	/** Returns the entities that have a row. */
@@ -126,13 +132,33 @@ final class LoadedEntities {
 		return Collections.newSetFromMap(new IdentityHashMap<>());
 	}
 
-	/** Brings entities up to date. See {@link EntityReload}. */
+	/**
+	 * Brings entities up to date. See {@link EntityReload}. That happens in a
+	 * transaction, without which PostgreSQL cannot read a {@code @Lob}. The session keeps
+	 * the connection, to which the reloaded {@code Blob} and {@code Clob} values belong.
+	 */
 	void reload(List<Object> entities, String lock) {
-		if (!entities.isEmpty()) {
-			EntityReload.run(this.session,
-					entities.stream().map((entity) -> new LoadedEntity(this.session, this.values, entity)).toList(),
-					lock);
+		if (entities.isEmpty()) {
+			return;
 		}
+		boolean idle = isIdle();
+		this.session.doWork((connection) -> {
+			boolean autoCommit = connection.getAutoCommit();
+			if (autoCommit) {
+				connection.setAutoCommit(false);
+			}
+			try {
+				EntityReload.run(this.session, connection,
+						entities.stream().map((entity) -> new LoadedEntity(this.session, this.values, entity)).toList(),
+						lock);
+			}
+			finally {
+				if (autoCommit || idle) {
+					connection.rollback();
+					connection.setAutoCommit(autoCommit);
+				}
+			}
+		});
 	}
 
 }

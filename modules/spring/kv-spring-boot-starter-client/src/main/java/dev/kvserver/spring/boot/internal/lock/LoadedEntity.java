@@ -117,7 +117,9 @@ final class LoadedEntity {
 		for (int i : this.stale.stream().toArray()) {
 			boolean collection = this.types[i].isCollectionType();
 			// An update writes all columns, not only those that the application has set.
-			boolean written = isUnsaved(i) || (!collection && persister().getPropertyUpdateability()[i]);
+			// A large object that it has not set is replaced without being read.
+			boolean written = isUnsaved(i) || (!collection && !StoredValues.isLocator(this.loaded[i])
+					&& persister().getPropertyUpdateability()[i]);
 			if (written && (collection || !isRowLocked())
 					&& this.values.isChangedByOthers(this.types[i], this.loaded[i], this.stored[i])) {
 				return false;

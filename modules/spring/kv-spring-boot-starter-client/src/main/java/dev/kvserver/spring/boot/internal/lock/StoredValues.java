@@ -6,6 +6,7 @@ import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.sql.Blob;
 import java.sql.Clob;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -44,13 +45,39 @@ final class StoredValues {
 		this.session = session;
 	}
 
-	/** Compares basic values or references to entities. */
+	/**
+	 * Compares basic values or references to entities. Two {@linkplain #isLocator
+	 * locators} count as different.
+	 */
 	boolean isSame(Type type, @Nullable Object first, @Nullable Object second) {
 		if (first == null || second == null || first == second) {
 			return first == second;
 		}
 		return (!type.isAssociationType() && type.isEqual(first, second))
 				|| Objects.equals(essence(type, first), essence(type, second));
+	}
+
+	/** Whether a value only refers to its content, which is costly to read. */
+	static boolean isLocator(@Nullable Object value) {
+		return value instanceof Blob || value instanceof Clob;
+	}
+
+	/** Reads two locators. Returns {@code false} if one of them has expired. */
+	static boolean hasSameContent(@Nullable Object first, @Nullable Object second) {
+		try {
+			return isLocator(first) && isLocator(second) && content(first).equals(content(second));
+		}
+		catch (SQLException ex) {
+			return false;
+		}
+	}
+
+	private static Object content(@Nullable Object locator) throws SQLException {
+		if (locator instanceof Blob blob) {
+			return ByteBuffer.wrap(blob.getBytes(1, Math.toIntExact(blob.length())));
+		}
+		Clob clob = (Clob) Objects.requireNonNull(locator);
+		return clob.getSubString(1, Math.toIntExact(clob.length()));
 	}
 
 	/**
@@ -134,10 +161,6 @@ final class StoredValues {
 			return reference(value);
 		}
 		Object column = (type instanceof BasicType<?> basic) ? column(basic, value) : value;
-		if (column instanceof Blob || column instanceof Clob) {
-			// Reading the content would use up a stream.
-			return "";
-		}
 		if (column instanceof BigDecimal number) {
 			return number.stripTrailingZeros();
 		}
