@@ -31,12 +31,14 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Runs the examples of the page about Kotlin as they are written there. */
+/**
+ * Runs the manual's Kotlin example as it is written there, and checks the rules beside
+ * it.
+ */
 class KotlinPageTests {
 
-	private static final Path PAGE = Path.of(System.getProperty("basedir", "."), "../../../docs/develop/kotlin.md");
+	private static final Path PAGE = Path.of(System.getProperty("basedir", "."), "../../../docs/develop/data.md");
 
-	/** The other block of the page is a build script. */
 	private static final Pattern EXAMPLE = Pattern.compile("(?s)```kotlin\\R(import .*?)```");
 
 	/** What the examples leave to the reader, and what the page only says in words. */
@@ -99,6 +101,47 @@ class KotlinPageTests {
 			}
 			""";
 
+	/** The listeners and the flow that the page describes. */
+	private static final String LISTENERS = """
+			import dev.kvserver.client.KvClient
+			import dev.kvserver.client.watch.KvEvent
+			import dev.kvserver.client.watch.KvWatchRequest
+			import dev.kvserver.spring.boot.listener.KvListener
+			import kotlinx.coroutines.flow.Flow
+			import kotlinx.coroutines.jdk9.asFlow
+			import org.springframework.stereotype.Component
+			import java.util.concurrent.ConcurrentHashMap
+
+			@Component
+			class Dashboard {
+
+				val orders = ConcurrentHashMap<String, Order>()
+
+				@KvListener(prefix = "orders/", initialValues = true)
+				fun changed(order: Order?, event: KvEvent) {
+					if (order == null) orders.remove(event.keyText()) else orders[event.keyText()] = order
+				}
+
+			}
+
+			interface SearchIndex {
+				suspend fun add(key: String, order: Order)
+			}
+
+			@Component
+			class Indexer(private val index: SearchIndex) {
+
+				@KvListener(prefix = "orders/", types = [KvEvent.Type.PUT])
+				suspend fun index(order: Order, event: KvEvent) {
+					index.add(event.keyText(), order)
+				}
+
+			}
+
+			fun flagChanges(client: KvClient): Flow<KvEvent> =
+				client.watchPublisher(KvWatchRequest.prefix("flags/").initialValues()).asFlow()
+			""";
+
 	private static URLClassLoader classes;
 
 	private static ConfigurableApplicationContext context;
@@ -112,7 +155,7 @@ class KotlinPageTests {
 	}
 
 	private static void compile(Path sources, Path output) throws IOException {
-		List<String> files = new ArrayList<>(List.of(APPLICATION));
+		List<String> files = new ArrayList<>(List.of(APPLICATION, LISTENERS));
 		EXAMPLE.matcher(Files.readString(PAGE)).results().forEach((example) -> files.add(example.group(1)));
 		for (int i = 0; i < files.size(); i++) {
 			Files.writeString(sources.resolve("Example" + i + ".kt"), files.get(i));

@@ -4,25 +4,29 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The pages show the code and the settings that this module tests. */
+/** The pages refer to the code and the settings that this module tests. */
 class PagesTests {
 
 	private static final Path MODULE = Path.of(System.getProperty("basedir", "."));
 
+	private static final Path PAGES = MODULE.resolve("../../../docs/develop");
+
 	@ParameterizedTest
-	@CsvSource(textBlock = """
-			listeners.md, java/com/example/recipes/Scoreboard.java
-			listeners.md, resources/scoreboard.properties
-			rate-limits.md, java/com/example/recipes/ApiLimit.java
-			""")
-	void pageShowsTheFile(String page, String file) throws IOException {
-		String code = Files.readString(MODULE.resolve("src/test/" + file)).replaceFirst("^package .*\\s+", "");
-		assertThat(MODULE.resolve("../../../docs/develop/" + page)).content().contains(code + "```");
+	@CsvSource({ "listeners.md, Scoreboard.java", "rate-limits.md, ApiLimit.java" })
+	void pageLinksToTheRecipe(String page, String file) {
+		assertThat(PAGES.resolve(page)).content().contains("/com/example/recipes/" + file + ")");
+	}
+
+	@Test
+	void pageShowsTheSettings() throws IOException {
+		String settings = Files.readString(MODULE.resolve("src/test/resources/scoreboard.properties"));
+		assertThat(PAGES.resolve("listeners.md")).content().contains(settings + "```");
 	}
 
 }

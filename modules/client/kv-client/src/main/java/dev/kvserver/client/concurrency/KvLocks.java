@@ -85,6 +85,11 @@ import static java.util.Objects.requireNonNull;
  * rolled back. Within a transaction, a method without a wait time throws a
  * {@code KvLockTimeoutException} after 30 seconds.
  * <p>
+ * Within a transaction, a request for a write lock first releases a read lock that was
+ * closed. A call that waits without a limit delays a graceful shutdown, and then fails
+ * with a {@code CancellationException}. Holders cannot tell from
+ * {@link KvOwnership#isHeld()} that the application is shutting down.
+ * <p>
  * This class is thread-safe. {@link #releaseAll()} and {@link #close()} release all locks
  * that were acquired through this object. Closing the client does the same.
  */

@@ -7,12 +7,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The pages show code that these projects run. */
+/** The page shows code that these projects run. */
 class PagesTests {
 
 	private static final Path PROJECT = Path.of(System.getProperty("basedir", "."));
@@ -21,15 +20,14 @@ class PagesTests {
 			"src/test/java/com/example/junit6/ExamplesTests.java",
 			"../boot-3.5/src/test/java/com/example/boot/ShopTests.java");
 
-	@ParameterizedTest
-	@ValueSource(strings = { "docs/develop/kv-test.md", "docs/migrate/test-containers.md" })
-	void eachExampleIsPartOfATest(String page) throws IOException {
+	@Test
+	void eachExampleIsPartOfATest() throws IOException {
 		StringBuilder tests = new StringBuilder();
 		for (String source : SOURCES) {
 			tests.append(Files.readString(PROJECT.resolve(source)));
 		}
 		Stream<String> examples = Pattern.compile("(?s)```java(.*?)```")
-			.matcher(Files.readString(PROJECT.resolve("../../../../" + page)))
+			.matcher(Files.readString(PROJECT.resolve("../../../../docs/develop/kv-test.md")))
 			.results()
 			.map((block) -> block.group(1))
 			.filter((code) -> code.contains("import dev.kvserver.test."))

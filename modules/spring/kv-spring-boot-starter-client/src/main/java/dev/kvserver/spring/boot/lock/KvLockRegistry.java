@@ -31,6 +31,11 @@ import org.springframework.util.Assert;
  * renewed with a time to live, it expires after that time, even if its thread ends
  * earlier. In that case, it need not be unlocked. The locks of a process that has died
  * always expire after the time to live of the {@link KvLocks}.
+ * <p>
+ * The time to live of a nested call replaces that of the outer call, even after the
+ * nested call is unlocked. Two keys name the same lock if their string forms are equal.
+ * The characters {@code /} and {@code %} are escaped, so a key that has them names a
+ * different lock than it does in {@link KvLocks}.
  */
 public class KvLockRegistry implements ExpirableLockRegistry<DistributedLock>, RenewableLockRegistry<DistributedLock> {
 

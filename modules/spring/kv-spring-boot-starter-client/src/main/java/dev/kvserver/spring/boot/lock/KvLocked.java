@@ -24,6 +24,11 @@ import org.springframework.aot.hint.annotation.Reflective;
  * kept until that one ends. A thread can enter a lock that it already holds through this
  * annotation or through {@link KvLocks#lock}.
  * <p>
+ * A method with {@code REQUIRES_NEW} or {@code NOT_SUPPORTED} releases its lock when it
+ * returns. A {@code REQUIRES_NEW} method has an entity manager of its own, so only the
+ * entities that it gets as arguments are reloaded. If it changes one of them, the
+ * caller's transaction saves that change, and keeps the lock until it ends.
+ * <p>
  * The method sees current rows. Entities that Hibernate has loaded before the lock are
  * reloaded in place. If one has unsaved changes and its row has changed too, the call
  * fails with an {@code OptimisticLockingFailureException}. It fails with an
@@ -32,15 +37,23 @@ import org.springframework.aot.hint.annotation.Reflective;
  * entity manager. Detached entities and other values that the caller has read stay as
  * they are.
  * <p>
+ * After a reload, the entity manager bypasses the second-level cache. An entity whose row
+ * is gone is detached, and an entity whose collection or embedded object has changed gets
+ * a new one. A thread that enters a lock again is not checked.
+ * <p>
  * If the lock is lost, the method's thread is interrupted, its transaction is rolled
  * back, and the call ends with a {@link KvLockLostException}. <b>The annotation does not
  * fence.</b> A method that ignores the interruption can overlap with the next holder, and
  * a process that is paused just before its commit can still commit. If that must not
- * happen, use {@link KvLocks#acquire} and its fencing token.
+ * happen, use {@link KvLocks#acquire} and its fencing token. A separate transaction that
+ * the method begins in its body follows its own rules, and by default commits on an
+ * {@code InterruptedException}.
  * <p>
  * The lock is acquired after the advice of {@code @Async}, {@code @Retryable},
  * {@code @KvLeaderOnly} and method security, and before the advice of
- * {@code @Transactional} and {@code @Cacheable}.
+ * {@code @Transactional} and {@code @Cacheable}. Another aspect runs before the lock if
+ * it has an {@code @Order}, and within the lock otherwise. If transactions are ordered
+ * before method security, the lock precedes both.
  * <p>
  * The annotation can also be used on methods of interfaces, and as a meta-annotation. The
  * method is called through a proxy, so a call from the same object takes no lock. The
