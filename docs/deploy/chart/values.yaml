@@ -1,4 +1,4 @@
-# See docs/operate/kubernetes.md
+# See docs/operate/deployment.md
 
 # Required. The image that you have built from the Dockerfile of the distribution, with its tag.
 image: ""

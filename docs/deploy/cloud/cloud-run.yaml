@@ -1,4 +1,4 @@
-# An application with kv-spring-boot-starter-client. See docs/deploy/README.md
+# An application with kv-spring-boot-starter-client. See docs/operate/deployment.md
 # Replace the image, the network and the endpoint. Then: gcloud run services replace cloud-run.yaml
 apiVersion: serving.knative.dev/v1
 kind: Service

@@ -1,5 +1,5 @@
 # A Deployment of an application with kv-spring-boot-starter-client, beside the chart's release "store".
-# Replace the image. docs/deploy/README.md creates the cluster, the user and the secrets.
+# Replace the image. docs/operate/deployment.md creates the cluster, the user and the secrets.
 apiVersion: v1
 kind: Service
 metadata:

@@ -61,7 +61,7 @@ spec:
         - name: KV_SERVER_STORE_QUOTA # about a sixth of the heap; change it together with the memory
           value: 90MB
         # For 100,000 sessions, add kv-spring-boot-starter-rocksdb, and keep the values on the node's disk.
-        # Add the volume "copy" below, and request "ephemeral-storage: 2Gi". See docs/operate/database-size.md.
+        # Add the volume "copy" below, and request "ephemeral-storage: 2Gi". See docs/operate/database.md.
         # - {name: KV_SERVER_STORE_JDBC_COPYDIR, value: /var/cache/kv}
         # - {name: KV_SERVER_STORE_JDBC_KEYQUOTA, value: 130MB} # and raise the quota above to 1GB
         # - {name: KV_SERVER_MEMORY, value: 320MB}

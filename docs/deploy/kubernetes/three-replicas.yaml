@@ -1,4 +1,4 @@
-# Three or more instances of an application with kv-server-raft, each with a volume. See docs/operate/kubernetes.md
+# Three or more instances of an application with kv-server-raft, each with a volume. See docs/operate/deployment.md
 # Replace the image, and create the secret first:
 #   kubectl create secret generic app-kv --from-literal=secret="$(openssl rand -base64 32)"
 apiVersion: v1

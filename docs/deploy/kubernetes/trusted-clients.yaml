@@ -1,5 +1,5 @@
 # A Deployment of an application with kv-server-raft that uses the cluster of three-replicas.yaml,
-# with the rights of a member. Replace the image, and "default" by the namespace. See docs/operate/kubernetes.md
+# with the rights of a member. Replace the image, and "default" by the namespace. See docs/operate/deployment.md
 apiVersion: v1
 kind: Service
 metadata:

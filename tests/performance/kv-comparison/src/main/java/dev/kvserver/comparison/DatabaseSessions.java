@@ -17,7 +17,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Measures the tables about sessions in docs/operate/database-size.md. Each argument is
+ * Measures the tables about sessions in docs/operate/database.md. Each argument is
  * {@code wal}, or a row such as {@code 512m,heap,106MB} or {@code 512m,copy,106MB} with
  * the quota that the heap has to hold, which properties can follow after further commas.
  */

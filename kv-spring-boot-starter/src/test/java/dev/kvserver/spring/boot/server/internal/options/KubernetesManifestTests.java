@@ -126,7 +126,7 @@ class KubernetesManifestTests {
 		Map<String, String> tasks = Map.of("KV_CLUSTER_SIZE", "5", "KV_CLUSTER_FORCENEWCLUSTER", "app-1",
 				"KV_SERVER_STORE_RESTOREFROM", snapshot.toString());
 		Path pages = Path.of("..", "docs", "operate");
-		assertThat(Files.readString(pages.resolve("kubernetes.md")) + Files.readString(pages.resolve("recovery.md")))
+		assertThat(Files.readString(pages.resolve("deployment.md")) + Files.readString(pages.resolve("recovery.md")))
 			.contains(tasks.keySet());
 		KvServerOptions options = options(POD, variables("StatefulSet", tasks));
 		assertThat(requireNonNull(options.cluster().peers()).initialMembers()).hasSize(5);
