@@ -171,6 +171,18 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 			.exceptionally((failure) -> false);
 	}
 
+	/** Waits for all earlier changes, and empties the copies if they do not arrive. */
+	void catchUpOrEmpty() {
+		FeedEpoch current = this.epoch;
+		if (current != null && !this.copies.isEmpty() && !catchUp(current).join()) {
+			synchronized (this) {
+				if (!current.hasEnded()) {
+					end("the watch is behind");
+				}
+			}
+		}
+	}
+
 	/**
 	 * Completes, always normally, with whether the watch of an epoch has delivered the
 	 * change with the given revision in time.

@@ -70,6 +70,11 @@ public final class KvCacheAutoConfiguration {
 		return new InterceptorInstaller();
 	}
 
+	@Bean
+	CacheCatchUp kvCacheCatchUp(ObjectProvider<KvCacheManager> managers) {
+		return new CacheCatchUp(managers);
+	}
+
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 	@ConditionalOnClass(name = "org.springframework.orm.jpa.EntityManagerHolder")

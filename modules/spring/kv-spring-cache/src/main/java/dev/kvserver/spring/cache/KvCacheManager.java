@@ -184,6 +184,10 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		return this.properties.isTransactionAware() ? this.transactions : null;
 	}
 
+	void catchUp() {
+		this.feed.catchUpOrEmpty();
+	}
+
 	@Override
 	public Cache getCache(String name) {
 		Cache cache = this.caches.get(name);

@@ -3,16 +3,19 @@ package dev.kvserver.spring.boot.internal.lock;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.spring.boot.internal.support.LaggingCopies;
 import dev.kvserver.spring.boot.internal.support.MethodAdvisingPostProcessor;
 import dev.kvserver.spring.boot.lock.KvLocked;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -46,6 +49,8 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 
 	private final transient Map<Method, Settings> methods = new ConcurrentHashMap<>();
 
+	private final transient List<LaggingCopies> copies = new CopyOnWriteArrayList<>();
+
 	public KvLockedBeanPostProcessor(ConfigurableListableBeanFactory beans) {
 		// The post-processors of @KvLeaderOnly, @Retryable and @Async run later, so their
 		// advice runs first.
@@ -61,8 +66,12 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 			Method method = targetMethod(invocation);
 			Settings settings = settings(method);
 			Collection<String> names = settings.name().evaluate(invocation, factory);
-			return LockedCall.enter(invocation, locks.get(), names, settings.maxWait()).proceed();
+			return LockedCall.enter(invocation, locks.get(), names, settings.maxWait(), this::catchUp).proceed();
 		};
+	}
+
+	private void catchUp() {
+		this.copies.forEach(LaggingCopies::catchUp);
 	}
 
 	@Override
@@ -102,10 +111,13 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 
 	@Override
 	public Object postProcessBeforeInitialization(Object bean, String beanName) {
+		if (bean instanceof LaggingCopies lagging) {
+			this.copies.add(lagging);
+		}
 		if (LockedCall.TRANSACTIONS) {
 			Transactions.observe(bean);
 			if (bean instanceof KvLocks locks) {
-				new TransactionScope(locks, TransactionScope.MAX_WAIT).applyTo(locks);
+				new TransactionScope(locks, TransactionScope.MAX_WAIT, this::catchUp).applyTo(locks);
 			}
 		}
 		return bean;

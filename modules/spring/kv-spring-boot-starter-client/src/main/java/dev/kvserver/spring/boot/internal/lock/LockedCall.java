@@ -13,6 +13,7 @@ import dev.kvserver.client.concurrency.KvClaim;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.lease.ExpiringLock;
 import dev.kvserver.client.internal.lease.OwnedKey;
+import dev.kvserver.spring.boot.internal.support.LaggingCopies;
 import dev.kvserver.spring.boot.lock.KvLockLostException;
 import dev.kvserver.spring.boot.lock.KvLockTimeoutException;
 import org.aopalliance.intercept.MethodInvocation;
@@ -57,10 +58,11 @@ final class LockedCall {
 	 * Waits for the locks in their order, or enters those again that the thread holds.
 	 * After a failure, the call has none of them.
 	 */
-	static LockedCall enter(MethodInvocation invocation, KvLocks locks, Collection<String> names, Duration maxWait) {
+	static LockedCall enter(MethodInvocation invocation, KvLocks locks, Collection<String> names, Duration maxWait,
+			LaggingCopies copies) {
 		LockedCall call = new LockedCall(invocation);
 		try {
-			call.enterAll(locks, names, maxWait);
+			call.enterAll(locks, names, maxWait, copies);
 			return call;
 		}
 		catch (RuntimeException | Error ex) {
@@ -69,7 +71,7 @@ final class LockedCall {
 		}
 	}
 
-	private void enterAll(KvLocks locks, Collection<String> names, Duration maxWait) {
+	private void enterAll(KvLocks locks, Collection<String> names, Duration maxWait, LaggingCopies copies) {
 		long begin = System.nanoTime();
 		OwnedKey acquired = null;
 		for (String name : names) {
@@ -88,8 +90,11 @@ final class LockedCall {
 			this.ownerships.add(lock.ownership());
 			acquired = first ? lock.ownership() : acquired;
 		}
-		if (acquired != null && TRANSACTIONS) {
-			afterWait(acquired);
+		if (acquired != null) {
+			copies.catchUp();
+			if (TRANSACTIONS) {
+				afterWait(acquired);
+			}
 		}
 	}
 

@@ -6,6 +6,7 @@ import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.lease.ExpiringLock;
 import dev.kvserver.client.internal.lease.LockScope;
 import dev.kvserver.client.internal.lease.OwnedKey;
+import dev.kvserver.spring.boot.internal.support.LaggingCopies;
 
 /** Applies the rules of {@code @KvLocked} to the methods of a {@link KvLocks} bean. */
 final class TransactionScope implements LockScope {
@@ -17,9 +18,12 @@ final class TransactionScope implements LockScope {
 
 	private final Duration maxWait;
 
-	TransactionScope(KvLocks locks, Duration maxWait) {
+	private final LaggingCopies copies;
+
+	TransactionScope(KvLocks locks, Duration maxWait, LaggingCopies copies) {
 		this.locks = locks;
 		this.maxWait = maxWait;
+		this.copies = copies;
 	}
 
 	@Override
@@ -44,6 +48,7 @@ final class TransactionScope implements LockScope {
 
 	@Override
 	public void afterWait(OwnedKey lock) {
+		this.copies.catchUp();
 		CurrentRows.afterWait(lock);
 	}
 

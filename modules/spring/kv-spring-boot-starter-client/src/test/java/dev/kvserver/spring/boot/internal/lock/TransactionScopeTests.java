@@ -121,7 +121,8 @@ class TransactionScopeTests {
 	@Test
 	void waitIsLimited() {
 		inTransaction((locks) -> {
-			new TransactionScope(locks, Duration.ofMillis(10)).applyTo(locks);
+			new TransactionScope(locks, Duration.ofMillis(10), () -> {
+			}).applyTo(locks);
 			KvOwnership taken = locks.acquireAsync("a").join();
 			for (ThrowingCallable call : List.<ThrowingCallable>of(() -> locks.acquire("a"), locks.lock("a")::lock,
 					locks.lock("a")::lockInterruptibly, locks.readWriteLock("a")::acquireWrite)) {
