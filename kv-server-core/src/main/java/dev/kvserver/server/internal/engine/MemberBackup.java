@@ -111,6 +111,11 @@ final class MemberBackup implements BackupSource {
 	}
 
 	@Override
+	public boolean postponeRelease(StorePosition uploaded) {
+		return this.journal.postponeRelease(uploaded);
+	}
+
+	@Override
 	public State pin() {
 		return PinnedState.of(this.engine.data().storage(), this.journal,
 				this.engine.snapshotMember(this.options, this.options.advertisedUrls()));

@@ -44,6 +44,9 @@ public final class BackupJournal implements CommitListener {
 
 	private static final int DELETIONS_PER_COMMIT = 1_000;
 
+	/** Changes can wait for their release while they take one of this many shares. */
+	private static final int SHARES = 4;
+
 	private final Storage storage;
 
 	private final MvccStore store;
@@ -59,6 +62,12 @@ public final class BackupJournal implements CommitListener {
 	private volatile StorePosition floor;
 
 	private volatile StorePosition released;
+
+	/** Changes up to this revision need no copies, even if they are not released. */
+	private volatile long uploadedRevision;
+
+	/** Whether the entries take more than their share of {@link #maxBytes}. */
+	private volatile boolean crowded;
 
 	/** The index of the last entry that was published. */
 	private volatile long lastIndex;
@@ -212,6 +221,17 @@ public final class BackupJournal implements CommitListener {
 		this.timedPositions.release(archived);
 	}
 
+	/**
+	 * See {@link BackupSource#postponeRelease}. An early compaction keeps about half of
+	 * the history, so it does not reach the newest share.
+	 */
+	public boolean postponeRelease(StorePosition uploaded) {
+		this.uploadedRevision = uploaded.revision();
+		StoreView now = this.view;
+		return !this.crowded
+				&& now.revision() - this.released.revision() <= (now.revision() - now.compactRevision()) / SHARES;
+	}
+
 	@Override
 	public WriteBatch observe(WriteBatch batch) {
 		return new CopyingBatch(batch);
@@ -259,7 +279,8 @@ public final class BackupJournal implements CommitListener {
 	@Override
 	public void committed(StoreView view) {
 		CompactedChanges copies = this.compacted;
-		long archived = Math.max(this.floor.revision(), this.released.revision());
+		long archived = Math.max(this.floor.revision(), Math.max(this.released.revision(), this.uploadedRevision));
+		this.crowded = this.bytes > this.maxBytes / SHARES;
 		if (view.compactRevision() > copies.last()) {
 			this.compacted = copies.compacting(this.storage, view.compactRevision(), archived, this.maxCopiesBytes);
 		}

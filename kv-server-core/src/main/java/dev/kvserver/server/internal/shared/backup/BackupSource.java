@@ -84,6 +84,15 @@ public interface BackupSource {
 	void release(StorePosition archived);
 
 	/**
+	 * Notes that changes are uploaded, although the manifest does not cover them yet.
+	 * @return whether their {@linkplain #release release} can wait. It cannot if a member
+	 * would soon lose changes that it needs to continue from the manifest
+	 */
+	default boolean postponeRelease(StorePosition uploaded) {
+		return false;
+	}
+
+	/**
 	 * Pins the current state. Blocks on the disk.
 	 * @return the state, which should be closed promptly, since the space of deleted data
 	 * is not freed while it is open

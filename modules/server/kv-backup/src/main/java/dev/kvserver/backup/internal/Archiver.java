@@ -74,6 +74,9 @@ final class Archiver {
 
 	private volatile @Nullable Manifest current;
 
+	/** The last manifest that was left for a later round to write. */
+	private volatile @Nullable Manifest unwritten;
+
 	private volatile String conflict = "";
 
 	Archiver(Repository repository, BackupSource source, Duration responseTime) {
@@ -85,6 +88,12 @@ final class Archiver {
 	/** Returns the timeline of this member, {@code null} until it is known. */
 	@Nullable Manifest current() {
 		return this.current;
+	}
+
+	/** Whether the stored manifest lacks segments that this member has uploaded. */
+	boolean isManifestDue() {
+		Manifest manifest = this.current;
+		return manifest != null && manifest.equals(this.unwritten);
 	}
 
 	/** Describes another history at the location; empty if there is none. */
@@ -111,7 +120,7 @@ final class Archiver {
 			adopt(own);
 		}
 		if (uploading && own != null) {
-			upload();
+			upload(false);
 			Manifest last = requireNonNull(this.current);
 			Manifest.Writer written = last.writer();
 			if (!last.equals(this.known.get(last.name()))
@@ -121,7 +130,7 @@ final class Archiver {
 		}
 		else if (uploading && mayBegin()) {
 			begin("the last timeline cannot be continued with this data");
-			upload();
+			upload(false);
 		}
 		String found = findConflict(uploading);
 		if (!found.isEmpty()
@@ -129,6 +138,22 @@ final class Archiver {
 			logger.error(found);
 		}
 		this.conflict = found;
+	}
+
+	/**
+	 * Archives a large backlog between two rounds. A restore finds segments without the
+	 * manifest, and a bucket may keep each version of it. So the manifest is left to the
+	 * next round, as long as the members can continue from the stored one.
+	 * @param uploading whether this member leads
+	 */
+	synchronized void runEarly(boolean uploading) throws IOException {
+		Manifest own = uploading ? findOwn() : null;
+		if (own == null) {
+			run(uploading);
+			return;
+		}
+		adopt(own);
+		upload(true);
 	}
 
 	/** Only reads the location, for a member that does not serve. */
@@ -172,7 +197,10 @@ final class Archiver {
 		// Only a leader may compete with a later timeline.
 		if (own != null && own.name().equals(this.known.lastKey())) {
 			adopt(own);
-			upload();
+			upload(false);
+			if (isManifestDue()) {
+				write(requireNonNull(this.current));
+			}
 			return this.current;
 		}
 		for (Manifest other : this.known.descendingMap().values()) {
@@ -397,7 +425,7 @@ final class Archiver {
 				time, BackupFormat.of(this.source));
 	}
 
-	private void upload() throws IOException {
+	private void upload(boolean early) throws IOException {
 		long goal = this.source.position().index();
 		Manifest manifest = requireNonNull(this.current);
 		while (manifest.head().position().index() < goal && this.source.backlog(manifest.head().position()) != null) {
@@ -409,8 +437,15 @@ final class Archiver {
 				}
 				historyFor(manifest);
 				this.repository.upload(segment);
-				write(manifest.with(new Manifest.Head(segment.object().end(), segment.object().end().time(),
-						manifest.head().bytesUntilSnapshot() - segment.sizeBytes())));
+				Manifest next = manifest.with(new Manifest.Head(segment.object().end(), segment.object().end().time(),
+						manifest.head().bytesUntilSnapshot() - segment.sizeBytes()));
+				if (early && this.source.postponeRelease(next.head().position())) {
+					this.unwritten = next;
+					adopt(next);
+				}
+				else {
+					write(next);
+				}
 			}
 			manifest = requireNonNull(this.current);
 		}
@@ -483,7 +518,9 @@ final class Archiver {
 
 	private void adopt(Manifest manifest) {
 		this.current = manifest;
-		this.source.release(manifest.head().position());
+		if (!isManifestDue()) {
+			this.source.release(manifest.head().position());
+		}
 	}
 
 }

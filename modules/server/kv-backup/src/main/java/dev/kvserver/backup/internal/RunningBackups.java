@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.google.common.collect.Comparators;
-import com.google.common.primitives.Longs;
 import dev.kvserver.backup.BackupException;
 import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.server.internal.shared.backup.BackupDriver;
@@ -32,9 +31,6 @@ final class RunningBackups implements BackupDriver.Running {
 
 	/** A backlog of this size is archived at once, before compaction can remove it. */
 	private static final long URGENT_BYTES = 8 << 20;
-
-	/** How many times longer than the last round an upload may take. */
-	private static final int ROUNDS_RESERVED = 4;
 
 	private static final Duration MAX_TICK = Duration.ofMillis(250);
 
@@ -65,8 +61,6 @@ final class RunningBackups implements BackupDriver.Running {
 	private volatile long roundTerm = -1;
 
 	private long roundNanos = System.nanoTime();
-
-	private long roundTookNanos;
 
 	private long probeNanos = System.nanoTime();
 
@@ -101,7 +95,7 @@ final class RunningBackups implements BackupDriver.Running {
 
 	private void archive(boolean last, boolean retry) throws IOException {
 		if (this.source.history() == null) {
-			if (!last && (retry || isDue(null))) {
+			if (!last && (retry || isDue(false))) {
 				this.roundNanos = System.nanoTime();
 				open().archiver().poll();
 			}
@@ -113,11 +107,14 @@ final class RunningBackups implements BackupDriver.Running {
 			finish(open);
 			return;
 		}
-		if (retry || term != this.roundTerm || isDue(backlog(open.archiver().current()))) {
+		BackupSource.Backlog backlog = backlog(open.archiver().current());
+		if (retry || term != this.roundTerm || isDue(backlog != null)) {
 			this.roundNanos = System.nanoTime();
 			open.archiver().run(term != 0);
-			this.roundTookNanos = System.nanoTime() - this.roundNanos;
 			this.roundTerm = term;
+		}
+		else if (backlog != null && backlog.bytes() >= URGENT_BYTES) {
+			open.archiver().runEarly(term != 0);
 		}
 		if (term != 0 && System.nanoTime() - this.probeNanos >= probeInterval().toNanos()) {
 			this.probeNanos = System.nanoTime();
@@ -126,7 +123,8 @@ final class RunningBackups implements BackupDriver.Running {
 	}
 
 	private void finish(Parts open) throws IOException {
-		Manifest covering = isArchived() ? open.archiver().current() : open.archiver().finish();
+		Manifest covering = (isArchived() && !open.archiver().isManifestDue()) ? open.archiver().current()
+				: open.archiver().finish();
 		Manifest own = open.archiver().current();
 		if (covering != null && covering.newestSnapshot() == null && own != null) {
 			open.maintenance().uploadSnapshot(own.name());
@@ -164,22 +162,9 @@ final class RunningBackups implements BackupDriver.Running {
 		return open;
 	}
 
-	private boolean isDue(BackupSource.@Nullable Backlog backlog) {
-		long passedNanos = System.nanoTime() - this.roundNanos;
-		long intervalNanos = this.options.interval().toNanos();
-		return (backlog != null)
-				? passedNanos >= uploadDelayNanos(intervalNanos, this.roundTookNanos) || backlog.bytes() >= URGENT_BYTES
-				: passedNanos >= intervalNanos;
-	}
-
-	/**
-	 * Returns how long changes wait for their upload. Each upload adds an object and a
-	 * version of the manifest, so it begins as late as it can: a fifth of the interval is
-	 * left for it, and up to half if the last round was slow.
-	 */
-	static long uploadDelayNanos(long intervalNanos, long roundTookNanos) {
-		return intervalNanos
-				- Longs.constrainToRange(ROUNDS_RESERVED * roundTookNanos, intervalNanos / 5, intervalNanos / 2);
+	/** With a backlog, starts after half the interval, to leave time for the upload. */
+	private boolean isDue(boolean backlog) {
+		return System.nanoTime() - this.roundNanos >= this.options.interval().toNanos() / (backlog ? 2 : 1);
 	}
 
 	private BackupSource.@Nullable Backlog backlog(@Nullable Manifest manifest) {

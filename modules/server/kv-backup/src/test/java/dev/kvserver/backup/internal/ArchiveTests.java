@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -235,12 +234,6 @@ class ArchiveTests extends BackupFixture {
 		if (ThreadLocalRandom.current().nextInt(40) == 0) {
 			throw FaultyLocation.outage();
 		}
-	}
-
-	@ParameterizedTest
-	@CsvSource({ "50, 8000", "1000, 6000", "30000, 5000" })
-	void anUploadWaitsAsLongAsTheIntervalAndTheLocationAllow(long lastRound, long delay) {
-		assertThat(RunningBackups.uploadDelayNanos(10_000, lastRound)).isEqualTo(delay);
 	}
 
 	@Test

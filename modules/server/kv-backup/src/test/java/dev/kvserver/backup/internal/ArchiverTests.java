@@ -96,6 +96,34 @@ class ArchiverTests {
 	}
 
 	@Test
+	void aNewLeaderContinuesFromAManifestThatLacksEarlyUploads() throws IOException {
+		Node leader = new Node(OLD).round();
+		this.written.clear();
+		leader.reach(OLD.then(0xb, 15, 0)).archiver.runEarly(true);
+		leader.reach(LATER).archiver.runEarly(true);
+		assertThat(this.written).hasSize(2).allMatch((name) -> name.contains(BackupObject.SEGMENTS));
+		assertThat(leader.follow().round().released).isEqualTo(10);
+		Node next = new Node(LATER.then(0xc, 25, 0)).round();
+		assertThat(next.own().name()).isEqualTo(leader.own().name());
+		assertThat(new Segments(this.repository, next.own().name()).after(10, Long.MAX_VALUE))
+			.map((each) -> each.segment().index())
+			.containsExactly(25L);
+		assertThat(leader.reach(next.history).round().released).isEqualTo(25);
+	}
+
+	@Test
+	void theNextRoundOrTheStopWritesTheManifestOfEarlyUploads() throws IOException {
+		Node leader = new Node(OLD).round();
+		leader.reach(OLD.then(0xb, 15, 0)).archiver.runEarly(true);
+		assertThat(new Node(LATER).follow().round().released).isEqualTo(10);
+		assertThat(leader.round().released).isEqualTo(15);
+		leader.reach(LATER).archiver.runEarly(true);
+		leader.archiver.finish();
+		assertThat(this.repository.read(leader.own().name())).isEqualTo(leader.own());
+		assertThat(leader.released).isEqualTo(20);
+	}
+
+	@Test
 	void aServerThatLacksTheWritesOfTheOwnerArchivesNothingAndSaysSoOnce() throws IOException {
 		Node owner = new Node(LATER).round();
 		this.written.clear();
@@ -524,6 +552,11 @@ class ArchiverTests {
 		@Override
 		public void release(StorePosition archived) {
 			this.released = Math.max(this.released, archived.index());
+		}
+
+		@Override
+		public boolean postponeRelease(StorePosition uploaded) {
+			return true;
 		}
 
 		@Override

@@ -322,7 +322,7 @@ public class KvClientProperties implements KvPropertyGroup {
 
 		/** All endpoints in turn. */
 		ROUND_ROBIN,
-		/** The first endpoint that can be reached. */
+		/** The first endpoint that can be reached, even if that is a learner. */
 		PICK_FIRST;
 
 		/** The name of the policy in gRPC. */
