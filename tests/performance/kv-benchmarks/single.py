@@ -34,6 +34,7 @@ class Server:
         certificate, key = f'{self.directory}/server.crt', f'{self.directory}/server.key'
         output(['openssl', 'req', '-x509', '-newkey', *KEY_TYPES[kind][0], '-nodes', '-subj', '/O=benchmark',
                 '-addext', 'subjectAltName=IP:127.0.0.1', '-out', certificate, '-keyout', key])
+        output(['openssl', 'pkey', '-in', key, '-pubout', '-out', f'{key}.pub'])
         return certificate, key
 
     def prepare(self):
@@ -73,7 +74,8 @@ def with_flags(program):
         peer = f'http://127.0.0.1:{free_port()}'
         tls = [f'--cert-file={server.certificate}', f'--key-file={server.key}',
                f'--listen-client-http-urls=https://{server.http_address}',
-               f'--auth-token=jwt,priv-key={server.key},sign-method={KEY_TYPES[server.secure or "ec"][1]}']
+               f'--auth-token=jwt,priv-key={server.key},pub-key={server.key}.pub,'
+               f'sign-method={KEY_TYPES[server.secure or "ec"][1]}']
         return [program, f'--data-dir={server.directory}/data', '--log-level=error', '--quota-backend-bytes=8589934592',
                 f'--listen-client-urls={server.url}', f'--advertise-client-urls={server.url}',
                 f'--listen-peer-urls={peer}', f'--initial-advertise-peer-urls={peer}',
