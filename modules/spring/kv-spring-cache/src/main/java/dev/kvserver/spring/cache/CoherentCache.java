@@ -233,11 +233,18 @@ final class CoherentCache implements Cache {
 		if (this.parts.changingTransactions().get() > 0 && isChangedInTransaction(key)) {
 			return null;
 		}
-		ValueWrapper entry = this.copy.find(key);
+		NearCache.Entry entry = this.copy.find(key);
 		if (entry != null) {
 			this.hits.increment();
+			noteRead(this.copies ? null : transaction(), entry.id(), entry);
 		}
 		return handOut(entry);
+	}
+
+	private static void noteRead(@Nullable TransactionCache transaction, EntryId id, @Nullable ValueWrapper kept) {
+		if (transaction != null && kept != null) {
+			transaction.read(id, kept.get());
+		}
 	}
 
 	private boolean isChangedInTransaction(Object key) {
@@ -272,12 +279,16 @@ final class CoherentCache implements Cache {
 		boolean changed = transaction != null && transaction.bypasses(key);
 		ValueWrapper pending = changed ? null : this.parts.writer().pendingValue(id);
 		if (pending != null) {
+			noteRead(transaction, id, pending);
 			return CompletableFuture.completedFuture(LookupResult.local(bypass(key, id), pending));
 		}
 		return this.parts.loads().begin(key, id).thenCompose((miss) -> {
 			ValueWrapper own = (transaction != null) ? transaction.find(miss) : null;
 			return (own != null || changed) ? CompletableFuture.completedFuture(LookupResult.local(miss, own))
-					: this.parts.loads().find(miss);
+					: this.parts.loads().find(miss).thenApply((found) -> {
+						noteRead(transaction, id, found.value());
+						return found;
+					});
 		});
 	}
 

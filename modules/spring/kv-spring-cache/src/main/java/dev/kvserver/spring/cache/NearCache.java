@@ -224,6 +224,11 @@ final class NearCache {
 		this.blocked.computeIfPresent(id, (same, count) -> (count > 1) ? count - 1 : null);
 	}
 
+	/** Removes one entry or all entries, although their keys have not changed. */
+	synchronized void drop(EntryId id) {
+		remove(id, (entry) -> true);
+	}
+
 	/** Called when an epoch has ended. */
 	synchronized void empty() {
 		removeIf((entry) -> true);
@@ -335,6 +340,10 @@ final class NearCache {
 		@Override
 		public @Nullable Object get() {
 			return this.value;
+		}
+
+		EntryId id() {
+			return this.id;
 		}
 
 		private boolean isExpired(long nowNanos) {

@@ -2,9 +2,11 @@ package dev.kvserver.spring.cache;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.support.SimpleValueWrapper;
+import org.springframework.util.ClassUtils;
 
 /**
  * What one database transaction has done with one cache. Thread-safe, since an
@@ -26,6 +29,9 @@ import org.springframework.cache.support.SimpleValueWrapper;
  * or another transaction may have committed later but reached the cache first. A value is
  * therefore only published if nobody else has changed its key since the transaction
  * began.
+ * <p>
+ * A cache without copies hands out its own objects, which the transaction may change in
+ * place. A rollback therefore drops the entries that it has read, in this instance only.
  */
 final class TransactionCache {
 
@@ -45,6 +51,9 @@ final class TransactionCache {
 
 	/** The entries that were set atomically, and must not outlast a rollback. */
 	private final Map<EntryId, Change> tentative = new HashMap<>();
+
+	/** The common entries whose objects this transaction may have changed in place. */
+	private final Set<EntryId> read = new HashSet<>();
 
 	private boolean ended;
 
@@ -88,6 +97,22 @@ final class TransactionCache {
 		boolean current = lookup.epoch() != null && lookup.nanos() - miss.nanos() < copy.timeToLiveNanos()
 				&& copy.countChanges(miss.id(), new FeedPosition(miss.epoch(), miss.revision()), Long.MAX_VALUE) == 0;
 		return current ? new SimpleValueWrapper(value.kept()) : null;
+	}
+
+	/** Notes that the object of a common entry was handed to this transaction. */
+	void read(EntryId id, @Nullable Object kept) {
+		if (this.readOnly || kept == null || kept instanceof EncodedValue || kept instanceof String
+				|| ClassUtils.isPrimitiveWrapper(kept.getClass())) {
+			return;
+		}
+		synchronized (this) {
+			this.read.add((this.read.size() < this.parts.copy().maxEntries()) ? id : EntryId.ALL);
+		}
+	}
+
+	private void dropWhatWasRead() {
+		this.read.forEach(this.parts.copy()::drop);
+		this.read.clear();
 	}
 
 	/**
@@ -159,6 +184,7 @@ final class TransactionCache {
 	/** Drops all values, since some may reflect rows that were rolled back. */
 	synchronized void rolledBackToSavepoint() {
 		this.values.clear();
+		dropWhatWasRead();
 		this.tentative.forEach((id, change) -> {
 			var unused = evicted(id, this.parts.writer().evict(id, false, false), change.report());
 		});
@@ -185,6 +211,7 @@ final class TransactionCache {
 			}
 			if (!committed) {
 				this.tentative.forEach(this.changes::putIfAbsent);
+				dropWhatWasRead();
 			}
 		}
 		Steps steps = new Steps(failures);

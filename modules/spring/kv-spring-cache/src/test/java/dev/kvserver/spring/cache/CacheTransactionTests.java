@@ -17,6 +17,7 @@ import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.cache.annotation.CacheConfig;
@@ -164,6 +165,50 @@ class CacheTransactionTests {
 		});
 		assertEverywhere(1, "old");
 		assertEverywhere(2, "old");
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { TransactionDefinition.PROPAGATION_REQUIRES_NEW, TransactionDefinition.PROPAGATION_NESTED })
+	void rollbackDropsAnObjectThatWasChangedInPlace(int propagation) {
+		Books books = this.one.books();
+		books.editable(1);
+		books.editable(2);
+		books.editable(3);
+		books.title(4);
+		this.one.write((outer) -> {
+			books.editable(3);
+			this.one.instance().timer().skip(Instances.STALENESS);
+		});
+		this.one.write((outer) -> this.one.run(propagation, (status) -> {
+			// The first lookup has to confirm the feed, and the second is a plain hit.
+			books.editable(1).append(" and new");
+			books.editable(2).append(" and new");
+			books.title(4);
+			status.setRollbackOnly();
+		}));
+		assertThat(books.editable(1)).hasToString("old");
+		assertThat(books.editable(2)).hasToString("old");
+		int before = this.loads.get();
+		books.editable(3);
+		books.title(4);
+		assertThat(this.loads).hasValue(before);
+	}
+
+	@Test
+	void rollbackDropsMoreObjectsThanItRemembers() {
+		this.instances.properties().setMaxEntries(2);
+		Application small = start();
+		small.write((status) -> {
+			for (long id : List.of(1L, 2L, 3L, 4L)) {
+				elsewhere(() -> {
+					small.instance().cache().clear();
+					small.books().editable(id);
+				});
+				small.books().editable(id).append(" and new");
+			}
+			status.setRollbackOnly();
+		});
+		assertThat(small.books().editable(4)).hasToString("old");
 	}
 
 	@Test
@@ -388,6 +433,11 @@ class CacheTransactionTests {
 		@Cacheable(sync = true)
 		public CompletableFuture<String> titleLaterOnce(long id) {
 			return titleLater(id);
+		}
+
+		@Cacheable
+		public StringBuilder editable(long id) {
+			return new StringBuilder(title(id));
 		}
 
 		@Cacheable(key = "#id")
