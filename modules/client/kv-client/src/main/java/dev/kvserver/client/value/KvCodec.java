@@ -26,7 +26,8 @@ public interface KvCodec<T> {
 	 * @param bytes the stored bytes, possibly empty
 	 * @return the value
 	 * @throws RuntimeException if the bytes are invalid; callers receive a
-	 * {@link KvDecodeException} with that cause
+	 * {@link KvDecodeException} with that cause, unless its text could forge a line in a
+	 * log
 	 */
 	T decode(ByteString bytes);
 

@@ -1,5 +1,9 @@
 package dev.kvserver.client.value;
 
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.data.KvEntry;
@@ -13,6 +17,9 @@ public final class KvDecodeException extends KvException {
 
 	private static final long serialVersionUID = 1L;
 
+	/** Ends a cycle of causes. */
+	private static final int MAX_CAUSES = 100;
+
 	private final String key;
 
 	private final long revision;
@@ -20,15 +27,33 @@ public final class KvDecodeException extends KvException {
 	/**
 	 * Creates the exception.
 	 * @param entry the entry whose value cannot be read
-	 * @param cause the failure of the codec
+	 * @param cause the failure of the codec; only its message is kept if it has text that
+	 * must be escaped in a log, such as a stored line break
 	 */
 	public KvDecodeException(KvEntry entry, RuntimeException cause) {
-		super(Status.Code.FAILED_PRECONDITION,
-				"The value of %s at revision %d cannot be decoded: %s".formatted(Text.quote(entry.key()),
-						entry.modRevision(), (cause.getMessage() != null) ? cause.getMessage() : cause),
-				cause);
+		super(Status.Code.FAILED_PRECONDITION, "The value of %s at revision %d cannot be decoded: %s"
+			.formatted(Text.quote(entry.key()), entry.modRevision(), escape(messageOf(cause))),
+				isPrintable(cause) ? cause : null);
 		this.key = entry.keyText();
 		this.revision = entry.modRevision();
+	}
+
+	/** Jackson puts the location on a line of its own. */
+	private static String messageOf(Throwable failure) {
+		return Objects.toString(failure.getMessage(), failure.toString()).replace("\n at [", " at [");
+	}
+
+	/** Escapes each word alone, so that a long message stays whole. */
+	private static String escape(String message) {
+		return Stream.of(message.split(" ", -1)).map(Text::escape).collect(Collectors.joining(" "));
+	}
+
+	/** A log shows the messages of all causes as they are. */
+	private static boolean isPrintable(Throwable cause) {
+		return Stream.iterate(cause, Objects::nonNull, Throwable::getCause)
+			.limit(MAX_CAUSES)
+			.map(KvDecodeException::messageOf)
+			.allMatch((message) -> escape(message).equals(message));
 	}
 
 	/**

@@ -32,8 +32,10 @@ import dev.kvserver.spring.boot.fixture.InMemoryServer;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import kotlin.collections.CollectionsKt;
+import org.assertj.core.util.Throwables;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
@@ -137,6 +139,23 @@ class KvTemplateAutoConfigurationTests {
 	void emptyListOfKotlinCanBeSerialized() {
 		KvSerialization codec = new KvSerialization(getClass().getClassLoader());
 		assertThat(codec.decode(codec.encode(CollectionsKt.emptyList()))).isSameAs(CollectionsKt.emptyList());
+	}
+
+	@Test
+	void storedLineBreakCannotForgeALineInTheLog() {
+		this.runner.run((context) -> {
+			KvTemplate kv = context.getBean(KvTemplate.class);
+			kv.client().put("n/forged", "\"one\\nERROR forged\"");
+			kv.client().put("n/plain", "\"one\"");
+			assertThatExceptionOfType(KvDecodeException.class)
+				.isThrownBy(() -> kv.values("n/", Long.class).get("forged"))
+				.withMessageContaining("one\\x0aERROR forged")
+				.satisfies((ex) -> assertThat(Throwables.getStackTrace(ex)).doesNotContain("\nERROR"));
+			assertThatExceptionOfType(KvDecodeException.class)
+				.isThrownBy(() -> kv.values("n/", Long.class).get("plain"))
+				.withMessageNotContaining("\n")
+				.withCauseInstanceOf(JacksonException.class);
+		});
 	}
 
 	@Test
