@@ -8,13 +8,16 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
+import dev.kvserver.spring.boot.internal.support.MethodAdvisingPostProcessor;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
@@ -54,7 +57,15 @@ final class SkippedTurns {
 		Class<?> proxy = call.getProxy().getClass();
 		return this.jobs.computeIfAbsent(List.of(method, proxy, role), (any) -> new Job(
 				List.of(ClassUtils.getQualifiedMethodName(method), ClassUtils.getQualifiedMethodName(method, proxy)),
-				role));
+				role, countSchedules(call)));
+	}
+
+	private static int countSchedules(ProxyMethodInvocation call) {
+		return (int) AnnotatedElementUtils
+			.findMergedRepeatableAnnotations(MethodAdvisingPostProcessor.targetMethod(call), Scheduled.class)
+			.stream()
+			.filter((scheduled) -> scheduled.cron().isEmpty())
+			.count();
 	}
 
 	/** The calls of one method. */
@@ -68,12 +79,16 @@ final class SkippedTurns {
 
 		private final LeaderRole role;
 
+		/** The number of tasks that each bean has for the method, without cron tasks. */
+		private final int schedules;
+
 		/** Calls share this lock, and the additional turn runs alone. */
 		private final ReadWriteLock turns = new ReentrantReadWriteLock();
 
-		private Job(List<String> names, LeaderRole role) {
+		private Job(List<String> names, LeaderRole role, int schedules) {
 			this.names = names;
 			this.role = role;
+			this.schedules = Math.max(1, schedules);
 		}
 
 		/**
@@ -124,7 +139,10 @@ final class SkippedTurns {
 			this.turns.writeLock().lock();
 			try {
 				if (this.role.skipped().contains(this)) {
-					tasks.forEach((task) -> task.getRunnable().run());
+					// Spring lists the tasks bean by bean, and each bean gets one turn.
+					for (int index = 0; index < tasks.size(); index += this.schedules) {
+						tasks.get(index).getRunnable().run();
+					}
 				}
 			}
 			finally {

@@ -1,8 +1,10 @@
 package dev.kvserver.spring.boot.internal.leader;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
@@ -87,12 +89,46 @@ class SkippedTurnsTests {
 	}
 
 	@Test
+	void methodWithTwoSchedulesRunsOnceInEachBean() {
+		this.instance.run((old) -> {
+			awaitFourRuns(old);
+			this.instance.withBean("first", TwoSchedules.class).withBean("second", TwoSchedules.class).run((next) -> {
+				awaitCandidates(old);
+				assertThat(runsSoFar(next)).isEmpty();
+				old.getBean(KvLeadership.class).stepDown("shop").get(30, TimeUnit.SECONDS);
+				Collection<TwoSchedules> beans = next.getBeansOfType(TwoSchedules.class).values();
+				await("both beans").until(() -> beans.stream().allMatch((bean) -> bean.runs() > 0));
+				awaitFourRuns(next);
+				assertThat(beans).extracting(TwoSchedules::runs).containsExactly(1, 1);
+			});
+		});
+	}
+
+	@Test
 	void reactiveMethodGetsTheContextOfItsSubscriber() {
 		this.instance.run((context) -> {
 			awaitFourRuns(context);
 			Mono<String> tenant = context.getBean(Jobs.class).tenant();
 			assertThat(tenant.contextWrite((values) -> values.put("tenant", "north")).block()).isEqualTo("north");
 		});
+	}
+
+	static class TwoSchedules {
+
+		private final AtomicInteger runs = new AtomicInteger();
+
+		int runs() {
+			return this.runs.get();
+		}
+
+		@KvLeaderOnly
+		@Scheduled(fixedRateString = "24h")
+		@Scheduled(fixedDelayString = "7h")
+		@Scheduled(cron = "0 0 0 29 2 *")
+		void run() {
+			this.runs.incrementAndGet();
+		}
+
 	}
 
 	@EnableScheduling
