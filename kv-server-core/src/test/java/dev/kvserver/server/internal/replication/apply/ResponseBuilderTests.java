@@ -87,8 +87,9 @@ class ResponseBuilderTests {
 
 	private void assertApplied() {
 		assertThat(this.store.view().revision()).isEqualTo(3);
-		assertThat(this.store.view().getAt("key".getBytes(StandardCharsets.UTF_8), Long.MAX_VALUE)).isNull();
-		assertThat(this.store.view().getAt("keykey".getBytes(StandardCharsets.UTF_8), Long.MAX_VALUE)).isNotNull();
+		assertThat(Fixtures.getAt(this.store.view(), "key".getBytes(StandardCharsets.UTF_8), Long.MAX_VALUE)).isNull();
+		assertThat(Fixtures.getAt(this.store.view(), "keykey".getBytes(StandardCharsets.UTF_8), Long.MAX_VALUE))
+			.isNotNull();
 	}
 
 	@Test

@@ -9,6 +9,7 @@ import java.util.SplittableRandom;
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.internal.replication.apply.EventSink;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.compaction.KvHash;
@@ -167,10 +168,10 @@ final class ModelChecks implements EventSink {
 		StoreView view = this.store.view();
 		byte[] key = name.toByteArray();
 		KeyValue now = this.reference.now().get(name);
-		assertThat(view.getAt(key, view.revision())).isEqualTo(now);
+		assertThat(Fixtures.getAt(view, key, view.revision())).isEqualTo(now);
 		assertThat(view.count(KeyRange.single(key))).isEqualTo((now != null) ? 1 : 0);
 		assertThat(view.count(KeyRange.between(key, null))).isEqualTo(this.reference.now().tailMap(name).size());
-		assertThat(view.getAt(key, Math.min(atRevision, view.revision()))).as("%s at %s", name, atRevision)
+		assertThat(Fixtures.getAt(view, key, Math.min(atRevision, view.revision()))).as("%s at %s", name, atRevision)
 			.isEqualTo((atRevision < view.compactRevision()) ? null : this.reference.at(atRevision).get(name));
 	}
 

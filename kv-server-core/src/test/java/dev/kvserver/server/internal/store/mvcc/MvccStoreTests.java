@@ -75,7 +75,7 @@ class MvccStoreTests {
 		commit();
 		assertThat(copy.getValue().toStringUtf8()).isEqualTo("e".repeat(1 << 20));
 		assertThat(copy.getVersion()).isEqualTo(2);
-		assertThat(this.store.view().getAt(bytes("e"), Long.MAX_VALUE)).isEqualTo(copy);
+		assertThat(Fixtures.getAt(this.store.view(), bytes("e"), Long.MAX_VALUE)).isEqualTo(copy);
 		assertThat(this.store.takeEvents()).isEmpty();
 	}
 
@@ -98,10 +98,10 @@ class MvccStoreTests {
 		this.store.compact(3, null);
 		assertThat(this.store.compactSome()).isEmpty();
 		assertThat(this.store.batch().count()).isOne();
-		assertThat(before.getAt(bytes("k"), 2)).isNotNull();
+		assertThat(Fixtures.getAt(before, bytes("k"), 2)).isNotNull();
 		commit();
 		finishCompaction();
-		assertThat(before.getAt(bytes("k"), 2)).isNull();
+		assertThat(Fixtures.getAt(before, bytes("k"), 2)).isNull();
 	}
 
 	@Test
@@ -110,8 +110,8 @@ class MvccStoreTests {
 		put("k", "2");
 		this.store.compact(3, null);
 		commit();
-		assertThat(this.store.view().getAt(bytes("k"), 2)).isNull();
-		assertThat(this.store.view().getAt(bytes("k"), 3)).isNotNull();
+		assertThat(Fixtures.getAt(this.store.view(), bytes("k"), 2)).isNull();
+		assertThat(Fixtures.getAt(this.store.view(), bytes("k"), 3)).isNotNull();
 	}
 
 	@Test
@@ -161,7 +161,7 @@ class MvccStoreTests {
 		this.store.compact(3, null);
 		commit();
 		finishCompaction();
-		assertThat(before.getAt(bytes("k"), before.revision())).isNotNull();
+		assertThat(Fixtures.getAt(before, bytes("k"), before.revision())).isNotNull();
 		assertThat(this.store.cache().bytes()).isZero();
 	}
 
@@ -397,7 +397,7 @@ class MvccStoreTests {
 	}
 
 	private @Nullable String value(String key) {
-		KeyValue kv = this.store.view().getAt(bytes(key), Long.MAX_VALUE);
+		KeyValue kv = Fixtures.getAt(this.store.view(), bytes(key), Long.MAX_VALUE);
 		return (kv != null) ? kv.getValue().toStringUtf8() : null;
 	}
 

@@ -3,11 +3,9 @@ package dev.kvserver.server.internal.store.mvcc.view;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
 import dev.kvserver.server.internal.store.mvcc.index.Revision;
-import dev.kvserver.server.internal.store.mvcc.index.StaleViewException;
 import dev.kvserver.server.internal.store.mvcc.index.TreeIndex;
 import dev.kvserver.server.internal.store.mvcc.index.ValueReader;
 import dev.kvserver.server.internal.store.storage.Bucket;
@@ -113,35 +111,13 @@ public final class StoreView {
 	 * Reads one key as it was at an earlier revision.
 	 * @param key the key
 	 * @param atRevision the revision, at most this view's
-	 * @return the key-value pair, or {@code null} if the key did not exist then or that
-	 * revision has been compacted
+	 * @return the encoded key-value pair, which must not be changed, or {@code null} if
+	 * the key did not exist then or that revision has been compacted
 	 */
-	public @Nullable KeyValue getAt(byte[] key, long atRevision) {
-		KeyIndex found = this.index.get(key);
-		if (found == null || atRevision < this.compactRevision) {
-			return null;
-		}
-		try {
-			return keyValueAt(found, atRevision);
-		}
-		catch (StaleViewException ex) {
-			return null;
-		}
-	}
-
-	/** Like {@link #getAt}, but returns the encoded pair, which must not be changed. */
 	public byte @Nullable [] storedAt(byte[] key, long atRevision) {
 		KeyIndex found = this.index.get(key);
 		Revision at = (found != null && atRevision >= this.compactRevision) ? found.at(atRevision) : null;
 		return (at != null) ? this.values.storage().get(Bucket.KEY, Revision.encode(at.main(), at.sub(), false)) : null;
-	}
-
-	@Nullable KeyValue keyValueAt(KeyIndex key, long atRevision) {
-		if (key.modRevision() <= atRevision) {
-			return key.isLive() ? this.values.keyValue(key) : null;
-		}
-		Revision at = key.at(atRevision);
-		return (at != null) ? this.values.keyValue(at) : null;
 	}
 
 	/**

@@ -20,6 +20,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
@@ -125,7 +126,7 @@ final class SimulatedClients {
 
 	/** The row was durable when it was acknowledged, so only a restore can remove it. */
 	private boolean isKept(Write write, SimulatedEngine engine) {
-		KeyValue stored = engine.view().getAt(write.key().toByteArray(), engine.view().revision());
+		KeyValue stored = Fixtures.getAt(engine.view(), write.key().toByteArray(), engine.view().revision());
 		return !this.database.isDurable(write.row())
 				|| (stored != null && stored.getVersion() == 1 && stored.getModRevision() == write.revision());
 	}
