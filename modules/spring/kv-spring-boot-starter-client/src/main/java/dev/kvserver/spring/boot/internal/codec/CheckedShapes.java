@@ -109,7 +109,7 @@ final class CheckedShapes {
 		if (value == null) {
 			return true;
 		}
-		Shape shape = place.find(value.getClass(), variant(value));
+		Shape shape = place.find(value);
 		if (shape == null && adds && this.size.get() < MAX_SHAPES) {
 			this.size.incrementAndGet();
 			shape = place.add(describe(value));
@@ -150,10 +150,11 @@ final class CheckedShapes {
 
 	private boolean visitFields(Shape shape, Object owner, int depth, boolean adds) {
 		for (int index = 0; index < shape.places().length; index++) {
-			StoredField field = shape.fields().get(index);
+			StoredField field = shape.fields()[index];
 			Object value = field.of(owner);
-			if ((value != null && !field.plain() && !keepsItsFormat(field, value))
-					|| !visit(shape.places()[index], value, depth + 1, adds)) {
+			Place place = shape.places()[index];
+			if (value != null && ((!field.plain() && !keepsItsFormat(field, value))
+					|| !(place.hasSimple(value) || visit(place, value, depth + 1, adds)))) {
 				return false;
 			}
 		}
@@ -163,6 +164,16 @@ final class CheckedShapes {
 	private static boolean keepsItsFormat(StoredField field, Object value) {
 		JsonMapper formatter = field.formatter();
 		return formatter != null && comesBack(formatter, value);
+	}
+
+	/**
+	 * Whether the class of a value has several variants. This is remembered, since a
+	 * failing test for an interface costs more than reading a field.
+	 */
+	private static boolean varies(Object value) {
+		return value instanceof CharSequence || value instanceof Number || value instanceof Enum
+				|| value instanceof Boolean || value instanceof Collection || value instanceof Map
+				|| value instanceof Optional || value.getClass().isArray();
 	}
 
 	/** Tells apart the values of one class that can fare differently. */
@@ -226,7 +237,8 @@ final class CheckedShapes {
 	private static Shape shape(Object value, Kind kind, int parts, List<StoredField> fields) {
 		Place[] places = new Place[parts];
 		Arrays.setAll(places, (index) -> new Place());
-		return new Shape(value.getClass(), variant(value), kind, fields, places);
+		return new Shape(value.getClass(), varies(value), variant(value), kind, fields.toArray(StoredField[]::new),
+				places);
 	}
 
 	private enum Kind {
@@ -237,7 +249,7 @@ final class CheckedShapes {
 
 	/** A class that was seen at a place, with the places of its parts. */
 	@SuppressWarnings("ArrayRecordComponent") // never compared or changed
-	private record Shape(Class<?> type, int variant, Kind kind, List<StoredField> fields, Place[] places) {
+	private record Shape(Class<?> type, boolean varies, int variant, Kind kind, StoredField[] fields, Place[] places) {
 
 	}
 
@@ -246,13 +258,19 @@ final class CheckedShapes {
 
 		private volatile Shape[] shapes = {};
 
-		@Nullable Shape find(Class<?> type, int variant) {
+		@Nullable Shape find(Object value) {
 			for (Shape shape : this.shapes) {
-				if (shape.type() == type && shape.variant() == variant) {
+				if (shape.type() == value.getClass() && (!shape.varies() || shape.variant() == variant(value))) {
 					return shape;
 				}
 			}
 			return null;
+		}
+
+		/** Spares most fields the recursive call, which the JIT does not inline. */
+		boolean hasSimple(Object value) {
+			Shape shape = find(value);
+			return shape != null && shape.kind() == Kind.SIMPLE;
 		}
 
 		synchronized Shape add(Shape shape) {

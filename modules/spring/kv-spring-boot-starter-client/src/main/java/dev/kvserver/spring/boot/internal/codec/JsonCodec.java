@@ -15,6 +15,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.kvserver.client.value.KvCodec;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -188,7 +189,8 @@ public final class JsonCodec<T> implements KvCodec<T> {
 
 	private ByteString write(T value) {
 		boolean generic = this.type.isContainerType() || this.type.hasGenericTypes();
-		return ByteString.copyFrom(this.writer.writeValueAsBytes(generic ? new GenericValue(this.type, value) : value));
+		return UnsafeByteOperations
+			.unsafeWrap(this.writer.writeValueAsBytes(generic ? new GenericValue(this.type, value) : value));
 	}
 
 	@Override
