@@ -10,7 +10,6 @@ import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.index.Revision;
 import dev.kvserver.server.internal.store.mvcc.view.KeyChanges;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
-import dev.kvserver.server.internal.store.storage.Bucket;
 
 /**
  * Reads the events of a range in bounded chunks of whole revisions. Loop thread.
@@ -167,7 +166,7 @@ final class StoredHistory {
 					puts.add(change.key().storedKey(change.number()));
 				}
 			}
-			Iterator<byte @Nullable []> pairs = this.view.values().storage().getAll(Bucket.KEY, puts).iterator();
+			Iterator<byte @Nullable []> pairs = this.view.stored(puts).iterator();
 			for (KeyChanges.Change change : taken) {
 				WatchEvent known = recent(change);
 				byte[] pair = (known == null && !change.isDelete()) ? pairs.next() : null;

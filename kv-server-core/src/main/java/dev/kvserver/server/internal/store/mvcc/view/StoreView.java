@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.store.mvcc.view;
 
+import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -118,6 +120,15 @@ public final class StoreView {
 		KeyIndex found = this.index.get(key);
 		Revision at = (found != null && atRevision >= this.compactRevision) ? found.at(atRevision) : null;
 		return (at != null) ? this.values.storage().get(Bucket.KEY, Revision.encode(at.main(), at.sub(), false)) : null;
+	}
+
+	/**
+	 * Reads the encoded pairs of several changes. Blocks on the disk.
+	 * @param keys their storage keys, preferably in ascending order
+	 * @return the pairs, with {@code null} for each that a compaction has removed
+	 */
+	public List<byte @Nullable []> stored(List<byte[]> keys) {
+		return this.values.storage().getAll(Bucket.KEY, keys);
 	}
 
 	/**
