@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.replication.apply;
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.Message;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
+import dev.kvserver.proto.etcdserverpb.EmptyResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
@@ -37,7 +38,7 @@ record AppliedHeaders(long clusterId, long memberId) {
 		else if (response instanceof LeaseRevokeResponse.Builder revoke) {
 			complete(revoke.getHeaderBuilder(), term);
 		}
-		else {
+		else if (!(response instanceof EmptyResponse.Builder)) {
 			Descriptors.FieldDescriptor field = response.getDescriptorForType().findFieldByName("header");
 			if (field != null && response.hasField(field)) {
 				complete((ResponseHeader.Builder) response.getFieldBuilder(field), term);

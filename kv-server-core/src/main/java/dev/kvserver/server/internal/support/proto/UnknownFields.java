@@ -88,13 +88,14 @@ public final class UnknownFields {
 	}
 
 	/**
-	 * Like {@link #without}, but avoids reflection and allocations for common requests.
+	 * Like {@link #without}, but avoids reflection and allocations for common requests. A
+	 * new store begins with a recovery, which must not load protobuf's descriptors.
 	 */
 	public static InternalRaftRequest withoutInEntry(InternalRaftRequest entry) {
-		boolean frequent = entry.hasPut() || entry.hasTxn() || entry.hasDeleteRange();
+		boolean frequent = entry.hasPut() || entry.hasTxn() || entry.hasDeleteRange() || entry.hasRecovery();
 		return (frequent && hasNone(entry) && hasNone(entry.getHeader()) && hasNone(entry.getPut())
-				&& hasNone(entry.getDeleteRange()) && (!entry.hasTxn() || isKnown(entry.getTxn()))) ? entry
-						: without(entry);
+				&& hasNone(entry.getDeleteRange()) && hasNone(entry.getRecovery())
+				&& (!entry.hasTxn() || isKnown(entry.getTxn()))) ? entry : without(entry);
 	}
 
 	private static boolean isKnown(TxnRequest txn) {
