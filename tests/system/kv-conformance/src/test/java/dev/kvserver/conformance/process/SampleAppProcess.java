@@ -74,6 +74,8 @@ public final class SampleAppProcess extends RestartableProcess {
 				List.of(ChildProcess.JAVA, "--server.port=0", "--kv.server.listen.addresses=127.0.0.1:0",
 						"--kv.server.http.allowed-origins=*", "--kv.server.auth.bcrypt-cost=4",
 						"--sample.coordination.enabled=false", "--kv.server.interceptors.audit=false"));
+		// The responses are compared with those of etcd, which begins at revision 1.
+		command.add("--kv.server.store.continue-revisions=false");
 		command.addAll(1, classes());
 		command.addAll(1, this.javaOptions);
 		command.addAll(this.arguments);
