@@ -38,4 +38,14 @@ class TextTests {
 		assertThatIllegalArgumentException().isThrownBy(() -> Keys.of("😀bob".substring(1)));
 	}
 
+	@Test
+	void halfOfASurrogatePairIsFoundBesideWholePairs() {
+		String high = "😀".substring(0, 1);
+		String low = "😀".substring(1);
+		assertThat(Keys.of("😀😀").toStringUtf8()).isEqualTo("😀😀");
+		assertThatIllegalArgumentException().isThrownBy(() -> Keys.of(high + "😀")).withMessageContaining("index 0");
+		assertThatIllegalArgumentException().isThrownBy(() -> Keys.of("😀" + low)).withMessageContaining("index 2");
+		assertThatIllegalArgumentException().isThrownBy(() -> Keys.of(low + high)).withMessageContaining("index 0");
+	}
+
 }

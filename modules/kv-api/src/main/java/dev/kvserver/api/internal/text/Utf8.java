@@ -15,13 +15,18 @@ public final class Utf8 {
 	 * become a question mark
 	 */
 	public static ByteString encode(String name, String text) {
-		for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
-			if (Character.getType(text.codePointAt(i)) == Character.SURROGATE) {
+		for (int i = 0; i < text.length(); i++) {
+			if (Character.isSurrogate(text.charAt(i)) && !isPaired(text, i)) {
 				throw new IllegalArgumentException(
 						name + ": half of a surrogate pair at index " + i + " (expected: whole characters)");
 			}
 		}
 		return ByteString.copyFromUtf8(text);
+	}
+
+	private static boolean isPaired(String text, int index) {
+		return Character.isSupplementaryCodePoint(text.codePointAt(index))
+				|| Character.isSupplementaryCodePoint(text.codePointBefore(index + 1));
 	}
 
 }
