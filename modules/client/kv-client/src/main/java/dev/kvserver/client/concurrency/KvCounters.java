@@ -60,7 +60,7 @@ public final class KvCounters {
 	public KvCounter counter(String name) {
 		if (Cells.collidesWithCells(name)) {
 			throw new IllegalArgumentException("name: " + Text.quote(name)
-					+ " (expected: no /cell- followed by a digit, " + "which the cells of a counter have)");
+					+ " (expected: no /cell- followed by a digit, which the cells of a counter have)");
 		}
 		this.features.use("counters");
 		return new KvCounter(this.reader, this.writer, this.keyQueues, this.scheduler,

@@ -95,7 +95,7 @@ public final class NestedWrites {
 	/** Returns the exception for a nested write of a key. */
 	public static IllegalStateException refusal(ByteString key) {
 		return new IllegalStateException("The function of an update or a transaction reads " + Text.quote(key)
-				+ ", and also writes that key in a nested call. " + "Return the new value from the function of an "
+				+ ", and also writes that key in a nested call. Return the new value from the function of an "
 				+ "update, and write through the argument of a transaction");
 	}
 

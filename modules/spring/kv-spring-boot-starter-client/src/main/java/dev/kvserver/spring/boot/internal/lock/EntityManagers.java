@@ -31,8 +31,8 @@ final class EntityManagers {
 		for (EntityManager manager : bound()) {
 			if (!isHibernate(manager)) {
 				throw new IllegalTransactionStateException("The lock " + Text.quote(name)
-						+ " cannot protect entities that were "
-						+ "loaded before it, since only Hibernate's can be reloaded. "
+						+ " cannot protect entities that were loaded before it, "
+						+ "since only Hibernate's can be reloaded. "
 						+ "Set spring.jpa.open-in-view=false, and take all locks before the transaction begins, "
 						+ "as @KvLocked does on the method that begins it");
 			}

@@ -80,8 +80,8 @@ final class Snapshots {
 
 	static RuntimeException refusal(String name) {
 		return new IllegalTransactionStateException("The lock " + Text.quote(name)
-				+ " cannot protect this transaction, which has "
-				+ "already used the database. With REPEATABLE READ, it would not see what the previous holder has "
+				+ " cannot protect this transaction, which has already used the database. "
+				+ "With REPEATABLE READ, it would not see what the previous holder has "
 				+ "written. Take all locks at the method that begins the transaction, with a collection of names in "
 				+ "@KvLocked, or annotate that method with @Transactional(isolation = Isolation.READ_COMMITTED)");
 	}
