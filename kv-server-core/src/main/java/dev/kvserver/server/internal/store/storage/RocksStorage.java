@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.store.storage;
 
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -154,13 +153,9 @@ public final class RocksStorage implements Storage {
 
 	@Override
 	public List<byte @Nullable []> getAll(Bucket bucket, List<byte[]> keys) {
-		if (keys.isEmpty()) {
-			return List.of();
-		}
 		long stamp = holdOpen();
-		try {
-			return this.db.multiGetAsList(this.readOptions, Collections.nCopies(keys.size(), family(bucket)),
-					keys.stream().map((key) -> RocksKeys.stored(bucket, key)).toList());
+		try (RocksMultiRead read = new RocksMultiRead(this.db, family(bucket))) {
+			return read.get(keys.stream().map((key) -> RocksKeys.stored(bucket, key)).toList());
 		}
 		catch (RocksDBException ex) {
 			throw failed("read", ex);

@@ -10,11 +10,17 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -58,6 +64,30 @@ abstract class StorageContractTests {
 		put(Bucket.KEY, "a", "1");
 		assertThat(this.storage.peek(Bucket.KEY, bytes("a"))).isEqualTo(bytes("1"));
 		assertThat(this.storage.peek(Bucket.KEY, bytes("b"))).isNull();
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 2, 7, 60 })
+	void manyValuesAreReadAcrossGapsAndDeletedKeys(int maxGap) {
+		SplittableRandom random = new SplittableRandom(maxGap);
+		IntFunction<byte[]> key = (number) -> bytes("%05d".formatted(number));
+		IntPredicate deleted = (number) -> number % 500 < 100 || number % 97 == 0;
+		try (WriteBatch puts = this.storage.newBatch(); WriteBatch deletes = this.storage.newBatch()) {
+			IntStream.range(0, 6_000).forEach((number) -> puts.put(Bucket.KEY, key.apply(number), bytes("v" + number)));
+			IntStream.range(0, 6_000).filter(deleted).forEach((i) -> deletes.delete(Bucket.KEY, key.apply(i)));
+			this.storage.write(puts);
+			this.storage.flush();
+			this.storage.write(deletes);
+		}
+		List<Integer> wanted = IntStream
+			.iterate(0, (number) -> number < 6_100, (number) -> number + random.nextInt(maxGap + 1))
+			.boxed()
+			.collect(Collectors.toCollection(ArrayList::new));
+		wanted.addAll(IntStream.range(0, 50).mapToObj((i) -> 400 - i).toList());
+		assertThat(this.storage.getAll(Bucket.KEY, wanted.stream().map(key::apply).toList()))
+			.containsExactlyElementsOf(wanted.stream()
+				.map((number) -> (number >= 6_000 || deleted.test(number)) ? null : bytes("v" + number))
+				.toList());
 	}
 
 	@Test

@@ -51,7 +51,6 @@ final class FullKeyIndex extends KeyIndex {
 	 */
 	private final int dataBytes;
 
-	@SuppressWarnings("UnusedVariable") // accessed through VALUE
 	private volatile byte @Nullable [] value;
 
 	/**
@@ -154,6 +153,11 @@ final class FullKeyIndex extends KeyIndex {
 	public byte @Nullable [] peekValue() {
 		byte[] bytes = (byte[]) VALUE.getAcquire(this);
 		return (bytes != RETIRED) ? bytes : null;
+	}
+
+	@Override
+	boolean canCache() {
+		return this.value == null;
 	}
 
 	@Override

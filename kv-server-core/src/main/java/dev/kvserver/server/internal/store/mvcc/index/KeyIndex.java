@@ -378,6 +378,11 @@ public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 		return null;
 	}
 
+	/** Whether this is a live key's latest state, and has no cached value. */
+	boolean canCache() {
+		return false;
+	}
+
 	/**
 	 * Caches a value; returns {@code false} if a value is already cached or the state has
 	 * been replaced.

@@ -20,6 +20,9 @@ public final class ValueReader {
 
 	private static final int BATCH_BYTES = 128 << 10;
 
+	/** More values are read faster in a batch, even if that takes another thread. */
+	private static final int MAX_PEEKS = 32;
+
 	private final Storage storage;
 
 	private final ValueCache cache;
@@ -66,10 +69,14 @@ public final class ValueReader {
 	public List<KeyValue> keyValues(List<KeyIndex> keys, UnaryOperator<KeyValue> mapper) {
 		KeyValue[] found = new KeyValue[keys.size()];
 		List<Missing> missing = new ArrayList<>();
+		int peeks = 0;
 		for (int i = 0; i < found.length; i++) {
 			KeyIndex key = keys.get(i);
-			if (this.inMemory || key.peekValue() != null) {
+			if (key.peekValue() != null || (this.inMemory && (this.storage.isInHeap() || peeks++ < MAX_PEEKS))) {
 				found[i] = mapper.apply(keyValue(key));
+			}
+			else if (this.inMemory) {
+				throw new NotInMemoryException();
 			}
 			else {
 				missing.add(new Missing(key.modRevision(), key.sub(), i));
@@ -95,7 +102,9 @@ public final class ValueReader {
 	}
 
 	private KeyValue cached(KeyIndex key, KeyValue stored) {
-		this.cache.fill(key, Bytes.of(stored.getValue()));
+		if (key.canCache()) {
+			this.cache.fill(key, Bytes.of(stored.getValue()));
+		}
 		return (key.peekValue() != null) ? stored : KeyValues.inPieces(stored);
 	}
 

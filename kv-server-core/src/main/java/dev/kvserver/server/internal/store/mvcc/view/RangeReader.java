@@ -279,6 +279,8 @@ public final class RangeReader {
 
 	private KeyValue counted(KeyValue message) {
 		this.memory.add(KeyValues.memoryBytes(message));
+		// Protobuf remembers the size. Later, it would cost cache misses for each field.
+		message.getSerializedSize();
 		return message;
 	}
 
