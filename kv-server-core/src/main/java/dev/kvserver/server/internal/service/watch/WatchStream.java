@@ -92,7 +92,8 @@ public final class WatchStream {
 		signal();
 	}
 
-	private static long heapBytes(WatchRequest request) {
+	/** The memory of a request that waits for the loop. */
+	public static long heapBytes(WatchRequest request) {
 		return REQUEST_BYTES + request.getSerializedSize()
 				+ (long) Long.BYTES * request.getCreateRequest().getFiltersCount();
 	}

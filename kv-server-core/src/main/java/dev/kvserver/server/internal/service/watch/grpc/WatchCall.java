@@ -101,7 +101,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 	@Override
 	public void onMessage(WatchRequest request) {
 		WatchRequest known = UnknownFields.without(request);
-		boolean more = this.waiting.add(known.getSerializedSize());
+		boolean more = this.waiting.add(WatchStream.heapBytes(known));
 		this.stream.request(known);
 		if (more) {
 			this.call.request(1);

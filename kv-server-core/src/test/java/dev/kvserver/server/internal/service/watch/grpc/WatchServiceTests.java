@@ -148,7 +148,7 @@ class WatchServiceTests {
 
 	/** Waiting requests count toward the limit above which their stream is evicted. */
 	@ParameterizedTest
-	@CsvSource({ "10, 8", "500000, 1" })
+	@CsvSource({ "10, 121", "4000, 8", "500000, 1" })
 	void requestsWaitInTheClientWhileTheLoopIsBusy(int keyBytes, int accepted) throws InterruptedException {
 		LoopBlocker blocker = new LoopBlocker();
 		try (WatchServer server = WatchServer.overTcp(blocker)) {
@@ -156,7 +156,7 @@ class WatchServiceTests {
 			try {
 				client.send(WatchClient.watch("first"));
 				await("the loop is blocked").until(blocker.gate::hasQueuedThreads);
-				for (int i = 1; i <= 10; i++) {
+				for (int i = 1; i <= accepted + 9; i++) {
 					client.send(WatchClient.watch("k".repeat(keyBytes)).setWatchId(i));
 				}
 				await("the server reads no more").until(() -> blocker.received.get() == blocker.requested.get());
@@ -165,7 +165,7 @@ class WatchServiceTests {
 			finally {
 				blocker.gate.release();
 			}
-			for (int i = 0; i <= 10; i++) {
+			for (int i = 0; i <= accepted + 9; i++) {
 				assertThat(client.next().getWatchId()).isEqualTo(i);
 			}
 		}
