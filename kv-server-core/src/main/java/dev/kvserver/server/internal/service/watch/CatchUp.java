@@ -1,9 +1,11 @@
 package dev.kvserver.server.internal.service.watch;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
@@ -19,6 +21,10 @@ import dev.kvserver.server.internal.support.metrics.LimitedLogger;
  * after the other, until the round's work is done. Watchers that reach the loop's
  * position become synced. Watchers that are below the compact revision, or have lost
  * their permission, are cancelled.
+ * <p>
+ * Consecutive watchers of different ranges share one read of the index. Together, they
+ * get as much as one watcher alone, so their responses are written without asking their
+ * streams again whether they are ready.
  */
 final class CatchUp {
 
@@ -45,6 +51,12 @@ final class CatchUp {
 
 	private final Deque<WatchStream> waiting = new ArrayDeque<>();
 
+	/** The watchers that share the next read. They are not in their streams' queues. */
+	private final List<Watcher> sharing = new ArrayList<>();
+
+	/** The ranges of these watchers; {@code null} if there is none. */
+	private @Nullable IndexedHistory shared;
+
 	/** The size of the history that this turn has read. */
 	private long bytes;
 
@@ -52,9 +64,7 @@ final class CatchUp {
 		this.loop = loop;
 		this.outbox = outbox;
 		this.writer = writer;
-
 		this.stored = stored;
-
 	}
 
 	/** Adds a stream to the queue if it has watchers that are behind. */
@@ -85,7 +95,7 @@ final class CatchUp {
 				rounds++;
 			}
 		}
-
+		deliverShared(view);
 		return rounds;
 	}
 
@@ -131,11 +141,55 @@ final class CatchUp {
 				this.loop.compacted().report(watcher, view.compactRevision());
 				cancel(watcher, view.compactRevision(), "");
 			}
-			else {
-				deliver(watcher, view);
+			else if (watcher.cursor() > this.loop.position()) {
 				proceed(watcher);
 			}
+			else {
+				serve(watcher, view);
+			}
 		}
+	}
+
+	private void serve(Watcher watcher, StoreView view) {
+		if (this.shared != null && this.shared.contains(watcher.range())) {
+			deliverShared(view);
+		}
+		HistoryChunk chunk = this.stored.cached(view, watcher.range(), watcher.cursor());
+		if (chunk != null) {
+			deliver(watcher, chunk, view);
+		}
+		else if (watcher.isDense() || !share(watcher, view)) {
+			deliver(watcher, this.stored.scan(view, watcher.range(), watcher.cursor(), this.loop.position()), view);
+		}
+	}
+
+	/** Returns {@code false} if the range of the watcher has to be scanned. */
+	private boolean share(Watcher watcher, StoreView view) {
+		IndexedHistory group = (this.shared != null) ? this.shared : this.stored.group(view, this.loop.position());
+		if (!group.add(watcher.range(), watcher.cursor())) {
+			return false;
+		}
+		this.shared = group;
+		this.sharing.add(watcher);
+		// Previous values do not count toward the size of a read, and can be large.
+		if (group.isFull() || watcher.wantsPrevious()) {
+			deliverShared(view);
+		}
+		return true;
+	}
+
+	private void deliverShared(StoreView view) {
+		if (this.shared == null) {
+			return;
+		}
+		List<HistoryChunk> chunks = this.stored.read(this.shared);
+		for (int i = 0; i < chunks.size(); i++) {
+			Watcher watcher = this.sharing.get(i);
+			deliver(watcher, chunks.get(i), view);
+			enqueue(watcher.stream());
+		}
+		this.shared = null;
+		this.sharing.clear();
 	}
 
 	/**
@@ -159,33 +213,32 @@ final class CatchUp {
 					.build());
 	}
 
-	private void deliver(Watcher watcher, StoreView view) {
-		WatchStream stream = watcher.stream();
-		long from = watcher.cursor();
-		if (from > this.loop.position()) {
-			return;
-		}
-		StoredHistory.Chunk chunk = this.stored.read(view, watcher.range(), from, this.loop.position(),
-				watcher.isDense());
+	private void deliver(Watcher watcher, HistoryChunk chunk, StoreView view) {
 		this.bytes += chunk.bytes() + WATCHER_BYTES;
-		if (this.loop.newest().compactRevision() > from) {
+		if (this.loop.newest().compactRevision() > watcher.cursor()) {
 			// Parts of the history may be missing after a compaction. The next turn
 			// cancels this watcher.
 			this.stored.clear();
-			return;
 		}
-		watcher.setDense(chunk.dense());
-		long last = chunk.last();
-		List<WatchEvent> rest = chunk.since(from);
-		while (last >= watcher.cursor() && this.outbox.isOpen(stream)) {
+		else if (watcher.stream().large() == null) {
+			watcher.setDense(chunk.dense());
+			write(watcher, chunk, view);
+		}
+		proceed(watcher);
+	}
+
+	private void write(Watcher watcher, HistoryChunk chunk, StoreView view) {
+		List<WatchEvent> rest = chunk.since(watcher.cursor());
+		do {
 			int count = rest.isEmpty() ? 0 : this.writer.countThatFits(watcher, rest, this.loop.position(), view);
 			this.writer.events(watcher, rest.subList(0, count), watcher.cursor(), this.loop.position(), view);
-			watcher.advance((count < rest.size()) ? rest.get(count).revision() : last + 1);
+			watcher.advance((count < rest.size()) ? rest.get(count).revision() : chunk.last() + 1);
 			rest = rest.subList(count, rest.size());
 			if (count == 0 && !rest.isEmpty()) {
 				this.loop.sendInSteps(watcher, this.loop.position(), view);
 			}
 		}
+		while (!rest.isEmpty() && this.outbox.isOpen(watcher.stream()));
 	}
 
 	private void proceed(Watcher watcher) {

@@ -98,10 +98,20 @@ final class Outbox {
 			this.metrics.sent(share, batch.withEvents(), batch.eventCount());
 			this.metrics.control().observe(share, (long) batch.count() - batch.withEvents() - batch.untimed());
 		}
-		batch.clear();
-		if (this.spare.size() < MAX_OPEN) {
-			this.spare.add(batch);
+		recycle(batch);
+	}
+
+	/** There can be hundreds of spare batches, so only the next one stays large. */
+	private void recycle(ResponseBatch batch) {
+		if (this.spare.size() >= MAX_OPEN) {
+			return;
 		}
+		if (!this.spare.isEmpty()) {
+			this.spare.element().shrink(this.maxBatchBytes);
+		}
+		batch.clear();
+		batch.shrink(4 * this.maxBatchBytes);
+		this.spare.push(batch);
 	}
 
 	/** Sends the batches of all streams. */

@@ -21,8 +21,7 @@ public final class ResponseBatch {
 
 	private static final int INITIAL_BYTES = 4 << 10;
 
-	/** Larger buffers are not reused, since there can be hundreds of them. */
-	private static final int MAX_KEPT_BYTES = 64 << 10;
+	private static final int MAX_GROWTH_BYTES = 64 << 10;
 
 	private byte[] bytes = new byte[INITIAL_BYTES];
 
@@ -82,7 +81,7 @@ public final class ResponseBatch {
 		int start = Math.addExact(this.length, PREFIX_BYTES);
 		int end = Math.addExact(start, messageBytes);
 		if (end > this.bytes.length) {
-			this.bytes = Arrays.copyOf(this.bytes, end + Math.min(end, MAX_KEPT_BYTES));
+			this.bytes = Arrays.copyOf(this.bytes, end + Math.min(end, MAX_GROWTH_BYTES));
 		}
 		if (this.count == this.ends.length) {
 			this.ends = Arrays.copyOf(this.ends, 2 * this.count);
@@ -132,7 +131,11 @@ public final class ResponseBatch {
 		this.withEvents = 0;
 		this.eventCount = 0;
 		this.untimed = 0;
-		if (this.bytes.length > MAX_KEPT_BYTES) {
+	}
+
+	/** Drops the buffer of a cleared batch if it exceeds a size. */
+	void shrink(int maxBytes) {
+		if (this.bytes.length > maxBytes) {
 			this.bytes = new byte[INITIAL_BYTES];
 		}
 	}

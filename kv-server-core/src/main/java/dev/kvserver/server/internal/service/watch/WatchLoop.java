@@ -130,7 +130,8 @@ public final class WatchLoop implements Agent, EventSink {
 
 		this.encoder = new EventEncoder(options.maxChunkBytes());
 		this.history = new EventHistory(options.maxHistoryEvents(), options.maxHistoryBytes());
-		this.stored = new StoredHistory(this.history, options.maxChunkRevisions(), options.maxChunkBytes());
+		this.stored = new StoredHistory(this.history,
+				new ChunkLimits(options.maxChunkRevisions(), options.maxChunkBytes()));
 		this.outbox = new Outbox(options.maxBatchBytes(), this.metrics);
 		this.writer = new ResponseWriter(header, options, this.encoder, this.outbox, this.metrics);
 		this.delivery = new EventDispatcher(this, this.group, this.outbox, this.writer);
@@ -404,21 +405,20 @@ public final class WatchLoop implements Agent, EventSink {
 			fallBehindCompacted(view.compactRevision(), from);
 			return true;
 		}
-		StoredHistory.Chunk chunk = this.stored.read(view, KeyRange.all(), from, last, true);
+		HistoryChunk chunk = this.stored.scan(view, KeyRange.all(), from, last);
 		if (newest().compactRevision() > from) {
 			this.stored.clear();
 			return false;
 		}
-		long end = Math.min(chunk.last(), last);
-		List<WatchEvent> events = chunk.since(from);
+		List<WatchEvent> events = chunk.events();
 		int first = 0;
-		for (int i = 1; i <= events.size() && events.get(first).revision() <= end; i++) {
+		for (int i = 1; i <= events.size(); i++) {
 			if (i == events.size() || events.get(i).revision() != events.get(first).revision()) {
 				deliver(new RevisionEvents(events.get(first).revision(), List.copyOf(events.subList(first, i))), view);
 				first = i;
 			}
 		}
-		this.position = end;
+		this.position = chunk.last();
 		this.gapRevisions += this.position + 1 - from;
 		return true;
 	}

@@ -2,13 +2,16 @@ package dev.kvserver.server.internal.service.watch;
 
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 import org.junit.jupiter.api.Test;
 
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.server.internal.store.mvcc.index.Revision;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.Fixtures;
@@ -22,6 +25,11 @@ class CatchUpCostTests {
 
 	private final AtomicLong reads = new AtomicLong();
 
+	/** The reads whose change does not directly follow that of the previous one. */
+	private long jumps;
+
+	private long latest;
+
 	private final WatchFixture fixture = new WatchFixture(Fixtures.WATCH_OPTIONS,
 			counting(Storage.class, new MemoryStorage()));
 
@@ -31,12 +39,34 @@ class CatchUpCostTests {
 				Object result = method.invoke(target, arguments);
 				switch (method.getName()) {
 					case "get", "next" -> this.reads.incrementAndGet();
-					case "getAll" -> this.reads.addAndGet(((List<?>) result).size());
+					case "getAll" -> count((List<?>) arguments[1]);
 					default -> {
 					}
 				}
 				return (result instanceof Storage.Scan) ? counting(Storage.Scan.class, result) : result;
 			}));
+	}
+
+	private void count(List<?> keys) {
+		for (Object key : keys) {
+			long revision = Revision.decode((byte[]) key).main();
+			this.jumps += (revision == this.latest + 1) ? 0 : 1;
+			this.latest = revision;
+			this.reads.incrementAndGet();
+		}
+	}
+
+	/** Changes 200 keys at random, and watches each of them from the start. */
+	private WatchFixture.Client replayBusyKeys() {
+		SplittableRandom random = new SplittableRandom(1);
+		for (int i = 0; i < HISTORY; i++) {
+			this.fixture.put("k" + random.nextInt(200), "v".repeat(1_000));
+		}
+		this.fixture.run();
+		this.reads.set(0);
+		WatchFixture.Client client = this.fixture.client();
+		IntStream.range(0, 200).forEach((i) -> client.send(WatchFixture.watch("k" + i).setStartRevision(1)));
+		return client;
 	}
 
 	/** Gives each put a key of its own, whose number is its revision. */
@@ -63,6 +93,35 @@ class CatchUpCostTests {
 		missed.forEach((revision) -> client.send(WatchFixture.watch("k" + revision).setStartRevision(revision)));
 		assertThat(revisions(client.run())).containsExactlyInAnyOrderElementsOf(missed);
 		assertThat(this.reads).hasValue(missed.size());
+	}
+
+	@Test
+	void watchersOfBusyKeysReadTheHistoryOnceAndInOrder() {
+		List<WatchResponse> responses = replayBusyKeys().run();
+		assertThat(revisions(responses).stream().sorted()).isEqualTo(LongStream.range(2, 2 + HISTORY).boxed().toList());
+		assertThat(responses.stream().collect(Collectors.groupingBy(WatchResponse::getWatchId)).values())
+			.allSatisfy((ofWatcher) -> assertThat(revisions(ofWatcher)).isSorted());
+		assertThat(this.reads).hasValue(HISTORY);
+		assertThat(this.jumps).isLessThan(HISTORY / 100);
+	}
+
+	@Test
+	void watcherThatHasMissedLittleDoesNotWaitForThoseThatShareItsRead() {
+		WatchFixture.Client replaying = replayBusyKeys();
+		long missed = this.fixture.put("recent", "");
+		WatchFixture.Client recent = this.fixture.client();
+		recent.send(WatchFixture.watch("recent").setStartRevision(missed));
+		this.fixture.loop.doWork();
+		assertThat(revisions(recent.sink.take())).containsExactly(missed);
+		assertThat(revisions(replaying.sink.take())).hasSizeBetween(1, HISTORY / 10);
+	}
+
+	@Test
+	void streamThatIsNotReadGetsOneChunkForAllItsWatchers() {
+		WatchFixture.Client client = replayBusyKeys();
+		client.sink.setWindow(10_000);
+		assertThat(client.run().stream().mapToLong(WatchResponse::getSerializedSize).sum()).isBetween(10_000L,
+				1L << 20);
 	}
 
 	@Test

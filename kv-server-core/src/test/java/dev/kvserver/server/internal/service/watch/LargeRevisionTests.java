@@ -87,8 +87,8 @@ class LargeRevisionTests {
 		assertThat(this.client.run()).hasSameSizeAs(KEYS);
 		assertThat(this.fixture.loop.previousValues()).isBetween(1, 8);
 		StoreView view = this.fixture.store.view();
-		List<WatchEvent> events = new StoredHistory(new EventHistory(1, 1), 1, 1)
-			.read(view, KeyRange.all(), revision, revision, true)
+		List<WatchEvent> events = new StoredHistory(new EventHistory(1, 1), new ChunkLimits(1, 1))
+			.scan(view, KeyRange.all(), revision, revision)
 			.events();
 		assertThat(events.subList(1, KEYS.size()))
 			.allSatisfy((event) -> assertThat(event.key()).isSameAs(view.sharedKey(event.key().clone())));

@@ -49,10 +49,25 @@ public final class KeyChanges {
 		return Change.of(key, key.newestAtOrBelow(from - 1) + 1);
 	}
 
-	/** Returns the next change, or {@code null} at the end. */
-	public @Nullable Change next() {
-		Change next = this.heads.poll();
-		if (next != null && next.number() < next.key().olderCount()) {
+	/** The number of keys that have further changes. */
+	public int keyCount() {
+		return this.heads.size();
+	}
+
+	/** The revision of the next change, or {@link Long#MAX_VALUE} at the end. */
+	public long nextRevision() {
+		return this.heads.isEmpty() ? Long.MAX_VALUE : this.heads.element().main();
+	}
+
+	/** The size of the next change, or 0 at the end. */
+	public long nextBytes() {
+		return this.heads.isEmpty() ? 0 : this.heads.element().dataBytes();
+	}
+
+	/** Returns the next change, which must exist. */
+	public Change next() {
+		Change next = this.heads.remove();
+		if (next.number() < next.key().olderCount()) {
 			this.heads.add(Change.of(next.key(), next.number() + 1));
 		}
 		return next;
