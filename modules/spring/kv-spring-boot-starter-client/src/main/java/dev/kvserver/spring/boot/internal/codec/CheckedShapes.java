@@ -131,7 +131,7 @@ final class CheckedShapes {
 
 	private boolean visitAll(Place place, Collection<?> elements, int depth, boolean adds) {
 		for (Object element : elements) {
-			if (!visit(place, element, depth + 1, adds)) {
+			if (!(place.hasSimple(element) || visit(place, element, depth + 1, adds))) {
 				return false;
 			}
 		}
@@ -140,8 +140,10 @@ final class CheckedShapes {
 
 	private boolean visitMap(Place[] places, Map<?, ?> map, int depth, boolean adds) {
 		for (Map.Entry<?, ?> entry : map.entrySet()) {
-			if (!isOrdinaryKey(entry.getKey()) || !visit(places[0], entry.getKey(), depth + 1, adds)
-					|| !visit(places[1], entry.getValue(), depth + 1, adds)) {
+			Object key = entry.getKey();
+			Object value = entry.getValue();
+			if (!isOrdinaryKey(key) || !(places[0].hasSimple(key) || visit(places[0], key, depth + 1, adds))
+					|| !(places[1].hasSimple(value) || visit(places[1], value, depth + 1, adds))) {
 				return false;
 			}
 		}
@@ -177,11 +179,25 @@ final class CheckedShapes {
 	}
 
 	/** Tells apart the values of one class that can fare differently. */
-	@SuppressWarnings("EnumOrdinal") // never stored
 	private static int variant(Object value) {
 		if (value instanceof String text) {
 			return text.isEmpty() ? 0 : 1;
 		}
+		if (value instanceof Integer number) {
+			return (number == 0) ? 0 : 1;
+		}
+		if (value instanceof Long number) {
+			return (number == 0) ? 0 : 1;
+		}
+		if (value instanceof Boolean flag) {
+			return flag ? 1 : 0;
+		}
+		return rareVariant(value);
+	}
+
+	/** Kept apart, so that the JIT inlines the common classes. */
+	@SuppressWarnings("EnumOrdinal") // never stored
+	private static int rareVariant(Object value) {
 		if (value instanceof Number number) {
 			if (!isOrdinary(value)) {
 				return -1;
@@ -191,7 +207,7 @@ final class CheckedShapes {
 		if (value instanceof Enum<?> constant) {
 			return constant.ordinal();
 		}
-		return (Boolean.FALSE.equals(value) || ObjectUtils.isEmpty(value)) ? 0 : 1;
+		return ObjectUtils.isEmpty(value) ? 0 : 1;
 	}
 
 	private static boolean isOrdinary(Object value) {
@@ -204,11 +220,11 @@ final class CheckedShapes {
 	private static boolean isOrdinaryKey(@Nullable Object key) {
 		if (key instanceof String text) {
 			for (int index = 0; index < text.length(); index++) {
-				if (index == MAX_KEY_CHARS || Character.isSurrogate(text.charAt(index))) {
+				if (Character.isSurrogate(text.charAt(index))) {
 					return false;
 				}
 			}
-			return true;
+			return text.length() <= MAX_KEY_CHARS;
 		}
 		return key instanceof Integer || key instanceof Long || key instanceof Enum || key instanceof UUID;
 	}
@@ -258,6 +274,9 @@ final class CheckedShapes {
 
 		private volatile Shape[] shapes = {};
 
+		/** Sums up the shapes of the first simple class. Few places have a second. */
+		private volatile Variants simple = Variants.NONE;
+
 		@Nullable Shape find(Object value) {
 			for (Shape shape : this.shapes) {
 				if (shape.type() == value.getClass() && (!shape.varies() || shape.variant() == variant(value))) {
@@ -267,17 +286,40 @@ final class CheckedShapes {
 			return null;
 		}
 
-		/** Spares most fields the recursive call, which the JIT does not inline. */
-		boolean hasSimple(Object value) {
-			Shape shape = find(value);
-			return shape != null && shape.kind() == Kind.SIMPLE;
+		/**
+		 * Spares most parts the search and the recursive call, which the JIT does not
+		 * inline. If this returns {@code false}, the place may still have the shape.
+		 */
+		boolean hasSimple(@Nullable Object value) {
+			return value != null && this.simple.contains(value);
 		}
 
 		synchronized Shape add(Shape shape) {
 			Shape[] more = Arrays.copyOf(this.shapes, this.shapes.length + 1);
 			more[more.length - 1] = shape;
 			this.shapes = more;
+			this.simple = this.simple.with(shape);
 			return shape;
+		}
+
+	}
+
+	/** Variants of one simple class, with a bit for each of the first 64. */
+	private record Variants(@Nullable Class<?> type, boolean varies, long bits) {
+
+		static final Variants NONE = new Variants(null, false, 0);
+
+		boolean contains(Object value) {
+			return value.getClass() == this.type && (!this.varies || (this.bits & bit(variant(value))) != 0);
+		}
+
+		Variants with(Shape shape) {
+			return (shape.kind() == Kind.SIMPLE && (this.type == null || this.type == shape.type()))
+					? new Variants(shape.type(), shape.varies(), this.bits | bit(shape.variant())) : this;
+		}
+
+		private static long bit(int variant) {
+			return (variant >= 0 && variant < Long.SIZE) ? 1L << variant : 0;
 		}
 
 	}

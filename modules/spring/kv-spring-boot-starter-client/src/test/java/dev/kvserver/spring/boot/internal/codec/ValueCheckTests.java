@@ -87,6 +87,11 @@ class ValueCheckTests {
 				arguments(any(new TreeMap<>()), any(new TreeMap<>(String.CASE_INSENSITIVE_ORDER)), "comparator"),
 				arguments(new Login(null, 0), new Login("secret", 0), "value.password"),
 				arguments(new Login(null, 0), new Login(null, 7), "value.id"),
+				arguments(new Blank(false, 0, List.of(0)), new Blank(true, 0, List.of(0)), "value.flag"),
+				arguments(new Blank(false, 0, List.of(0)), new Blank(false, 1, List.of(0)), "value.count"),
+				arguments(new Blank(false, 0, List.of(0)), new Blank(false, 0, List.of(1)), "value.numbers[*]"),
+				arguments(Script.at(0), Script.at(1), "value.script"),
+				arguments(Script.at(0), Script.at(64), "value.script"),
 				arguments(new Masked(""), new Masked("4111"), "value.number"),
 				arguments(new Day(LocalDate.of(2030, 1, 1)), new Day(LocalDate.of(1930, 1, 1)), "@JsonFormat"),
 				arguments(new Event(NOON), new Event(NOON.withNano(1)), "Truncate it first"),
@@ -274,6 +279,40 @@ class ValueCheckTests {
 
 	record Login(@JsonProperty(access = JsonProperty.Access.WRITE_ONLY) @Nullable String password,
 			@JsonProperty(access = JsonProperty.Access.READ_ONLY) int id) {
+	}
+
+	record Blank(boolean flag, long count, List<Integer> numbers) {
+
+		@Override
+		public boolean flag() {
+			return false;
+		}
+
+		@Override
+		public long count() {
+			return 0;
+		}
+
+		@Override
+		public List<Integer> numbers() {
+			return List.of(0);
+		}
+
+	}
+
+	/** Only keeps the first of more than 64 constants. */
+	record Script(Character.UnicodeScript script) {
+
+		@SuppressWarnings("EnumOrdinal") // the position matters here
+		static Script at(int index) {
+			return new Script(Character.UnicodeScript.values()[index]);
+		}
+
+		@Override
+		public Character.UnicodeScript script() {
+			return Character.UnicodeScript.COMMON;
+		}
+
 	}
 
 	record Masked(String number) {
