@@ -104,6 +104,7 @@ class Rows:
             self.catching_up('50 streams resume one watcher each', 'resume-keys', count=50, streams=50),
             self.catching_up('replay of one key', 'replay-keys'),
             self.catching_up('replay of 500 keys', 'replay-keys', count=self.watchers),
+            self.catching_up('replay of 500 keys on 50 streams', 'replay-keys', count=self.watchers, streams=50),
             self.catching_up('replay of a prefix', 'replay'),
             self.catching_up('replay of a prefix, with previous values', 'replay-prev'),
             self.catching_up('replay of a prefix on 8 streams, from different revisions', 'replay', count=8, streams=8),

@@ -10,7 +10,7 @@ from contextlib import ExitStack
 from dataclasses import dataclass
 from statistics import median
 
-from common import COMMAND, GO, build_command, duration, factor, output
+from common import COMMAND, GO, build_command, digits, duration, factor, output
 from pairs import PAIRS, SPRING_PAIRS, SPRING_ROWS, Served, Start, spring_cells
 from rows import Call, Row, Rows
 
@@ -33,7 +33,7 @@ class Result:
     def __str__(self) -> str:
         ratios = [theirs / ours for ours, theirs in zip(self.ours, self.theirs, strict=True)]
         return (f'| {self.name} | {self.peer} | {duration(median(self.ours))} | {duration(median(self.theirs))} | '
-                f'{factor(self.ratio())} | {min(ratios):.2g} to {max(ratios):.2g} |')
+                f'{factor(self.ratio())} | {digits(min(ratios), 2)} to {digits(max(ratios), 2)} |')
 
 
 def make(call: Call, server: Served, **more: float) -> int:

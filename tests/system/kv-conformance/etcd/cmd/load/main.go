@@ -139,9 +139,14 @@ func send(c *connection, operation string, number int64) {
 func readRevisions(c *connection) {
 	response := &pb.RangeResponse{}
 	check(proto.Unmarshal(c.call("Range", &pb.RangeRequest{Key: key(0), RangeEnd: key(*keys), KeysOnly: true}), response))
+	found := map[string]int64{}
+	for _, each := range response.Kvs {
+		found[string(each.Key)] = each.ModRevision
+	}
 	revisions = make([]atomic.Int64, *keys)
 	for i := range revisions {
-		revisions[i].Store(response.Kvs[i].ModRevision)
+		// kine's list can lack a key. A wrong revision only costs that key's first update another attempt.
+		revisions[i].Store(max(1, found[string(key(int64(i)))]))
 	}
 }
 
