@@ -145,6 +145,13 @@
 			<artifactId>postgresql</artifactId>
 			<scope>runtime</scope>
 		</dependency>
+		<!-- BoringSSL, which kv-test does not need. The distribution only has its libraries for Linux. -->
+		<dependency>
+			<groupId>io.netty</groupId>
+			<artifactId>netty-tcnative-boringssl-static</artifactId>
+			<scope>runtime</scope>
+			<optional>true</optional>
+		</dependency>
 		<dependency>
 			<groupId>com.tngtech.archunit</groupId>
 			<artifactId>archunit</artifactId>
@@ -246,7 +253,7 @@
 								<!-- On Windows, the JVM looks for a name without the prefix. -->
 								<move file="${lib}/native/librocksdbjni-win64.dll" tofile="${lib}/native/rocksdbjni-win64.dll" />
 								<unzip dest="${lib}/native">
-									<fileset dir="${lib}" includes="netty-transport-native-*.jar" />
+									<fileset dir="${lib}" includes="netty-transport-native-*.jar,netty-tcnative-*.jar" />
 									<patternset includes="**/*.so" />
 									<mapper type="flatten" />
 								</unzip>
@@ -262,14 +269,14 @@
 								</unzip>
 								<fail message="A native library for Linux or macOS is missing in ${lib}/native">
 									<condition>
-										<!-- For two processors each: RocksDB for glibc, musl and macOS, epoll, and zstd for Linux and macOS. -->
-										<resourcecount when="ne" count="12">
+										<!-- For two processors each: RocksDB for glibc, musl and macOS, epoll, BoringSSL, and zstd for Linux and macOS. -->
+										<resourcecount when="ne" count="14">
 											<fileset dir="${lib}/native" includes="**/*.so,*.jnilib,*/*.dylib" />
 										</resourcecount>
 									</condition>
 								</fail>
 								<delete>
-									<fileset dir="${lib}" includes="netty-transport-native-epoll-*.jar" />
+									<fileset dir="${lib}" includes="netty-transport-native-epoll-*.jar,netty-tcnative-boringssl-*.jar" />
 								</delete>
 								<jar destfile="${project.build.directory}/${rocksdb}" whenmanifestonly="fail">
 									<zipfileset src="${lib}/${rocksdb}" includes="**/*.class" />

@@ -16,6 +16,7 @@ import dev.kvserver.server.internal.shared.tls.PemFiles;
 import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.server.tls.TlsProvider;
 import dev.kvserver.server.tls.TlsSource;
 import dev.kvserver.server.tls.TlsVersion;
 import org.jspecify.annotations.Nullable;
@@ -230,6 +231,9 @@ final class TlsFlags {
 			.minVersion(version(this.values.text(EtcdFlag.TLS_MIN_VERSION)))
 			.maxVersion(max.isEmpty() ? null : version(max))
 			.ciphers(this.ciphers);
+		if (this.side.equals(Side.CLIENT) && !required && this.ciphers.isEmpty() && BoringSsl.supports(source)) {
+			tls.provider(TlsProvider.OPENSSL);
+		}
 		if (required) {
 			tls.allowedCommonNames(names)
 				.allowedHostnames(hosts)

@@ -24,11 +24,14 @@ import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
+import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -41,7 +44,7 @@ class ClientTlsTests {
 
 	private final Certificates certificates = new Certificates();
 
-	private final X509Bundle client = this.certificates.issue("CN=root");
+	private X509Bundle client = this.certificates.issue("CN=root");
 
 	private final FlagValues flags = new FlagValues();
 
@@ -100,6 +103,34 @@ class ClientTlsTests {
 		this.flags.set(EtcdFlag.CIPHER_SUITES, "TLS_RSA_WITH_3DES_EDE_CBC_SHA,TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256");
 		try (KvServer server = new ServerProcess(this.flags, Map.of()).start()) {
 			assertThat(countUsers(server)).isZero();
+		}
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "ecp256, TLS1.2", "ecp256, TLS1.3", "rsa2048, TLS1.2", "rsa2048, TLS1.3", "ed25519, TLS1.2",
+			"ed25519, TLS1.3" })
+	void eachKindOfKeyWorksWithoutClientCertificates(CertificateBuilder.Algorithm algorithm, String version)
+			throws Exception {
+		X509Bundle own = this.certificates.issue("CN=server",
+				(builder) -> builder.algorithm(algorithm).addSanDnsName("localhost"));
+		this.flags.set(EtcdFlag.CERT_FILE, write("cert.pem", own.getCertificatePEM()));
+		this.flags.set(EtcdFlag.KEY_FILE, write("key.pem", own.getPrivateKeyPEM()));
+		this.flags.set(EtcdFlag.TRUSTED_CA_FILE, "");
+		this.flags.set(EtcdFlag.TLS_MIN_VERSION, version);
+		this.flags.set(EtcdFlag.TLS_MAX_VERSION, version);
+		try (KvServer server = new ServerProcess(this.flags, Map.of()).start()) {
+			for (HttpClient.Version http : HttpClient.Version.values()) {
+				assertThat(post(server, http, "user/list", "{}")).contains("\"header\"");
+			}
+		}
+	}
+
+	@Test
+	void clientCertificateNeedsNoKeyUsageForSignatures() throws Exception {
+		this.client = this.certificates.issue("CN=root",
+				(builder) -> builder.setKeyUsage(true, CertificateBuilder.KeyUsage.keyEncipherment));
+		try (KvServer server = new ServerProcess(this.flags, Map.of()).start()) {
+			assertThat(post(server, HttpClient.Version.HTTP_2, "user/list", "{}")).contains("\"header\"");
 		}
 	}
 

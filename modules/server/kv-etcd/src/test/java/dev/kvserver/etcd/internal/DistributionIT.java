@@ -159,6 +159,26 @@ class DistributionIT {
 	}
 
 	@Test
+	@EnabledOnOs(OS.LINUX)
+	@Timeout(value = 300, threadMode = ThreadMode.SEPARATE_THREAD)
+	void boringSslIsLoadedFromTheDistribution(@TempDir Path directory) throws Exception {
+		Process process = launcher(DISTRIBUTION, "--listen-peer-urls=http://127.0.0.1:0", "--auto-tls",
+				"--listen-client-urls=https://127.0.0.1:0", "--advertise-client-urls=https://127.0.0.1:0")
+			.directory(directory.toFile())
+			.start();
+		try {
+			assertThat(process.inputReader(StandardCharsets.UTF_8)
+				.lines()
+				.anyMatch((line) -> line.contains("ready to serve client requests"))).isTrue();
+			assertThat(Files.readString(Path.of("/proc/" + process.pid() + "/maps")))
+				.contains("lib/native/libnetty_tcnative");
+		}
+		finally {
+			process.destroyForcibly().waitFor();
+		}
+	}
+
+	@Test
 	void launcherPassesOptionsAndTheExitCode() throws Exception {
 		ProcessBuilder launcher = launcher(DISTRIBUTION, "backup", "unknown");
 		launcher.environment().put("JAVA_OPTS", "-Xlog:gc -XX:+UseParallelGC");
