@@ -52,9 +52,9 @@ def one_run(call: Call, server: Served, seconds: float) -> tuple[float, float]:
     return (side.cpu_seconds() - cpu - compiled) / count, compiled / (time.monotonic() - begin)
 
 
-def measure(row: Row, servers: list[Served], given: Namespace) -> list[list[float]]:
-    """Warms both servers up, and lets them take turns."""
-    deadline = time.monotonic() + given.warm_up
+def measure(row: Row, servers: list[Served], given: Namespace, first: bool) -> list[list[float]]:
+    """Warms our server up, and lets both take turns. The first row of a JVM also waits for the code that all share."""
+    deadline = time.monotonic() + given.warm_up * (4 if first else 1)
     while one_run(row.call, servers[0], 2 * given.seconds)[1] > WARM and time.monotonic() < deadline:
         pass
     rounds = [[one_run(row.call, server, given.seconds)[0] for server in servers] for _ in range(given.rounds)]
@@ -72,7 +72,7 @@ def of_servers(name: str, peer: str, rows: list[Row], starts: list[Start], given
                 for server in servers:
                     make(call, server)
                     server.side.await_idle()
-            yield Result(f'{name}: {row.name}', peer, *measure(row, servers, given))
+            yield Result(f'{name}: {row.name}', peer, *measure(row, servers, given, row is wanted[0]))
 
 
 def of_spring(name: str, peer: str, set_ups: list[str], rows: list[str], given: Namespace) -> Iterator[Result]:
