@@ -1,8 +1,8 @@
 package dev.kvserver.v2.internal;
 
 import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
 
+import com.google.common.base.CharMatcher;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.Compare;
@@ -56,8 +56,8 @@ final class KeyLayout {
 	/** Whether a path is valid in v2. Keys written by v3 clients may not be. */
 	static boolean isPath(String path) {
 		String closed = path + '/';
-		return Stream.of("\0", "//", "/./", "/../").noneMatch(closed::contains)
-				&& path.chars().filter((next) -> next == '/').count() <= MAX_DEPTH;
+		return !closed.contains("\0") && !closed.contains("//") && !closed.contains("/./") && !closed.contains("/../")
+				&& CharMatcher.is('/').countIn(path) <= MAX_DEPTH;
 	}
 
 	static ByteString bytes(String text) {

@@ -2,8 +2,8 @@ package dev.kvserver.v2.internal;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.AbstractList;
 import java.util.List;
-import java.util.stream.IntStream;
 
 import com.google.common.collect.Iterables;
 import com.google.gson.JsonPrimitive;
@@ -75,11 +75,21 @@ final class NodeJson {
 	}
 
 	private static Iterable<String> escaped(ByteString text) {
-		return () -> IntStream.rangeClosed(0, text.size() / SLICE_BYTES)
-			.mapToObj((slice) -> text.substring(start(text, slice), start(text, slice + 1)))
-			.map((slice) -> new JsonPrimitive(slice.toStringUtf8()).toString())
-			.map((quoted) -> quoted.substring(1, quoted.length() - 1))
-			.iterator();
+		return new AbstractList<>() {
+
+			@Override
+			public String get(int slice) {
+				String content = text.substring(start(text, slice), start(text, slice + 1)).toStringUtf8();
+				String quoted = new JsonPrimitive(content).toString();
+				return quoted.substring(1, quoted.length() - 1);
+			}
+
+			@Override
+			public int size() {
+				return text.size() / SLICE_BYTES + 1;
+			}
+
+		};
 	}
 
 	/**

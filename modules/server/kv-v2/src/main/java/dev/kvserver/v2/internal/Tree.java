@@ -32,9 +32,10 @@ final class Tree {
 
 	/** The node that has a key of its own at this path. */
 	@Nullable Node stored(String path) {
-		boolean dir = !this.keys.containsKey(path);
+		KeyValue file = get(path);
+		boolean dir = file == null;
 		String key = dir ? path + '/' : path;
-		KeyValue stored = get(key);
+		KeyValue stored = dir ? get(key) : file;
 		if (stored == null) {
 			return null;
 		}
