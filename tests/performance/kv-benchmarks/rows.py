@@ -56,7 +56,7 @@ class Rows:
     def write(self, name: str, operation: str, **flags: int) -> Row:
         return Row(name, Call(operation, self.written | flags))
 
-    def catching_up(self, name: str, operation: str, **flags: int) -> Row:
+    def catching_up(self, name: str, operation: str, **flags: int | str) -> Row:
         return self.on(self.history, name, operation, 'history', **flags)
 
     def resume(self) -> Row:
@@ -104,6 +104,8 @@ class Rows:
             self.catching_up('50 streams resume one watcher each', 'resume-keys', count=50, streams=50),
             self.catching_up('replay of one key', 'replay-keys'),
             self.catching_up('replay of 500 keys', 'replay-keys', count=self.watchers),
+            self.catching_up('replay of 500 keys, created in turn', 'replay-keys', count=self.watchers,
+                             **{'in-turn': 'true'}),
             self.catching_up('replay of 500 keys on 50 streams', 'replay-keys', count=self.watchers, streams=50),
             self.catching_up('replay of a prefix', 'replay'),
             self.catching_up('replay of a prefix, with previous values', 'replay-prev'),

@@ -31,6 +31,7 @@ var (
 	concurrency = flag.Int("calls", 1, "the number of concurrent calls")
 	seconds     = flag.Float64("seconds", 0, "the time after which no further call begins")
 	user        = flag.String("user", "", "a user whose password is its name")
+	inTurn      = flag.Bool("in-turn", false, "whether a watcher waits for the previous one, as in etcd's client")
 	secure      = flag.Bool("tls", false, "whether the server has the self-signed certificate of the benchmark")
 
 	ctx       = context.Background()

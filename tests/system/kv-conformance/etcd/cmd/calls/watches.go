@@ -97,15 +97,22 @@ func catchUp(all []watcher) {
 	scope, cancel := context.WithCancel(ctx)
 	defer cancel()
 	stream := openWatch(scope)
+	created := make(chan bool, len(all))
 	go func() {
 		for _, each := range all {
 			check(stream.Send(create(each.request)))
+			if *inTurn {
+				<-created
+			}
 		}
 	}()
 	for left := len(all); left > 0; {
 		response := must(stream.Recv())
 		if response.Canceled {
 			log.Fatal("cancelled: ", response)
+		}
+		if response.Created {
+			created <- true
 		}
 		if n := len(response.Events); n > 0 && response.Events[n-1].Kv.ModRevision == all[response.WatchId].last {
 			left--
