@@ -37,6 +37,26 @@ final class EventEncoder {
 		return encoded;
 	}
 
+	/** The length of the encoding. */
+	int size(Watcher watcher, WatchEvent event, StoreView view) {
+		byte[] pair = event.barePair(watcher);
+		return (pair != null) ? StoredEventFormat.size(false, pair, null) : encode(watcher, event, view).length;
+	}
+
+	/**
+	 * Writes the encoding at an index, and returns the index after it. That of a stored
+	 * pair is not cached, since it would only be a second copy of the pair.
+	 */
+	int write(Watcher watcher, WatchEvent event, StoreView view, byte[] target, int at) {
+		byte[] pair = event.barePair(watcher);
+		if (pair != null) {
+			return StoredEventFormat.write(false, pair, null, target, at);
+		}
+		byte[] encoded = encode(watcher, event, view);
+		System.arraycopy(encoded, 0, target, at, encoded.length);
+		return at + encoded.length;
+	}
+
 	/**
 	 * Evicts the oldest cached encodings while their total size exceeds the limit. Must
 	 * not be called while a response is being written.

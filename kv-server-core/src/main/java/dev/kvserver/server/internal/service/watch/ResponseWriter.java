@@ -127,7 +127,7 @@ final class ResponseWriter {
 				wholeSize = size;
 			}
 			if (watcher.accepts(event)) {
-				size += this.encoder.encode(watcher, event, view).length;
+				size += this.encoder.size(watcher, event, view);
 			}
 			if ((size > maxBytes && whole > 0) || size - wholeSize > this.options.maxWholeBytes()) {
 				this.encoder.trim();
@@ -148,7 +148,7 @@ final class ResponseWriter {
 		prepareHeader(revision);
 		int size = this.header.length + idBytes(watcher.id()) + (more ? FRAGMENT_BYTES : 0);
 		for (WatchEvent event : events) {
-			size += this.encoder.encode(watcher, event, view).length;
+			size += this.encoder.size(watcher, event, view);
 		}
 		write(watcher, events, 0, more, size, view);
 		watcher.noteSent();
@@ -195,7 +195,7 @@ final class ResponseWriter {
 			WatchEvent event = events.get(i);
 			if (event.revision() >= from && watcher.accepts(event)) {
 				count++;
-				size += this.encoder.encode(watcher, event, view).length;
+				size += this.encoder.size(watcher, event, view);
 			}
 		}
 		if (count == 0) {
@@ -223,7 +223,7 @@ final class ResponseWriter {
 		for (; end < events.size(); end++) {
 			WatchEvent event = events.get(end);
 			if (event.revision() >= from && watcher.accepts(event)) {
-				int length = this.encoder.encode(watcher, event, view).length;
+				int length = this.encoder.size(watcher, event, view);
 				if (split && count > 0 && size + length >= this.options.fragmentBytes()) {
 					break;
 				}
@@ -270,9 +270,7 @@ final class ResponseWriter {
 		for (int i = 0; i < events.size(); i++) {
 			WatchEvent event = events.get(i);
 			if (event.revision() >= from && watcher.accepts(event)) {
-				byte[] encoded = this.encoder.encode(watcher, event, view);
-				System.arraycopy(encoded, 0, target, at, encoded.length);
-				at += encoded.length;
+				at = this.encoder.write(watcher, event, view, target, at);
 				count++;
 				notePrevious(watcher, event);
 			}

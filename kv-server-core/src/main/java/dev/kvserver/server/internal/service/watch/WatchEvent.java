@@ -4,7 +4,6 @@ import java.io.IOException;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
-import com.google.protobuf.WireFormat;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.proto.mvccpb.KeyValue;
@@ -136,6 +135,11 @@ abstract class WatchEvent {
 		return made;
 	}
 
+	/** The stored pair, if the event has nothing else for this watcher. */
+	byte @Nullable [] barePair(Watcher watcher) {
+		return null;
+	}
+
 	/** Whether the change created the key. */
 	abstract boolean isCreate();
 
@@ -196,10 +200,7 @@ abstract class WatchEvent {
 
 	}
 
-	/**
-	 * A change that was read from the store. The store has the encoding that the event
-	 * needs, so the pairs are copied without being parsed.
-	 */
+	/** A change that was read from the store. */
 	private static final class Stored extends WatchEvent {
 
 		/** {@code null} for a deletion. */
@@ -208,6 +209,11 @@ abstract class WatchEvent {
 		Stored(long revision, byte[] key, byte @Nullable [] pair, boolean excess) {
 			super(revision, key, pair == null, excess);
 			this.pair = pair;
+		}
+
+		@Override
+		byte @Nullable [] barePair(Watcher watcher) {
+			return (watcher.wantsPrevious(this) || watcher.omitsValue(this)) ? null : this.pair;
 		}
 
 		@Override
@@ -238,27 +244,8 @@ abstract class WatchEvent {
 
 		private byte[] encodeWith(byte @Nullable [] previous) {
 			byte[] current = (this.pair != null) ? this.pair : keyValue().toByteArray();
-			int size = (isDelete()
-					? CodedOutputStream.computeEnumSize(Event.TYPE_FIELD_NUMBER, Event.EventType.DELETE_VALUE) : 0)
-					+ CodedOutputStream.computeByteArraySize(Event.KV_FIELD_NUMBER, current) + ((previous != null)
-							? CodedOutputStream.computeByteArraySize(Event.PREV_KV_FIELD_NUMBER, previous) : 0);
-			byte[] bytes = new byte[CodedOutputStream.computeUInt32Size(WatchResponse.EVENTS_FIELD_NUMBER, size)
-					+ size];
-			CodedOutputStream out = CodedOutputStream.newInstance(bytes);
-			try {
-				out.writeTag(WatchResponse.EVENTS_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-				out.writeUInt32NoTag(size);
-				if (isDelete()) {
-					out.writeEnum(Event.TYPE_FIELD_NUMBER, Event.EventType.DELETE_VALUE);
-				}
-				out.writeByteArray(Event.KV_FIELD_NUMBER, current);
-				if (previous != null) {
-					out.writeByteArray(Event.PREV_KV_FIELD_NUMBER, previous);
-				}
-			}
-			catch (IOException ex) {
-				throw new IllegalStateException("size: " + bytes.length, ex);
-			}
+			byte[] bytes = new byte[StoredEventFormat.size(isDelete(), current, previous)];
+			StoredEventFormat.write(isDelete(), current, previous, bytes, 0);
 			return bytes;
 		}
 
