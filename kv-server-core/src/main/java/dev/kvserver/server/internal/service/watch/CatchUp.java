@@ -51,6 +51,9 @@ final class CatchUp {
 
 	private final Deque<WatchStream> waiting = new ArrayDeque<>();
 
+	/** Uses real time, since the clock of an application's test may stand still. */
+	private final ResumingStreams resuming = new ResumingStreams(System::nanoTime);
+
 	/** The watchers that share the next read. They are not in their streams' queues. */
 	private final List<Watcher> sharing = new ArrayList<>();
 
@@ -67,9 +70,20 @@ final class CatchUp {
 		this.stored = stored;
 	}
 
+	/** Adds the stream of a new watcher that is behind. */
+	void created(Watcher watcher) {
+		this.resuming.created(watcher.stream(), this.loop.position() - watcher.cursor());
+		enqueue(watcher.stream());
+	}
+
+	/** The time until a stream that is held back has to be served. */
+	long idleNanos() {
+		return this.resuming.remainingNanos();
+	}
+
 	/** Adds a stream to the queue if it has watchers that are behind. */
 	void enqueue(WatchStream stream) {
-		if (!stream.isCatchingUp() && !stream.behind().isEmpty()) {
+		if (!stream.isCatchingUp() && !stream.behind().isEmpty() && !this.resuming.contains(stream)) {
 			stream.setCatchingUp(true);
 			this.waiting.add(stream);
 		}
@@ -77,12 +91,13 @@ final class CatchUp {
 
 	/** Runs a limited number of rounds, and returns how many were run. */
 	int run(StoreView view) {
+		this.resuming.release().forEach(this::enqueue);
 		int rounds = 0;
 		this.bytes = 0;
 		while (rounds < ROUNDS_PER_TURN && this.bytes < BYTES_PER_TURN && !this.waiting.isEmpty()) {
 			WatchStream stream = this.waiting.remove();
 			stream.setCatchingUp(false);
-			if (!stream.isEnded() && this.outbox.isReady(stream)) {
+			if (!stream.isEnded() && !this.resuming.contains(stream) && this.outbox.isReady(stream)) {
 				LargeRevision large = stream.large();
 				if (large != null) {
 					step(large, view);

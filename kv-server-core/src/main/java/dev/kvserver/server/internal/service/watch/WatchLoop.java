@@ -312,7 +312,8 @@ public final class WatchLoop implements Agent, EventSink {
 	@Override
 	public long idleNanos() {
 		long now = this.clock.nanoTime();
-		return Math.min(this.ticks.idleNanos(now), Math.max(1, this.denied.idleNanos(now)));
+		return Math.min(this.ticks.idleNanos(now),
+				Math.max(1, Math.min(this.denied.idleNanos(now), this.catchUp.idleNanos())));
 	}
 
 	@Override
@@ -465,7 +466,7 @@ public final class WatchLoop implements Agent, EventSink {
 		}
 		else {
 			fallBehind(watcher, start);
-			this.catchUp.enqueue(stream);
+			this.catchUp.created(watcher);
 		}
 		if (watcher.wantsProgress()) {
 			this.ticks.add(stream, this.clock.nanoTime());
@@ -570,6 +571,11 @@ public final class WatchLoop implements Agent, EventSink {
 	/** The number of events whose previous values are kept for further watchers. */
 	int previousValues() {
 		return this.encoder.keeping();
+	}
+
+	/** Whether a stream is held back, which a later turn serves without a signal. */
+	boolean isHoldingBack() {
+		return this.catchUp.idleNanos() != Long.MAX_VALUE;
 	}
 
 	/** Whether the loop holds no state for any stream or watcher. */

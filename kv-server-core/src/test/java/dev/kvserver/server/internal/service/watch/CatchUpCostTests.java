@@ -108,12 +108,16 @@ class CatchUpCostTests {
 	@Test
 	void watcherThatHasMissedLittleDoesNotWaitForThoseThatShareItsRead() {
 		WatchFixture.Client replaying = replayBusyKeys();
+		do {
+			this.fixture.loop.doWork();
+		}
+		while (this.fixture.loop.isHoldingBack());
 		long missed = this.fixture.put("recent", "");
 		WatchFixture.Client recent = this.fixture.client();
 		recent.send(WatchFixture.watch("recent").setStartRevision(missed));
 		this.fixture.loop.doWork();
 		assertThat(revisions(recent.sink.take())).containsExactly(missed);
-		assertThat(revisions(replaying.sink.take())).hasSizeBetween(1, HISTORY / 10);
+		assertThat(revisions(replaying.sink.take())).hasSizeBetween(1, HISTORY / 5);
 	}
 
 	@Test

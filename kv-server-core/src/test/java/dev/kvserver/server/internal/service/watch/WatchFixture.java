@@ -128,8 +128,8 @@ final class WatchFixture {
 	/** Runs the loop until it has nothing to do. */
 	void run() {
 		int turns = 0;
-		while (this.loop.doWork() > 0) {
-			turns++;
+		for (int work = this.loop.doWork(); work > 0 || this.loop.isHoldingBack(); work = this.loop.doWork()) {
+			turns += (work > 0) ? 1 : 0;
 			if (turns > 100_000) {
 				throw new IllegalStateException("turns: " + turns + " (expected: an end)");
 			}
