@@ -32,6 +32,11 @@ record ChunkLimits(int maxRevisions, int maxBytes) {
 		return Math.min(this.maxBytes, ENOUGH_BYTES);
 	}
 
+	/** Each changed key is visited in each read, which must cost less than its events. */
+	int usualKeys() {
+		return this.maxRevisions;
+	}
+
 	/**
 	 * Creates the event for a stored change.
 	 * @param pair the encoded key-value pair, or {@code null} for a deletion

@@ -24,9 +24,6 @@ import dev.kvserver.server.internal.store.mvcc.view.StoreView;
  */
 final class IndexedHistory {
 
-	/** Each changed key is visited in each read, which must cost less than its events. */
-	private static final int KEYS_PER_READ = 1 << 10;
-
 	private static final int MAX_KEYS_PER_RANGE = 1 << 15;
 
 	private final StoreView view;
@@ -72,7 +69,7 @@ final class IndexedHistory {
 	 * @return {@code false} if so many keys have changed that a scan is cheaper
 	 */
 	boolean add(KeyRange range, long from) {
-		long maxKeys = Math.max(KEYS_PER_READ, (this.last - from) / StoredHistory.DENSE);
+		long maxKeys = Math.max(this.limits.usualKeys(), (this.last - from) / StoredHistory.DENSE);
 		KeyChanges changes = KeyChanges.find(this.view, range, from, (int) Math.min(MAX_KEYS_PER_RANGE, maxKeys));
 		if (changes == null) {
 			return false;
@@ -86,7 +83,7 @@ final class IndexedHistory {
 
 	/** Whether no further range should be added. */
 	boolean isFull() {
-		return this.keys >= KEYS_PER_READ || this.firstBytes >= this.limits.usualBytes();
+		return this.keys >= this.limits.usualKeys() || this.firstBytes >= this.limits.usualBytes();
 	}
 
 	/** Returns a chunk for each range, in their order. Blocks on the disk. */

@@ -61,8 +61,12 @@ final class WatchFixture {
 	}
 
 	static WatchOptions smallBounds(int maxWholeBytes) {
-		return new WatchOptions(4, 2_000, 8, 4_000, 5, 6_000, 3_000, 600, 4_000, 1_000_000_000L, 1 << 20,
-				maxWholeBytes);
+		return smallBounds(maxWholeBytes, 5, 6_000);
+	}
+
+	static WatchOptions smallBounds(int maxWholeBytes, int maxChunkRevisions, int maxChunkBytes) {
+		return new WatchOptions(4, 2_000, 8, 4_000, maxChunkRevisions, maxChunkBytes, 3_000, 600, 4_000, 1_000_000_000L,
+				1 << 20, maxWholeBytes);
 	}
 
 	/** Puts a key and returns its revision. Does not run the loop. */

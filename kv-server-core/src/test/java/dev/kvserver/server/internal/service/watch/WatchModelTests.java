@@ -67,8 +67,8 @@ class WatchModelTests {
 
 		Run(long seed) {
 			this.random = new SplittableRandom(seed);
-			this.fixture = new WatchFixture(this.random.nextInt(4) == 0 ? Fixtures.WATCH_OPTIONS
-					: WatchFixture.smallBounds(ModelClient.MAX_WHOLE_BYTES));
+			this.fixture = new WatchFixture(this.random.nextInt(4) == 0 ? Fixtures.WATCH_OPTIONS : WatchFixture
+				.smallBounds(ModelClient.MAX_WHOLE_BYTES, 1 << this.random.nextInt(6), 400 << this.random.nextInt(6)));
 			this.history = new ModelHistory(this.fixture, this.random);
 		}
 
@@ -103,7 +103,8 @@ class WatchModelTests {
 					}
 				}
 				case 7, 8 -> this.history.removeSome();
-				case 9, 10 -> create();
+				case 9 -> create();
+				case 10 -> createSeveral();
 				case 11 -> anyClient().cancel(this.random.nextInt(100));
 				case 12 -> anyClient().client.stream.request(WatchRequest.newBuilder()
 					.setProgressRequest(WatchProgressRequest.getDefaultInstance())
@@ -140,6 +141,13 @@ class WatchModelTests {
 			if (this.clients.size() > 1 && this.random.nextInt(6) == 0) {
 				ModelClient client = this.clients.remove(this.random.nextInt(this.clients.size()));
 				client.client.stream.close();
+			}
+		}
+
+		/** Those that start in the past are behind together, so they share reads. */
+		private void createSeveral() {
+			for (int i = (this.random.nextInt(5) == 0) ? 8 : 1; i > 0; i--) {
+				create();
 			}
 		}
 
