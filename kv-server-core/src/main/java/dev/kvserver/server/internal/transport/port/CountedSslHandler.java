@@ -23,6 +23,8 @@ final class CountedSslHandler extends SslHandler {
 	CountedSslHandler(SSLEngine engine, Executor handshakes, MemoryAccount account) {
 		super(engine, handshakes);
 		this.account = account;
+		// With OpenSSL, Netty would keep slices of the reads, which cannot be shrunk.
+		setCumulator(MERGE_CUMULATOR);
 	}
 
 	@Override
