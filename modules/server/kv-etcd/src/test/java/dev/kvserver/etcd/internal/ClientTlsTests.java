@@ -18,6 +18,8 @@ import dev.kvserver.etcd.internal.log.LogOutputs;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.AuthUserListRequest;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.server.tls.TlsProvider;
 import dev.kvserver.testing.Certificates;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
@@ -123,6 +125,17 @@ class ClientTlsTests {
 				assertThat(post(server, http, "user/list", "{}")).contains("\"header\"");
 			}
 		}
+	}
+
+	@Test
+	void serverCertificateWithoutTheKeyUsageForSignaturesIsLeftToTheJdk() throws Exception {
+		X509Bundle own = this.certificates.issue("CN=server",
+				(builder) -> builder.algorithm(CertificateBuilder.Algorithm.ecp256)
+					.setKeyUsage(true, CertificateBuilder.KeyUsage.keyEncipherment));
+		this.flags.set(EtcdFlag.CERT_FILE, write("cert.pem", own.getCertificatePEM()));
+		this.flags.set(EtcdFlag.KEY_FILE, write("key.pem", own.getPrivateKeyPEM()));
+		this.flags.set(EtcdFlag.TRUSTED_CA_FILE, "");
+		assertThat(TlsFlags.ofClients(this.flags, null)).extracting(TlsOptions::provider).isEqualTo(TlsProvider.JDK);
 	}
 
 	@Test
