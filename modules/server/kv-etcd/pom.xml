@@ -145,12 +145,11 @@
 			<artifactId>postgresql</artifactId>
 			<scope>runtime</scope>
 		</dependency>
-		<!-- BoringSSL, which kv-test does not need. The distribution only has its libraries for Linux. -->
+		<!-- The distribution only has the libraries of BoringSSL for Linux. -->
 		<dependency>
 			<groupId>io.netty</groupId>
 			<artifactId>netty-tcnative-boringssl-static</artifactId>
 			<scope>runtime</scope>
-			<optional>true</optional>
 		</dependency>
 		<dependency>
 			<groupId>com.tngtech.archunit</groupId>
@@ -256,6 +255,11 @@
 									<fileset dir="${lib}" includes="netty-transport-native-*.jar,netty-tcnative-*.jar" />
 									<patternset includes="**/*.so" />
 									<mapper type="flatten" />
+								</unzip>
+								<unzip dest="${distribution}/licenses/netty-tcnative">
+									<fileset dir="${lib}" includes="netty-tcnative-boringssl-*-linux-x86_64.jar" />
+									<patternset includes="META-INF/*.txt,META-INF/license/*" />
+									<cutdirsmapper dirs="1" />
 								</unzip>
 								<!-- Its files have the same name for all processors, so each is in a directory named like "uname -m". -->
 								<unzip src="${lib}/zstd-jni-${zstd.version}.jar" dest="${lib}/native">

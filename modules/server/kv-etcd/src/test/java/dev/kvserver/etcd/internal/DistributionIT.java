@@ -179,6 +179,12 @@ class DistributionIT {
 	}
 
 	@Test
+	void boringSslComesWithItsLicense() {
+		assertThat(DISTRIBUTION.resolve("licenses/netty-tcnative/NOTICE.txt")).isNotEmptyFile();
+		assertThat(DISTRIBUTION.resolve("licenses/netty-tcnative/license/LICENSE.boringssl.txt")).isNotEmptyFile();
+	}
+
+	@Test
 	void launcherPassesOptionsAndTheExitCode() throws Exception {
 		ProcessBuilder launcher = launcher(DISTRIBUTION, "backup", "unknown");
 		launcher.environment().put("JAVA_OPTS", "-Xlog:gc -XX:+UseParallelGC");
