@@ -15,6 +15,9 @@ final class ResumingStreams {
 
 	private static final int MANY_WATCHERS = 8;
 
+	/** More watchers than these cannot share a read. */
+	private static final int ENOUGH_WATCHERS = 1_000;
+
 	private static final int FAR_REVISIONS = 4_000;
 
 	/** The time in which the next watcher is expected. */
@@ -37,7 +40,8 @@ final class ResumingStreams {
 
 	/** Notes a new watcher that has missed a number of revisions. */
 	void created(WatchStream stream, long missedRevisions) {
-		if (missedRevisions >= FAR_REVISIONS && stream.watchers().size() >= MANY_WATCHERS) {
+		if (missedRevisions >= FAR_REVISIONS && stream.watchers().size() >= MANY_WATCHERS
+				&& stream.behind().size() < ENOUGH_WATCHERS) {
 			this.latestNanos = this.nanos.getAsLong();
 			this.firstNanos = this.held.isEmpty() ? this.latestNanos : this.firstNanos;
 			this.held.add(stream);

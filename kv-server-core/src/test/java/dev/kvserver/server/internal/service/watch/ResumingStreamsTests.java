@@ -34,6 +34,14 @@ class ResumingStreamsTests {
 	}
 
 	@Test
+	void streamWithEnoughWatchersForAReadDoesNotWait() {
+		WatchStream stream = streamWith(1_000);
+		stream.behind().addAll(stream.watchers());
+		this.resuming.created(stream, FAR);
+		assertThat(this.resuming.contains(stream)).isFalse();
+	}
+
+	@Test
 	void streamIsReleasedWhenNoFurtherWatcherComes() {
 		WatchStream stream = streamWith(50);
 		this.resuming.created(stream, FAR);
