@@ -128,7 +128,7 @@ PAIRS: list[tuple[str, str, str, Start, Start]] = [
     ('Three members', 'etcd', 'basics', members(COMMAND, 3), members(ETCD, 3)),
     ('With backups', 'etcd', 'puts', members(COMMAND, backups=True), ONE_ETCD),
     ('An application with 256 MB', 'etcd', 'basics', application(), ONE_ETCD),
-    ('An application in memory', 'etcd', 'basics', application('--kv.server.store.type=memory'), ONE_ETCD),
+    ('An application in memory', 'etcd', 'in_memory', application('--kv.server.store.type=memory'), ONE_ETCD),
     ("Spring's gRPC server", 'etcd', 'basics', application(EXPOSE), ONE_ETCD),
     ('PostgreSQL', 'kine', 'beside_kine', on_postgres(), on_postgres(kine=True)),
     ('PostgreSQL', 'etcd', 'on_a_database', on_postgres(), ONE_ETCD),

@@ -62,12 +62,18 @@ class Rows:
     def resume(self) -> Row:
         return self.catching_up('500 watchers resume on one stream', 'resume-keys', count=self.watchers)
 
+    def replay_keys(self) -> Row:
+        return self.catching_up('replay of 500 keys', 'replay-keys', count=self.watchers)
+
     def pages(self) -> Row:
         return self.on(self.many, '100,000 keys in pages, during writes', 'pages', count=self.page)
 
     def basics(self) -> list[Row]:
-        return [self.load('get', 'get'), self.resume(), self.load('put', 'put'),
-                self.write('lock', 'lock', count=1000, calls=16)]
+        return [self.load('get', 'get'), self.resume(), self.write('lock', 'lock', count=1000, calls=16),
+                self.load('put', 'put')]
+
+    def in_memory(self) -> list[Row]:
+        return [self.replay_keys(), *self.basics()]
 
     def puts(self) -> list[Row]:
         return [self.load('put', 'put')]
@@ -103,7 +109,7 @@ class Rows:
             self.catching_up('500 watchers of prefixes resume on one stream', 'resume-ranges', count=self.watchers),
             self.catching_up('50 streams resume one watcher each', 'resume-keys', count=50, streams=50),
             self.catching_up('replay of one key', 'replay-keys'),
-            self.catching_up('replay of 500 keys', 'replay-keys', count=self.watchers),
+            self.replay_keys(),
             self.catching_up('replay of 500 keys, created in turn', 'replay-keys', count=self.watchers,
                              **{'in-turn': 'true'}),
             self.catching_up('replay of 500 keys on 50 streams', 'replay-keys', count=self.watchers, streams=50),
@@ -143,7 +149,7 @@ class Rows:
                 self.load('update, one at a time', 'update', 'create', calls=1)]
 
     def on_a_database(self) -> list[Row]:
-        return [self.resume(), self.load('put', 'put'), self.write('lock, one at a time', 'lock')]
+        return [self.resume(), self.write('lock, one at a time', 'lock'), self.load('put', 'put')]
 
     def v2(self) -> list[Row]:
         return [self.on(self.few, 'get', 'v2-get', 'v2-fill', calls=16),

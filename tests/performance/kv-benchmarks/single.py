@@ -84,13 +84,17 @@ def with_flags(program):
 
 
 class Application(Server):
-    """An empty web application with the Actuator, the starter, a small heap and a data directory."""
+    """An empty web application with the Actuator, the starter, a small heap and a data directory.
+
+    A store in memory gets a large heap, since it would otherwise compact the history that watchers catch up with.
+    """
 
     def __init__(self, *arguments):
         self.spring_port, path = free_port(), starter.build()
         in_memory = '--kv.server.store.type=memory' in arguments
         super().__init__('the application', lambda _: [
-            'java', '-Xmx256m', '-cp', path, 'dev.kvserver.empty.LoadedApplication', '--server.port=0',
+            'java', '-Xmx4g' if in_memory else '-Xmx256m', '-cp', path, 'dev.kvserver.empty.LoadedApplication',
+            '--server.port=0',
             *([] if in_memory else [f'--kv.server.store.data-dir={self.directory}/data']),
             f'--kv.server.listen.addresses={self.address}',
             '--spring.grpc.server.address=127.0.0.1', f'--spring.grpc.server.port={self.spring_port}', *arguments],
