@@ -71,7 +71,8 @@ def on_postgres(kine: bool = False) -> Start:
 @contextmanager
 def mysql(directory: str) -> Iterator[tuple[int, 'subprocess.Popen[bytes]']]:
     """Provides the port and the process of a new server, with the database "kv"."""
-    options = [os.path.realpath(str(shutil.which('mysqld'))), '--no-defaults', f'--datadir={directory}/mysql', f'--user={os.getuid()}',
+    program = os.path.realpath(str(shutil.which('mysqld')))
+    options = [program, '--no-defaults', f'--datadir={directory}/mysql', f'--user={os.getuid()}',
                f'--log-error={directory}/mysql.log']
     subprocess.run([*options, '--initialize-insecure'], check=True)
     port, socket = free_port(), f'--socket={directory}/socket'
