@@ -277,6 +277,7 @@ public final class RangeReader {
 		return counted(this.request.getKeysOnly() ? KeyValues.keyOnly(key) : this.values.keyValue(key));
 	}
 
+	@SuppressWarnings("IgnoredPureGetter")
 	private KeyValue counted(KeyValue message) {
 		this.memory.add(KeyValues.memoryBytes(message));
 		// Protobuf remembers the size. Later, it would cost cache misses for each field.
