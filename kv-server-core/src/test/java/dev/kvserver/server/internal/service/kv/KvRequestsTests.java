@@ -100,6 +100,27 @@ class KvRequestsTests {
 	}
 
 	@Test
+	void manyValuesInTheStoragesCacheAreReadByThePool() throws Exception {
+		KvRequests requests = requests(this.pool::add);
+		// Loads the block that has all values.
+		requests.range(RANGE, new Answer());
+		this.pool.remove().run();
+		RangeRequest.Builder list = RangeRequest.newBuilder()
+			.setKey(ByteString.copyFromUtf8("many/"))
+			.setRangeEnd(ByteString.copyFromUtf8("many0"));
+		Answer few = new Answer();
+		requests.range(list.setLimit(10).build(), few);
+		assertThat(few).isCompleted();
+		Answer many = new Answer();
+		requests.range(list.setLimit(60).build(), many);
+		assertThat(many).isNotDone();
+		this.pool.remove().run();
+		assertThat(((RangeResponse) many.get()).getKvsList()).hasSize(60)
+			.startsWith(((RangeResponse) few.get()).getKvs(0))
+			.allSatisfy((each) -> assertThat(each.getValue().toStringUtf8()).isEqualTo("v"));
+	}
+
+	@Test
 	void readOnlyTxnsAreExecutedByThePool() throws Exception {
 		TxnRequest txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestRange(RANGE)).build();
 		KvRequests requests = requests(this.pool::add);
