@@ -120,7 +120,8 @@ final class SimulatedServer {
 		this.apply = new ApplyLoop(ReplicatedState.load(storage, new FormatLevel(storage, Build.CURRENT), this.store,
 				this.lessor, Membership.load(storage, 2, List.of(), "3.7.0"), this.auth), 1, 2);
 		this.log.replay(this.store.view().appliedIndex(), this.apply::apply);
-		this.watches = new WatchLoop(this.store::view, ResponseHeader::getDefaultInstance, options, clock, 3);
+		this.watches = new WatchLoop(this.store::view, ResponseHeader::getDefaultInstance, options, clock,
+				clock::nanoTime, 3);
 		this.apply.connect(ApplyLoop.Running.publishingTo((view, batches) -> {
 			this.lastRevisionSeen = view.revision();
 			this.watches.published(view, batches);

@@ -184,7 +184,8 @@ public final class Engine implements AutoCloseable {
 		WatchOptions watchOptions = WatchOptions.of(MemoryPlan.of(options))
 			.withMaxRequestBytes(options.port().maxRequestBytes())
 			.withProgressInterval(options.watchProgressNotifyInterval().toNanos());
-		return new WatchLoop(store::view, headers::withoutRevision, watchOptions, options.clock(), memberId);
+		return new WatchLoop(store::view, headers::withoutRevision, watchOptions, options.clock(), System::nanoTime,
+				memberId);
 	}
 
 	/** Ends all watches on any failure, so that clients resume them on another server. */

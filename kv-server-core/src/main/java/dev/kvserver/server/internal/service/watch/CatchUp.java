@@ -49,10 +49,9 @@ final class CatchUp {
 
 	private final StoredHistory stored;
 
-	private final Deque<WatchStream> waiting = new ArrayDeque<>();
+	private final ResumingStreams resuming;
 
-	/** Uses real time, since the clock of an application's test may stand still. */
-	private final ResumingStreams resuming = new ResumingStreams(System::nanoTime);
+	private final Deque<WatchStream> waiting = new ArrayDeque<>();
 
 	/** The watchers that share the next read. They are not in their streams' queues. */
 	private final List<Watcher> sharing = new ArrayList<>();
@@ -63,11 +62,12 @@ final class CatchUp {
 	/** The size of the history that this turn has read. */
 	private long bytes;
 
-	CatchUp(WatchLoop loop, Outbox outbox, ResponseWriter writer, StoredHistory stored) {
+	CatchUp(WatchLoop loop, Outbox outbox, ResponseWriter writer, StoredHistory stored, ResumingStreams resuming) {
 		this.loop = loop;
 		this.outbox = outbox;
 		this.writer = writer;
 		this.stored = stored;
+		this.resuming = resuming;
 	}
 
 	/** Adds the stream of a new watcher that is behind. */

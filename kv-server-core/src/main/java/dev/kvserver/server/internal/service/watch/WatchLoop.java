@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.Clock;
@@ -117,10 +118,12 @@ public final class WatchLoop implements Agent, EventSink {
 	 * loop's thread, and should return the same object while nothing changes
 	 * @param options the limits
 	 * @param clock measures the interval of progress notifications
+	 * @param realNanos measures how long watchers wait for each other, which must not
+	 * depend on a clock that stands still in an application's test
 	 * @param seed the seed for the jitter of progress notifications
 	 */
 	public WatchLoop(Supplier<StoreView> views, Supplier<ResponseHeader> header, WatchOptions options, Clock clock,
-			long seed) {
+			LongSupplier realNanos, long seed) {
 		StoreView view = views.get();
 		this.views = views;
 		this.queue = new EventQueue(options.maxQueueRevisions(), options.maxQueueBytes(), view);
@@ -136,7 +139,7 @@ public final class WatchLoop implements Agent, EventSink {
 		this.writer = new ResponseWriter(header, options, this.encoder, this.outbox, this.metrics);
 		this.delivery = new EventDispatcher(this, this.group, this.outbox, this.writer);
 		this.requests = new WatchRequests(this, this.outbox, this.writer);
-		this.catchUp = new CatchUp(this, this.outbox, this.writer, this.stored);
+		this.catchUp = new CatchUp(this, this.outbox, this.writer, this.stored, new ResumingStreams(realNanos));
 		this.ticks = new ProgressNotifier(options.progressIntervalNanos(), seed);
 	}
 
@@ -571,11 +574,6 @@ public final class WatchLoop implements Agent, EventSink {
 	/** The number of events whose previous values are kept for further watchers. */
 	int previousValues() {
 		return this.encoder.keeping();
-	}
-
-	/** Whether a stream is held back, which a later turn serves without a signal. */
-	boolean isHoldingBack() {
-		return this.catchUp.idleNanos() != Long.MAX_VALUE;
 	}
 
 	/** Whether the loop holds no state for any stream or watcher. */

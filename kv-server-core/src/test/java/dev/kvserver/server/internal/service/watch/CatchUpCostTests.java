@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.service.watch;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -56,14 +57,19 @@ class CatchUpCostTests {
 		}
 	}
 
-	/** Changes 200 keys at random, and watches each of them from the start. */
-	private WatchFixture.Client replayBusyKeys() {
+	/** Changes 200 keys at random. */
+	private void writeBusyKeys() {
 		SplittableRandom random = new SplittableRandom(1);
 		for (int i = 0; i < HISTORY; i++) {
 			this.fixture.put("k" + random.nextInt(200), "v".repeat(1_000));
 		}
 		this.fixture.run();
 		this.reads.set(0);
+	}
+
+	/** Watches each of the busy keys from the start. */
+	private WatchFixture.Client replayBusyKeys() {
+		writeBusyKeys();
 		WatchFixture.Client client = this.fixture.client();
 		IntStream.range(0, 200).forEach((i) -> client.send(WatchFixture.watch("k" + i).setStartRevision(1)));
 		return client;
@@ -105,13 +111,27 @@ class CatchUpCostTests {
 		assertThat(this.jumps).isLessThan(HISTORY / 100);
 	}
 
+	/** etcd's client creates each watcher only when the previous one is confirmed. */
+	@Test
+	void watchersThatAreCreatedInTurnShareTheirReads() {
+		writeBusyKeys();
+		WatchFixture.Client client = this.fixture.client();
+		for (int i = 0; i < 200; i++) {
+			client.send(WatchFixture.watch("k" + i).setStartRevision(1));
+			this.fixture.runWithoutWaiting();
+		}
+		assertThat(this.fixture.loop.idleNanos()).isLessThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(100));
+		assertThat(revisions(client.run())).hasSize(HISTORY).doesNotHaveDuplicates();
+		assertThat(this.reads).hasValue(HISTORY);
+		assertThat(this.jumps).isLessThan(HISTORY / 10);
+	}
+
 	@Test
 	void watcherThatHasMissedLittleDoesNotWaitForThoseThatShareItsRead() {
 		WatchFixture.Client replaying = replayBusyKeys();
-		do {
-			this.fixture.loop.doWork();
-		}
-		while (this.fixture.loop.isHoldingBack());
+		this.fixture.runWithoutWaiting();
+		this.fixture.endWaiting();
+		this.fixture.loop.doWork();
 		long missed = this.fixture.put("recent", "");
 		WatchFixture.Client recent = this.fixture.client();
 		recent.send(WatchFixture.watch("recent").setStartRevision(missed));

@@ -41,6 +41,8 @@ final class WatchFixture {
 
 	private long index;
 
+	private long realNanos;
+
 	WatchFixture() {
 		this(Fixtures.WATCH_OPTIONS);
 	}
@@ -52,7 +54,7 @@ final class WatchFixture {
 	WatchFixture(WatchOptions options, Storage storage) {
 		this.store = Fixtures.openStore(storage, new MvccOptions(1 << 20, 16));
 		this.options = options;
-		this.loop = new WatchLoop(this.store::view, () -> HEADER, options, this.clock, 42);
+		this.loop = new WatchLoop(this.store::view, () -> HEADER, options, this.clock, () -> this.realNanos, 42);
 	}
 
 	/** Small limits, so that they are reached early. */
@@ -129,11 +131,20 @@ final class WatchFixture {
 		return new Client(this, authorizer);
 	}
 
-	/** Runs the loop until it has nothing to do. */
+	/** Runs the loop until it has nothing to do, and holds back no stream. */
 	void run() {
-		int turns = 0;
-		for (int work = this.loop.doWork(); work > 0 || this.loop.isHoldingBack(); work = this.loop.doWork()) {
-			turns += (work > 0) ? 1 : 0;
+		runWithoutWaiting();
+		endWaiting();
+		runWithoutWaiting();
+	}
+
+	/** Lets the time pass for which watchers wait for each other. */
+	void endWaiting() {
+		this.realNanos += Duration.ofSeconds(1).toNanos();
+	}
+
+	void runWithoutWaiting() {
+		for (int turns = 0; this.loop.doWork() > 0; turns++) {
 			if (turns > 100_000) {
 				throw new IllegalStateException("turns: " + turns + " (expected: an end)");
 			}

@@ -55,7 +55,7 @@ class WatchThreadsTests {
 	@MethodSource("seeds")
 	void streamsOpenedDuringWritesMissNoEvents(long seed) throws InterruptedException {
 		WatchLoop loop = new WatchLoop(this.store::view, () -> WatchFixture.HEADER, WatchFixture.smallBounds(),
-				System::nanoTime, 1);
+				System::nanoTime, System::nanoTime, 1);
 		try (LoopThread thread = new LoopThread("test-watch", loop, this.failure::set)) {
 			loop.onWork(thread::wakeUp);
 			thread.start();

@@ -49,7 +49,7 @@ final class WatchServer implements AutoCloseable {
 
 	private WatchServer(@Nullable ServerInterceptor interceptor, boolean tcp) {
 		this.loop = new WatchLoop(this.store::view, ResponseHeader::getDefaultInstance, Fixtures.WATCH_OPTIONS,
-				Clock.system(), 1);
+				Clock.system(), System::nanoTime, 1);
 		this.thread = new LoopThread("test-watch", this.loop, this.failure::set);
 		this.loop.onWork(this.thread::wakeUp);
 		this.thread.start();
