@@ -106,9 +106,12 @@ class CopyDirectoryTests extends OnPostgres {
 			addLargeKeys(first, 2);
 			long advised = advisedMegabytes(catchThrowable(() -> withKeyQuota("b", 1)), "key-quota");
 			assertThat(keyQuota(first).getCapacityBytes()).isEqualTo(23 << 20);
-			withKeyQuota("b", advised).close();
-			assertThat(keyQuota(first).getCapacityBytes()).isEqualTo(4 << 20);
-			assertThat(metric(first, "kvserver_store_live_ratio")).isBetween(0.5, 0.55);
+			try (KvServer second = withKeyQuota("b", advised)) {
+				assertThat(List.of(first, second))
+					.allSatisfy((each) -> assertThat(keyQuota(each).getCapacityBytes()).isEqualTo(4 << 20));
+				assertThat(metric(first, "kvserver_store_live_ratio")).isBetween(0.5, 0.55);
+			}
+			await().until(() -> keyQuota(first).getCapacityBytes() == 23 << 20);
 		}
 		try (KvServer last = withKeyQuota("a", 4)) {
 			assertThatThrownBy(() -> addLargeKeys(last, 5)).hasMessageContaining("database space exceeded");
