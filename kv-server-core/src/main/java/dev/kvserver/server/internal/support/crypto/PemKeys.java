@@ -35,7 +35,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PemKeys {
 
-	private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
+	private static final String BEGIN = "-----BEGIN";
+
+	private static final Pattern BLOCK = Pattern.compile(BEGIN + " ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
 
 	private static final byte[] RSA = Der.sequence(Der.identifier(1, 2, 840, 113549, 1, 1, 1), new byte[] { 5, 0 });
 
@@ -122,6 +124,24 @@ public final class PemKeys {
 			}
 		}
 		return certificates;
+	}
+
+	/**
+	 * Reads all blocks, whatever their labels say.
+	 * @param pem the content of a file
+	 * @return the contents of the blocks in their order, may be empty
+	 * @throws GeneralSecurityException if one is invalid or does not end
+	 */
+	public static List<byte[]> blocks(String pem) throws GeneralSecurityException {
+		List<byte[]> blocks = new ArrayList<>();
+		Matcher block = BLOCK.matcher(pem);
+		for (int start = pem.indexOf(BEGIN); start >= 0; start = pem.indexOf(BEGIN, block.end())) {
+			if (!block.region(start, pem.length()).lookingAt()) {
+				throw new GeneralSecurityException("PEM block " + (blocks.size() + 1) + " is incomplete");
+			}
+			blocks.add(content(block));
+		}
+		return blocks;
 	}
 
 	public static X509Certificate certificate(byte[] content) throws GeneralSecurityException {

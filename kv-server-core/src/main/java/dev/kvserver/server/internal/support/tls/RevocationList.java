@@ -3,7 +3,6 @@ package dev.kvserver.server.internal.support.tls;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -13,8 +12,9 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
@@ -83,11 +83,13 @@ final class RevocationList {
 	}
 
 	private static Set<BigInteger> read(Path file) throws IOException, GeneralSecurityException {
-		// The JDK skips a block unless it starts a line, for example after a byte order
-		// mark. A file in DER passes unchanged.
-		String text = PemKeys.text(Files.readAllBytes(file)).replace("-----BEGIN", "\n-----BEGIN");
-		Collection<? extends CRL> lists = CertificateFactory.getInstance("X.509")
-			.generateCRLs(new ByteArrayInputStream(text.getBytes(StandardCharsets.ISO_8859_1)));
+		// What the JDK accepts as PEM depends on its version, so it only gets DER.
+		byte[] content = Files.readAllBytes(file);
+		List<byte[]> blocks = PemKeys.blocks(PemKeys.text(content));
+		List<CRL> lists = new ArrayList<>();
+		for (byte[] der : blocks.isEmpty() ? List.of(content) : blocks) {
+			lists.addAll(CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(der)));
+		}
 		if (lists.isEmpty()) {
 			throw new CertificateException("it is empty");
 		}

@@ -50,6 +50,18 @@ class RevocationListTests {
 		}
 	}
 
+	/** Otherwise the certificates in the lost part would be accepted. */
+	@Test
+	void fileThatEndsWithinAListIsRefused() throws IOException {
+		String first = pem(this.alice).replace("_", "");
+		String second = pem(this.certificates.client("bob")).replace("_", "");
+		for (int length = "-----BEGIN".length(); length < second.strip().length(); length++) {
+			Path file = Files.writeString(this.directory.resolve("pem.crl"), first + second.substring(0, length));
+			assertThatExceptionOfType(TlsException.class).isThrownBy(() -> RevocationList.open(file))
+				.withMessageContainingAll("pem.crl", "block 2 is incomplete");
+		}
+	}
+
 	@Test
 	void utf16IsNamedWithTheFile() throws IOException {
 		Path file = Files.writeString(this.directory.resolve("pem.crl"), pem(this.alice).replace("_", ""),
