@@ -1,6 +1,5 @@
 package dev.kvserver.etcd.internal;
 
-import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -110,7 +109,7 @@ final class BackupCommand {
 			try {
 				new ClientTlsFiles(authorities, certificate, key, false).applyTo(builder);
 			}
-			catch (IOException | RuntimeException ex) {
+			catch (FlagException | RuntimeException ex) {
 				throw new FlagException("--cacert, --cert or --key cannot be used: " + ex.getMessage());
 			}
 		}

@@ -1,11 +1,16 @@
 package dev.kvserver.etcd.internal;
 
-import java.io.File;
-import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.Objects;
 
 import dev.kvserver.client.transport.GrpcKvStoreBuilder;
+import dev.kvserver.etcd.internal.log.GoFiles;
+import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.internal.shared.tls.PemFiles;
+import dev.kvserver.server.tls.TlsMaterial;
+import dev.kvserver.server.tls.TlsSource;
 import io.grpc.TlsChannelCredentials;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 
@@ -19,19 +24,30 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
  */
 record ClientTlsFiles(String authorities, String certificate, String key, boolean anyServer) {
 
-	void applyTo(GrpcKvStoreBuilder builder) throws IOException {
+	void applyTo(GrpcKvStoreBuilder builder) throws FlagException {
 		TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder();
 		if (!this.certificate.isEmpty()) {
 			PemFiles files = new PemFiles(Path.of(this.certificate), Path.of(this.key), null);
-			tls.keyManager(files.load().keys().getKeyManagers());
+			tls.keyManager(load(files).keys().getKeyManagers());
 		}
 		if (this.anyServer) {
 			tls.trustManager(InsecureTrustManagerFactory.INSTANCE.getTrustManagers());
 		}
 		else if (!this.authorities.isEmpty()) {
-			tls.trustManager(new File(this.authorities));
+			TlsMaterial material = load(PemFiles.trusting(Path.of(this.authorities)));
+			tls.trustManager(Objects.requireNonNull(material.trust()).getTrustManagers());
 		}
 		builder.credentials(tls.build());
+	}
+
+	private static TlsMaterial load(TlsSource files) throws FlagException {
+		try {
+			return files.load();
+		}
+		catch (TlsException ex) {
+			throw new FlagException((ex.getCause() instanceof FileSystemException cause)
+					? GoFiles.cannotOpen(cause.getFile(), cause) : String.valueOf(ex.getMessage()));
+		}
 	}
 
 }

@@ -1,6 +1,5 @@
 package dev.kvserver.etcd.internal;
 
-import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -58,9 +57,6 @@ final class DiscoveryService {
 			String cluster = "/_etcd/registry/" + values.text(EtcdFlag.DISCOVERY_TOKEN);
 			return new DiscoveryService(client, cluster).join(String.join(",", urls), member);
 		}
-		catch (IOException ex) {
-			throw new FlagException(ex.toString());
-		}
 	}
 
 	private String join(String id, String member) throws FlagException {
@@ -117,7 +113,7 @@ final class DiscoveryService {
 		return new FlagException("failed to join discovery cluster (discovery: " + reason + ")");
 	}
 
-	private static GrpcKvStore store(FlagValues values) throws IOException {
+	private static GrpcKvStore store(FlagValues values) throws FlagException {
 		List<String> endpoints = values.texts(EtcdFlag.DISCOVERY_ENDPOINTS);
 		GrpcKvStoreBuilder builder = GrpcKvStore.builder(endpoints)
 			.connectTimeout(values.duration(EtcdFlag.DISCOVERY_DIAL_TIMEOUT))

@@ -24,6 +24,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.internal.shared.options.DnsMembers;
 import dev.kvserver.testing.Ports;
+import dev.kvserver.testing.SavedFiles;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -110,6 +111,24 @@ class DiscoveryTests {
 			flags.set(EtcdFlag.DISCOVERY_INSECURE_SKIP_TLS_VERIFY, "true");
 			assertThatExceptionOfType(FlagException.class).isThrownBy(() -> DiscoveryService.join(flags))
 				.withMessageContaining("size key not found");
+		}
+	}
+
+	@Test
+	void authoritiesDoNotDependOnLineEndsMarkOrSpacing() throws Exception {
+		try (KvServer service = service()) {
+			setSize(service, "1");
+			FlagValues flags = flagsWithService("a", service);
+			String pem = Files.readString(Path.of(flags.text(EtcdFlag.DISCOVERY_CACERT)));
+			Path file = this.directory.resolve("saved.pem");
+			flags.set(EtcdFlag.DISCOVERY_CACERT, file.toString());
+			for (String text : SavedFiles.variants(pem.replace("-\n", "-" + SavedFiles.SPACING + "\n"))) {
+				Files.writeString(file, text);
+				assertThat(DiscoveryService.join(flags)).startsWith("a=http://127.0.0.1:");
+			}
+			Files.writeString(file, pem, StandardCharsets.UTF_16);
+			assertThatExceptionOfType(FlagException.class).isThrownBy(() -> DiscoveryService.join(flags))
+				.withMessageContainingAll("saved.pem", "not UTF-8");
 		}
 	}
 
