@@ -113,7 +113,7 @@ public record PemFiles(Path certificate, Path key, @Nullable Path authorities) i
 	static List<X509Certificate> certificates(Path file) throws IOException, GeneralSecurityException {
 		List<X509Certificate> certificates = PemKeys.certificates(text(file));
 		if (certificates.isEmpty()) {
-			throw new IllegalArgumentException("There is no certificate in " + file);
+			throw new IllegalArgumentException("There is no certificate in PEM format in " + file);
 		}
 		return certificates;
 	}

@@ -39,6 +39,8 @@ public final class PemKeys {
 
 	private static final Pattern BLOCK = Pattern.compile(BEGIN + " ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
 
+	private static final Pattern MARKER_OR_BINARY = Pattern.compile("-----[A-Z]|[\\x00-\\x08]");
+
 	private static final byte[] RSA = Der.sequence(Der.identifier(1, 2, 840, 113549, 1, 1, 1), new byte[] { 5, 0 });
 
 	private static final byte[] EC_KEY = Der.identifier(1, 2, 840, 10045, 2, 1);
@@ -127,18 +129,20 @@ public final class PemKeys {
 	}
 
 	/**
-	 * Reads all blocks, whatever their labels say.
+	 * Reads all blocks, whatever their labels say. Only text is skipped.
 	 * @param pem the content of a file
-	 * @return the contents of the blocks in their order, may be empty
-	 * @throws GeneralSecurityException if one is invalid or does not end
+	 * @return the contents of the blocks in their order, empty if none begins
+	 * @throws GeneralSecurityException if one is invalid or incomplete, or if there is
+	 * binary data beside them
 	 */
 	public static List<byte[]> blocks(String pem) throws GeneralSecurityException {
-		List<byte[]> blocks = new ArrayList<>();
 		Matcher block = BLOCK.matcher(pem);
-		for (int start = pem.indexOf(BEGIN); start >= 0; start = pem.indexOf(BEGIN, block.end())) {
-			if (!block.region(start, pem.length()).lookingAt()) {
-				throw new GeneralSecurityException("PEM block " + (blocks.size() + 1) + " is incomplete");
-			}
+		if (pem.contains(BEGIN) && MARKER_OR_BINARY.matcher(block.replaceAll("\n")).find()) {
+			throw new GeneralSecurityException("the PEM file has an incomplete block, or binary data such as DER");
+		}
+		List<byte[]> blocks = new ArrayList<>();
+		block.reset();
+		while (block.find()) {
 			blocks.add(content(block));
 		}
 		return blocks;

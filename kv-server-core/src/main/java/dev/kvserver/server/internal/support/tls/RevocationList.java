@@ -13,6 +13,7 @@ import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -88,10 +89,12 @@ final class RevocationList {
 		List<byte[]> blocks = PemKeys.blocks(PemKeys.text(content));
 		List<CRL> lists = new ArrayList<>();
 		for (byte[] der : blocks.isEmpty() ? List.of(content) : blocks) {
-			lists.addAll(CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(der)));
-		}
-		if (lists.isEmpty()) {
-			throw new CertificateException("it is empty");
+			Collection<? extends CRL> found = CertificateFactory.getInstance("X.509")
+				.generateCRLs(new ByteArrayInputStream(der));
+			if (found.isEmpty()) {
+				throw new CertificateException(blocks.isEmpty() ? "it is empty" : "a block is empty");
+			}
+			lists.addAll(found);
 		}
 		Set<BigInteger> serials = new HashSet<>();
 		for (CRL list : lists) {

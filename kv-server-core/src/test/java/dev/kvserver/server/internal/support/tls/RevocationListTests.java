@@ -50,15 +50,43 @@ class RevocationListTests {
 		}
 	}
 
-	/** Otherwise the certificates in the lost part would be accepted. */
+	/** Otherwise the certificates in the damaged list would be accepted. */
 	@Test
-	void fileThatEndsWithinAListIsRefused() throws IOException {
-		String first = pem(this.alice).replace("_", "");
-		String second = pem(this.certificates.client("bob")).replace("_", "");
-		for (int length = "-----BEGIN".length(); length < second.strip().length(); length++) {
-			Path file = Files.writeString(this.directory.resolve("pem.crl"), first + second.substring(0, length));
-			assertThatExceptionOfType(TlsException.class).isThrownBy(() -> RevocationList.open(file))
-				.withMessageContainingAll("pem.crl", "block 2 is incomplete");
+	void damagedListIsNotSkippedBesideAnIntactOne() throws IOException {
+		String intact = pem(this.alice).replace("_", "");
+		String other = pem(this.certificates.client("bob")).replace("_", "");
+		for (int length = "-----B".length(); length < other.strip().length(); length++) {
+			assertRefusedBeside(intact, other.substring(0, length) + "\n", "incomplete block");
+		}
+		for (int start = 1; start <= other.indexOf("-----END"); start++) {
+			assertRefusedBeside(intact, other.substring(start), "incomplete block");
+		}
+		assertRefusedBeside(intact, "-----BEGIN X509 CRL-----\n\0\0\n-----END X509 CRL-----\n", "a block is empty");
+	}
+
+	@Test
+	void listInDerIsNotSkippedBesideOneInPem() throws IOException {
+		String pem = pem(this.alice).replace("_", "");
+		Path der = this.directory.resolve("der.crl");
+		this.certificates.revoke(der, this.certificates.client("bob"));
+		assertRefusedBeside(pem, Files.readString(der, StandardCharsets.ISO_8859_1), "DER");
+	}
+
+	@Test
+	void textAroundAListIsSkipped() throws IOException {
+		String text = "# ----- Revoked -----\n\tIssuer: CN=Müller\n" + pem(this.alice).replace("_", "") + "The end";
+		RevocationList list = RevocationList.open(Files.writeString(this.directory.resolve("pem.crl"), text));
+		assertThatExceptionOfType(CertificateException.class)
+			.isThrownBy(() -> list.check(this.alice.getCertificatePath()))
+			.withMessageEndingWith("revoked");
+	}
+
+	private void assertRefusedBeside(String intact, String other, String reason) throws IOException {
+		for (String text : List.of(intact + other, other + intact)) {
+			Path file = Files.writeString(this.directory.resolve("pem.crl"), text, StandardCharsets.ISO_8859_1);
+			assertThatExceptionOfType(TlsException.class).as(text)
+				.isThrownBy(() -> RevocationList.open(file))
+				.withMessageContainingAll("pem.crl", reason);
 		}
 	}
 
