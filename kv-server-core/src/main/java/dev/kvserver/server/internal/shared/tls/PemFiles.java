@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.shared.tls;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -40,7 +41,7 @@ public record PemFiles(Path certificate, Path key, @Nullable Path authorities) i
 			return TlsMaterial.of(new KeyManagerFactoryWrapper(new ReloadingKeyManager(this)), trust);
 		}
 		catch (IOException | GeneralSecurityException | IllegalArgumentException ex) {
-			throw new TlsException("The files " + this.certificate + " and " + this.key + " cannot be used: " + ex, ex);
+			throw unusable("The files " + this.certificate + " and " + this.key, ex);
 		}
 	}
 
@@ -58,9 +59,15 @@ public record PemFiles(Path certificate, Path key, @Nullable Path authorities) i
 				return TlsMaterial.of(none, trust(authorities));
 			}
 			catch (IOException | GeneralSecurityException | IllegalArgumentException ex) {
-				throw new TlsException("The file " + authorities + " cannot be used: " + ex, ex);
+				throw unusable("The file " + authorities, ex);
 			}
 		};
+	}
+
+	private static TlsException unusable(String files, Exception cause) {
+		// The message of a missing or forbidden file has only its name.
+		String reason = (cause instanceof FileSystemException) ? cause.toString() : cause.getMessage();
+		return new TlsException(files + " cannot be used: " + reason, cause);
 	}
 
 	/**

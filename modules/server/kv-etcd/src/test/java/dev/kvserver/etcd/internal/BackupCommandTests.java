@@ -150,6 +150,8 @@ class BackupCommandTests {
 			restore --prefix a | 2 | requires --endpoints
 			restore --prefix a --endpoints a:1 --user root | 2 | needs a password
 			restore --prefix a --endpoints a:1 --cacert @/ca | 1 | --cacert
+			restore --prefix a --endpoints a:1 --cacert ~/plain | 1 | no certificate in PEM format
+			restore --prefix a --endpoints a:1 --cert ~/plain --key ~/plain | 1 | no certificate in PEM format
 			restore --output @/a --time 2020-01-01T00:00:00Z | 1 | The backups have revision 1
 			restore --output ~/keys | 1 | expected a new file
 			restore --data-dir ~/source | 1 | is not empty
