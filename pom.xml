@@ -47,7 +47,7 @@
 		<release.scm/>
 		<release.developer/>
 
-		<java.version>17</java.version>
+		<java.version>25</java.version>
 		<maven.deploy.skip>false</maven.deploy.skip>
 		<!-- The usual build only runs tests without a tag. See docs/contribute/CONTRIBUTING.md -->
 		<groups>none()</groups>
@@ -98,8 +98,11 @@
 		<!-- Test JVMs end before the second JIT compiler saves time. Huge pages, which only Linux has, speed up their start. -->
 		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</argLine>
 
-		<!-- "processing" is left out: with Error Prone's processor path, javac warns about annotations without a processor. -->
-		<lint>-Xlint:all,-processing</lint>
+		<!--
+		With Error Prone's processor path, "processing" warns about annotations without a processor. "this-escape" flags each
+		constructor of a non-final class that calls a method.
+		-->
+		<lint>-Xlint:all,-processing,-this-escape</lint>
 		<!-- An option without effect, in place of Error Prone. -->
 		<error-prone>-g</error-prone>
 	</properties>
@@ -350,6 +353,8 @@
 							<keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
 							<!-- The rules only need the names of dependencies. -->
 							<archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
+							<!-- Tests block in CompletableFuture.runAsync, which has only one thread on two cores. -->
+							<java.util.concurrent.ForkJoinPool.common.parallelism>16</java.util.concurrent.ForkJoinPool.common.parallelism>
 						</systemPropertyVariables>
 						<properties>
 							<!-- A test that hangs must not hang the build. -->
@@ -377,11 +382,12 @@
 						<configuration>
 							<rules>
 								<requireJavaVersion>
-									<version>[17,)</version>
+									<version>[25,)</version>
+									<message>KV Server needs JDK 25 or later, but this is JDK ${java.specification.version}. Set JAVA_HOME.</message>
 								</requireJavaVersion>
 								<requireMavenVersion>
-									<version>[3.9.6,)</version>
-									<message>Build with ./mvnw: the protobuf plugin needs Maven 3.9.6 or newer.</message>
+									<version>[3.10,)</version>
+									<message>KV Server needs Maven 3.10 or later. Build with ./mvnw.</message>
 								</requireMavenVersion>
 							</rules>
 						</configuration>
@@ -716,32 +722,6 @@
 				<class-archive.skip>false</class-archive.skip>
 				<spring-javaformat.validate.skip>true</spring-javaformat.validate.skip>
 			</properties>
-		</profile>
-		<profile>
-			<!-- A lint that JDK 17 does not know and that flags every non-final constructor calling a method. -->
-			<id>jdk-21-or-later</id>
-			<activation>
-				<jdk>[21,)</jdk>
-			</activation>
-			<properties>
-				<lint>-Xlint:all,-processing,-this-escape</lint>
-			</properties>
-			<build>
-				<pluginManagement>
-					<plugins>
-						<plugin>
-							<groupId>org.apache.maven.plugins</groupId>
-							<artifactId>maven-surefire-plugin</artifactId>
-							<configuration>
-								<systemPropertyVariables>
-									<!-- Tests block in CompletableFuture.runAsync, which has one thread on JDK 25 and two cores. -->
-									<java.util.concurrent.ForkJoinPool.common.parallelism>16</java.util.concurrent.ForkJoinPool.common.parallelism>
-								</systemPropertyVariables>
-							</configuration>
-						</plugin>
-					</plugins>
-				</pluginManagement>
-			</build>
 		</profile>
 	</profiles>
 </project>

@@ -14,7 +14,7 @@
 	<description>Feature flags, a lock and an election, which a web page shares with etcd clients</description>
 
 	<properties>
-		<java.version>17</java.version>
+		<java.version>25</java.version>
 		<!-- An application is not published to a Maven repository. -->
 		<maven.deploy.skip>true</maven.deploy.skip>
 	</properties>

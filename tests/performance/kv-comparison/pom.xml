@@ -14,7 +14,7 @@
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>
 		<!-- The jars of Hazelcast and Lettuce lack the classes of some of their annotations. -->
-		<lint>-Xlint:all,-processing,-classfile</lint>
+		<lint>-Xlint:all,-processing,-this-escape,-classfile</lint>
 	</properties>
 
 	<dependencies>

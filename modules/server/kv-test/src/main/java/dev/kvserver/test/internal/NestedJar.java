@@ -4,8 +4,9 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.net.MalformedURLException;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLConnection;
 import java.net.URLStreamHandler;
@@ -69,17 +70,20 @@ final class NestedJar extends URLStreamHandler {
 
 	/** Returns the URL of an entry, {@code null} if there is no such entry. */
 	@Nullable URL find(String name) {
-		try {
-			return (this.file.getEntry(name) != null) ? new URL("kv-test", "", -1, this.root + name, this) : null;
+		if (this.file.getEntry(name) == null) {
+			return null;
 		}
-		catch (MalformedURLException ex) {
-			throw new UncheckedIOException(ex);
+		try {
+			return URL.of(new URI("kv-test", null, this.root + name, null), this);
+		}
+		catch (URISyntaxException | MalformedURLException ex) {
+			throw new IllegalStateException(ex);
 		}
 	}
 
 	@Override
 	protected URLConnection openConnection(URL location) throws IOException {
-		ZipEntry entry = this.file.getEntry(location.getPath().substring(this.root.length()));
+		ZipEntry entry = this.file.getEntry(URI.create(location.toString()).getPath().substring(this.root.length()));
 		if (entry == null) {
 			throw new FileNotFoundException(location.toString());
 		}
