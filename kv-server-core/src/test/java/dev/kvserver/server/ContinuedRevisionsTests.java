@@ -3,11 +3,16 @@ package dev.kvserver.server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import org.junit.jupiter.api.Test;
@@ -40,11 +45,76 @@ class ContinuedRevisionsTests {
 	}
 
 	@Test
-	void storeThatHasDataKeepsItsRevision() {
-		long last = write(options("raised"));
-		assertThat(write(options("raised"))).isEqualTo(last + 1);
-		assertThat(write(options("older").continueRevisions(false))).isEqualTo(2);
-		assertThat(write(options("older"))).isEqualTo(3);
+	void newStoreServesAWatcherFromTheFirstRevisionUntilItIsCompacted() {
+		long first = write(options("data"), "first");
+		try (KvServer server = KvServer.open(options("data").build())) {
+			assertThat(FirstChanges.from(server, 1)).isEqualTo("first");
+			assertThat(FirstChanges.from(server, 2)).isEqualTo("first");
+			assertThat(FirstChanges.from(server, 3)).as("a watcher of an earlier store").isEqualTo("compacted");
+			compact(server, first);
+			assertThat(FirstChanges.from(server, 1)).isEqualTo("compacted");
+		}
+	}
+
+	@Test
+	void restartsKeepTheHistoryUntilItIsCompacted() {
+		long first = write(options("data").continueRevisions(false), "first");
+		long second = write(options("data"), "second");
+		KvServer.open(options("data").build()).close();
+		long third = write(options("data"), "third");
+		try (KvServer server = KvServer.open(options("data").build())) {
+			assertThat(FirstChanges.from(server, first)).isEqualTo("first");
+			assertThat(FirstChanges.from(server, first + 1)).isEqualTo("second");
+			assertThat(FirstChanges.from(server, second + 1)).isEqualTo("third");
+			assertThat(read(server, first)).isEqualTo("first");
+			compact(server, second);
+		}
+		try (KvServer server = KvServer.open(options("data").continueRevisions(false).build())) {
+			assertThat(FirstChanges.from(server, first + 1)).isEqualTo("compacted");
+			assertThat(read(server, second)).isEqualTo("second");
+			assertThat(server.status().revision()).isGreaterThan(third);
+		}
+	}
+
+	@Test
+	void earlierCopyOfTheDirectoryContinuesAboveTheRevisionsThatItLacks() {
+		long saved = write(options("data").continueRevisions(false), "saved");
+		FileTrees.copy(this.directory.resolve("data"), this.directory.resolve("copy"));
+		long lostAtOnce = write(options("data").continueRevisions(false), "lost");
+		long lostLater = write(options("data"), "lost");
+		try (KvServer server = KvServer.open(options("copy").build())) {
+			assertThat(server.store().put("key", ByteString.copyFromUtf8("next"), TIMEOUT)).isGreaterThan(lostLater);
+			assertThat(FirstChanges.from(server, saved + 1)).isEqualTo("next");
+			for (long lost : List.of(lostAtOnce, lostLater)) {
+				assertThat(FirstChanges.from(server, lost + 1)).isEqualTo("compacted");
+				assertThatThrownBy(() -> read(server, lost)).hasMessage(EtcdError.COMPACTED.exception().getMessage());
+			}
+		}
+	}
+
+	/** Release 0.2.0 has compacted that history, and applies the same entries. */
+	@Test
+	void transactionThatWritesCannotReadTheHistoryBeforeAStart() {
+		long first = write(options("data"), "first");
+		try (KvServer server = KvServer.open(options("data").build())) {
+			TxnRequest txn = TxnRequest.newBuilder()
+				.addSuccess(RequestOp.newBuilder()
+					.setRequestRange(RangeRequest.newBuilder().setKey(KEY).setRevision(first)))
+				.addSuccess(RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(KEY)))
+				.build();
+			assertThatThrownBy(() -> KvStore.await(server.store().txn(txn), TIMEOUT))
+				.hasMessage(EtcdError.COMPACTED.exception().getMessage());
+		}
+	}
+
+	@Test
+	void storeThatIsAheadOfTheClockKeepsItsRevision() throws IOException {
+		Path snapshot = this.directory.resolve("snapshot.db");
+		try (KvServer server = KvServer.open(options().build())) {
+			server.saveSnapshot(snapshot);
+		}
+		long last = write(options("data").restore(RestoreOptions.builder(snapshot).bumpRevision(1L << 50).build()));
+		assertThat(write(options("data"))).isEqualTo(last + 1);
 	}
 
 	@Test
@@ -59,12 +129,27 @@ class ContinuedRevisionsTests {
 		try (KvServer server = KvServer.open(options("second").build())) {
 			assertThat(server.store().get("saved", TIMEOUT)).isEqualTo(KEY);
 			assertThat(server.status().compactRevision()).isGreaterThan(first);
+			assertThat(FirstChanges.from(server, 1)).isEqualTo("compacted");
 		}
 	}
 
+	private static String read(KvServer server, long revision) {
+		RangeRequest request = RangeRequest.newBuilder().setKey(KEY).setRevision(revision).build();
+		return KvStore.await(server.store().range(request), TIMEOUT).getKvs(0).getValue().toStringUtf8();
+	}
+
+	private static void compact(KvServer server, long revision) {
+		CompactionRequest request = CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build();
+		KvStore.await(server.store().compact(request), TIMEOUT);
+	}
+
 	private static long write(KvServerOptions.Builder options) {
+		return write(options, "");
+	}
+
+	private static long write(KvServerOptions.Builder options, String value) {
 		try (KvServer server = KvServer.open(options.build())) {
-			return server.store().put("key", KEY, TIMEOUT);
+			return server.store().put("key", ByteString.copyFromUtf8(value), TIMEOUT);
 		}
 	}
 

@@ -115,10 +115,11 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 	}
 
 	/**
-	 * Whether a new or restored store continues above the revisions of the stores that it
-	 * may replace. Its first revision is then derived from the time and has 14 digits,
-	 * and all earlier revisions count as compacted. By default, a new store begins at
-	 * revision 1, and a restored one at the revision of its snapshot, as in etcd.
+	 * Whether the store continues above the revisions of any store that it may replace,
+	 * at a revision that is derived from the time and has 14 digits. A new store begins
+	 * there, and a restored snapshot continues there with its history compacted. A store
+	 * without other members or backups also skips to that revision at each start, and
+	 * keeps its history. By default, revisions begin at 1 and have no gaps, as in etcd.
 	 */
 	public boolean continueRevisions() {
 		return this.values.continueRevisions;

@@ -48,7 +48,10 @@ final class RecoveryProposer {
 			.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
 			.join();
 		boolean applied = state.epochs().published().history().id() == request.getId();
-		if (applied && (recovery.loss() || !recovery.replaced().isEmpty())) {
+		if (applied && EpochHistory.keepsHistory(request)) {
+			logger.debug("The store continues at revision {}", request.getRevision());
+		}
+		else if (applied) {
 			logger.atLevel(recovery.loss() ? Level.ERROR : Level.WARN)
 				.log("The data at revision {} {}. It continues at revision {}, so that no revision is given out twice, "
 						+ "and watchers read again", own.revision(),

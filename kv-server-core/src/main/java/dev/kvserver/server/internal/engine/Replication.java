@@ -214,8 +214,9 @@ public final class Replication {
 	private void startCompactor(RevisionTimes times) {
 		if (!(this.options.compactionPolicy() instanceof CompactionPolicy.None)) {
 			AgentRunner runner = this.resources.scheduler()
-				.shared(new AutoCompactor(this.options, this.state.store()::historySize, times,
-						this.consensus.proposer(), this.consensus.leadership()::isLeading, this.options.clock()));
+				.shared(new AutoCompactor(this.options, this.state.store()::historySize,
+						() -> this.state.store().view().skipped(), times, this.consensus.proposer(),
+						this.consensus.leadership()::isLeading, this.options.clock()));
 			this.consensus.leadership().onChange(runner::wakeUp);
 			runner.start();
 		}

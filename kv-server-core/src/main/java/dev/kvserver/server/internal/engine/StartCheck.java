@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
 import dev.kvserver.server.internal.engine.startup.BackupLocationView;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
@@ -30,7 +31,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps an engine from serving until its data has passed the {@link StartAdmission}, and
  * performs the recovery if the admission requires one. A cluster member already votes
- * during the check, since only a leader knows which writes the cluster has.
+ * during the check, since only a leader knows which writes the cluster has. This is the
+ * one place that decides at which revision a starting store continues, whatever its log.
  */
 final class StartCheck implements Agent {
 
@@ -57,8 +59,6 @@ final class StartCheck implements Agent {
 
 	private final boolean fromFile;
 
-	private final boolean raisesNewStore;
-
 	private final RevisionTimes times;
 
 	private volatile boolean caughtUp;
@@ -79,8 +79,6 @@ final class StartCheck implements Agent {
 		this.location = opener.location(options);
 		this.forced = start.forced();
 		this.fromFile = start.restore() != null && start.restore().backup() == null;
-		// The log in a database raises the revision when it creates the store.
-		this.raisesNewStore = options.continueRevisions() && options.store().database() == null;
 		this.location.forget();
 		this.passed = start.admitted()
 				|| decide(state.epochs().published(), this.location.view()) instanceof StartAdmission.Granted;
@@ -179,8 +177,20 @@ final class StartCheck implements Agent {
 		EpochHistory own = position.history();
 		StartAdmission admission = StartAdmission.of(own, this.times.lastWrite(),
 				this.forced || position.state().getRecoveryDue(), this.options.store().discardedBranches(), view);
-		boolean raises = admission instanceof StartAdmission.Granted && own.isEmpty() && this.raisesNewStore;
-		return raises ? new StartAdmission.Recovery(List.of(), 0, false) : admission;
+		return (admission instanceof StartAdmission.Granted && skipsToClock(own)) ? StartAdmission.Recovery.SKIP
+				: admission;
+	}
+
+	/**
+	 * Whether clients may know revisions that this data does not, although nothing shows
+	 * it. A new store may replace any other one. Existing data may be an earlier copy,
+	 * which cannot be told from the latest one without other members or backups.
+	 */
+	private boolean skipsToClock(EpochHistory own) {
+		KvBackup backup = this.options.store().backup();
+		boolean compared = this.options.cluster().peers() != null || (backup != null && !backup.readOnly());
+		return this.options.continueRevisions() && (own.isEmpty() || !compared)
+				&& EpochHistory.revisionAt(this.options.clock().now()) > own.revision();
 	}
 
 	private void take(EpochPosition position, StartAdmission admission) {

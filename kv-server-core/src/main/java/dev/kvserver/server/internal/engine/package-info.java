@@ -26,7 +26,8 @@
  * A recovery is an entry of the log ({@code RecoveryRequest}). It raises the revision,
  * compacts, and lists the histories whose loss was accepted. The cluster then counts as
  * containing these histories, so their members and timelines need no special handling. A
- * snapshot file that was restored from backups carries the same list.
+ * snapshot file that was restored from backups carries the same list. A recovery that
+ * gives up nothing keeps the history, see {@code CompactionMarks}.
  * <p>
  * Internal: may change in every release.
  */

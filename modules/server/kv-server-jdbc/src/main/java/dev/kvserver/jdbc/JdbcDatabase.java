@@ -122,8 +122,9 @@ public final class JdbcDatabase extends KvOptions<JdbcDatabase.Builder> implemen
 	 * The minimum revision of the store; 0, the default, for none. If the store's
 	 * revision is lower at startup, the server raises it to this value, which compacts
 	 * all history. If the database was restored while no server was running, this keeps
-	 * revisions and fencing tokens from being issued twice. It has no effect on a store
-	 * that has reached this revision, so it can stay set.
+	 * revisions and fencing tokens from being issued twice, which a server with
+	 * {@code continueRevisions} does by itself. It has no effect on a store that has
+	 * reached this revision, so it can stay set.
 	 */
 	public long minRevision() {
 		return this.values.minRevision;

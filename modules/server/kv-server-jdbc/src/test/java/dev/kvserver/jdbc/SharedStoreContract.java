@@ -3,7 +3,6 @@ package dev.kvserver.jdbc;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -21,6 +20,7 @@ import dev.kvserver.api.internal.PredecessorWait;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
+import dev.kvserver.server.FirstChanges;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.RevocationCheck;
 import dev.kvserver.server.failure.StorageException;
@@ -369,29 +369,42 @@ abstract class SharedStoreContract extends OnDatabase {
 	}
 
 	@Test
-	void restoredDumpContinuesAboveTheRevisionsThatItLacks() {
+	void earlierStateOfTheTablesContinuesAboveTheRevisionsThatItLacks() {
 		KvServer first = startContinuing();
 		long saved = put(first, "key", "saved");
 		assertThat(saved).isGreaterThan(Integer.MAX_VALUE);
+		this.database.execute("CREATE TABLE dump_log AS SELECT * FROM kv_log");
+		long lost = put(first, "key", "lost");
 		this.cluster.stop(0);
-		List<String> tables = List.of("log", "snapshot", "store");
-		tables.forEach(
-				(table) -> this.database.execute("CREATE TABLE dump_%1$s AS SELECT * FROM kv_%1$s".formatted(table)));
-		long lost = put(startContinuing(), "key", "lost");
-		assertThat(lost).as("the revision after a restart").isEqualTo(saved + 1);
-		this.cluster.stop(1);
 
-		// MySQL records the creation of a table in whole seconds.
-		long stopped = Instant.now().getEpochSecond();
-		await().until(() -> Instant.now().getEpochSecond() > stopped + 1);
-		this.database.execute("DROP TABLE kv_store", "CREATE TABLE kv_store AS SELECT * FROM dump_store",
-				"ALTER TABLE kv_store ADD PRIMARY KEY (id)", "DELETE FROM kv_log", "DELETE FROM kv_snapshot",
-				"INSERT INTO kv_log SELECT * FROM dump_log", "INSERT INTO kv_snapshot SELECT * FROM dump_snapshot");
+		// As after a recovery to a point in time, the remaining rows are untouched.
+		this.database.execute("DELETE FROM kv_log WHERE seq > (SELECT MAX(seq) FROM dump_log)");
 		KvServer restored = startContinuing();
 		assertThat(value(restored, "key")).isEqualTo("saved");
-		long next = put(restored, "key", "next");
-		assertThat(restored.status().compactRevision()).isGreaterThan(lost);
-		assertThat(put(startContinuing(), "key", "last")).isEqualTo(next + 1);
+		assertThat(put(restored, "key", "next")).isGreaterThan(lost);
+		assertThat(FirstChanges.from(restored, lost + 1)).isEqualTo("compacted");
+		assertThat(FirstChanges.from(restored, saved + 1)).isEqualTo("next");
+	}
+
+	@Test
+	void startsKeepTheHistoryAlsoAfterATableWasRebuilt() {
+		long first = put(startContinuing(), "key", "first");
+		this.cluster.stop(0);
+		this.database.execute("CREATE TABLE dump_store AS SELECT * FROM kv_store", "DROP TABLE kv_store",
+				"CREATE TABLE kv_store AS SELECT * FROM dump_store", "ALTER TABLE kv_store ADD PRIMARY KEY (id)");
+		KvServer running = startContinuing();
+		long second = put(running, "key", "second");
+		CompletableFuture<String> watched = CompletableFuture.supplyAsync(() -> FirstChanges.from(running, second + 1),
+				this::inThread);
+		await().until(() -> running.status().watches().watchers() == 1);
+
+		KvServer added = startContinuing();
+		put(added, "key", "third");
+		assertThat(join(watched)).isEqualTo("third");
+		assertThat(List.of(running, added)).allSatisfy((each) -> {
+			assertThat(FirstChanges.from(each, 1)).isEqualTo("first");
+			assertThat(FirstChanges.from(each, first + 1)).isEqualTo("second");
+		});
 	}
 
 	private KvServer startContinuing() {

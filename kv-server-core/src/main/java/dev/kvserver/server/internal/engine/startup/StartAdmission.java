@@ -169,6 +169,9 @@ public sealed interface StartAdmission {
 	 */
 	record Recovery(List<EpochHistory> replaced, long knownRevision, boolean loss) implements StartAdmission {
 
+		/** Only skips the revisions that a later state of the data may have issued. */
+		public static final Recovery SKIP = new Recovery(List.of(EpochHistory.BLANK), 0, false);
+
 		/** Returns the log entry that begins a new epoch with the given random id. */
 		public RecoveryRequest request(EpochHistory own, long id, Instant now) {
 			return RecoveryRequest.newBuilder()

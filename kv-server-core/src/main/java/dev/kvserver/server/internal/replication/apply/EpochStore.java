@@ -102,7 +102,7 @@ public final class EpochStore {
 		EpochHistory before = position().history();
 		EpochHistory after = before.after(recovery);
 		if (after.id() != before.id()) {
-			this.store.skipTo(after.revision());
+			this.store.skipTo(after.revision(), EpochHistory.keepsHistory(recovery));
 			begin(after, after.id(), false);
 		}
 	}

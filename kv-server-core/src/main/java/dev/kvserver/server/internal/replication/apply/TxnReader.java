@@ -96,7 +96,7 @@ public final class TxnReader {
 		if (revision > txn.revision()) {
 			throw EtcdError.FUTURE_REV.exception();
 		}
-		if (revision != 0 && revision < txn.compactRevision()) {
+		if (revision != 0 && revision < txn.oldestFor(revision)) {
 			throw EtcdError.COMPACTED.exception();
 		}
 	}

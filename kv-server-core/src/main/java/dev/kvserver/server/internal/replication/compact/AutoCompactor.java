@@ -12,6 +12,7 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.store.mvcc.index.HistorySize;
+import dev.kvserver.server.internal.store.mvcc.index.SkippedRevisions;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
@@ -47,6 +48,8 @@ public final class AutoCompactor implements Agent {
 
 	private final Supplier<HistorySize> size;
 
+	private final Supplier<SkippedRevisions> skipped;
+
 	private final Proposer proposer;
 
 	private final BooleanSupplier leading;
@@ -80,15 +83,17 @@ public final class AutoCompactor implements Agent {
 	 * Creates the agent. Its thread has to be woken up when the leader changes.
 	 * @param options which revisions to keep
 	 * @param size returns the current revision and the size of the history
+	 * @param skipped returns the revisions that do not count toward the retention
 	 * @param times the times of the revisions
 	 * @param proposer proposes the compactions
 	 * @param leading whether this member is the leader
 	 * @param clock the source of time
 	 */
-	public AutoCompactor(KvServerOptions options, Supplier<HistorySize> size, RevisionTimes times, Proposer proposer,
-			BooleanSupplier leading, Clock clock) {
+	public AutoCompactor(KvServerOptions options, Supplier<HistorySize> size, Supplier<SkippedRevisions> skipped,
+			RevisionTimes times, Proposer proposer, BooleanSupplier leading, Clock clock) {
 		this.policy = options.compactionPolicy();
 		this.size = size;
+		this.skipped = skipped;
 		this.times = times;
 		this.proposer = proposer;
 		this.leading = leading;
@@ -130,7 +135,7 @@ public final class AutoCompactor implements Agent {
 		}
 		else if (checking && this.policy instanceof CompactionPolicy.Revisions revisions
 				&& this.leading.getAsBoolean()) {
-			compact(this.size.get().revision() - revisions.retention());
+			compact(this.skipped.get().before(this.size.get().revision(), revisions.retention()));
 		}
 		return checking ? 1 : 0;
 	}

@@ -216,7 +216,7 @@ final class CatchUp {
 	 * requests get no response until then. The Go client could otherwise pass a progress
 	 * response to a channel that it has just closed, and panic.
 	 */
-	private void cancel(Watcher watcher, long compactRevision, String reason) {
+	void cancel(Watcher watcher, long compactRevision, String reason) {
 		this.loop.remove(watcher);
 		this.writer.control(watcher.stream(),
 				WatchResponse.newBuilder()

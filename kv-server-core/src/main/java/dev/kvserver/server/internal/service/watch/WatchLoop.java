@@ -20,6 +20,7 @@ import dev.kvserver.server.internal.replication.apply.EventSink;
 import dev.kvserver.server.internal.shared.report.SlowWatcher;
 import dev.kvserver.server.internal.shared.report.WatchStats;
 import dev.kvserver.server.internal.store.key.KeyRange;
+import dev.kvserver.server.internal.store.mvcc.index.SkippedRevisions;
 import dev.kvserver.server.internal.store.mvcc.view.EventBatch;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.support.loop.Agent;
@@ -419,11 +420,11 @@ public final class WatchLoop implements Agent, EventSink {
 		for (int i = 1; i <= events.size(); i++) {
 			if (i == events.size() || events.get(i).revision() != events.get(first).revision()) {
 				deliver(new RevisionEvents(events.get(first).revision(), List.copyOf(events.subList(first, i))), view);
+				this.gapRevisions++;
 				first = i;
 			}
 		}
 		this.position = chunk.last();
-		this.gapRevisions += this.position + 1 - from;
 		return true;
 	}
 
@@ -463,7 +464,8 @@ public final class WatchLoop implements Agent, EventSink {
 		WatchStream stream = watcher.stream();
 		stream.add(watcher);
 		this.group.add(watcher);
-		long start = watcher.firstRevision();
+		SkippedRevisions skipped = newest().skipped();
+		long start = skipped.firstToWatch(watcher.firstRevision());
 		if (start > this.position) {
 			watcher.becomeSynced(start);
 		}
@@ -476,6 +478,9 @@ public final class WatchLoop implements Agent, EventSink {
 		}
 		if (watcher.awaitsLock()) {
 			this.lockWaitersListener.accept(++this.lockWaiters);
+		}
+		if (skipped.isLost(start)) {
+			this.catchUp.cancel(watcher, Math.max(skipped.ceiling(start), newest().compactRevision()), "");
 		}
 	}
 

@@ -64,7 +64,7 @@ public record EpochHistory(Epochs epochs) {
 
 	private static final Instant CLOCK_START = Instant.parse("2027-01-01T00:00:00Z");
 
-	/** Exceeds the revisions of existing stores, which were raised by a faster clock. */
+	/** Stores have revisions from this clock, so it must never be set back. */
 	private static final long CLOCK_START_REVISION = 36_000_000_000_000L;
 
 	/**
@@ -88,8 +88,21 @@ public record EpochHistory(Epochs epochs) {
 	 * @param now the current time
 	 */
 	public static long safeRevision(long known, Instant now) {
-		long clock = CLOCK_START_REVISION + Duration.between(CLOCK_START, now).toMillis() * REVISIONS_PER_MILLI;
+		long clock = revisionAt(now);
 		return (clock > known) ? clock : known + REVISION_MARGIN;
+	}
+
+	/** Returns the revision that stands for a time. */
+	public static long revisionAt(Instant time) {
+		return CLOCK_START_REVISION + Duration.between(CLOCK_START, time).toMillis() * REVISIONS_PER_MILLI;
+	}
+
+	/**
+	 * Whether a recovery states that it gives up nothing, by replacing only the
+	 * {@link #BLANK} history. The revisions before it then stay valid for clients.
+	 */
+	public static boolean keepsHistory(RecoveryRequest recovery) {
+		return recovery.getReplacedList().equals(List.of(BLANK.encode()));
 	}
 
 	/** Encodes this history as a string of letters, digits, hyphens and underscores. */

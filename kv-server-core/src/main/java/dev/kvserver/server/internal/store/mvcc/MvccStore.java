@@ -8,6 +8,8 @@ import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.function.UnaryOperator;
 
+import dev.kvserver.server.internal.store.mvcc.compaction.CompactionMarks;
+import dev.kvserver.server.internal.store.mvcc.index.SkippedRevisions;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
@@ -44,7 +46,6 @@ import dev.kvserver.server.internal.store.mvcc.view.StoreEvent;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.store.mvcc.view.TxnRead;
 import dev.kvserver.server.internal.store.storage.Bucket;
-import dev.kvserver.server.internal.store.storage.MetaKeys;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
@@ -68,6 +69,9 @@ public final class MvccStore implements AutoCloseable {
 	private static final int MAX_KEPT_CHANGES = 32_768;
 
 	private static final int MAX_KEPT_BYTES = 3 << 20;
+
+	/** Beyond this number of skips, the history is compacted to forget the oldest. */
+	private static final int MAX_SKIPS = 1_000;
 
 	private final Storage storage;
 
@@ -119,6 +123,8 @@ public final class MvccStore implements AutoCloseable {
 
 	private long compactRevision;
 
+	private SkippedRevisions skipped;
+
 	private boolean indexChanged;
 
 	private volatile Footprint footprint;
@@ -135,7 +141,7 @@ public final class MvccStore implements AutoCloseable {
 	};
 
 	private MvccStore(Storage storage, MvccOptions options, Executor background, @Nullable CheckpointFile checkpoint) {
-		IndexLoader.Loaded loaded = IndexLoader.load(storage, checkpoint);
+		IndexLoader.Loaded loaded = IndexLoader.load(storage, AppliedIndex.readTerm(storage), checkpoint);
 		this.storage = storage;
 		this.options = options;
 		this.cache = new ValueCache(options.valueCacheBytes());
@@ -148,6 +154,7 @@ public final class MvccStore implements AutoCloseable {
 		this.index = loaded.index().edit();
 		this.revision = loaded.revision();
 		this.compactRevision = loaded.compactions().scheduled();
+		this.skipped = loaded.compactions().skipped();
 		this.jobs = new BackgroundJobs(background);
 		this.hashes = new CompactionHashes(this.jobs);
 		this.compaction = new Compaction(this.hashes, this::wakeCompaction, this::compacted, this.metrics.compaction());
@@ -260,7 +267,7 @@ public final class MvccStore implements AutoCloseable {
 	 */
 	public RangeChunk chunk(StoreView pinned, RangeRequest request, long maxBytes) {
 		long revision = (request.getRevision() > 0) ? request.getRevision() : pinned.revision();
-		if (revision < this.view.compactRevision()) {
+		if (revision < this.view.oldestFor(revision)) {
 			throw EtcdError.COMPACTED.exception();
 		}
 		TxnOperations.count(this.metrics.operations(), 1, 0);
@@ -401,11 +408,13 @@ public final class MvccStore implements AutoCloseable {
 	}
 
 	/**
-	 * The current compact revision, published or not. Apply thread.
+	 * The compact revision that log entries see, published or not. It counts each skip as
+	 * a compaction, so that an entry has the same result whether or not a member has kept
+	 * the history. Apply thread.
 	 * @return the revision, -1 for none
 	 */
 	public long compactRevision() {
-		return this.compactRevision;
+		return Math.max(this.compactRevision, this.skipped.end());
 	}
 
 	/** The number of puts and deletes since the last {@link #commit}. Apply thread. */
@@ -426,6 +435,11 @@ public final class MvccStore implements AutoCloseable {
 	 */
 	public StoreView commit(long appliedIndex, long appliedTerm) {
 		AppliedIndex.put(this.batch, appliedIndex, appliedTerm);
+		StoreView last = this.view;
+		if (this.compactRevision != last.compactRevision() || this.skipped.end() != last.skipped().end()
+				|| (this.skipped.end() > 0 && appliedTerm != last.appliedTerm())) {
+			CompactionMarks.put(this.batch, this.compactRevision, this.skipped, appliedTerm);
+		}
 		this.operations.end();
 		long begin = Histogram.begin();
 		this.storage.write(this.batch);
@@ -478,23 +492,34 @@ public final class MvccStore implements AutoCloseable {
 		if (at > this.revision) {
 			throw EtcdError.FUTURE_REV.exception();
 		}
-		this.compaction.schedule(at, this.compactRevision, whenDone);
+		long oldest = this.skipped.ceiling(at);
+		this.compaction.schedule(oldest, this.compactRevision, whenDone);
 		// Count a range operation to match etcd's metrics: etcd reads a key here to get
 		// the current revision.
 		this.operations.range();
-		this.compactRevision = at;
-		this.batch.put(Bucket.META, MetaKeys.SCHEDULED_COMPACT_REV, Revision.encode(at, 0, false));
+		this.compactRevision = oldest;
+		this.skipped = this.skipped.compactedAt(oldest);
 	}
 
 	/**
-	 * Advances the store to a higher revision, and compacts all earlier revisions. As in
-	 * etcd, the new revision survives a restart because it is stored as the compact
-	 * revision.
+	 * Advances the store to a higher revision. As in etcd, the new revision survives a
+	 * restart because it is stored as the compact revision. Apply thread.
 	 * @param next a revision above the current one
+	 * @param keepHistory whether the earlier revisions stay readable, instead of being
+	 * compacted
 	 */
-	public void skipTo(long next) {
+	public void skipTo(long next, boolean keepHistory) {
+		long last = this.revision;
 		this.revision = next;
-		compact(next, null);
+		if (keepHistory || last == 1) {
+			this.skipped = this.skipped.plus(last, next);
+		}
+		if (!keepHistory || last == 1) {
+			compact(next, null);
+		}
+		else if (this.skipped.skips().size() > MAX_SKIPS) {
+			compact(this.skipped.skips().get(1).next(), null);
+		}
 	}
 
 	/** Whether {@link #compactSome} has anything to do. Apply thread. */
@@ -659,8 +684,8 @@ public final class MvccStore implements AutoCloseable {
 	}
 
 	private StoreView newView(TreeIndex published, long appliedIndex, long appliedTerm) {
-		return new StoreView(this.publishedValues, published, this.revision, this.compactRevision, appliedIndex,
-				appliedTerm);
+		return new StoreView(this.publishedValues, published, this.revision, this.compactRevision, this.skipped,
+				appliedIndex, appliedTerm);
 	}
 
 }

@@ -45,7 +45,7 @@ public final class WriteTxn extends TxnRead {
 	}
 
 	@Override
-	public long compactRevision() {
+	public long oldestFor(long wanted) {
 		return this.store.compactRevision();
 	}
 

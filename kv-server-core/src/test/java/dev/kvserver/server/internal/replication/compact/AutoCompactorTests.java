@@ -11,6 +11,7 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.store.mvcc.index.HistorySize;
+import dev.kvserver.server.internal.store.mvcc.index.SkippedRevisions;
 import dev.kvserver.server.internal.support.loop.ManualClock;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
@@ -33,6 +34,8 @@ class AutoCompactorTests implements Proposer {
 	private long historyBytes;
 
 	private boolean removing;
+
+	private SkippedRevisions skipped = SkippedRevisions.NONE;
 
 	private final RevisionTimes times = new RevisionTimes(this.clock, null, 1);
 
@@ -86,6 +89,16 @@ class AutoCompactorTests implements Proposer {
 	}
 
 	@Test
+	void skippedRevisionsDoNotCountTowardTheRetention() {
+		this.skipped = SkippedRevisions.NONE.plus(10, 50).plus(52, 90);
+		this.revision = 91;
+		AutoCompactor compactor = compactor(new CompactionPolicy.Revisions(7));
+		this.clock.advance(Duration.ofMinutes(5));
+		compactor.doWork();
+		assertThat(this.compactedAt).containsExactly(8L);
+	}
+
+	@Test
 	void withoutNewRevisionsNothingIsCompactedTwice() {
 		this.revision = 100;
 		AutoCompactor compactor = compactor(new CompactionPolicy.Revisions(10));
@@ -134,8 +147,8 @@ class AutoCompactorTests implements Proposer {
 
 	private AutoCompactor compactor(CompactionPolicy policy) {
 		return new AutoCompactor(KvServerOptions.builder().compactionPolicy(policy).build(),
-				() -> new HistorySize(this.revision, -1, this.removing, 5000, this.historyBytes, 0), this.times, this,
-				() -> this.leading, this.clock);
+				() -> new HistorySize(this.revision, -1, this.removing, 5000, this.historyBytes, 0), () -> this.skipped,
+				this.times, this, () -> this.leading, this.clock);
 	}
 
 	/** Lets time pass, with one new revision per minute. */

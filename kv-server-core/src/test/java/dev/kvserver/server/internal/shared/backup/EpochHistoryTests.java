@@ -1,11 +1,13 @@
 package dev.kvserver.server.internal.shared.backup;
 
+import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -136,25 +138,15 @@ class EpochHistoryTests {
 			.isLessThan(100_000_000_000_000L);
 	}
 
-	@Test
-	void aSafeRevisionIsAboveTheMicrosecondsSince2026ThatExistingStoresHave() {
-		Instant now = Instant.parse("2027-02-25T00:00:00Z");
-		long micros = Instant.parse("2026-01-01T00:00:00Z").until(now, ChronoUnit.MICROS);
-		assertThat(EpochHistory.safeRevision(0, now)).isGreaterThan(micros);
-		assertThat(EpochHistory.safeRevision(3 * micros, now)).isGreaterThan(3 * micros);
-	}
-
-	@Test
-	void aNewStoreWithARaisedRevisionIsBlankUntilItsFirstWrite() {
-		EpochHistory raised = EpochHistory.BLANK.after(RecoveryRequest.newBuilder().setId(7).setRevision(900).build());
-		assertThat(raised.revision()).isEqualTo(900);
-		assertThat(raised.isBlank()).isTrue();
-		assertThat(OLD.contains(raised)).isTrue();
-		assertThat(raised.contains(OLD)).isFalse();
-		EpochHistory written = new EpochHistory(raised.epochs().toBuilder().clearLastClientWrite().build());
-		assertThat(written.then(7, 901, 0).isBlank()).isFalse();
-		// Restored data counts as one other write.
-		assertThat(EpochHistory.BLANK.unusedAfter(EpochHistory.BLANK).then(7, 900, 1).isBlank()).isFalse();
+	/** Stores have revisions from the clock of release 0.2.0. */
+	@ParameterizedTest
+	@ValueSource(strings = { "2026-06-01T00:00:00Z", "2027-02-25T00:00:00Z", "2028-01-01T00:00:00Z",
+			"2060-01-01T00:00:00Z" })
+	void aSafeRevisionIsAboveThatOfAnEarlierStoreWithFewerThan100000RevisionsPerSecond(Instant created) {
+		long first = 36_000_000_000_000L + (created.getEpochSecond() - 1_798_761_600L) * 100_000;
+		assertThat(EpochHistory.safeRevision(0, created)).isEqualTo(first);
+		Duration age = Duration.ofDays(400);
+		assertThat(EpochHistory.safeRevision(0, created.plus(age))).isGreaterThan(first + age.toSeconds() * 99_999);
 	}
 
 }

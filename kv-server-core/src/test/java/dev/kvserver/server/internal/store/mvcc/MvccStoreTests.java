@@ -97,7 +97,7 @@ class MvccStoreTests {
 		StoreView before = this.store.view();
 		this.store.compact(3, null);
 		assertThat(this.store.compactSome()).isEmpty();
-		assertThat(this.store.batch().count()).isOne();
+		assertThat(this.store.batch().count()).isZero();
 		assertThat(Fixtures.getAt(before, bytes("k"), 2)).isNotNull();
 		commit();
 		finishCompaction();

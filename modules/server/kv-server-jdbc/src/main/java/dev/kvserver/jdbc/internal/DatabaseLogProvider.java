@@ -3,11 +3,9 @@ package dev.kvserver.jdbc.internal;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.sql.SQLException;
-import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
 
-import com.google.common.primitives.Longs;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.jdbc.JdbcDatabase;
@@ -17,10 +15,8 @@ import dev.kvserver.jdbc.internal.log.DatabaseMetrics;
 import dev.kvserver.jdbc.internal.log.LossCheck;
 import dev.kvserver.jdbc.internal.log.SnapshotHold;
 import dev.kvserver.jdbc.internal.sql.DatabaseConnection;
-import dev.kvserver.jdbc.internal.sql.LogPosition;
 import dev.kvserver.jdbc.internal.sql.LogTable;
 import dev.kvserver.jdbc.internal.sql.SnapshotTable;
-import dev.kvserver.jdbc.internal.sql.StoreTable;
 import dev.kvserver.server.internal.engine.LogContext;
 import dev.kvserver.server.internal.engine.LogProvider;
 import dev.kvserver.server.internal.engine.OpenedLog;
@@ -36,7 +32,6 @@ import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,11 +86,6 @@ final class DatabaseLogProvider implements LogProvider {
 		StoreLoader loader = new StoreLoader(context.options(), context.disk().build(), log.connection());
 		long clusterId = this.losses.hasServed() ? loader.reopen() : loader.open(context.start().restore(), storages);
 		this.losses.beforeLoad(log);
-		Instant replaced = context.options().continueRevisions() ? replacementTime(context, log) : null;
-		if (replaced != null) {
-			// Written at once, since any other row would hide the replacement.
-			log.raiseRevision(EpochHistory.safeRevision(0, replaced));
-		}
 		Storage storage = context.closer().add(storages.get());
 		storage.onDamage((problem) -> {
 			logger.warn("The copy of the store is built anew, since {}", problem);
@@ -105,18 +95,8 @@ final class DatabaseLogProvider implements LogProvider {
 		try (SnapshotHold hold = new SnapshotHold(log, snapshot)) {
 			hold.start();
 			loader.load(snapshot, storage);
-			return join(context, log, clusterId, storage, snapshot, replaced);
+			return join(context, log, clusterId, storage, snapshot);
 		}
-	}
-
-	/**
-	 * Returns when a new or restored store has taken the place of whatever clients used
-	 * before, or {@code null} if the store just continues.
-	 */
-	private static @Nullable Instant replacementTime(LogContext context, DatabaseLog log) throws SQLException {
-		LogPosition last = log.table().last();
-		return (last != null && last.seq() == 1) ? context.options().clock().now()
-				: new StoreTable(log.connection()).restoreTime();
 	}
 
 	/** Returns a factory for empty storages. Only one of them may be open at a time. */
@@ -131,20 +111,18 @@ final class DatabaseLogProvider implements LogProvider {
 	}
 
 	private OpenedLog join(LogContext context, DatabaseLog log, long clusterId, Storage storage,
-			SnapshotTable.Snapshot snapshot, @Nullable Instant replaced) throws SQLException {
+			SnapshotTable.Snapshot snapshot) throws SQLException {
 		Build build = context.disk().build();
 		OpenedData data = OpenedData.disposable(storage, new MemberIdentity(clusterId, this.memberId), build);
 		// The instances are listed in the log, so the storage has no members.
 		Membership members = Membership.load(storage, this.memberId, List.of(), context.options().version());
 		ConsensusParts parts = context.load(data, members);
 		DatabaseConsensus consensus = new DatabaseConsensus(parts, log, snapshot);
-		// The snapshot can be ahead of the clock.
-		long safeRevision = (replaced != null) ? EpochHistory.safeRevision(history(parts).revision(), replaced) : 0;
 		consensus.replay();
 		// A newer release must not write entries that the other instances cannot read.
 		build.requireSupport("The store in " + this.database.location(), FormatLevel.read(storage), "");
 		long revision = parts.state().store().view().revision();
-		consensus.join(Longs.max(safeRevision, this.database.minRevision(), this.losses.afterReplay(history(parts))));
+		consensus.join(Math.max(this.database.minRevision(), this.losses.afterReplay(history(parts))));
 		logMinRevision(revision, this.database.minRevision());
 		// The engine closes the consensus first, so this action sees the last applied
 		// row.

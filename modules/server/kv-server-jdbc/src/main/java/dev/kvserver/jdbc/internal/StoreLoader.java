@@ -127,7 +127,7 @@ final class StoreLoader {
 				throw new RestoreException("Cannot restore: etcd's log has writes that are missing in its database. "
 						+ "Use 'etcdctl snapshot save', or start etcd and stop it with SIGTERM", null);
 			}
-			restored.into(target, false);
+			restored.into(target, this.options.continueRevisions());
 		}
 	}
 

@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.store.mvcc.checkpoint;
 
+import com.google.common.primitives.Longs;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.key.Bytes;
@@ -28,15 +29,18 @@ public final class IndexLoader {
 
 	private final CompactionMarks marks;
 
-	private IndexLoader(Storage storage, @Nullable CheckpointFile file) {
+	private IndexLoader(Storage storage, long term, @Nullable CheckpointFile file) {
 		this.storage = storage;
 		this.file = file;
-		this.marks = CompactionMarks.read(storage);
+		this.marks = CompactionMarks.read(storage, term);
 	}
 
-	/** Loads the index. {@code file} is the checkpoint file, {@code null} for none. */
-	public static Loaded load(Storage storage, @Nullable CheckpointFile file) {
-		return new IndexLoader(storage, file).load();
+	/**
+	 * Loads the index. {@code term} is that of the last applied entry, and {@code file}
+	 * is the checkpoint file, {@code null} for none.
+	 */
+	public static Loaded load(Storage storage, long term, @Nullable CheckpointFile file) {
+		return new IndexLoader(storage, term, file).load();
 	}
 
 	private Loaded load() {
@@ -57,8 +61,8 @@ public final class IndexLoader {
 		if (this.file != null && base.checkpointRevision() == 0 && changes >= this.file.minChanges()) {
 			logger.warn("There is no checkpoint of the index; read all {} changes", changes);
 		}
-		return new Loaded(editor.snapshot(), Math.max(last, this.marks.scheduled()), this.marks,
-				base.checkpointRevision(), changes);
+		return new Loaded(editor.snapshot(), Longs.max(last, this.marks.scheduled(), this.marks.skipped().end()),
+				this.marks, base.checkpointRevision(), changes);
 	}
 
 	/**

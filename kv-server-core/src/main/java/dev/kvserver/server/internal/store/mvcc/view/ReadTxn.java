@@ -23,8 +23,8 @@ public final class ReadTxn extends TxnRead {
 	}
 
 	@Override
-	public long compactRevision() {
-		return this.view.compactRevision();
+	public long oldestFor(long wanted) {
+		return this.view.oldestFor(wanted);
 	}
 
 	@Override

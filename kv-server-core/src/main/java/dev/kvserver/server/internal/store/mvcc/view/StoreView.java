@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.store.mvcc.view;
 
 import java.util.List;
 
+import dev.kvserver.server.internal.store.mvcc.index.SkippedRevisions;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -31,16 +32,19 @@ public final class StoreView {
 
 	private final long compactRevision;
 
+	private final SkippedRevisions skipped;
+
 	private final long appliedIndex;
 
 	private final long appliedTerm;
 
-	public StoreView(ValueReader values, TreeIndex index, long revision, long compactRevision, long appliedIndex,
-			long appliedTerm) {
+	public StoreView(ValueReader values, TreeIndex index, long revision, long compactRevision, SkippedRevisions skipped,
+			long appliedIndex, long appliedTerm) {
 		this.values = values;
 		this.index = index;
 		this.revision = revision;
 		this.compactRevision = compactRevision;
+		this.skipped = skipped;
 		this.appliedIndex = appliedIndex;
 		this.appliedTerm = appliedTerm;
 	}
@@ -59,6 +63,17 @@ public final class StoreView {
 	 */
 	public long compactRevision() {
 		return this.compactRevision;
+	}
+
+	/** The revisions that were skipped since the compact revision. */
+	public SkippedRevisions skipped() {
+		return this.skipped;
+	}
+
+	/** See {@link TxnRead#oldestFor}. */
+	public long oldestFor(long wanted) {
+		long next = this.skipped.ceiling(wanted);
+		return (next > wanted) ? next : this.compactRevision;
 	}
 
 	/**

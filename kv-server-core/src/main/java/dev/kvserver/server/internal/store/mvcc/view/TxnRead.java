@@ -27,10 +27,12 @@ public abstract class TxnRead {
 	public abstract long revision();
 
 	/**
-	 * The revision below which history has been compacted.
-	 * @return the compact revision, -1 for none
+	 * The revision below which history counts as compacted for a read.
+	 * @param wanted the revision to read
+	 * @return the end of the skip if that revision was skipped; otherwise the compact
+	 * revision, or -1 for none
 	 */
-	public abstract long compactRevision();
+	public abstract long oldestFor(long wanted);
 
 	/**
 	 * Counts a range operation in the metrics. Used for reads that do not call
@@ -138,7 +140,7 @@ public abstract class TxnRead {
 	 */
 	public RangeResponse.Builder range(RangeRequest request, ResponseMemory memory) {
 		noteRange();
-		return new RangeReader(index(), values(), revision(), compactRevision(), request, memory).read();
+		return new RangeReader(index(), values(), revision(), oldestFor(request.getRevision()), request, memory).read();
 	}
 
 }

@@ -53,15 +53,6 @@ enum Dialect {
 			return "CURRENT_TIMESTAMP";
 		}
 
-		/** Only a dump inserts two rows of the log in the same transaction. */
-		@Override
-		long restoreMillis(DatabaseConnection connection) throws SQLException {
-			return connection.number("""
-					SELECT CASE WHEN COUNT(*) > COUNT(DISTINCT writer)
-					THEN (EXTRACT(EPOCH FROM CURRENT_TIMESTAMP) * 1000)::BIGINT ELSE 0 END
-					FROM (SELECT xmin::TEXT AS writer FROM kv_log ORDER BY seq DESC LIMIT 2) AS newest""");
-		}
-
 		/** The tool pg_restore adds the primary keys last. */
 		@Override
 		String restoring() {
@@ -105,19 +96,6 @@ enum Dialect {
 		@Override
 		String now() {
 			return "UTC_TIMESTAMP()";
-		}
-
-		/** A dump creates the tables again, so they are younger than their content. */
-		@Override
-		long restoreMillis(DatabaseConnection connection) throws SQLException {
-			String table = connection.withPrefix("kv_store").replace("`", "");
-			int dot = table.lastIndexOf('.');
-			return connection.number("""
-					SELECT COALESCE(MAX(UNIX_TIMESTAMP(create_time)), 0) * 1000 FROM information_schema.tables
-					WHERE table_schema = COALESCE(NULLIF(?, ''), DATABASE()) AND table_name = ?
-					AND UNIX_TIMESTAMP(create_time) >
-					(SELECT TIMESTAMPDIFF(SECOND, '1970-01-01', MAX(created)) FROM kv_snapshot WHERE part = 0)""",
-					table.substring(0, Math.max(0, dot)), table.substring(dot + 1));
 		}
 
 		/** InnoDB fetches each column that a query names, before any condition. */
@@ -214,9 +192,6 @@ enum Dialect {
 	String lazyPayload() {
 		return "payload";
 	}
-
-	/** Returns {@link StoreTable#restoreTime()} since 1970, or 0. */
-	abstract long restoreMillis(DatabaseConnection connection) throws SQLException;
 
 	/** Returns a condition that shows that the tables are being restored. */
 	String restoring() {

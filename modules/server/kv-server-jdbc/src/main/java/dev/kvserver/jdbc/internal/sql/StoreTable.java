@@ -6,7 +6,6 @@ import java.io.UncheckedIOException;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -152,17 +151,6 @@ public final class StoreTable {
 					owner), null);
 		}
 		return rows.get(0).getKey();
-	}
-
-	/**
-	 * Returns about when the tables were filled from a dump, by the clock of the
-	 * database. PostgreSQL shows that until the next row of the log, and MySQL until the
-	 * next snapshot.
-	 * @return {@code null} if nothing shows a restore
-	 */
-	public @Nullable Instant restoreTime() throws SQLException {
-		long millis = this.connection.dialect().restoreMillis(this.connection);
-		return (millis != 0) ? Instant.ofEpochMilli(millis) : null;
 	}
 
 	/** Logs a warning if the database does not sync its commits. */

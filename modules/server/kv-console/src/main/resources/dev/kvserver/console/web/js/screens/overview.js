@@ -94,7 +94,7 @@ function tiles(overview) {
 	return [
 		...serverTiles(overview),
 		keysTile(overview),
-		tile('Revisions of history', integer(overview.revision - overview.oldest_revision),
+		tile('Oldest revision', integer(overview.oldest_revision),
 			overview.oldest_revision > 1 ? `since ${period(overview.oldest)}` : 'never compacted', 'history'),
 		resources ? tile('Leases', integer(resources.lease_count), 'in the store', 'leases') : nothing,
 		resources ? tile('Watchers', integer(resources.watcher_count), here, 'load') : nothing,
