@@ -68,6 +68,8 @@ public final class KvTestCluster implements AutoCloseable {
 
 	private final long memberBytes;
 
+	private final boolean continueRevisions;
+
 	private final Map<String, List<String>> peerUrls = new TreeMap<>();
 
 	private final List<Integer> clientPorts = new ArrayList<>();
@@ -79,8 +81,10 @@ public final class KvTestCluster implements AutoCloseable {
 
 	private TestApplication application = TestApplication.withoutContext(new ApplicationRecovery());
 
-	private KvTestCluster(Path directory, int members, AuthOptions auth, long memoryBytes) throws IOException {
+	private KvTestCluster(Path directory, int members, AuthOptions auth, long memoryBytes, boolean continueRevisions)
+			throws IOException {
 		this.memberBytes = Math.max(MemoryPlan.SMALL_BYTES, memoryBytes / Math.max(1, members));
+		this.continueRevisions = continueRevisions;
 		this.auth = auth;
 		this.directory = directory;
 		for (int i = 0; i < members; i++) {
@@ -106,14 +110,14 @@ public final class KvTestCluster implements AutoCloseable {
 	 * @return the cluster, to be closed by the caller
 	 */
 	public static KvTestCluster start(int members, AuthOptions auth) {
-		return start(members, auth, MemoryPlan.inApplication(MemoryPlan.heapBytes()));
+		return start(members, auth, MemoryPlan.inApplication(MemoryPlan.heapBytes()), false);
 	}
 
 	/** Starts a cluster whose members share the given amount of the heap. */
-	static KvTestCluster start(int members, AuthOptions auth, long memoryBytes) {
+	static KvTestCluster start(int members, AuthOptions auth, long memoryBytes, boolean continueRevisions) {
 		try {
 			KvTestCluster cluster = new KvTestCluster(Files.createTempDirectory("kv-test-cluster"), members, auth,
-					memoryBytes);
+					memoryBytes, continueRevisions);
 			try {
 				for (int i = 0; i < members; i++) {
 					cluster.reopen(i);
@@ -255,6 +259,7 @@ public final class KvTestCluster implements AutoCloseable {
 		KvServer server = KvServer.open(KvServerOptions.builder()
 			.name(name(member))
 			.auth(this.auth)
+			.continueRevisions(this.continueRevisions)
 			.memoryBytes(this.memberBytes)
 			.port(port(this.clientPorts.get(member)))
 			.store(StoreOptions.builder().dataDirectory(this.directory.resolve(name(member))).build())

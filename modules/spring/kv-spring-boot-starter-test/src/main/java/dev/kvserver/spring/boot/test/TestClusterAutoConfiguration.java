@@ -51,7 +51,8 @@ public final class TestClusterAutoConfiguration {
 					.bcryptCost(MIN_BCRYPT_COST)
 					.declaration((declared != null) ? declared.withUser(USER, application) : null)
 					.build(),
-				memoryBytes(environment));
+				memoryBytes(environment),
+				environment.getProperty(TestKvProperties.CONTINUE_REVISIONS, Boolean.class, false));
 		cluster.setApplication(TestApplication.of(beans));
 		return cluster;
 	}

@@ -17,7 +17,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-@SpringBootTest
+@SpringBootTest(properties = "kv.server.store.continue-revisions=true")
 @AutoConfigureTestKv(members = 3)
 @Tag("integration")
 class AutoConfigureTestKvMembersTests {
@@ -43,6 +43,11 @@ class AutoConfigureTestKvMembersTests {
 		this.cluster.stop(this.cluster.leader());
 		this.cluster.leader();
 		assertThat(this.client.getAll("written")).hasSize(1);
+	}
+
+	@Test
+	void revisionsComeFromTheClockAsConfigured() {
+		assertThat(this.client.put("written", "1")).isGreaterThan(Integer.MAX_VALUE);
 	}
 
 	@Test

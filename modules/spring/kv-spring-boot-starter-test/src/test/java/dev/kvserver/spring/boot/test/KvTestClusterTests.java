@@ -72,7 +72,7 @@ class KvTestClusterTests {
 
 	@Test
 	void membersDivideTheMemoryAndStillTakeTheLargestRequests() {
-		try (KvTestCluster cluster = KvTestCluster.start(3, AuthOptions.DEFAULTS, 159 << 20);
+		try (KvTestCluster cluster = KvTestCluster.start(3, AuthOptions.DEFAULTS, 159 << 20, false);
 				GrpcKvStore store = GrpcKvStore.builder(cluster.endpoints()).build()) {
 			assertThat(ServerInternals.of(cluster.server(0)).memory().total()).isEqualTo(53 << 20);
 			ByteString value = ByteString.copyFrom(new byte[1_570_000]);
