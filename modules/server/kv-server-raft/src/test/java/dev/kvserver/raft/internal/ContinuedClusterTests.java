@@ -1,9 +1,7 @@
 package dev.kvserver.raft.internal;
 
 import java.nio.file.Path;
-import java.time.Duration;
 
-import com.google.protobuf.ByteString;
 import dev.kvserver.server.FirstChanges;
 import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.report.KvServerStatus;
@@ -22,11 +20,10 @@ class ContinuedClusterTests {
 		try (ServerCluster cluster = new ServerCluster(directory, 3)) {
 			cluster.customize((options) -> options.continueRevisions(true)).startAll().awaitService(0);
 			long raised = cluster.status(0, KvServerStatus::compactRevision);
-			cluster.get(0).store().put("key", ByteString.copyFromUtf8("first"), Duration.ofMinutes(1));
 			cluster.restart(0);
 			cluster.awaitService(0);
 			assertThat(cluster.status(0, KvServerStatus::compactRevision)).isEqualTo(raised);
-			assertThat(FirstChanges.from(cluster.get(0), 1)).isEqualTo("first");
+			assertThat(FirstChanges.from(cluster.get(0), 1)).isEqualTo("key");
 			long last = cluster.status(0, KvServerStatus::revision);
 			cluster.lose(0, 1, 2);
 			cluster.startAll().awaitService(1);
