@@ -136,8 +136,6 @@ public final class LeakCheck {
 							.collect(Collectors.joining("\n", "The clients have gone, but have left behind:\n", "")));
 					}
 				}
-				// On Java 17, a test's HttpClient only disconnects when it is collected.
-				System.gc();
 				Waiting.pause(PAUSE);
 			}
 		}

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class BlockingCall {
 
 	/** The call whose operation the current thread is starting. */
-	private static final ThreadLocal<@Nullable BlockingCall> STARTING = new ThreadLocal<>();
+	private static final ScopedValue<@Nullable BlockingCall> STARTING = ScopedValue.newInstance();
 
 	@SuppressWarnings("UnnecessaryLambda") // a value that wakes the thread
 	private static final Runnable NO_TASK = () -> {
@@ -86,14 +86,11 @@ public final class BlockingCall {
 	}
 
 	private static <T> T startFor(@Nullable BlockingCall call, Supplier<T> operation) {
-		BlockingCall outer = STARTING.get();
-		STARTING.set(call);
-		try {
-			return operation.get();
-		}
-		finally {
-			STARTING.set(outer);
-		}
+		return ScopedValue.where(STARTING, call).call(operation::get);
+	}
+
+	private static @Nullable BlockingCall starting() {
+		return STARTING.isBound() ? STARTING.get() : null;
 	}
 
 	/**
@@ -101,7 +98,7 @@ public final class BlockingCall {
 	 * current thread is about to send.
 	 */
 	public static Executor executor(Executor usual) {
-		BlockingCall call = STARTING.get();
+		BlockingCall call = starting();
 		return (call == null) ? usual : (task) -> {
 			if (!call.nextTask.complete(task)) {
 				usual.execute(task);
@@ -111,7 +108,7 @@ public final class BlockingCall {
 
 	/** Has the effect of {@link CompletableFuture#orTimeout}. */
 	public static void orTimeout(CompletableFuture<?> future, long nanos) {
-		BlockingCall call = STARTING.get();
+		BlockingCall call = starting();
 		if (call != null && call.limited == null) {
 			call.limited = future;
 			call.deadlineNanos = System.nanoTime() + nanos;
@@ -126,7 +123,7 @@ public final class BlockingCall {
 	 * thread cannot enforce the timeout itself.
 	 */
 	static void beforeWait() {
-		BlockingCall call = STARTING.get();
+		BlockingCall call = starting();
 		if (call != null) {
 			call.startTimer();
 		}

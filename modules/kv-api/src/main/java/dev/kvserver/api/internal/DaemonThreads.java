@@ -14,8 +14,8 @@ public final class DaemonThreads {
 
 	/**
 	 * The executor to use instead of the common pool, which is the default for
-	 * {@code CompletableFuture}. The application can exhaust the common pool: on JDK 25
-	 * with two cores, a single task is enough.
+	 * {@code CompletableFuture}. The application can exhaust the common pool: with two
+	 * cores, a single task is enough.
 	 */
 	public static final Executor ASYNC = cachedPool("kv-async");
 

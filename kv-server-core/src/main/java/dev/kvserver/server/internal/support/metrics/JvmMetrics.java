@@ -7,8 +7,6 @@ import java.lang.management.MemoryUsage;
 import java.lang.management.ThreadMXBean;
 import java.util.function.ToLongFunction;
 
-import javax.management.JMException;
-
 import com.sun.management.GcInfo;
 import dev.kvserver.server.internal.shared.report.MetricType;
 
@@ -120,18 +118,10 @@ final class JvmMetrics {
 		return (last > 0) ? ManagementFactory.getRuntimeMXBean().getStartTime() + last : 0;
 	}
 
-	/**
-	 * Reads the total allocated bytes through JMX. Java 21 and recent updates of Java 17
-	 * provide this value, but the API they share has no method for it.
-	 */
 	private static void allocated(SampleSink sink) {
-		try {
-			Object bytes = ManagementFactory.getPlatformMBeanServer()
-				.getAttribute(ManagementFactory.getThreadMXBean().getObjectName(), "TotalThreadAllocatedBytes");
-			sink.add((long) bytes);
-		}
-		catch (JMException ex) {
-			// This JVM does not have the number.
+		if (ManagementFactory.getThreadMXBean() instanceof com.sun.management.ThreadMXBean threads
+				&& threads.isThreadAllocatedMemorySupported()) {
+			sink.add(threads.getTotalThreadAllocatedBytes());
 		}
 	}
 

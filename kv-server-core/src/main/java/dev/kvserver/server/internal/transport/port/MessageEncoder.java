@@ -23,9 +23,8 @@ import dev.kvserver.server.internal.service.watch.ResponsePart;
  * a time.
  * <p>
  * gRPC allows uncompressed messages in a compressed call. Large responses use that, since
- * compressing them needs copies that are not counted, and keeps the garbage collector
- * from running before Java 22 (JDK-8192647). So do the responses of watches, which one
- * thread would have to compress for each watcher.
+ * compressing them needs copies that are not counted. So do the responses of watches,
+ * which one thread would have to compress for each watcher.
  */
 final class MessageEncoder {
 

@@ -250,20 +250,21 @@ final class Voters implements Agent {
 	}
 
 	private void begin(Step step) {
-		if (step instanceof Step.Transfer transfer) {
-			this.jraft.transferLeadershipTo(MemberNames.of(transfer.member()));
-			this.busy = false;
-		}
-		else if (step instanceof Step.Add add) {
-			logger.info("Member {} is being added to the voting members", Long.toHexString(add.member()));
-			this.node.requests().withoutCatchUp(() -> this.jraft.addPeer(MemberNames.of(add.member()), this::stepped));
-		}
-		else if (step instanceof Step.Remove remove) {
-			logger.info("Member {} is being removed from the voting members", Long.toHexString(remove.member()));
-			this.jraft.removePeer(MemberNames.of(remove.member()), this::stepped);
-		}
-		else if (step instanceof Step.Learners learners) {
-			replaceLearners(learners.members().stream().map(MemberNames::of).toList());
+		switch (step) {
+			case Step.Transfer transfer -> {
+				this.jraft.transferLeadershipTo(MemberNames.of(transfer.member()));
+				this.busy = false;
+			}
+			case Step.Add add -> {
+				logger.info("Member {} is being added to the voting members", Long.toHexString(add.member()));
+				this.node.requests()
+					.withoutCatchUp(() -> this.jraft.addPeer(MemberNames.of(add.member()), this::stepped));
+			}
+			case Step.Remove remove -> {
+				logger.info("Member {} is being removed from the voting members", Long.toHexString(remove.member()));
+				this.jraft.removePeer(MemberNames.of(remove.member()), this::stepped);
+			}
+			case Step.Learners learners -> replaceLearners(learners.members().stream().map(MemberNames::of).toList());
 		}
 	}
 

@@ -10,8 +10,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
+import javax.crypto.KDF;
 import javax.crypto.Mac;
+import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 import com.google.protobuf.ByteString;
@@ -55,6 +58,8 @@ final class EnvelopeCipher {
 
 	private static final String HMAC = "HmacSHA256";
 
+	private static final String HKDF = "HKDF-SHA256";
+
 	private static final GCMParameterSpec NONCE = new GCMParameterSpec(TAG_BYTES * Byte.SIZE, new byte[12]);
 
 	/** Separates these keys from other uses of the same secret. */
@@ -63,7 +68,7 @@ final class EnvelopeCipher {
 	private final RandomBytes random = new RandomBytes();
 
 	/** The result of HKDF-Extract for each secret. */
-	private final List<byte[]> masterKeys;
+	private final List<SecretKey> masterKeys;
 
 	/**
 	 * A shared pool instead of a thread-local, since a virtual thread only serves one
@@ -72,9 +77,7 @@ final class EnvelopeCipher {
 	private final Queue<Primitives> idle = new ConcurrentLinkedQueue<>();
 
 	EnvelopeCipher(List<String> secrets) {
-		this.masterKeys = secrets.stream()
-			.map((secret) -> hmac(HKDF_SALT).doFinal(secret.getBytes(StandardCharsets.UTF_8)))
-			.toList();
+		this.masterKeys = secrets.stream().map(EnvelopeCipher::masterKey).toList();
 	}
 
 	/**
@@ -115,7 +118,7 @@ final class EnvelopeCipher {
 			cipher.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(dataKey, "AES"), NONCE);
 			cipher.doFinal(plaintext.toByteArray(), 0, plaintext.size(), value, body);
 			for (int i = 0; i < this.masterKeys.size(); i++) {
-				cipher.init(Cipher.ENCRYPT_MODE, wrappingKey(primitives.macs().get(i), header, name), NONCE);
+				cipher.init(Cipher.ENCRYPT_MODE, wrappingKey(primitives.hkdf(), i, header, name), NONCE);
 				cipher.updateAAD(value, body, value.length - body);
 				cipher.doFinal(dataKey, 0, KEY_BYTES, value, wrappedKeyOffset(i));
 			}
@@ -150,7 +153,7 @@ final class EnvelopeCipher {
 				try {
 					Primitives primitives = borrow();
 					Cipher cipher = primitives.cipher();
-					cipher.init(Cipher.DECRYPT_MODE, wrappingKey(primitives.macs().get(secret), value, name), NONCE);
+					cipher.init(Cipher.DECRYPT_MODE, wrappingKey(primitives.hkdf(), secret, value, name), NONCE);
 					cipher.updateAAD(value, body, value.length - body);
 					byte[] dataKey = cipher.doFinal(value, wrappedKeyOffset(i), WRAPPED_BYTES);
 					KeyFormats.require(LEVEL, Byte.toUnsignedInt(value[0]), "The encrypted value", name);
@@ -174,18 +177,30 @@ final class EnvelopeCipher {
 		return HEADER_BYTES + index * WRAPPED_BYTES;
 	}
 
-	/** HKDF-Expand for one block. The JDK only has a class for it since Java 25. */
-	private static SecretKeySpec wrappingKey(Mac mac, byte[] header, ByteString name) {
-		mac.update(header, 0, HEADER_BYTES);
-		mac.update(name.toByteArray());
-		mac.update((byte) 1);
-		return new SecretKeySpec(mac.doFinal(), "AES");
+	private static SecretKey masterKey(String secret) {
+		try {
+			return KDF.getInstance(HKDF)
+				.deriveKey("Generic",
+						HKDFParameterSpec.ofExtract()
+							.addSalt(HKDF_SALT)
+							.addIKM(secret.getBytes(StandardCharsets.UTF_8))
+							.extractOnly());
+		}
+		catch (GeneralSecurityException ex) {
+			throw new IllegalStateException(ex);
+		}
 	}
 
-	private static Mac hmac(byte[] key) {
+	private SecretKey wrappingKey(KDF hkdf, int secret, byte[] header, ByteString name)
+			throws GeneralSecurityException {
+		byte[] info = ByteString.copyFrom(header, 0, HEADER_BYTES).concat(name).toByteArray();
+		return hkdf.deriveKey("AES", HKDFParameterSpec.expandOnly(this.masterKeys.get(secret), info, KEY_BYTES));
+	}
+
+	private static Mac hmac(SecretKey key) {
 		try {
 			Mac mac = Mac.getInstance(HMAC);
-			mac.init(new SecretKeySpec(key, HMAC));
+			mac.init(key);
 			return mac;
 		}
 		catch (GeneralSecurityException ex) {
@@ -199,12 +214,11 @@ final class EnvelopeCipher {
 	 */
 	private Primitives borrow() throws GeneralSecurityException {
 		Primitives used = this.idle.poll();
-		return (used != null) ? used
-				: new Primitives(Cipher.getInstance(GCM), this.masterKeys.stream().map(EnvelopeCipher::hmac).toList());
+		return (used != null) ? used : new Primitives(Cipher.getInstance(GCM), KDF.getInstance(HKDF));
 	}
 
-	/** A cipher, and a MAC for each master key. They are costly to create. */
-	private record Primitives(Cipher cipher, List<Mac> macs) {
+	/** These are costly to create, and are not thread-safe. */
+	private record Primitives(Cipher cipher, KDF hkdf) {
 	}
 
 }

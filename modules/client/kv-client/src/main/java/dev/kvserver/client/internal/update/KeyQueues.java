@@ -51,8 +51,8 @@ public final class KeyQueues {
 
 	private static final int MAX_IDLE_KEY_BYTES = 1_024;
 
-	/** Whether the thread is in {@link #callFunction}. */
-	private static final ThreadLocal<Boolean> IN_FUNCTION = ThreadLocal.withInitial(() -> false);
+	/** Bound while the thread is in {@link #callFunction}. */
+	private static final ScopedValue<Boolean> IN_FUNCTION = ScopedValue.newInstance();
 
 	/** Guards both maps, and all queues and turns. No future is completed under it. */
 	private final Object lock = new Object();
@@ -103,7 +103,8 @@ public final class KeyQueues {
 	void run(ByteString key, long timeoutNanos, Consumer<Turn> write) {
 		// A nested write must not wait, since the turn's holder might be waiting for this
 		// thread's outer write.
-		Turn turn = IN_FUNCTION.get() ? joinOrPass(key) : join(key, Math.min(timeoutNanos, this.patienceNanos), null);
+		Turn turn = IN_FUNCTION.isBound() ? joinOrPass(key)
+				: join(key, Math.min(timeoutNanos, this.patienceNanos), null);
 		KvException failure = null;
 		try {
 			turn.await();
@@ -123,14 +124,7 @@ public final class KeyQueues {
 	 * not wait in any queue.
 	 */
 	static <T> T callFunction(Supplier<T> function) {
-		boolean nested = IN_FUNCTION.get();
-		IN_FUNCTION.set(true);
-		try {
-			return function.get();
-		}
-		finally {
-			IN_FUNCTION.set(nested);
-		}
+		return ScopedValue.where(IN_FUNCTION, true).call(function::get);
 	}
 
 	private Turn join(ByteString key, long patienceNanos, @Nullable CombinableWrite<?> write) {

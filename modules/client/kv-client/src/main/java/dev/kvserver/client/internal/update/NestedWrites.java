@@ -20,22 +20,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NestedWrites {
 
-	@SuppressWarnings("ThreadLocalUsage") // each client has its own keys
-	private final ThreadLocal<@Nullable Scope> innermost = new ThreadLocal<>();
+	private final ScopedValue<Scope> current = ScopedValue.newInstance();
 
 	/**
 	 * Calls a function of the application.
 	 * @param read the keys that it has read; the set may grow during the call
 	 */
 	public <T extends @Nullable Object> T call(Set<ByteString> read, Supplier<T> function) {
-		Scope outer = this.innermost.get();
-		this.innermost.set(new Scope(read, new ArrayList<>(), outer));
-		try {
-			return function.get();
-		}
-		finally {
-			this.innermost.set(outer);
-		}
+		return ScopedValue.where(this.current, new Scope(read, new ArrayList<>(), innermost())).call(function::get);
+	}
+
+	private @Nullable Scope innermost() {
+		return this.current.isBound() ? this.current.get() : null;
 	}
 
 	/** Rejects a write to a key that a running function has read. */
@@ -48,7 +44,7 @@ public final class NestedWrites {
 	 * {@code range_end} in etcd's requests.
 	 */
 	public void checkWrite(ByteString key, ByteString end) {
-		for (Scope scope = this.innermost.get(); scope != null; scope = scope.outer()) {
+		for (Scope scope = innermost(); scope != null; scope = scope.outer()) {
 			Range range = new Range(key, end);
 			for (ByteString read : scope.read()) {
 				if (range.contains(read)) {
@@ -63,7 +59,7 @@ public final class NestedWrites {
 
 	/** Checks the writes in all branches of a transaction. */
 	public void checkWrites(TxnRequest request) {
-		if (this.innermost.get() != null) {
+		if (this.current.isBound()) {
 			request.getSuccessList().forEach(this::check);
 			request.getFailureList().forEach(this::check);
 		}
@@ -86,7 +82,7 @@ public final class NestedWrites {
 	 * read. A transaction would get the earlier value, which is a conflict, too.
 	 */
 	public void checkRead(ByteString key) {
-		Scope scope = this.innermost.get();
+		Scope scope = innermost();
 		if (scope != null && scope.written().stream().anyMatch((range) -> range.contains(key))) {
 			throw refusal(key);
 		}

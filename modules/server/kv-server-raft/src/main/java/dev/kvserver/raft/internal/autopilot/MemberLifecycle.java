@@ -237,43 +237,40 @@ final class MemberLifecycle {
 	}
 
 	private void take(StartAction action) {
-		if ((action instanceof StartAction.Wait wait && wait.forLocation())
-				|| (action instanceof StartAction.Refuse refuse && refuse.forLocation())) {
-			this.location.refresh();
-		}
-		else if (action instanceof StartAction.Form) {
-			open(DataStart.of(this.host.options()), null, false);
-		}
-		else if (action instanceof StartAction.Restore) {
-			try (BackupDriver.Fetched fetched = this.backup.take()) {
-				open(DataStart.restoring(fetched), null, fetched != null);
+		switch (action) {
+			case StartAction.Wait wait when wait.forLocation() -> this.location.refresh();
+			case StartAction.Refuse refuse when refuse.forLocation() -> this.location.refresh();
+			case StartAction.Form _ -> open(DataStart.of(this.host.options()), null, false);
+			case StartAction.Restore _ -> {
+				try (BackupDriver.Fetched fetched = this.backup.take()) {
+					open(DataStart.restoring(fetched), null, fetched != null);
+				}
 			}
-		}
-		else if (action instanceof StartAction.Join join) {
-			Map<String, List<String>> members = new TreeMap<>();
-			join.members().forEach((each) -> members.put(Long.toHexString(each.getID()), each.getPeerURLsList()));
-			// A request to force a cluster only applies to this replica's previous data.
-			endForce();
-			open(new DataStart(null, false, true), members, true);
-		}
-		else if (action instanceof StartAction.Resume resume) {
-			resume(false, resume.admitted());
-		}
-		else if (action instanceof StartAction.Force) {
-			logger.error("This member continues alone with its data, since {}. Writes that it lacks are lost",
-					action.reason());
-			this.host.leave();
-			resume(true, false);
-		}
-		else if (action instanceof StartAction.Leave) {
-			leave(action.reason());
-		}
-		else if (action instanceof StartAction.SetAside aside) {
-			List<Path> places = requireNonNull(this.data).setAside(this.clock.now());
-			logger.atLevel(aside.loss() ? Level.ERROR : Level.INFO)
-				.log("The data of the former member is in {} now. {}. Delete it when you do not need it", places,
-						aside.loss() ? "The cluster may lack its last writes" : "The cluster has its writes");
-			inspect("");
+			case StartAction.Join join -> {
+				Map<String, List<String>> members = new TreeMap<>();
+				join.members().forEach((each) -> members.put(Long.toHexString(each.getID()), each.getPeerURLsList()));
+				// A request to force a cluster only applies to the previous data.
+				endForce();
+				open(new DataStart(null, false, true), members, true);
+			}
+			case StartAction.Resume resume -> resume(false, resume.admitted());
+			case StartAction.Force force -> {
+				logger.error("This member continues alone with its data, since {}. Writes that it lacks are lost",
+						force.reason());
+				this.host.leave();
+				resume(true, false);
+			}
+			case StartAction.Leave leave -> leave(leave.reason());
+			case StartAction.SetAside aside -> {
+				List<Path> places = requireNonNull(this.data).setAside(this.clock.now());
+				logger.atLevel(aside.loss() ? Level.ERROR : Level.INFO)
+					.log("The data of the former member is in {} now. {}. Delete it when you do not need it", places,
+							aside.loss() ? "The cluster may lack its last writes" : "The cluster has its writes");
+				inspect("");
+			}
+			default -> {
+				// The other actions leave the member as it is.
+			}
 		}
 	}
 
