@@ -9,13 +9,6 @@ globalThis.fetch = async (address, options) => {
 	return url.protocol === 'file:' ? new Response(await readFile(url)) : fetchAbsolute(url, options);
 };
 
-// Node.js has these from version 21 on.
-Array.prototype.toSorted ??= function (compare) {
-	return [...this].sort(compare);
-};
-Map.groupBy ??= (items, keyOf) => items
-	.reduce((groups, item) => groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]), new Map());
-
 /** Imports a module of the console, such as "data/keys". */
 export function load(name) {
 	return import(`../../main/resources/dev/kvserver/console/web/js/${name}.js`);

@@ -132,6 +132,7 @@ final class GatewayServer implements AutoCloseable {
 	/** Disconnects all clients. The server is closed after the {@link PortLeakCheck}. */
 	@Override
 	public void close() {
+		this.client.shutdownNow();
 		ServerInternals.of(this.server).controls().cutConnections();
 		PortLeakCheck.closeAfterCheck(this.server::close);
 	}

@@ -42,6 +42,7 @@ class WebSocketTests {
 
 	@AfterEach
 	void close() {
+		this.client.shutdownNow();
 		this.server.close();
 	}
 

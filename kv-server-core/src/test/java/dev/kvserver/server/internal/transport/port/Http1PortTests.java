@@ -42,12 +42,13 @@ class Http1PortTests {
 
 	@Test
 	void aClientThatPrefersHttp2GetsHttp1() throws Exception {
-		HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_2).build();
-		URI uri = URI.create("http://127.0.0.1:" + this.server.port.port() + "/version");
-		HttpResponse<String> response = client.send(HttpRequest.newBuilder(uri).build(),
-				HttpResponse.BodyHandlers.ofString());
-		assertThat(response.statusCode()).isEqualTo(200);
-		assertThat(response.version()).isEqualTo(HttpClient.Version.HTTP_1_1);
+		try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_2).build()) {
+			URI uri = URI.create("http://127.0.0.1:" + this.server.port.port() + "/version");
+			HttpResponse<String> response = client.send(HttpRequest.newBuilder(uri).build(),
+					HttpResponse.BodyHandlers.ofString());
+			assertThat(response.statusCode()).isEqualTo(200);
+			assertThat(response.version()).isEqualTo(HttpClient.Version.HTTP_1_1);
+		}
 	}
 
 	@Test

@@ -41,6 +41,7 @@ class LargeBodiesTests {
 
 	@AfterEach
 	void close() {
+		this.client.shutdownNow();
 		this.server.close();
 	}
 

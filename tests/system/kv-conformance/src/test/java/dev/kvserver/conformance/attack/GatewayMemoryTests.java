@@ -146,18 +146,19 @@ class GatewayMemoryTests {
 
 	@Test
 	void manyValuesNeverFillTheHeap() {
-		HttpClient client = HttpClient.newHttpClient();
-		HttpRequest request = HttpRequest
-			.newBuilder(URI.create("http://localhost:" + this.server.port() + "/v3/kv/put"))
-			.POST(HttpRequest.BodyPublishers.ofString("{\"x\":[0" + ",0".repeat(1_700_000) + "]}"))
-			.build();
-		List<CompletableFuture<HttpResponse<String>>> responses = new ArrayList<>();
-		for (int i = 0; i < 2; i++) {
-			responses.add(client.sendAsync(request, HttpResponse.BodyHandlers.ofString()));
-		}
-		assertThat(responses).allSatisfy((response) -> assertThat(response.join().statusCode()).isGreaterThan(399));
-		try (Connection other = new Connection(this.server.port())) {
-			assertThat(SmallHeapTests.count(other)).isNotNegative();
+		try (HttpClient client = HttpClient.newHttpClient()) {
+			HttpRequest request = HttpRequest
+				.newBuilder(URI.create("http://localhost:" + this.server.port() + "/v3/kv/put"))
+				.POST(HttpRequest.BodyPublishers.ofString("{\"x\":[0" + ",0".repeat(1_700_000) + "]}"))
+				.build();
+			List<CompletableFuture<HttpResponse<String>>> responses = new ArrayList<>();
+			for (int i = 0; i < 2; i++) {
+				responses.add(client.sendAsync(request, HttpResponse.BodyHandlers.ofString()));
+			}
+			assertThat(responses).allSatisfy((response) -> assertThat(response.join().statusCode()).isGreaterThan(399));
+			try (Connection other = new Connection(this.server.port())) {
+				assertThat(SmallHeapTests.count(other)).isNotNegative();
+			}
 		}
 	}
 

@@ -201,6 +201,8 @@ final class RandomClient implements AutoCloseable {
 
 	@Override
 	public void close() {
+		this.http.shutdownNow();
+		this.leaving.shutdownNow();
 		this.connection.close();
 	}
 

@@ -55,9 +55,6 @@ class RandomClientTests {
 				LeakCheck leaks = server.leakCheck();
 				List<String> before = Vitals.threads(server.pid());
 				long requests = attack(server.port(), bystander);
-				// An HttpClient of Java 17 only closes its connections when it is
-				// collected.
-				System.gc();
 				long moreBytes = leaks.assertNothingIsLeft();
 				List<String> after = Vitals.threads(server.pid());
 				LOGGER.info("{} requests, {} more bytes of heap", requests, moreBytes);

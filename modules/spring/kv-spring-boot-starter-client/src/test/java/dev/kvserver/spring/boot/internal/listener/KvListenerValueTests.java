@@ -17,8 +17,6 @@ import dev.kvserver.spring.boot.fixture.InMemoryServer;
 import dev.kvserver.spring.boot.listener.KvListener;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -105,7 +103,6 @@ class KvListenerValueTests {
 	}
 
 	@Test
-	@EnabledForJreRange(min = JRE.JAVA_21)
 	void methodsAreCalledOnVirtualThreadsIfTheApplicationHasThem() {
 		this.contextRunner.withPropertyValues("spring.threads.virtual.enabled=true")
 			.withBean(Threads.class)
