@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 /**
  * Compares the jars of the distribution with those that the command can use. It can use
@@ -116,6 +117,7 @@ class DistributionIT {
 				.peek(log::add)
 				.anyMatch((line) -> line.contains("ready to serve client requests"));
 			assertThat(ready).as("%s", log).isTrue();
+			assertThat(log).noneMatch((line) -> line.startsWith("WARNING"));
 			assertThat(directory.resolve("the data/member/db/CURRENT")).exists();
 		}
 		finally {
@@ -193,6 +195,21 @@ class DistributionIT {
 		assertThat(process.waitFor()).isEqualTo(2);
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "1.8.0_452-b09", "17.0.15+6-Debian-1deb12u1", "24+36" })
+	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "The older JDK is a shell script")
+	void launcherRefusesAnOlderJdkInOneLine(String version, @TempDir Path jdk) throws Exception {
+		Path java = Files.createDirectories(jdk.resolve("bin")).resolve("java");
+		Files.writeString(java, "#!/bin/sh\necho 'openjdk full version \"%s\"' >&2\n".formatted(version));
+		assertThat(java.toFile().setExecutable(true)).isTrue();
+		ProcessBuilder launcher = launcher(DISTRIBUTION, "--version");
+		launcher.environment().put("JAVA_HOME", jdk.toString());
+		Process process = launcher.start();
+		assertThat(process.inputReader(StandardCharsets.UTF_8).lines()).singleElement(STRING)
+			.contains("Java 25 or later is needed", version);
+		assertThat(process.waitFor()).isEqualTo(127);
+	}
+
 	private static ProcessBuilder launcher(Path distribution, String... arguments) {
 		Path script = distribution.resolve(OS.WINDOWS.isCurrentOs() ? "bin/etcd.cmd" : "bin/etcd");
 		ProcessBuilder launcher = new ProcessBuilder(script.toAbsolutePath().toString()).redirectErrorStream(true);
@@ -201,7 +218,7 @@ class DistributionIT {
 		return launcher;
 	}
 
-	/** As on a large machine. From JDK 25 on, the JVM then rejects the AOT cache. */
+	/** As on a large machine, where the JVM rejects the AOT cache. */
 	@Test
 	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "etcd.cmd uses no class archive")
 	void archiveThatDoesNotFitLeavesTheOutputAlone() throws IOException {
