@@ -15,6 +15,10 @@
 
 	<properties>
 		<java.version>25</java.version>
+		<!-- Without these options, the JDK warns when a library loads native code or uses Unsafe. -->
+		<jvm.permissions>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.permissions>
+		<spring-boot.run.jvmArguments>${jvm.permissions}</spring-boot.run.jvmArguments>
+		<argLine>${jvm.permissions}</argLine>
 		<!-- An application is not published to a Maven repository. -->
 		<maven.deploy.skip>true</maven.deploy.skip>
 	</properties>
@@ -60,8 +64,27 @@
 	<build>
 		<plugins>
 			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-jar-plugin</artifactId>
+				<configuration>
+					<archive>
+						<manifestEntries>
+							<Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+						</manifestEntries>
+					</archive>
+				</configuration>
+			</plugin>
+			<plugin>
 				<groupId>org.springframework.boot</groupId>
 				<artifactId>spring-boot-maven-plugin</artifactId>
+				<configuration>
+					<image>
+						<env>
+							<BPE_DELIM_JAVA_TOOL_OPTIONS xml:space="preserve"> </BPE_DELIM_JAVA_TOOL_OPTIONS>
+							<BPE_APPEND_JAVA_TOOL_OPTIONS>${jvm.permissions}</BPE_APPEND_JAVA_TOOL_OPTIONS>
+						</env>
+					</image>
+				</configuration>
 			</plugin>
 			<plugin>
 				<!-- Only runs on request: 'mvn spring-javaformat:apply' formats the sources in Spring's style. -->

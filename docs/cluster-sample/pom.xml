@@ -16,6 +16,7 @@
 		<maven.install.skip>true</maven.install.skip>
 		<!-- Scripts and tests run the only jar in the target directory. -->
 		<maven.source.skip>true</maven.source.skip>
+		<spring-boot.run.jvmArguments>${jvm.permissions}</spring-boot.run.jvmArguments>
 		<spring-boot.build-image.skip>false</spring-boot.build-image.skip>
 	</properties>
 
@@ -85,7 +86,7 @@
 					<outputDirectory>${project.build.directory}/plain</outputDirectory>
 					<archive>
 						<manifestEntries>
-							<!-- RocksDB and Netty load native libraries; newer JDKs warn without this. -->
+							<!-- RocksDB and Netty load native libraries, about which the JDK would warn. -->
 							<Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
 						</manifestEntries>
 					</archive>
@@ -97,6 +98,12 @@
 				<configuration>
 					<!-- An image is built from the plain jar. -->
 					<sourceDirectory>${project.build.directory}/plain</sourceDirectory>
+					<image>
+						<env>
+							<BPE_DELIM_JAVA_TOOL_OPTIONS xml:space="preserve"> </BPE_DELIM_JAVA_TOOL_OPTIONS>
+							<BPE_APPEND_JAVA_TOOL_OPTIONS>${jvm.permissions}</BPE_APPEND_JAVA_TOOL_OPTIONS>
+						</env>
+					</image>
 				</configuration>
 				<executions>
 					<execution>
@@ -177,13 +184,14 @@
 											<arg line="extract --force --destination app" />
 										</exec>
 										<echo file="${app}/start">-Xmx512m -XX:TieredStopAtLevel=1 -Dspring.aot.enabled=true
+${jvm.permissions}
 -XX:+UseG1GC -Xms64m -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:G1HeapRegionSize=1m
 -XX:MinHeapFreeRatio=30 -XX:MaxHeapFreeRatio=40 -XX:G1PeriodicGCInterval=25000
 -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 -XX:MaxGCPauseMillis=50
 -XX:SharedArchiveFile=classes.jsa -jar ${project.build.finalName}.jar</echo>
 										<exec executable="java" dir="${app}" failonerror="true">
 											<arg line="-XX:TieredStopAtLevel=1 -XX:ArchiveClassesAtExit=classes.jsa -Xlog:cds=error -Dspring.aot.enabled=true" />
-											<arg line="-Dspring.context.exit=onRefresh -jar ${project.build.finalName}.jar" />
+											<arg line="${jvm.permissions} -Dspring.context.exit=onRefresh -jar ${project.build.finalName}.jar" />
 											<arg line="--server.port=0" />
 										</exec>
 									</target>
