@@ -22,15 +22,19 @@ jobs:
       matrix:
         os: [ubuntu-24.04, ubuntu-24.04-arm, macos-15, windows-2025]
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 45
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: ./mvnw -B -ntp verify
+      - name: Run the slower tests that depend most on the operating system
+        if: runner.os == 'Windows'
+        shell: bash
+        run: .ci/windows-tests
       - uses: actions/upload-artifact@v6
         if: failure()
         with:
@@ -65,7 +69,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/run containers
@@ -90,17 +94,28 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
-      - name: Install a JDK
+      - name: Install what the actions need
         run: |
           apt-get update -q
-          apt-get install -q -y bzip2 curl git openjdk-17-jdk-headless unzip
+          apt-get install -q -y bzip2 curl git libatomic1 unzip
           # Maven's wrapper uses $HOME, and Java the home of the user.
           mkdir -p "$HOME/.m2"
           ln -s "$HOME/.m2" /root/.m2
       - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # the stages "api" and "upgrade" build an earlier commit
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: actions/setup-node@v6
+        with:
+          node-version-file: .ci/linters/package.json
       - uses: mamba-org/setup-micromamba@v2
+      - name: Install Python # that of actions/setup-python only runs on Ubuntu
+        run: |
+          micromamba create -q -y -p /opt/python -c conda-forge "python=$(cat .python-version)"
+          echo /opt/python/bin >>"$GITHUB_PATH"
       - uses: actions/cache@v5
         with:
           path: |

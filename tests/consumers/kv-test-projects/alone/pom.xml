@@ -7,7 +7,7 @@
 	<description>Only kv-test and JUnit, to see what is on the class path</description>
 
 	<properties>
-		<maven.compiler.release>17</maven.compiler.release>
+		<maven.compiler.release>25</maven.compiler.release>
 		<project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
 	</properties>
 

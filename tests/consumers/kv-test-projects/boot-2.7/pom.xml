@@ -14,6 +14,7 @@
 	<description>Spring Boot 2.7, JUnit 5.8 and jetcd 0.5</description>
 
 	<properties>
+		<!-- The project runs on JDK 25, but this Spring cannot read the class files of Java 25. -->
 		<java.version>17</java.version>
 	</properties>
 

@@ -13,7 +13,7 @@
 	<description>Spring Boot 3.5 and jetcd 0.8</description>
 
 	<properties>
-		<java.version>17</java.version>
+		<java.version>25</java.version>
 	</properties>
 
 	<dependencies>

@@ -1,6 +1,8 @@
 module dev.kvserver/conformance/etcd-tests
 
-go 1.26.0
+go 1.27.0
+
+// The libraries have the versions of the etcd release, so that the tests compare with that release.
 
 require (
 	github.com/coreos/go-semver v0.3.1
