@@ -63,16 +63,16 @@
 
 		<!-- gRPC, Netty and protobuf have the versions of Spring Boot. With others, a project without a BOM would get a mix. -->
 		<archunit.version>1.5.1</archunit.version>
-		<bucket4j.version>8.21.0</bucket4j.version>
+		<bucket4j.version>8.24.0</bucket4j.version>
 		<bucket4j-lettuce.version>8.19.0</bucket4j-lettuce.version>
-		<aws-jdbc-wrapper.version>4.3.0</aws-jdbc-wrapper.version>
-		<aws-sdk.version>2.59.7</aws-sdk.version>
+		<aws-jdbc-wrapper.version>4.4.0</aws-jdbc-wrapper.version>
+		<aws-sdk.version>2.61.10</aws-sdk.version>
 		<bcrypt.version>0.10.2</bcrypt.version>
-		<blockhound.version>1.0.18.RELEASE</blockhound.version>
+		<blockhound.version>1.0.19.RELEASE</blockhound.version>
 		<gateway.version>5.1.1</gateway.version>
 		<disruptor.version>4.0.0</disruptor.version>
-		<!-- The last version that runs on Java 17. -->
-		<errorprone.version>2.42.0</errorprone.version>
+		<errorprone.version>2.54.0</errorprone.version>
+		<!-- The last available version that is not newer than Spring Boot's gRPC, whose internals it uses. -->
 		<grpc-servlet.version>1.81.0</grpc-servlet.version>
 		<jacoco.version>0.8.16</jacoco.version>
 		<jetcd.version>0.8.7</jetcd.version>
@@ -80,13 +80,14 @@
 		<jose4j.version>0.9.7</jose4j.version>
 		<!-- Version 1.10 has a notice that restricts who may use it. -->
 		<jqwik.version>1.9.3</jqwik.version>
+		<!-- The libraries that SOFAJRaft brings keep the versions that it is tested with. They are relocated in our jar. -->
 		<jraft.version>1.4.1</jraft.version>
 		<net-devh.version>3.1.0.RELEASE</net-devh.version>
-		<netbeans-profiler.version>RELEASE250</netbeans-profiler.version>
+		<netbeans-profiler.version>RELEASE320</netbeans-profiler.version>
 		<nullaway.version>0.14.4</nullaway.version>
 		<opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
 		<prometheus-scraper.version>0.23.0.Final</prometheus-scraper.version>
-		<protobuf-maven-plugin.version>5.1.12</protobuf-maven-plugin.version>
+		<protobuf-maven-plugin.version>5.1.14</protobuf-maven-plugin.version>
 		<rocksdb.version>11.14.0</rocksdb.version>
 		<shedlock.version>7.12.0</shedlock.version>
 		<!-- The last published version. It works with later versions of ShedLock. -->
@@ -95,6 +96,15 @@
 		<tink.version>1.24.0</tink.version>
 		<zstd.version>1.6.0-3</zstd.version>
 
+		<!-- Plugins that have a later release than the one that Spring Boot manages. -->
+		<build-helper-maven-plugin.version>3.9.1</build-helper-maven-plugin.version>
+		<maven-enforcer-plugin.version>3.8.0</maven-enforcer-plugin.version>
+		<maven-failsafe-plugin.version>3.7.0</maven-failsafe-plugin.version>
+		<maven-source-plugin.version>3.5.0</maven-source-plugin.version>
+		<maven-surefire-plugin.version>3.7.0</maven-surefire-plugin.version>
+
+		<!-- RocksDB, zstd and Netty load native libraries, and SOFAJRaft and Guava use Unsafe. -->
+		<jvm.permissions>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.permissions>
 		<!-- Test JVMs end before the second JIT compiler saves time. Huge pages, which only Linux has, speed up their start. -->
 		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</argLine>
 
@@ -340,6 +350,7 @@
 					<groupId>org.apache.maven.plugins</groupId>
 					<artifactId>maven-surefire-plugin</artifactId>
 					<configuration>
+						<argLine>${jvm.permissions} @{argLine}</argLine>
 						<trimStackTrace>false</trimStackTrace>
 						<environmentVariables>
 							<!-- Tests expect texts such as "Address already in use", which Linux would translate. -->
@@ -360,6 +371,13 @@
 							<!-- A test that hangs must not hang the build. -->
 							<configurationParameters>junit.jupiter.execution.timeout.default = 20 m</configurationParameters>
 						</properties>
+					</configuration>
+				</plugin>
+				<plugin>
+					<groupId>org.apache.maven.plugins</groupId>
+					<artifactId>maven-failsafe-plugin</artifactId>
+					<configuration>
+						<argLine>${jvm.permissions} @{argLine}</argLine>
 					</configuration>
 				</plugin>
 				<plugin>
@@ -512,7 +530,7 @@
 						<!-- Maven itself would publish the POM with the placeholders of these parameters. -->
 						<groupId>org.codehaus.mojo</groupId>
 						<artifactId>flatten-maven-plugin</artifactId>
-						<version>1.10.1</version>
+						<version>1.10.2</version>
 						<executions>
 							<execution>
 								<id>publisher</id>

@@ -174,7 +174,7 @@
 					<plugin>
 						<groupId>org.apache.maven.plugins</groupId>
 						<artifactId>maven-enforcer-plugin</artifactId>
-						<version>3.6.3</version>
+						<version>3.8.0</version>
 						<executions>
 							<execution>
 								<id>publisher</id>

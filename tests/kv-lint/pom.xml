@@ -12,8 +12,7 @@
 	<description>Checks the sources and documents of all modules</description>
 
 	<properties>
-		<!-- The last version that runs on Java 17. -->
-		<checkstyle.version>12.3.1</checkstyle.version>
+		<checkstyle.version>14.6.0</checkstyle.version>
 		<maven.deploy.skip>true</maven.deploy.skip>
 	</properties>
 

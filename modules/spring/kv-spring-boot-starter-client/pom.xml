@@ -138,7 +138,7 @@
 			<!-- Only for the compiler: Hibernate's classes carry its annotations. -->
 			<groupId>org.checkerframework</groupId>
 			<artifactId>checker-qual</artifactId>
-			<version>3.55.1</version>
+			<version>4.5.0</version>
 			<scope>provided</scope>
 		</dependency>
 		<dependency>
