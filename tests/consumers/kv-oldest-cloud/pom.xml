@@ -82,6 +82,8 @@
 				<artifactId>maven-surefire-plugin</artifactId>
 				<configuration>
 					<redirectTestOutputToFile>true</redirectTestOutputToFile>
+					<!-- The tests only need what this starter depends on. With it, each of them would need a data directory. -->
+					<classpathDependencyExcludes>dev.kvserver:kv-spring-boot-starter-rocksdb</classpathDependencyExcludes>
 					<systemPropertyVariables>
 						<junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
 						<keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>

@@ -56,7 +56,7 @@ def application(path, starts, *options):
     """Provides the process and the address of its KV server, and appends the figures of the start to a list."""
     address = f'127.0.0.1:{free_port()}'
     command = ['java', *options, '-cp', path, 'dev.kvserver.empty.EmptyApplication', '--server.port=0',
-               f'--kv.server.listen.addresses={address}', '--kv.server.store.type=memory']
+               f'--kv.server.listen.addresses={address}', '--kv.server.store.type=memory', '--kv.server.mode=standalone']
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
         try:
             counts = await_line(process, 'Counted')

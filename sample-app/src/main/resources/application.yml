@@ -1,5 +1,8 @@
 kv:
   server:                             # etcd clients connect to localhost:2379
+    # A single instance need not share its store. Remove this line before you run a second instance. The application
+    # then only starts if its instances share a store, see docs/operate/deployment.md.
+    mode: standalone
     store:
       type: auto                      # in memory, or on disk as soon as you add 'data-dir: data'
       quota: 100MB                    # above this size, writes are rejected
@@ -22,8 +25,3 @@ spring:
 server.address: localhost             # the page has no login
 
 management.endpoints.web.exposure.include: [health, kv, metrics]
-
----
-# On your machine, a single instance need not share its locks. Remove this section before you run several instances.
-spring.config.activate.on-cloud-platform: none
-kv.server.mode: standalone

@@ -45,10 +45,13 @@ sample:
   coordination:
     enabled: true                     # 'false' leaves the store empty: no scheduled leader, no registration
 
-# The server needs no settings: it listens on localhost:2379, and keeps its data in memory.
+# The server listens on localhost:2379, and keeps its data in memory.
 # docs/reference/properties.md lists all properties.
 kv:
   server:
+    # A single instance need not share its store. Remove this line before you deploy several instances. The application
+    # then only starts if its instances share a store, see docs/operate/deployment.md.
+    mode: standalone
     store:
       type: auto                      # in memory, or on disk with --kv.server.store.data-dir=data
     interceptors:
@@ -63,12 +66,6 @@ kv:
     identity: ${spring.application.name}@${kv.server.name:${HOSTNAME:localhost}}:${server.port:8080}
   registration:
     enabled: ${sample.coordination.enabled}   # registers the web and the gRPC server in the store
-
----
-# On your machine, a single instance need not share its locks and sessions. Remove this section before you deploy
-# several instances, so that the starter checks that they share a store. See docs/operate/deployment.md.
-spring.config.activate.on-cloud-platform: none
-kv.server.mode: standalone
 
 ---
 # With --spring.profiles.active=jdbc, all instances share one store in PostgreSQL, see docs/operate/database.md. They

@@ -31,8 +31,9 @@ class Kiosk {
 	static ConfigurableApplicationContext start(String... properties) {
 		logging.acquireUninterruptibly();
 		return new SpringApplicationBuilder(Kiosk.class).initializers((context) -> logging.release())
-			.properties("server.port=0", "kv.server.listen.enabled=false", "kv.cache.shared=true",
-					"kv.client.request-timeout=10s", "kv.encryption.secret=a secret that all of the instances share")
+			.properties("kv.server.mode=standalone", "server.port=0", "kv.server.listen.enabled=false",
+					"kv.cache.shared=true", "kv.client.request-timeout=10s",
+					"kv.encryption.secret=a secret that all of the instances share")
 			.run(Stream.of(properties).map("--"::concat).toArray(String[]::new));
 	}
 

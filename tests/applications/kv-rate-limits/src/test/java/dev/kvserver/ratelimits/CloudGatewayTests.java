@@ -50,7 +50,8 @@ class CloudGatewayTests {
 
 	private static SpringApplicationBuilder application(Class<?> type) {
 		return new SpringApplicationBuilder(type).properties("server.port=0", "kv.server.listen.enabled=false",
-				"kv.server.store.type=memory", "kv.client.request-timeout=60s", "kv.rate-limit.slots=1");
+				"kv.server.store.type=memory", "kv.server.mode=standalone", "kv.client.request-timeout=60s",
+				"kv.rate-limit.slots=1");
 	}
 
 	private static String[] route(int index, String id, int capacity) {

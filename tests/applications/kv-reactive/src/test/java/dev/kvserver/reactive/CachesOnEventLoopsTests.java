@@ -104,8 +104,9 @@ class CachesOnEventLoopsTests {
 
 	private static ConfigurableApplicationContext start(String... properties) {
 		return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-			.properties("kv.server.listen.enabled=false", "kv.encryption.secret=0123456789abcdefghijklmnopqrstuvwxyz",
-					"kv.cache.shared=true", "kv.cache.caches.local.shared=false", "kv.client.request-timeout=2s")
+			.properties("kv.server.mode=standalone", "kv.server.listen.enabled=false",
+					"kv.encryption.secret=0123456789abcdefghijklmnopqrstuvwxyz", "kv.cache.shared=true",
+					"kv.cache.caches.local.shared=false", "kv.client.request-timeout=2s")
 			.properties(properties)
 			.run();
 	}

@@ -136,9 +136,10 @@ class EventLoopTests {
 
 	private static SpringApplicationBuilder application(String... properties) {
 		return new SpringApplicationBuilder(ReactiveShop.class)
-			.properties("server.port=0", "server.address=127.0.0.1", "kv.server.listen.enabled=false",
-					"kv.encryption.secret=0123456789abcdefghijklmnopqrstuvwxyz", "kv.session.created-events=true",
-					"spring.security.user.name=ann", "spring.security.user.password={noop}secret")
+			.properties("kv.server.mode=standalone", "server.port=0", "server.address=127.0.0.1",
+					"kv.server.listen.enabled=false", "kv.encryption.secret=0123456789abcdefghijklmnopqrstuvwxyz",
+					"kv.session.created-events=true", "spring.security.user.name=ann",
+					"spring.security.user.password={noop}secret")
 			.properties(properties);
 	}
 

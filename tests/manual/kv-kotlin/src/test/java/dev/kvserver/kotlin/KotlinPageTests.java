@@ -151,7 +151,7 @@ class KotlinPageTests {
 		compile(sources, output);
 		classes = new URLClassLoader(new URL[] { output.toUri().toURL() }, KotlinPageTests.class.getClassLoader());
 		context = new SpringApplicationBuilder(new DefaultResourceLoader(classes), classes.loadClass("Application"))
-			.run("--kv.server.listen.addresses=127.0.0.1:0");
+			.run("--kv.server.listen.addresses=127.0.0.1:0", "--kv.server.mode=standalone");
 	}
 
 	private static void compile(Path sources, Path output) throws IOException {
@@ -187,7 +187,7 @@ class KotlinPageTests {
 	void suspendingFunctionCannotBeLocked() {
 		assertThatThrownBy(
 				() -> new SpringApplicationBuilder(new DefaultResourceLoader(classes), classes.loadClass("Locked"))
-					.run("--kv.server.listen.enabled=false"))
+					.run("--kv.server.listen.enabled=false", "--kv.server.mode=standalone"))
 			.hasStackTraceContaining("must not be a suspending function");
 	}
 

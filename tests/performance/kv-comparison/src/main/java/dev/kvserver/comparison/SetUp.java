@@ -30,6 +30,8 @@ enum SetUp {
 
 	private static final String SYNCED = "appendonly yes\nappendfsync always\n";
 
+	private static final String STANDALONE = "kv.server.mode=standalone";
+
 	static final String NO_PORT = "kv.server.listen.enabled=false";
 
 	static final String SECRET = "kv.encryption.secret=" + UUID.randomUUID();
@@ -37,10 +39,12 @@ enum SetUp {
 	/** Starts the processes, and returns the instances that run the workloads. */
 	List<Instance> start(Processes processes) throws Exception {
 		return switch (this) {
-			case KV -> List.of(processes.application("kv", NO_PORT, dataDirectory(processes)));
+			case KV -> List.of(processes.application("kv", STANDALONE, NO_PORT, dataDirectory(processes)));
 			case KV_EXTERNAL -> {
 				String address = HOST + ":" + Ports.reserve();
-				processes.application("kv", "kv.server.listen.addresses=" + address, SECRET, dataDirectory(processes))
+				processes
+					.application("kv", STANDALONE, "kv.server.listen.addresses=" + address, SECRET,
+							dataDirectory(processes))
 					.ask("leads");
 				yield List.of(processes.application("kv", "kv.server.mode=external", SECRET,
 						"kv.client.endpoints=http://" + address));

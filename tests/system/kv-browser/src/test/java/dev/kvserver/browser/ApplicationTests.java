@@ -66,7 +66,7 @@ class ApplicationTests {
 			.properties("server.port=0", "kv.server.listen.addresses=localhost:0", "spring.grpc.server.enabled=false",
 					"spring.application.name=shop", "kv.client.namespace=eu/", "kv.cache.prefix=cached/",
 					"kv.cache.caches.prices.shared=true", "kv.session.prefix=logins", "kv.config.prefix=settings",
-					"kv.leader.identity=shop-0")
+					"kv.leader.identity=shop-0", "kv.server.mode=standalone")
 			.properties(properties)
 			.run();
 	}

@@ -56,8 +56,6 @@ final class Deployment implements AutoCloseable {
 		variables.replace("SPRING_DATASOURCE_URL", url);
 		variables.replace("SPRING_DATASOURCE_USERNAME", DatabaseServer.USER);
 		variables.replace("SPRING_DATASOURCE_PASSWORD", DatabaseServer.PASSWORD);
-		// On a cloud platform, the starter refuses a store that is not shared.
-		variables.put("SPRING_MAIN_CLOUDPLATFORM", "kubernetes");
 		variables.put("JOB_FILE", job.toString());
 		return variables;
 	}

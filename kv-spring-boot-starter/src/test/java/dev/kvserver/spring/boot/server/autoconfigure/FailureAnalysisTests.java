@@ -141,7 +141,7 @@ class FailureAnalysisTests {
 	void secondInstanceCanFollowTheAdviceForThePortInUse(CapturedOutput output) {
 		String client = "spring.main.sources=" + WithClient.class.getName();
 		String secret = "kv.encryption.secret=" + "0123456789abcdef".repeat(3);
-		try (ConfigurableApplicationContext first = start(client, secret)) {
+		try (ConfigurableApplicationContext first = start(client, secret, "kv.server.mode=standalone")) {
 			String address = "127.0.0.1:" + first.getBean(KvServer.class).port();
 			String listen = "kv.server.listen.addresses=" + address;
 			assertThatItDoesNotStart(client, listen);

@@ -39,18 +39,16 @@ class StoreLocationTests {
 	Path directory;
 
 	@Test
-	void starterForRocksDbNeedsADirectoryOnceItIsDeployed() throws IOException {
+	void starterForRocksDbNeedsADirectoryOrAType() throws IOException {
 		URL[] starter = {
 				Path.of("../modules/spring/kv-spring-boot-starter-rocksdb/src/main/resources").toUri().toURL() };
 		try (URLClassLoader loader = new URLClassLoader(starter, getClass().getClassLoader())) {
-			ApplicationContextRunner test = this.runner.withClassLoader(loader);
-			ApplicationContextRunner deployed = test.withPropertyValues("spring.main.cloud-platform=heroku");
-			assertFails(deployed, "loses its data", "'kv.server.store.data-dir'", "'kv.server.store.type=memory'");
-			assertFails(deployed.withPropertyValues(DATA_DIR), "loses its data");
-			for (ApplicationContextRunner each : List.of(test,
-					deployed.withPropertyValues("kv.server.store.type=memory"),
-					deployed.withPropertyValues("kv.server.store.type=auto"),
-					deployed.withPropertyValues(DATA_DIR + this.directory))) {
+			ApplicationContextRunner durable = this.runner.withClassLoader(loader);
+			assertFails(durable, "lose its data", "'kv.server.store.data-dir'", "'kv.server.store.type=memory'");
+			assertFails(durable.withPropertyValues(DATA_DIR), "lose its data");
+			for (ApplicationContextRunner each : List.of(durable.withPropertyValues("kv.server.store.type=memory"),
+					durable.withPropertyValues("kv.server.store.type=auto"),
+					durable.withPropertyValues(DATA_DIR + this.directory))) {
 				each.run((context) -> assertThat(context).hasNotFailed());
 			}
 		}

@@ -43,7 +43,8 @@ class BackupSecretTests {
 		this.file = this.data.resolve("encryption-secret");
 		this.withoutBackups = new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientAutoConfiguration.class))
-			.withPropertyValues("kv.server.store.data-dir=" + this.data, "kv.client.request-timeout=1m");
+			.withPropertyValues("kv.server.store.data-dir=" + this.data, "kv.client.request-timeout=1m",
+					"kv.server.mode=standalone");
 		this.withBackups = this.withoutBackups.withPropertyValues("kv.backup.interval=40ms",
 				"kv.backup.restore=if-empty", "kv.backup.location=file:"
 						+ Files.createDirectories(directory.resolve("backups/timelines")).getParent());

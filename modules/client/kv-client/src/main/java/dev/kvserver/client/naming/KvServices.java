@@ -160,7 +160,6 @@ public final class KvServices {
 		synchronized (this.watches) {
 			ServiceWatch watch = this.watches.get(service);
 			if (watch == null) {
-				this.features.mention("service discovery");
 				watch = new ServiceWatch(this.watcher, this.scheduler, service, this.timeToLive, this::remove);
 				this.watches.put(service, watch);
 				closeLater(service, watch);

@@ -132,6 +132,7 @@ public final class KvValues<T> {
 	 * @return the view
 	 */
 	public static <T> KvValues<T> of(KvClient client, String prefix, KvCodec<T> codec) {
+		ClientInternals.of(client).features().use("typed values");
 		return new KvValues<>(client, Keys.of(prefix), codec, false, null);
 	}
 

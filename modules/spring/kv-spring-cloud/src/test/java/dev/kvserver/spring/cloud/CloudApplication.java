@@ -48,7 +48,7 @@ class CloudApplication {
 		}
 		return new SpringApplicationBuilder(CloudApplication.class).bannerMode(Banner.Mode.OFF)
 			.logStartupInfo(false)
-			.properties("kv.client.request-timeout=30s")
+			.properties("kv.client.request-timeout=30s", "kv.server.mode=standalone")
 			.run(arguments.toArray(String[]::new));
 	}
 

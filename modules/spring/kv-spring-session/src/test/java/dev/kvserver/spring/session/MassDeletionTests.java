@@ -43,7 +43,7 @@ class MassDeletionTests {
 			.arguments("--server.address=127.0.0.1", "--server.port=0", "--kv.server.listen.addresses=127.0.0.1:0",
 					"--kv.server.auth.enabled=false", "--kv.client.request-timeout=1m",
 					"--kv.encryption.secret=" + "0123456789abcdef".repeat(3),
-					"--kv.server.mode=" + ((endpoint != null) ? "external" : "embedded"),
+					"--kv.server.mode=" + ((endpoint != null) ? "external" : "standalone"),
 					(endpoint != null) ? "--kv.client.endpoints=" + endpoint
 							: "--kv.server.store.data-dir=" + directory.resolve("data"))
 			.timeout(Duration.ofMinutes(10))

@@ -33,6 +33,8 @@ import static org.assertj.core.api.Assertions.assertThatException;
 @Tag("integration")
 class GrowthWithASecretTests {
 
+	private static final String STANDALONE = "--kv.server.mode=standalone";
+
 	private static final String SECRET = "--kv.cluster.secret=0123456789abcdef0123456789abcdef";
 
 	private final String network = Ports.reserveNetwork();
@@ -53,10 +55,10 @@ class GrowthWithASecretTests {
 
 	@Test
 	void replicaWithoutTheGeneratedSecretOnlyReadsTheValuesThatWereRewritten() throws IOException {
-		try (ConfigurableApplicationContext single = start("a")) {
+		try (ConfigurableApplicationContext single = start("a", STANDALONE)) {
 			List.of("one", "two").forEach((key) -> balances(single).put(key, "100"));
 		}
-		try (ConfigurableApplicationContext single = start("a", SECRET)) {
+		try (ConfigurableApplicationContext single = start("a", STANDALONE, SECRET)) {
 			assertThat(addOne(single, "one")).isEqualTo("101");
 		}
 		ConfigurableApplicationContext a = start("a", SECRET, this.members);

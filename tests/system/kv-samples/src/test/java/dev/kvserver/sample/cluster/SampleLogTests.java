@@ -51,8 +51,7 @@ class SampleLogTests {
 	private static ChildProcess start(Path log) {
 		return ChildProcess.java(ClusterSampleApplication.class, "-XX:TieredStopAtLevel=1")
 			.arguments("--server.port=0", "--kv.server.listen.addresses=localhost:0",
-					"--spring.main.cloud-platform=none", "--kv.server.warnings.apply-duration=1h",
-					"--kv.server.warnings.request-duration=1h")
+					"--kv.server.warnings.apply-duration=1h", "--kv.server.warnings.request-duration=1h")
 			.logTo(log)
 			.start();
 	}

@@ -121,7 +121,7 @@ class ShutdownDuringStartTests {
 			.java(Application.class, "-XX:TieredStopAtLevel=1", "-Daws.accessKeyId=test", "-Daws.secretAccessKey=test",
 					"-Dkv.server.store.type=auto")
 			.arguments("--spring.config.name=none", "--spring.main.web-application-type=none",
-					"--spring.main.cloud-platform=none", "--spring.grpc.server.enabled=false",
+					"--kv.server.mode=standalone", "--spring.grpc.server.enabled=false",
 					"--kv.server.listen.enabled=false", "--kv.client.request-timeout=1s")
 			.arguments(arguments)
 			.logTo(this.log)

@@ -1,23 +1,18 @@
 package dev.kvserver.spring.boot.server.internal.options;
 
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.spring.boot.internal.sharing.Deployment;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.properties.StoreProperties;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.springframework.context.ApplicationContext;
 
 /**
- * Objects to a store in memory if the application has a starter for durable data, and has
+ * Refuses a store in memory if the application has a starter for durable data, and has
  * not chosen memory itself.
  */
 public final class MemoryFallback {
 
 	/** The only content of {@code kv-spring-boot-starter-rocksdb}. */
 	private static final String ROCKSDB_STARTER = "META-INF/kv-spring-boot-starter-rocksdb";
-
-	private static final Log logger = LogFactory.getLog(MemoryFallback.class);
 
 	private MemoryFallback() {
 	}
@@ -30,25 +25,20 @@ public final class MemoryFallback {
 			ApplicationContext context) {
 		if (!options.store().isDurable() && options.cluster().peers() == null && configured.getType() == null
 				&& context.getResource("classpath:" + ROCKSDB_STARTER).exists()) {
-			object("the application has 'kv-spring-boot-starter-rocksdb', but no data directory",
-					"Set 'kv.server.store.data-dir'.", context);
+			throw refusal("the application has 'kv-spring-boot-starter-rocksdb', but no data directory",
+					"Set 'kv.server.store.data-dir'.");
 		}
 	}
 
 	/**
-	 * Fails the start of a deployed application, and warns a developer.
+	 * Returns the exception that fails the start.
 	 * @param cause why the data would be in memory, to follow the word "since"
 	 * @param remedy how to keep the data, in complete sentences
 	 */
-	public static void object(String cause, String remedy, ApplicationContext context) {
-		String problem = "The KV store is in memory, and loses its data at each restart, since " + cause + ".";
-		String action = remedy + " If you want the data in memory, set 'kv.server.store.type=memory'.";
-		if (Deployment.evidence(context) != null) {
-			throw new InvalidPropertiesException(problem, action);
-		}
-		if (!Deployment.isTest()) {
-			logger.warn(problem + " A packaged application fails to start this way. " + action);
-		}
+	public static InvalidPropertiesException refusal(String cause, String remedy) {
+		return new InvalidPropertiesException(
+				"The KV store would be in memory, and lose its data at each restart, since " + cause + ".",
+				remedy + " If you want the data in memory, set 'kv.server.store.type=memory'.");
 	}
 
 }

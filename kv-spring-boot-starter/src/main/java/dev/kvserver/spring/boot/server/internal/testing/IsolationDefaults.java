@@ -213,14 +213,14 @@ public final class IsolationDefaults {
 	}
 
 	/**
-	 * Turns off the defaults that apply in a pod: the volume, the cluster and the check
-	 * for a shared store. The properties that this method adds have the lowest
-	 * precedence. They stay in place even if the isolation defaults are removed.
+	 * Turns off the defaults that apply in a pod: the volume and the cluster. The
+	 * properties that this method adds have the lowest precedence. They stay in place
+	 * even if the isolation defaults are removed.
 	 * @param environment the environment
 	 */
 	private static void ignorePod(ConfigurableEnvironment environment) {
 		Map<String, Object> properties = new HashMap<>(
-				Map.of("kv.server.store.data-dir", "", "kv.cluster.service", "", ServerMode.PROPERTY, "standalone"));
+				Map.of("kv.server.store.data-dir", "", "kv.cluster.service", ""));
 		properties.keySet().removeIf(environment::containsProperty);
 		DefaultPropertiesPropertySource.addOrMerge(properties, environment.getPropertySources());
 	}

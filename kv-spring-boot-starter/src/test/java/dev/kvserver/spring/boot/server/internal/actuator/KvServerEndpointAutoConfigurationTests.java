@@ -183,8 +183,8 @@ class KvServerEndpointAutoConfigurationTests {
 	@Test
 	void endpointShowsLocksRolesAndServicesOfTheInstance() {
 		this.contextRunner.withConfiguration(COORDINATION)
-			.withPropertyValues("management.endpoints.web.exposure.include=*", "kv.leader.identity=blue",
-					"spring.application.name=orders", "kv.registration.enabled=true",
+			.withPropertyValues("management.endpoints.web.exposure.include=*", "kv.server.mode=standalone",
+					"kv.leader.identity=blue", "spring.application.name=orders", "kv.registration.enabled=true",
 					"kv.registration.address=127.0.0.1:8080", "kv.registration.drain-delay=0")
 			.run((context) -> {
 				KvOwnership lock = requireNonNull(context.getBean(KvLocks.class).tryAcquire("import"));

@@ -70,6 +70,7 @@ class KvServerHealthContributorAutoConfigurationTests {
 	void serverIsDownIfTheSecretIsRefusedLate() {
 		this.contextRunner.withConfiguration(AutoConfigurations.of(KvClientAutoConfiguration.class))
 			.withUserConfiguration(LateClient.class)
+			.withPropertyValues("kv.server.mode=standalone")
 			.run((context) -> {
 				KvServerHealthIndicator indicator = context.getBean(KvServerHealthIndicator.class);
 				context.getBean(LateClient.class).majority.complete(true);

@@ -36,7 +36,6 @@ import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerHealthCont
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,8 +46,6 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ContextConsumer;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -67,7 +64,7 @@ class EmbeddedClientTests {
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientAutoConfiguration.class))
-		.withPropertyValues("kv.client.request-timeout=1m");
+		.withPropertyValues("kv.client.request-timeout=1m", "kv.server.mode=standalone");
 
 	@Test
 	void clientOfTheEmbeddedServerNeedsNoPort() {
@@ -210,23 +207,14 @@ class EmbeddedClientTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "kv.server.mode=", "kv.server.mode=embedded",
-			"kv.cluster.members=default=http://localhost:2380" })
-	void privateServerIsRefusedOnAPlatformBeforeDataIsWritten(String property, @TempDir Path data) {
+	@ValueSource(strings = { "other=", "kv.server.mode=embedded", "kv.cluster.members=default=http://localhost:2380" })
+	void privateServerIsRefusedBeforeDataIsWritten(String property, @TempDir Path data) {
 		this.contextRunner.withConfiguration(AutoConfigurations.of(KvCoordinationAutoConfiguration.class))
 			.withInitializer((context) -> context.setClassLoader(getClass().getClassLoader()))
 			.withBean(Job.class)
-			.withPropertyValues("spring.main.cloud-platform=kubernetes", "kv.server.store.data-dir=" + data, property)
+			.withPropertyValues("kv.server.store.data-dir=" + data, "kv.server.mode=", property)
 			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("but its KV store is private"));
 		assertThat(data).isEmptyDirectory();
-	}
-
-	@Test
-	@ExtendWith(OutputCaptureExtension.class)
-	void privateServerCausesAWarningElsewhere(CapturedOutput output) {
-		this.contextRunner.withConfiguration(AutoConfigurations.of(KvCoordinationAutoConfiguration.class))
-			.run((context) -> context.getBean(KvLocks.class).acquire("a").close());
-		assertThat(output).containsOnlyOnce("uses locks, but its KV store is private");
 	}
 
 	private static KvValues<String> cards(ApplicationContext context) {

@@ -71,8 +71,9 @@ class ApplicationServicesTests {
 	void onePortServesEverythingAndIsRegistered(String disabled) {
 		this.contextRunner
 			.withConfiguration(AutoConfigurations.of(KvClientAutoConfiguration.class, KvServiceAutoConfiguration.class))
-			.withPropertyValues(disabled, "kv.server.grpc.services=*", "kv.server.grpc.reflection=true",
-					"kv.registration.enabled=true", "kv.registration.service=app", "kv.registration.drain-delay=0")
+			.withPropertyValues(disabled, "kv.server.mode=standalone", "kv.server.grpc.services=*",
+					"kv.server.grpc.reflection=true", "kv.registration.enabled=true", "kv.registration.service=app",
+					"kv.registration.drain-delay=0")
 			.run((context) -> {
 				int port = context.getBean(KvServer.class).port();
 				assertThat(context).doesNotHaveBean(GrpcServerLifecycle.class);

@@ -6,7 +6,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records where the users of a client keep caches and sessions, for the console. The
  * store does not show that: a local cache has no keys. Also reports when the application
- * first uses a feature that instances must share. Thread-safe.
+ * uses a feature that instances must share. Thread-safe.
  */
 public final class FeatureRegistry {
 
@@ -29,8 +28,6 @@ public final class FeatureRegistry {
 	private final String namespace;
 
 	private final Map<Location, Set<String>> names = new LinkedHashMap<>();
-
-	private final CompletableFuture<String> firstUse = new CompletableFuture<>();
 
 	private volatile @Nullable String unchecked;
 
@@ -47,17 +44,6 @@ public final class FeatureRegistry {
 	 */
 	public void use(String feature) {
 		this.check.accept(feature);
-		mention(feature);
-	}
-
-	/**
-	 * Like {@link #use}, but never fails. This suits a feature that a framework may use
-	 * without the application having asked for it.
-	 */
-	public void mention(String feature) {
-		if (!this.firstUse.isDone()) {
-			this.firstUse.complete(feature);
-		}
 	}
 
 	/**
@@ -76,15 +62,6 @@ public final class FeatureRegistry {
 		if (this.unchecked == null) {
 			this.unchecked = feature;
 		}
-	}
-
-	/**
-	 * Calls a listener once, on the first use of a feature, or immediately if a feature
-	 * was already used. The listener must not block.
-	 */
-	@SuppressWarnings("FutureReturnValueIgnored") // a listener must not fail the feature
-	public void onFirstUse(Consumer<String> listener) {
-		this.firstUse.thenAccept(listener);
 	}
 
 	/** Records a prefix, and the names of caches as written in their keys. */

@@ -38,8 +38,6 @@ public class KvMetadataStore implements ListenableMetadataStore, AutoCloseable {
 
 	private final String prefix;
 
-	private final KvValues<String> values;
-
 	private final @Nullable Duration timeToLive;
 
 	private final Map<MetadataStoreListener, KvWatch> watches = new ConcurrentHashMap<>();
@@ -55,30 +53,28 @@ public class KvMetadataStore implements ListenableMetadataStore, AutoCloseable {
 		Assert.isTrue(timeToLive == null || timeToLive.compareTo(Duration.ZERO) > 0, "'timeToLive' must be above 0");
 		this.client = client;
 		this.prefix = prefix;
-		this.values = KvValues.of(client, prefix, KvCodec.text());
 		this.timeToLive = timeToLive;
 	}
 
 	@Override
 	public @Nullable String get(String key) {
-		return this.values.get(key);
+		return values().get(key);
 	}
 
 	@Override
 	public void put(String key, String value) {
-		noteUse();
 		if (this.timeToLive != null) {
-			this.values.put(key, value, this.timeToLive);
+			values().put(key, value, this.timeToLive);
 		}
 		else {
-			this.values.put(key, value);
+			values().put(key, value);
 		}
 	}
 
 	@Override
 	public @Nullable String putIfAbsent(String key, String value) {
 		return KvStm.<@Nullable String>atomically(this.client, (stm) -> {
-			String present = stm.get(this.values, key);
+			String present = stm.get(values(), key);
 			if (present == null) {
 				put(stm, key, value);
 			}
@@ -89,7 +85,7 @@ public class KvMetadataStore implements ListenableMetadataStore, AutoCloseable {
 	@Override
 	public boolean replace(String key, String oldValue, String newValue) {
 		return KvStm.atomically(this.client, (stm) -> {
-			boolean matches = oldValue.equals(stm.get(this.values, key));
+			boolean matches = oldValue.equals(stm.get(values(), key));
 			if (matches) {
 				put(stm, key, newValue);
 			}
@@ -97,26 +93,27 @@ public class KvMetadataStore implements ListenableMetadataStore, AutoCloseable {
 		});
 	}
 
-	private void noteUse() {
-		ClientInternals.of(this.client).features().mention("Spring Integration's metadata");
+	/** Not a field, since the bean also exists in applications that never use it. */
+	private KvValues<String> values() {
+		ClientInternals.of(this.client).features().use("Spring Integration's metadata");
+		return KvValues.of(this.client, this.prefix, KvCodec.text());
 	}
 
 	private void put(KvStm stm, String key, String value) {
-		noteUse();
 		if (this.timeToLive != null) {
-			stm.put(this.values, key, value, this.timeToLive);
+			stm.put(values(), key, value, this.timeToLive);
 		}
 		else {
-			stm.put(this.values, key, value);
+			stm.put(values(), key, value);
 		}
 	}
 
 	@Override
 	public @Nullable String remove(String key) {
 		return KvStm.<@Nullable String>atomically(this.client, (stm) -> {
-			String present = stm.get(this.values, key);
+			String present = stm.get(values(), key);
 			if (present != null) {
-				stm.delete(this.values, key);
+				stm.delete(values(), key);
 			}
 			return present;
 		});
@@ -131,7 +128,7 @@ public class KvMetadataStore implements ListenableMetadataStore, AutoCloseable {
 	@Override
 	public void addListener(MetadataStoreListener listener) {
 		// Any read returns the current revision.
-		long revision = KvTxn.begin(this.client).then().get(this.values, "-").commit().revision();
+		long revision = KvTxn.begin(this.client).then().get(values(), "-").commit().revision();
 		KvWatchRequest request = KvWatchRequest.prefix(this.prefix).previousValues().fromRevision(revision + 1);
 		this.watches.computeIfAbsent(listener,
 				(any) -> ClientInternals.of(this.client)

@@ -59,8 +59,6 @@ class DatabaseChoiceTests {
 
 	private static final String OWN = "jdbc:postgresql://own/kv";
 
-	private static final String DEPLOYED = "spring.main.cloud-platform=heroku";
-
 	private static final String OWN_URL = "kv.server.store.jdbc.url=" + OWN;
 
 	private final ApplicationContextRunner withoutSql = new ApplicationContextRunner()
@@ -109,22 +107,19 @@ class DatabaseChoiceTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "spring.datasource.url=jdbc:h2:./shop", "spring.datasource.url=jdbc:h2:file:/data/memo",
-			"kv.server.store.jdbc.url=jdbc:hsqldb:file:shop", "kv.server.store.jdbc.url=jdbc:derby:shop" })
-	void databaseInAFileFailsADeploymentUnlessMemoryIsChosen(String url) {
+	@ValueSource(strings = { "spring.datasource.url=jdbc:h2:./shop", "spring.datasource.url=jdbc:h2:mem:shop",
+			"kv.server.store.jdbc.url=jdbc:hsqldb:file:shop", "kv.server.store.jdbc.url=jdbc:derby:memory:shop" })
+	void embeddedDatabaseFailsTheStartUnlessMemoryIsChosen(String url) {
 		for (ApplicationContextRunner runner : List.of(this.withSql, this.withoutSql)) {
-			ApplicationContextRunner deployed = runner.withPropertyValues(DEPLOYED, url);
-			assertRefused(deployed, "'kv.server.store.type=memory'");
-			deployed.withPropertyValues("kv.server.store.type=memory")
+			assertRefused(runner.withPropertyValues(url), "'kv.server.store.type=memory'");
+			runner.withPropertyValues(url, "kv.server.store.type=memory")
 				.run((context) -> assertThat(options(context).store().isDurable()).isFalse());
 		}
 	}
 
-	@ParameterizedTest
-	@ValueSource(strings = { "", "jdbc:h2:mem:shop", "jdbc:h2:mem:" })
-	void databaseInMemoryMayBeDeployed(String url) {
-		this.withSql.withPropertyValues(DEPLOYED, "spring.datasource.url=" + url)
-			.run((context) -> assertThat(options(context).store().isDurable()).isFalse());
+	@Test
+	void forgottenUrlIsNotHiddenBySpringBootsEmbeddedDatabase() {
+		assertRefused(this.withSql.withPropertyValues("spring.datasource.url="), "Set 'spring.datasource.url'");
 	}
 
 	@Test
@@ -226,11 +221,8 @@ class DatabaseChoiceTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "spring.datasource.url=", "spring.datasource.url=jdbc:h2:mem:shop",
-			"spring.datasource.url=jdbc:h2:./shop", "kv.server.store.jdbc.url=jdbc:hsqldb:mem:shop",
-			"kv.server.store.jdbc.url=jdbc:derby:memory:shop", "kv.server.store.type=memory",
-			"kv.server.store.type=auto" })
-	void embeddedDatabasesAndOtherTypesAreInMemory(String property) {
+	@ValueSource(strings = { "kv.server.store.type=memory", "kv.server.store.type=auto" })
+	void otherTypesAreInMemory(String property) {
 		this.withSql.withPropertyValues(property)
 			.run((context) -> assertThat(options(context).store().isDurable()).isFalse());
 	}
@@ -268,8 +260,6 @@ class DatabaseChoiceTests {
 		runner.withPropertyValues("kv.server.compaction.retention=1h")
 			.run((context) -> assertThat(options(context).compactionPolicy())
 				.isEqualTo(new CompactionPolicy.Periodic(Duration.ofHours(1))));
-		runner.withPropertyValues("spring.datasource.url=jdbc:h2:mem:shop")
-			.run((context) -> assertThat(options(context).store().copyDirectory()).isNull());
 	}
 
 	@Test
@@ -288,7 +278,7 @@ class DatabaseChoiceTests {
 	void theApplicationOwnsTheTablesUnlessTheStoreHasAName() {
 		ApplicationContextRunner shop = this.withSql.withPropertyValues("spring.application.name=shop");
 		shop.run((context) -> assertThat(options(context).cluster().token()).isEqualTo("shop"));
-		for (String property : List.of("kv.server.store.name=etcd-cluster", "spring.datasource.url=")) {
+		for (String property : List.of("kv.server.store.name=etcd-cluster", "kv.server.store.type=memory")) {
 			shop.withPropertyValues(property)
 				.run((context) -> assertThat(options(context).cluster().token()).isEqualTo("etcd-cluster"));
 		}

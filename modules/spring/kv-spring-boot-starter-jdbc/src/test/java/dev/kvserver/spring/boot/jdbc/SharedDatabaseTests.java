@@ -61,9 +61,8 @@ class SharedDatabaseTests {
 	private static final String NEVER = "kv.server.store.jdbc.initialize-schema=never";
 
 	private static final String[] WEB = { "spring.main.web-application-type=servlet",
-			"spring.security.user.password=pw", "spring.main.cloud-platform=kubernetes", "kv.cache.shared=true",
-			"management.endpoints.web.exposure.include=*", "management.endpoint.health.show-details=always",
-			"management.endpoint.configprops.show-values=always" };
+			"spring.security.user.password=pw", "kv.cache.shared=true", "management.endpoints.web.exposure.include=*",
+			"management.endpoint.health.show-details=always", "management.endpoint.configprops.show-values=always" };
 
 	@AutoClose
 	private static final Postgres postgres = Postgres.create();

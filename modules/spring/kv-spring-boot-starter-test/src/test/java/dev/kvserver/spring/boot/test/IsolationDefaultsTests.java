@@ -8,6 +8,7 @@ import java.time.Duration;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
@@ -21,6 +22,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Bean;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 
 /**
  * Tests without {@link AutoConfigureTestKv}. The application's configuration file
@@ -140,13 +142,14 @@ class IsolationDefaultsTests {
 	}
 
 	@Nested
-	@SpringBootTest(classes = { Application.class, RecoveryTests.Job.class }, properties = {
-			"spring.main.cloud-platform=kubernetes", "kv.test.replace=none", "kv.server.listen.addresses=127.0.0.1:0" })
-	class OnAPlatform {
+	@SpringBootTest(classes = Application.class,
+			properties = { "kv.test.replace=none", "kv.server.listen.addresses=127.0.0.1:0" })
+	class WithTheApplicationsStore {
 
 		@Test
-		void privateStoreIsAccepted(@Autowired RecoveryTests.Job job) {
-			assertThat(job.run()).isPresent();
+		void modeIsNotDeclaredForIt(@Autowired KvCounters counters) {
+			assertThatException().isThrownBy(() -> counters.counter("a"))
+				.withMessageContaining("its KV store is private");
 		}
 
 	}

@@ -39,7 +39,7 @@ class PrivateStoreAdviceTests {
 	void clusterFormsAfterTheFailedStart(@TempDir Path data, CapturedOutput output) throws IOException {
 		String directory = "kv.server.store.data-dir=" + data;
 		assertThatException().isThrownBy(() -> deploy(directory + "/a", "spring.config.import=optional:kv:"));
-		assertThat(output).contains("APPLICATION FAILED TO START", "2. A cluster", "3. An external", "4. Only one");
+		assertThat(output).contains("APPLICATION FAILED TO START", "1. Only one", "3. A cluster", "4. An external");
 		assertThat(data).isEmptyDirectory();
 		int logged = output.length();
 		String members = "kv.cluster.members=a=https://127.0.0.1:%d,b=https://127.0.0.1:%d".formatted(Ports.reserve(),
@@ -55,7 +55,7 @@ class PrivateStoreAdviceTests {
 	@Test
 	void moduleThatIsPresentIsNotAdvised(CapturedOutput output) {
 		assertThatException().isThrownBy(() -> deploy());
-		assertThat(output).contains("2. A cluster: set 'kv.cluster.secret'");
+		assertThat(output).contains("3. A cluster: set 'kv.cluster.secret'");
 	}
 
 	@Test
@@ -65,7 +65,7 @@ class PrivateStoreAdviceTests {
 						"kv.client.endpoints=127.0.0.1:" + server.getBean(KvServer.class).port())) {
 			assertShared(server, client);
 		}
-		assertThat(output).doesNotContain(PRIVATE).containsOnlyOnce("with a KV server on localhost");
+		assertThat(output).doesNotContain(PRIVATE);
 	}
 
 	private static void assertShared(ApplicationContext first, ApplicationContext second) {
@@ -77,8 +77,7 @@ class PrivateStoreAdviceTests {
 
 	private static ConfigurableApplicationContext deploy(String... properties) {
 		SpringApplicationBuilder application = new SpringApplicationBuilder(Shop.class).web(WebApplicationType.NONE)
-			.properties("spring.config.name=none", "spring.main.cloud-platform=kubernetes",
-					"kv.server.listen.addresses=127.0.0.1:0")
+			.properties("spring.config.name=none", "kv.server.listen.addresses=127.0.0.1:0")
 			.properties(properties);
 		return application.run();
 	}

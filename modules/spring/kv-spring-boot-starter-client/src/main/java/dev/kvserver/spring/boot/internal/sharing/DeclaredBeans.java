@@ -9,17 +9,13 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 import dev.kvserver.spring.boot.internal.support.AnnotatedMethods;
-import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.core.ResolvableType;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -81,15 +77,6 @@ public final class DeclaredBeans {
 			// The class of a library refers to an optional dependency that is absent.
 		}
 		return types.stream();
-	}
-
-	/** Returns the class that enables auto-configuration, or {@code null}. */
-	@Nullable Class<?> application() {
-		return names(Object.class).flatMap(this::applicationClass)
-			.map(ClassUtils::getUserClass)
-			.filter((type) -> AnnotatedElementUtils.hasAnnotation(type, EnableAutoConfiguration.class))
-			.findFirst()
-			.orElse(null);
 	}
 
 	/**

@@ -4,9 +4,6 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.access.ClientInternals;
@@ -19,14 +16,16 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.core.SpringProperties;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
- * Checks that features that need a shared store are not used with a private store. In a
- * {@link Deployment}, declaring a {@link SharedFeature} causes startup to fail, and a
- * feature that no bean reveals fails when it is used. In all other cases, one warning is
- * logged when the client reports the first use of a shared feature.
+ * Refuses features that need a shared store if the store is private, unless the mode is
+ * {@code standalone}. Declaring a {@link SharedFeature} causes startup to fail, and a
+ * feature that no bean reveals fails when it is used. Only a training run is exempt,
+ * since it ends before it serves anyone.
  * <p>
  * The check runs when all beans exist, but before requests and jobs are accepted. By
  * then, a single server has written its data directory, and the replicas could no longer
@@ -34,8 +33,6 @@ import org.springframework.util.ClassUtils;
  * fails early if the bean definitions alone reveal the problem.
  */
 public final class SharedStoreCheck implements SmartInitializingSingleton {
-
-	private static final Log logger = LogFactory.getLog(SharedStoreCheck.class);
 
 	private static final Pattern LOOPBACK = Pattern
 		.compile("(?i)(\\w+://)?(localhost|127(\\.\\d+){3}|0\\.0\\.0\\.0|\\[[0:]+1?])([:/].*)?");
@@ -45,21 +42,14 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 
 	private static final String CHOICES = """
 			Choose one (see docs/operate/deployment.md):
-			1. The application's PostgreSQL, MySQL or MariaDB: use 'dev.kvserver:kv-spring-boot-starter-jdbc', and set \
+			1. Only one instance runs at a time, also during updates: set 'kv.server.mode=standalone'.
+			2. The application's PostgreSQL, MySQL or MariaDB: use 'dev.kvserver:kv-spring-boot-starter-jdbc', and set \
 			'spring.datasource.url' and 'kv.encryption.secret'.
-			2. A cluster: %sset 'kv.cluster.secret'. Run a StatefulSet with \
+			3. A cluster: %sset 'kv.cluster.secret'. Run a StatefulSet with \
 			a volume at /var/lib/kv, or set 'kv.cluster.members', 'kv.server.name' and 'kv.server.store.data-dir'. \
 			A pod that has the data of a single server also needs 'kv.cluster.size'.
-			3. An external server: set 'kv.server.mode=external' and 'kv.client.endpoints'.
-			4. Only one instance at a time, also during updates: set 'kv.server.mode=standalone'."""
+			4. An external server: set 'kv.server.mode=external' and 'kv.client.endpoints'."""
 		.formatted(RAFT_PRESENT ? "" : "add 'dev.kvserver:kv-server-raft' and ");
-
-	/**
-	 * Replaces {@link #CHOICES} in the warning, which mostly appears on a developer's
-	 * machine.
-	 */
-	private static final String HINT = "See docs/operate/deployment.md to share it, "
-			+ "or set 'kv.server.mode=standalone' for a single instance";
 
 	private final ConfigurableListableBeanFactory factory;
 
@@ -83,9 +73,7 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 	 * @throws InvalidPropertiesException if the application must not start
 	 */
 	public void beforePrivateServerOpens() {
-		String deployment = Deployment.evidence(this.factory, this.environment);
-		if (deployment == null || isStandalone() || !usesConnectionDetails()
-				|| !this.beans.isAutoConfigured(KvConnectionDetails.class)) {
+		if (isExempt() || !usesConnectionDetails() || !this.beans.isAutoConfigured(KvConnectionDetails.class)) {
 			return;
 		}
 		// Bind only the endpoints. The properties bean must be bound later, since its
@@ -93,57 +81,36 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 		if (areLocal(Binder.get(this.environment)
 			.bind("kv.client.endpoints", Bindable.listOf(String.class))
 			.orElseGet(List::of))) {
-			reject(declaredFeatures(), deployment);
+			reject(declaredFeatures());
 		}
 	}
 
 	@Override
 	public void afterSingletonsInstantiated() {
-		KvClient bean = isStandalone() ? null : this.factory.getBeanProvider(KvClient.class).getIfUnique();
-		if (bean == null) {
-			return;
-		}
-		ClientParts parts = ClientInternals.of(bean);
-		Sharing sharing = sharing(parts.store().external() != null);
-		if (sharing == Sharing.SHARED) {
-			return;
-		}
-		if (sharing == Sharing.SIDECAR && Deployment.platform(this.environment) == null) {
-			return;
-		}
-		String declared = declaredFeatures();
-		String deployment = Deployment.evidence(this.factory, this.environment);
-		if (sharing == Sharing.PRIVATE && deployment != null) {
-			reject(declared, deployment);
-			parts.features().checkWith((used) -> reject(used, deployment));
-		}
-		if (!declared.isEmpty()) {
-			parts.features().mention(declared);
-		}
-		// In a context hierarchy, only the context that defines the client warns.
-		if (this.beans.has(KvClient.class)) {
-			parts.features().onFirstUse((used) -> warn(sharing, declared.isEmpty() ? used : declared));
+		KvClient bean = isExempt() ? null : this.factory.getBeanProvider(KvClient.class).getIfUnique();
+		if (bean != null && usesPrivateStore(ClientInternals.of(bean))) {
+			reject(declaredFeatures());
+			ClientInternals.of(bean).features().checkWith(SharedStoreCheck::reject);
 		}
 	}
 
-	private boolean isStandalone() {
-		return ServerMode.of(this.environment) == ServerMode.STANDALONE;
+	private boolean isExempt() {
+		return ServerMode.of(this.environment) == ServerMode.STANDALONE || DefaultLifecycleProcessor.ON_REFRESH_VALUE
+			.equalsIgnoreCase(SpringProperties.getProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME));
 	}
 
 	private boolean usesConnectionDetails() {
 		return this.beans.isAutoConfigured(KvClient.class) && this.beans.isAutoConfigured(KvStore.class);
 	}
 
-	private Sharing sharing(boolean remote) {
-		if (remote && !(usesConnectionDetails()
+	/** Endpoints on this host count as the way to the embedded server's own port. */
+	private boolean usesPrivateStore(ClientParts client) {
+		if (client.store().external() != null && !(usesConnectionDetails()
 				&& areLocal(this.factory.getBean(KvConnectionDetails.class).getEndpoints()))) {
-			return Sharing.SHARED;
+			return false;
 		}
 		EmbeddedServer server = this.factory.getBeanProvider(EmbeddedServer.class).getIfUnique();
-		if (server != null) {
-			return server.isPrivate() ? Sharing.PRIVATE : Sharing.SHARED;
-		}
-		return remote ? Sharing.SIDECAR : Sharing.SHARED;
+		return server != null && server.isPrivate();
 	}
 
 	private String declaredFeatures() {
@@ -155,39 +122,11 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 			.collect(Collectors.joining(", "));
 	}
 
-	private static void reject(String features, String deployment) {
+	private static void reject(String features) {
 		if (!features.isEmpty()) {
-			throw new InvalidPropertiesException(
-					problem(features) + " It " + deployment + ", so a second instance can start at any time.", CHOICES);
+			throw new InvalidPropertiesException("The application uses " + features + ", but its KV store is private: "
+					+ "another instance would have its own data, locks and leaders.", CHOICES);
 		}
-	}
-
-	private static void warn(Sharing sharing, String features) {
-		if (sharing == Sharing.PRIVATE) {
-			logger.warn(problem(features) + " " + HINT);
-		}
-		else {
-			logger.warn("The application uses " + features + " with a KV server on localhost. Unless that is a proxy "
-					+ "or a member of a cluster, set 'kv.client.endpoints' to a server that all instances share");
-		}
-	}
-
-	private static String problem(String features) {
-		return "The application uses " + features + ", but its KV store is private: other instances have "
-				+ "their own data, locks and leaders.";
-	}
-
-	private enum Sharing {
-
-		/** A cluster, another host, or a connection that the application has made. */
-		SHARED,
-
-		/** Another process on this host, which may or may not lead to a cluster. */
-		SIDECAR,
-
-		/** The single server of this instance. */
-		PRIVATE
-
 	}
 
 }

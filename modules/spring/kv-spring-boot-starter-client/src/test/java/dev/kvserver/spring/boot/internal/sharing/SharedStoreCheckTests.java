@@ -9,6 +9,8 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.naming.KvServices;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvValues;
 import dev.kvserver.spring.boot.autoconfigure.KvBucket4jAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
@@ -18,6 +20,7 @@ import dev.kvserver.spring.boot.autoconfigure.KvServiceAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvShedLockAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvTemplateAutoConfiguration;
 import dev.kvserver.spring.boot.data.KvMetadataStore;
+import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import dev.kvserver.spring.boot.leader.KvLeadership;
@@ -28,7 +31,6 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.InitializingBean;
@@ -40,8 +42,6 @@ import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.integration.metadata.ConcurrentMetadataStore;
@@ -51,8 +51,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Applications whose store is private, on a platform and elsewhere. */
-@ExtendWith(OutputCaptureExtension.class)
+/** Applications whose store is private. */
 class SharedStoreCheckTests {
 
 	private static final String PRIVATE = "but its KV store is private";
@@ -63,16 +62,13 @@ class SharedStoreCheckTests {
 				KvTemplateAutoConfiguration.class, KvShedLockAutoConfiguration.class, KvBucket4jAutoConfiguration.class,
 				KvIntegrationAutoConfiguration.class, KvServiceAutoConfiguration.class))
 		.withInitializer((context) -> context.setClassLoader(getClass().getClassLoader()))
-		.withPropertyValues("kv.client.request-timeout=1m");
-
-	private final ApplicationContextRunner pod = this.runner
-		.withPropertyValues("spring.main.cloud-platform=kubernetes");
+		.withPropertyValues("kv.client.request-timeout=1m", "kv.server.mode=embedded");
 
 	@ParameterizedTest
 	@ValueSource(classes = { Job.class, LockedJob.class, RegistryUser.class, Election.class, Limiter.class,
 			AsyncLimiter.class })
 	void declaredFeatureFailsBeforeTheServerOpens(Class<?> bean) {
-		this.pod.withBean(bean)
+		this.runner.withBean(bean)
 			.run((context) -> assertThat(context).getFailure()
 				.hasStackTraceContaining(PRIVATE)
 				.hasStackTraceContaining("Error creating bean with name 'kvServer'"));
@@ -81,38 +77,39 @@ class SharedStoreCheckTests {
 	@Test
 	void adviceNamesTheMissingModuleForClusters() {
 		String advice = "A cluster: add 'dev.kvserver:kv-server-raft' and set 'kv.cluster.secret'";
-		this.pod.withBean(Job.class).run((context) -> assertThat(context).getFailure().hasStackTraceContaining(advice));
+		this.runner.withBean(Job.class)
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining(advice));
 	}
 
 	@Test
 	void registrationIsDeclared() {
-		assertRejected(this.pod.withPropertyValues("kv.registration.enabled=true"));
+		assertRejected(this.runner.withPropertyValues("kv.registration.enabled=true"));
 	}
 
 	@ParameterizedTest
 	@ValueSource(classes = { LocksUser.class, CountersUser.class, LeadershipUser.class, ServicesUser.class,
-			MetadataUser.class, SetterUser.class })
+			MetadataUser.class, SetterUser.class, Bookings.class })
 	void injectionCountsAsUse(Class<?> bean) {
-		assertRejected(this.pod.withBean(bean));
-		this.pod.withBean(bean)
+		assertRejected(this.runner.withBean(bean));
+		this.runner.withBean(bean)
 			.withPropertyValues("kv.server.mode=standalone")
 			.run((context) -> assertThat(context).hasNotFailed());
 	}
 
 	@Test
 	void endpointsOnThisHostDoNotShareTheStore() {
-		assertRejected(this.pod.withBean(Job.class)
+		assertRejected(this.runner.withBean(Job.class)
 			.withPropertyValues("kv.client.endpoints=localhost:1,http://[::1]:1,127.0.0.1:1"));
 	}
 
 	@Test
 	void featureIsFoundIfTheDefinitionHidesIt() {
-		assertRejected(this.pod.withBean("job", Object.class, Job::new));
+		assertRejected(this.runner.withBean("job", Object.class, Job::new));
 	}
 
 	@Test
 	void ownClientOfTheEmbeddedServerIsCheckedWithLazyInitialization() {
-		assertRejected(this.pod.withBean(Job.class)
+		assertRejected(this.runner.withBean(Job.class)
 			.withUserConfiguration(OwnClient.class)
 			.withInitializer((context) -> context
 				.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor())));
@@ -120,50 +117,41 @@ class SharedStoreCheckTests {
 
 	@Test
 	void childContextIsChecked() {
-		this.pod.run((parent) -> assertRejected(this.pod.withParent(parent).withBean(Job.class)));
+		this.runner.run((parent) -> assertRejected(this.runner.withParent(parent).withBean(Job.class)));
 	}
 
 	@Test
-	void serverOnAnotherHostIsShared(CapturedOutput output) {
-		this.pod.withBean(LockedJob.class)
+	void serverOnAnotherHostIsShared() {
+		this.runner.withBean(LockedJob.class)
 			.withPropertyValues("kv.client.endpoints=localhost.invalid:2379")
 			.run((context) -> assertThat(context).hasNotFailed());
-		assertThat(output).doesNotContain("The application uses");
 	}
 
-	@ParameterizedTest
-	@ValueSource(strings = { "locks", "semaphores", "counters", "leader election", "service discovery", "ShedLock",
-			"Spring Integration's metadata" })
-	void otherFeaturesWarnOnceWhenTheyAreUsed(String feature, CapturedOutput output) {
-		this.runner.run((context) -> {
-			assertThat(output).doesNotContain(PRIVATE);
-			use(feature, context);
-			use("counters", context);
-			assertThat(output).containsOnlyOnce(PRIVATE).contains("uses " + feature + ", but");
+	@Test
+	void plainKeysAndDiscoveryNeedNoDeclaration() {
+		this.runner.withBean(Reader.class).run((context) -> {
+			KvClient client = context.getBean(Reader.class).client();
+			client.put("a", "1");
+			assertThat(client.get("a")).isNotNull();
+			assertThat(context.getBean(KvServices.class).instances("a")).isEmpty();
 		});
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "locks", "semaphores", "counters", "leader election", "ShedLock" })
-	void featureThatIsLookedUpFailsInADeployment(String feature) {
-		this.pod.run((context) -> {
+	@ValueSource(strings = { "locks", "semaphores", "counters", "leader election", "ShedLock", "typed values",
+			"Spring Integration's metadata" })
+	void featureThatIsLookedUpFailsWhenItIsUsed(String feature) {
+		this.runner.run((context) -> {
 			assertThatThrownBy(() -> use(feature, context)).hasMessageContainingAll("uses " + feature + ", but",
 					"kv.server.mode=standalone");
 			assertThatThrownBy(() -> use("locks", context)).hasMessageContaining(PRIVATE);
 		});
-		this.pod.withPropertyValues("kv.server.mode=standalone").run((context) -> use(feature, context));
+		this.runner.withPropertyValues("kv.server.mode=standalone").run((context) -> use(feature, context));
 	}
 
 	@Test
 	void featureThatIsUsedDuringTheStartFailsIt() {
-		assertRejected(this.pod.withBean(Migration.class));
-	}
-
-	@ParameterizedTest
-	@ValueSource(strings = { "service discovery", "Spring Integration's metadata" })
-	void featureThatAFrameworkUsesUnaskedOnlyWarns(String feature, CapturedOutput output) {
-		this.pod.run((context) -> use(feature, context));
-		assertThat(output).containsOnlyOnce(PRIVATE);
+		assertRejected(this.runner.withBean(Migration.class));
 	}
 
 	private static void use(String feature, ApplicationContext context) throws InterruptedException {
@@ -172,22 +160,13 @@ class SharedStoreCheckTests {
 			case "semaphores" -> context.getBean(KvLocks.class).semaphore("a", 2).acquire().close();
 			case "counters" -> context.getBean(KvCounters.class).counter("a");
 			case "leader election" -> context.getBean(KvLeadership.class).leadership("a");
-			case "service discovery" -> context.getBean(KvServices.class).instances("a");
+			case "typed values" -> KvValues.of(context.getBean(KvClient.class), "a/", KvCodec.text()).put("a", "b");
 			case "ShedLock" -> context.getBean(LockProvider.class)
 				.lock(new LockConfiguration(Instant.now(), "a", Duration.ofHours(1), Duration.ZERO))
 				.orElseThrow()
 				.unlock();
 			default -> context.getBean(KvMetadataStore.class).putIfAbsent("a", "b");
 		}
-	}
-
-	@Test
-	void oneLineIsLoggedWithoutAPlatform(CapturedOutput output) {
-		this.runner.withPropertyValues("spring.main.cloud-platform=none", "K_SERVICE=shop")
-			.withBean(Job.class)
-			.withBean(LockedJob.class)
-			.run((context) -> use("locks", context));
-		assertThat(output).containsOnlyOnce(PRIVATE).containsPattern("@KvLeaderOnly, ShedLock, but.*mode=standalone");
 	}
 
 	@Test
@@ -199,14 +178,14 @@ class SharedStoreCheckTests {
 		assertThat(new DeclaredBeans(beans).injects(LockRegistry.class)).isTrue();
 	}
 
-	@ParameterizedTest
-	@ValueSource(strings = { "spring.context.exit", "spring.context.checkpoint" })
-	void trainingRunsStartOnAPlatform(String property) {
+	@Test
+	void trainingRunIsExemptButACheckpointIsNot() {
 		// Spring only reads the property for the first context, and would end the JVM.
 		new ApplicationContextRunner().run((first) -> assertThat(first).hasNotFailed());
-		this.pod.withBean(Job.class)
-			.withSystemProperties(property + "=onRefresh")
+		this.runner.withBean(Job.class)
+			.withSystemProperties("spring.context.exit=onRefresh")
 			.run((context) -> assertThat(context).hasNotFailed());
+		assertRejected(this.runner.withBean(Job.class).withSystemProperties("spring.context.checkpoint=onRefresh"));
 	}
 
 	private static void assertRejected(ApplicationContextRunner application) {
@@ -231,6 +210,12 @@ class SharedStoreCheckTests {
 
 	record RegistryUser(LockRegistry<?> locks) {
 
+	}
+
+	record Bookings(KvTemplate kv) {
+	}
+
+	record Reader(KvClient client) {
 	}
 
 	record LocksUser(KvLocks locks) {

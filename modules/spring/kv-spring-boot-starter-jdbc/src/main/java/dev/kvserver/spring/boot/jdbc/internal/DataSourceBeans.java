@@ -40,10 +40,6 @@ public final class DataSourceBeans {
 	private static final Pattern EMBEDDED = Pattern
 		.compile("(?i)jdbc:([\\w-]+:)*(h2|hsqldb|derby):(?!(tcp|ssl|hsqls?|https?):|//).*");
 
-	/** Matches those of the {@link #EMBEDDED} URLs whose database has no files. */
-	private static final Pattern IN_MEMORY = Pattern
-		.compile("(?i)jdbc:([\\w-]+:)*(h2:(mem|(nio)?mem(FS|LZF))|hsqldb:(mem|res)|derby:memory):.*");
-
 	/**
 	 * Wrappers that do not change their connections. The last entry belongs to the p6spy
 	 * starter. Other {@code DelegatingDataSource} subclasses usually change the login,
@@ -135,12 +131,6 @@ public final class DataSourceBeans {
 	static boolean isEmbedded(DataSource source) {
 		String url = url(source);
 		return isEmbeddedDatabase(source) || (url != null && EMBEDDED.matcher(url).matches());
-	}
-
-	/** Whether an {@linkplain #isEmbedded embedded} database outlasts the application. */
-	static boolean hasFiles(DataSource embedded) {
-		String url = url(embedded);
-		return !isEmbeddedDatabase(embedded) && url != null && !IN_MEMORY.matcher(url).matches();
 	}
 
 	/** Returns the configured URL, or {@code null} if it is not known. */

@@ -19,8 +19,8 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Chooses the data source of the store. The store only stays in memory if the database is
- * known to be embedded.
+ * Chooses the data source of the store. The store cannot use an embedded database. With
+ * one, the store of a test stays in memory, and any other start fails.
  */
 public final class DataSourceChoice {
 
@@ -48,7 +48,7 @@ public final class DataSourceChoice {
 			ObjectProvider<DataSource> applicationSources) {
 		DataSource dedicated = qualified.getIfAvailable();
 		if (dedicated != null) {
-			return DataSourceBeans.isEmbedded(dedicated) ? inMemory(dedicated) : new StoreConnections(dedicated);
+			return DataSourceBeans.isEmbedded(dedicated) ? inMemory() : new StoreConnections(dedicated);
 		}
 		if (!StringUtils.hasText(this.properties.getUrl())) {
 			DataSource bean = applicationSources.getIfUnique();
@@ -56,26 +56,24 @@ public final class DataSourceChoice {
 				// A routing data source is rejected even if its current target is
 				// embedded.
 				DataSource origin = DataSourceBeans.origin(bean);
-				return DataSourceBeans.isEmbedded(origin) ? inMemory(origin)
+				return DataSourceBeans.isEmbedded(origin) ? inMemory()
 						: new StoreConnections(new FollowingPool(bean, this.properties));
 			}
 			if (applicationSources.stream().findAny().isPresent()) {
 				throw DataSourceBeans.cannotFollow("there are several, and none is primary");
 			}
 		}
-		HikariDataSource declared = declared();
-		FollowingPool pool = DeclaredDataSource.pool(declared, this.properties);
-		return (pool != null) ? new StoreConnections(pool) : inMemory(declared);
+		FollowingPool pool = DeclaredDataSource.pool(declared(), this.properties);
+		return (pool != null) ? new StoreConnections(pool) : inMemory();
 	}
 
-	private StoreConnections inMemory(DataSource embedded) {
-		if (DataSourceBeans.hasFiles(embedded)
-				&& !(this.context.getEnvironment() instanceof ConfigurableEnvironment environment
-						&& IsolationDefaults.appliesTo(environment))) {
-			MemoryFallback.object("it cannot use an embedded database",
-					"Use PostgreSQL, MySQL or MariaDB. Or add 'dev.kvserver:kv-spring-boot-starter-rocksdb', and set "
-							+ "'kv.server.store.type=rocksdb' and 'kv.server.store.data-dir'.",
-					this.context);
+	private StoreConnections inMemory() {
+		if (!(this.context.getEnvironment() instanceof ConfigurableEnvironment environment
+				&& IsolationDefaults.appliesTo(environment))) {
+			throw MemoryFallback.refusal("it cannot use an embedded database",
+					"Set 'spring.datasource.url' to a PostgreSQL, MySQL or MariaDB database. Or add "
+							+ "'dev.kvserver:kv-spring-boot-starter-rocksdb', and set "
+							+ "'kv.server.store.type=rocksdb' and 'kv.server.store.data-dir'.");
 		}
 		logger.info("The KV store is in memory, since the database is embedded");
 		return StoreConnections.NONE;
