@@ -56,6 +56,7 @@ final class Deployment implements AutoCloseable {
 		variables.replace("SPRING_DATASOURCE_URL", url);
 		variables.replace("SPRING_DATASOURCE_USERNAME", DatabaseServer.USER);
 		variables.replace("SPRING_DATASOURCE_PASSWORD", DatabaseServer.PASSWORD);
+		variables.put("KV_SERVER_STORE_NAME", "app");
 		variables.put("JOB_FILE", job.toString());
 		return variables;
 	}

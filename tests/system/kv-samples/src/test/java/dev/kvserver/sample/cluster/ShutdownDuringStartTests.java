@@ -92,7 +92,7 @@ class ShutdownDuringStartTests {
 	@Test
 	void waitForTheDatabaseEnds() throws Exception {
 		try (ServerSocket database = silentServer()) {
-			ChildProcess process = start("--kv.server.store.type=jdbc",
+			ChildProcess process = start("--kv.server.store.type=jdbc", "--spring.application.name=shop",
 					"--spring.datasource.url=jdbc:postgresql://127.0.0.1:" + database.getLocalPort() + "/kv");
 			try (Socket login = database.accept()) {
 				assertThat(login.getInputStream().read()).isNotNegative();

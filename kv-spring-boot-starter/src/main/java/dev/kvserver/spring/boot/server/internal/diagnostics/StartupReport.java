@@ -14,7 +14,6 @@ import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.server.internal.grpc.ExposedServices;
 import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ConsoleSetup;
-import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
 import dev.kvserver.spring.boot.server.internal.ports.ServedAddress;
 import dev.kvserver.spring.boot.server.internal.ports.ServedAddresses;
 import org.apache.commons.logging.Log;
@@ -103,11 +102,6 @@ public final class StartupReport implements ApplicationListener<ContextRefreshed
 	}
 
 	private void logStoreWarnings() {
-		if (this.options.store().database() != null
-				&& this.options.cluster().token().equals(ServerOptionsMapper.UNNAMED)) {
-			logger.warn("Set 'spring.application.name': every application without a name that uses this database "
-					+ "shares the KV store of this one");
-		}
 		if (this.options.store().dataDirectory() != null && this.options.sync() instanceof SyncPolicy.Never) {
 			logger.warn("Writes are acknowledged before they are synced to disk (kv.server.store.fsync=never): "
 					+ "a power failure loses some of them, and can make the data unreadable");

@@ -16,6 +16,7 @@ import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
@@ -36,8 +37,8 @@ import org.springframework.util.unit.DataSize;
  */
 public final class ServerOptionsMapper {
 
-	/** The name that is used for an application without a name. */
-	public static final String UNNAMED = "default";
+	/** The member name of an application without a name. */
+	private static final String UNNAMED = "default";
 
 	private ServerOptionsMapper() {
 	}
@@ -55,6 +56,14 @@ public final class ServerOptionsMapper {
 				keepalive);
 		customizer.customize(builder);
 		KvServerOptions options = builder.build();
+		if (options.store().database() != null && name.isEmpty() && properties.getStore().getName() == null
+				&& options.cluster().token().equals(UNNAMED)) {
+			throw new InvalidPropertiesException(
+					"The application has no name, so it would share its KV store with every other application "
+							+ "without a name that uses this database.",
+					"Set 'spring.application.name'. If the application has already used this database without a "
+							+ "name, set 'kv.server.store.name=" + UNNAMED + "' to keep its data.");
+		}
 		PeerSecurity.requireProtection(options, options.auth().requiresAuth());
 		return BackupOptionsMapper.addTo(options, backup, loader);
 	}

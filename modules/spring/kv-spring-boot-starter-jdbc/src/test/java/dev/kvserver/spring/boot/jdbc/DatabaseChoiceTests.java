@@ -63,7 +63,7 @@ class DatabaseChoiceTests {
 
 	private final ApplicationContextRunner withoutSql = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(KvJdbcAutoConfiguration.class))
-		.withPropertyValues("spring.datasource.url=" + SHOP);
+		.withPropertyValues("spring.application.name=shop", "spring.datasource.url=" + SHOP);
 
 	private final ApplicationContextRunner withSql = this.withoutSql
 		.withConfiguration(AutoConfigurations.of(DataSourceAutoConfiguration.class));
@@ -276,12 +276,22 @@ class DatabaseChoiceTests {
 
 	@Test
 	void theApplicationOwnsTheTablesUnlessTheStoreHasAName() {
-		ApplicationContextRunner shop = this.withSql.withPropertyValues("spring.application.name=shop");
-		shop.run((context) -> assertThat(options(context).cluster().token()).isEqualTo("shop"));
+		this.withSql.run((context) -> assertThat(options(context).cluster().token()).isEqualTo("shop"));
 		for (String property : List.of("kv.server.store.name=etcd-cluster", "kv.server.store.type=memory")) {
-			shop.withPropertyValues(property)
+			this.withSql.withPropertyValues(property)
 				.run((context) -> assertThat(options(context).cluster().token()).isEqualTo("etcd-cluster"));
 		}
+	}
+
+	@Test
+	void applicationWithoutANameIsRefusedUnlessItsStoreHasOne() {
+		ApplicationContextRunner unnamed = this.withSql.withPropertyValues("spring.application.name=");
+		assertRefused(unnamed, "Set 'spring.application.name'");
+		assertRefused(unnamed, "'kv.server.store.name=default'");
+		unnamed.withPropertyValues("kv.server.store.name=default")
+			.run((context) -> assertThat(options(context).cluster().token()).isEqualTo("default"));
+		unnamed.withPropertyValues("kv.server.store.type=memory")
+			.run((context) -> assertThat(options(context).store().isDurable()).isFalse());
 	}
 
 	private static void assertAddress(ApplicationContextRunner runner, String address) {
