@@ -57,7 +57,7 @@ class DevhSecurityTests {
 
 	@Test
 	void advisedInterceptorRefusesAnonymousCallers(CapturedOutput output) {
-		this.application.sources(Advised.class);
+		this.application.sources(Advised.class).properties("kv.server.auth.enabled=false");
 		assertThat(anonymousPut()).isEqualTo(Status.Code.UNAUTHENTICATED);
 		assertThat(output).doesNotContain(WARNING);
 	}

@@ -20,6 +20,9 @@ final class Applications {
 
 	static final String EXPOSE = "kv.server.grpc.expose-on-application-server=true";
 
+	/** Leaves it to the interceptors and guards who may use the store. */
+	static final String OPEN = "kv.server.auth.enabled=false";
+
 	private Applications() {
 	}
 

@@ -43,9 +43,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -76,7 +74,7 @@ class ClosedPortTests {
 						way.call(context, AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance(),
 								Map.of())))
 					.allSatisfy((outcome) -> assertThat(outcome).startsWith("PERMISSION_DENIED")
-						.contains(CLOSED, "kv.server.auth.principals", "client-auth", "KvGuard", "enabled=false"));
+						.contains(CLOSED, "kv.server.auth.principals", "client-auth", "enabled=false"));
 			}
 			assertThat(Stream.of("/health", "/readyz", "/version", "/metrics").map((path) -> status(context, path)))
 				.containsOnly(200);
@@ -99,16 +97,14 @@ class ClosedPortTests {
 
 	@ParameterizedTest
 	@ValueSource(classes = { WithGuard.class, WithInterceptor.class })
-	void beanOfTheApplicationDecides(Class<?> application) {
-		try (ConfigurableApplicationContext context = Applications.start(application)) {
-			assertThat(anonymousPut(context)).isEqualTo("OK");
+	void beanOnlyDecidesOnceThatIsDeclared(Class<?> application) {
+		try (ConfigurableApplicationContext context = Applications.start(application, Applications.EXPOSE)) {
+			for (WayIn way : List.of(WayIn.CLIENT_PORT, WayIn.GATEWAY, WayIn.APPLICATION_SERVER)) {
+				assertThat(way.call(context, KVGrpc.getPutMethod(), put("a"), Map.of())).contains(CLOSED);
+			}
 		}
-	}
-
-	@Test
-	void interceptorOfALibraryDecidesNothing() {
-		try (ConfigurableApplicationContext context = Applications.start(WithLibrary.class)) {
-			assertThat(anonymousPut(context)).contains(CLOSED);
+		try (ConfigurableApplicationContext context = Applications.start(application, Applications.OPEN)) {
+			assertThat(anonymousPut(context)).isEqualTo("OK");
 		}
 	}
 
@@ -239,23 +235,6 @@ class ClosedPortTests {
 		@Bean
 		@GlobalServerInterceptor
 		ServerInterceptor own() {
-			return new Passing();
-		}
-
-	}
-
-	@Configuration(proxyBeanMethods = false)
-	@ImportAutoConfiguration(Library.class)
-	static class WithLibrary extends Plain {
-
-	}
-
-	@AutoConfiguration
-	static class Library {
-
-		@Bean
-		@GlobalServerInterceptor
-		ServerInterceptor metrics() {
 			return new Passing();
 		}
 

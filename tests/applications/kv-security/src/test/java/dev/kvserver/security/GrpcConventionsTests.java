@@ -79,7 +79,7 @@ class GrpcConventionsTests {
 		.build();
 
 	private final ConfigurableApplicationContext context = Applications.start(Application.class, Applications.EXPOSE,
-			"kv.server.grpc.services=greetings", "kv.server.interceptors.observation=true",
+			Applications.OPEN, "kv.server.grpc.services=greetings", "kv.server.interceptors.observation=true",
 			"kv.server.interceptors.deny.methods=etcdserverpb.Maintenance/Defragment");
 
 	private final Recorder recorder = this.context.getBean("recorder", Recorder.class);

@@ -70,8 +70,8 @@ class GuardTests {
 	@ExtendWith(OutputCaptureExtension.class)
 	@Tag("integration")
 	void aGuardAndTheAuditLogSeeTheUserOfSpringSecurity(CapturedOutput output) {
-		try (ConfigurableApplicationContext context = Applications.start(Guarded.class, Applications.EXPOSE,
-				"kv.server.interceptors.audit=true", "logging.level.dev.kvserver.audit=info")) {
+		try (ConfigurableApplicationContext context = Applications.start(Guarded.class, Applications.OPEN,
+				Applications.EXPOSE, "kv.server.interceptors.audit=true", "logging.level.dev.kvserver.audit=info")) {
 			for (WayIn way : WayIn.values()) {
 				assertThat(attempts(context, way, "alice", "teams/bob/x")).containsOnly(DENIED);
 				assertThat(attempts(context, way, "alice", "teams/alice/x")).containsOnly("OK");
@@ -95,7 +95,8 @@ class GuardTests {
 	@Test
 	@Tag("integration")
 	void aRuleForEtcdsServicesCoversLocksAndElections() {
-		try (ConfigurableApplicationContext context = Applications.start(Reserved.class, Applications.EXPOSE)) {
+		try (ConfigurableApplicationContext context = Applications.start(Reserved.class, Applications.OPEN,
+				Applications.EXPOSE)) {
 			for (WayIn way : WayIn.values()) {
 				assertThat(attempts(context, way, "alice", "other"))
 					.allMatch((outcome) -> outcome.startsWith("PERMISSION_DENIED"));
@@ -110,9 +111,9 @@ class GuardTests {
 	@ValueSource(booleans = { true, false })
 	@Tag("integration")
 	void thatRuleHoldsIfAnAspectAdvisesAllInterceptors(boolean classProxies) {
-		try (ConfigurableApplicationContext context = Applications.start(Advised.class, Applications.EXPOSE,
-				"spring.aop.proxy-target-class=" + classProxies, "kv.server.interceptors.audit=true",
-				"kv.server.interceptors.observation=true",
+		try (ConfigurableApplicationContext context = Applications.start(Advised.class, Applications.OPEN,
+				Applications.EXPOSE, "spring.aop.proxy-target-class=" + classProxies,
+				"kv.server.interceptors.audit=true", "kv.server.interceptors.observation=true",
 				"kv.server.interceptors.deny.methods=etcdserverpb.KV/Compact",
 				"kv.server.interceptors.rate-limit.calls-per-second=10000")) {
 			assertThat(context.getBean("security"))
@@ -131,19 +132,19 @@ class GuardTests {
 	@Test
 	@Tag("integration")
 	void thatRuleStaysOnTheApplicationsServerIfTheClientPortExcludesIt() {
-		try (ConfigurableApplicationContext context = Applications.start(Reserved.class, Applications.EXPOSE,
-				"kv.server.interceptors.exclude=security")) {
+		try (ConfigurableApplicationContext context = Applications.start(Reserved.class, Applications.OPEN,
+				Applications.EXPOSE, "kv.server.interceptors.exclude=security")) {
 			assertThat(attempts(context, WayIn.APPLICATION_SERVER, "alice", "other"))
 				.allMatch((outcome) -> outcome.startsWith("PERMISSION_DENIED"));
-			assertThat(attempts(context, WayIn.CLIENT_PORT, "bob", "other"))
-				.allMatch((outcome) -> outcome.contains("has not said who may use"));
+			assertThat(attempts(context, WayIn.CLIENT_PORT, "alice", "other")).containsOnly("OK");
 		}
 	}
 
 	@Test
 	@Tag("integration")
 	void thatRuleHidesTheKeysFromTheOverviewOfAVisitorWithoutALogin() throws Exception {
-		try (ConfigurableApplicationContext context = Applications.start(Reserved.class, "kv.console.enabled=true")) {
+		try (ConfigurableApplicationContext context = Applications.start(Reserved.class, Applications.OPEN,
+				"kv.console.enabled=true")) {
 			HttpResponse<String> overview = inspect(context, "overview");
 			assertThat(overview.statusCode()).isEqualTo(200);
 			assertThat(overview.body()).containsPattern("\"key_count\":\"?-1").doesNotContain("\"root\"");
@@ -154,7 +155,8 @@ class GuardTests {
 	@Test
 	@Tag("integration")
 	void thatRuleHoldsIfTheInterceptorIsWrapped() {
-		try (ConfigurableApplicationContext context = Applications.start(Wrapped.class, Applications.EXPOSE)) {
+		try (ConfigurableApplicationContext context = Applications.start(Wrapped.class, Applications.OPEN,
+				Applications.EXPOSE)) {
 			for (WayIn way : WayIn.values()) {
 				assertThat(attempts(context, way, "alice", "other"))
 					.allMatch((outcome) -> outcome.startsWith("PERMISSION_DENIED"));

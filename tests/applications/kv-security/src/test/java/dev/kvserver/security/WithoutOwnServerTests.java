@@ -32,9 +32,11 @@ import org.springframework.security.oauth2.jwt.Jwt;
 import org.springframework.security.oauth2.jwt.JwtDecoder;
 import org.springframework.security.oauth2.server.resource.authentication.JwtAuthenticationConverter;
 
+import static dev.kvserver.security.Applications.OPEN;
 import static dev.kvserver.security.Applications.as;
 import static dev.kvserver.security.Applications.put;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 
 /** Spring Security in applications whose only gRPC port is the client port. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -44,12 +46,10 @@ class WithoutOwnServerTests {
 
 	private static final String WARNING = "serves only health, version and metrics";
 
-	private static final String OPEN = "kv.server.auth.enabled=false";
-
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void interceptorGuardsThePort(boolean springsServerEnabled, CapturedOutput output) {
-		try (ConfigurableApplicationContext context = Applications.start(Basic.class,
+		try (ConfigurableApplicationContext context = Applications.start(Basic.class, OPEN,
 				"spring.grpc.server.enabled=" + springsServerEnabled)) {
 			assertThat(context.getBeanNamesForType(GrpcServerFactory.class)).isEmpty();
 			assertThat(call(context, Map.of())).isEqualTo("UNAUTHENTICATED Authentication failed");
@@ -73,7 +73,7 @@ class WithoutOwnServerTests {
 
 	@Test
 	void ruleOfTheMigrationGuideOnlyAdmitsTokensWithItsScope() {
-		try (ConfigurableApplicationContext context = Applications.start(OperatorsOnly.class)) {
+		try (ConfigurableApplicationContext context = Applications.start(OperatorsOnly.class, OPEN)) {
 			assertThat(call(context, Map.of("authorization", "Bearer profile"))).startsWith("PERMISSION_DENIED");
 			assertThat(call(context, Map.of("authorization", "Bearer kv"))).isEqualTo("OK");
 		}
@@ -96,7 +96,7 @@ class WithoutOwnServerTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(classes = { ResourceServer.class, TwoDecoders.class, TwoConverters.class })
+	@ValueSource(classes = { ResourceServer.class, OperatorsOnly.class, TwoDecoders.class, TwoConverters.class })
 	void validTokenAloneDoesNotOpenTheStore(Class<?> application, CapturedOutput output) {
 		try (ConfigurableApplicationContext context = Applications.start(application)) {
 			for (WayIn way : List.of(WayIn.CLIENT_PORT, WayIn.GATEWAY)) {
@@ -119,28 +119,25 @@ class WithoutOwnServerTests {
 	}
 
 	@Test
-	void excludedInterceptorLeavesThePortClosed(CapturedOutput output) {
-		try (ConfigurableApplicationContext context = Applications.start(Basic.class,
-				"kv.server.interceptors.exclude=security")) {
-			assertThat(call(context, as("alice"))).startsWith("PERMISSION_DENIED");
-			assertThat(output).contains(WARNING);
-		}
-	}
-
-	@Test
 	void closedPortCausesNoWarning(CapturedOutput output) {
 		try (ConfigurableApplicationContext context = Applications.start(Basic.class,
-				"kv.server.interceptors.exclude=security", "kv.server.listen.enabled=false")) {
+				"kv.server.listen.enabled=false")) {
 			assertThat(context.getBean(KvClient.class).put("a", "1")).isPositive();
 			assertThat(output).doesNotContain(WARNING);
 		}
 	}
 
-	@ParameterizedTest
-	@ValueSource(classes = { Basic.class, Unguarded.class })
-	void applicationsServerGetsTheSameWarning(Class<?> application, CapturedOutput output) {
-		Applications.start(application, Applications.EXPOSE, "kv.server.listen.enabled=false").close();
-		assertThat(output.getAll().contains(WARNING)).isEqualTo(application == Unguarded.class);
+	@Test
+	void applicationsServerGetsTheSameWarning(CapturedOutput output) {
+		Applications.start(Basic.class, Applications.EXPOSE, "kv.server.listen.enabled=false").close();
+		assertThat(output).contains(WARNING);
+	}
+
+	@Test
+	void interceptorDoesNotOpenTheApplicationsServerToAllInterfaces() {
+		assertThatException()
+			.isThrownBy(() -> Applications.start(Basic.class, Applications.EXPOSE, OPEN, "spring.grpc.server.address="))
+			.withStackTraceContaining("listens on all interfaces");
 	}
 
 	private static String call(ConfigurableApplicationContext context, Map<String, String> headers) {

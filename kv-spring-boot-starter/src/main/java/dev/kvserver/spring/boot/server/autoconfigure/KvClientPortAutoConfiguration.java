@@ -80,7 +80,7 @@ public final class KvClientPortAutoConfiguration {
 			.starting(true)
 			.build();
 		if (properties.getListen().isEnabled()) {
-			chain.gate().report(first.interceptors());
+			chain.gate().report();
 		}
 		Supplier<KvServerExtensions> all = () -> first.toBuilder()
 			.httpHandlers(handlers.orderedStream().toList())

@@ -30,8 +30,9 @@ public final class KvSecurityWarningsAutoConfiguration {
 
 	private static final Log logger = LogFactory.getLog(KvSecurityWarningsAutoConfiguration.class);
 
+	/** The server of {@code @AutoConfigureTestKv} is there to be called by the test. */
 	@Bean
-	@ConditionalOnMissingBean
+	@ConditionalOnMissingBean(value = SecuredApplication.class, type = "dev.kvserver.spring.boot.test.TestKv")
 	SecuredApplication kvSecuredApplication() {
 		return new SecuredApplication();
 	}

@@ -145,11 +145,6 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 		return create(this.chain.get().interceptors(global), false).definitions();
 	}
 
-	/** See {@link InterceptorChain#hasSpringSecurity}. */
-	boolean hasSpringSecurity(boolean onSpringsServer) {
-		return this.chain.get().hasSpringSecurity(onSpringsServer);
-	}
-
 	private static ServerServiceDefinition find(String name, ServiceDefinitions services) {
 		return services.definitions()
 			.stream()
@@ -165,7 +160,7 @@ public final class EtcdServices extends PhasedLifecycle implements KvGrpcService
 		}
 		all.addAll(this.connectionChecks);
 		all.addAll(interceptors);
-		this.chain.get().gate().report(interceptors);
+		this.chain.get().gate().report();
 		ServiceDefinitions services = ServerInternals.of(this.server)
 			.grpcServices(all, this.chain.get().authenticator(), onCallerThread);
 		this.created.add(services);

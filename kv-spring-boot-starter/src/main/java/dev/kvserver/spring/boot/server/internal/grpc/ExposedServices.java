@@ -75,14 +75,13 @@ public final class ExposedServices implements SmartInitializingSingleton {
 	private void requireAddressOrLogin(ApplicationServer kind) {
 		String property = kind.unsetAddress();
 		AuthDeclaration users = this.server.options().auth().declaration();
-		if (property != null && (users == null || !users.enabled()) && kind.protection().authorities().isEmpty()
-				&& !this.services.hasSpringSecurity(!(kind instanceof DevhGrpcServer))) {
+		if (property != null && (users == null || !users.enabled()) && kind.protection().authorities().isEmpty()) {
 			throw new InvalidPropertiesException(
 					"'" + EtcdServices.EXPOSE
 							+ "' would open the KV store to everyone who can reach this machine, since " + kind.name()
 							+ " listens on all interfaces.",
 					"Set '" + property + "=localhost', or declare users with 'kv.server.auth.enabled=true'. If "
-							+ "something else protects the port, set '" + property + "=0.0.0.0'.");
+							+ "an interceptor or something else protects the port, set '" + property + "=0.0.0.0'.");
 		}
 	}
 

@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.grpc.server.GlobalServerInterceptor;
@@ -48,7 +50,7 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 
 	private final List<ServerInterceptor> global;
 
-	private final Map<String, ServerInterceptor> own = new LinkedHashMap<>();
+	private final List<ServerInterceptor> own;
 
 	private final @Nullable KvAuthenticator ownAuthenticator;
 
@@ -71,7 +73,7 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 		List<String> annotated = GrpcLibraries.SPRING_GRPC
 				? List.of(context.getBeanNamesForAnnotation(GlobalServerInterceptor.class)) : List.of();
 		this.global = this.all.keySet().stream().filter(annotated::contains).map(this.all::get).toList();
-		selectable().filter(this::isChosenByApplication).forEach((name) -> this.own.put(name, this.all.get(name)));
+		this.own = selectable().filter(this::isChosenByApplication).map(this.all::get).toList();
 		this.ownAuthenticator = context.getBeanProvider(KvAuthenticator.class).getIfAvailable();
 		this.authenticator = BuiltInInterceptors.authenticator(properties.getAuth(), this.ownAuthenticator, context);
 		NameListValidator.checkBeans(context, InterceptorProperties.PREFIX + "include", this.properties.getInclude(),
@@ -118,21 +120,11 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 		ServerInterceptor bean = requireNonNull(this.all.get(name));
 		return bean instanceof KvServerInterceptor || this.properties.getInclude().contains(name)
 				|| (GrpcLibraries.isSpringSecurity(bean) && !name.equals(JWT) && !name.equals(OPAQUE_TOKEN))
-				|| !(this.context.getAutowireCapableBeanFactory() instanceof ConfigurableListableBeanFactory factory
-						&& new DeclaredBeans(factory).isFromLibrary(name));
-	}
-
-	/** Returns the interceptors that the application has chosen, by name. */
-	Map<String, ServerInterceptor> own() {
-		return this.own;
+				|| !new DeclaredBeans(factory()).isFromLibrary(name);
 	}
 
 	boolean isOwn(ServerInterceptor bean) {
-		return this.own.containsValue(bean);
-	}
-
-	boolean hasGuard() {
-		return !this.guards.isEmpty() && !this.properties.getExclude().contains("guard");
+		return this.own.contains(bean);
 	}
 
 	boolean hasGrpcSecurity() {
@@ -179,22 +171,48 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 
 	/**
 	 * Fails if a guard, an interceptor or an authenticator was missed. Until a bean is
-	 * created, Spring only knows its declared type.
+	 * created, Spring only knows its declared type. A lazy bean or a prototype is
+	 * therefore checked when it is created, which happens at once if its declared type is
+	 * {@code Object}.
 	 */
 	@Override
 	public void afterSingletonsInstantiated() {
 		requireFound(KvGuard.class, "a guard", this.guards::contains);
 		requireFound(KvServerInterceptor.class, "an interceptor", this.all::containsValue);
 		requireFound(KvAuthenticator.class, "an authenticator", (bean) -> hasOwnAuthenticator());
+		ConfigurableListableBeanFactory factory = factory();
+		for (String name : factory.getBeanNamesForType(Object.class, true, false)) {
+			if (factory.getType(name, false) == Object.class && !factory.isFactoryBean(name)
+					&& (factory.isSingleton(name) || factory.isPrototype(name))) {
+				factory.getBean(name);
+			}
+		}
 	}
 
 	private <T> void requireFound(Class<T> type, String role, Predicate<T> found) {
-		this.context.getBeansOfType(type, false, false)
-			.forEach((name, bean) -> Assert.state(found.test(bean),
-					() -> "The bean '" + name + "' would not protect the KV server, since Spring does not inject it as "
-							+ role + ". Declare " + type.getName()
-							+ ", or a subtype of it, as the return type of its bean method, "
-							+ "and let it be a default candidate for injection"));
+		BiConsumer<String, Boolean> require = (name, applied) -> Assert.state(applied,
+				() -> "The bean '" + name + "' would not protect the KV server, since Spring does not inject it as "
+						+ role + ". Declare " + type.getName()
+						+ ", or a subtype of it, as the return type of its bean method, "
+						+ "and let it be a default candidate for injection");
+		ConfigurableListableBeanFactory factory = factory();
+		factory.getBeansOfType(type, false, false).forEach((name, bean) -> require.accept(name, found.test(bean)));
+		List<String> declared = List.of(factory.getBeanNamesForType(type, true, false));
+		factory.addBeanPostProcessor(new BeanPostProcessor() {
+
+			@Override
+			public Object postProcessBeforeInitialization(Object bean, String name) {
+				if (type.isInstance(bean) && factory.containsBeanDefinition(name)) {
+					require.accept(name, declared.contains(name));
+				}
+				return bean;
+			}
+
+		});
+	}
+
+	private ConfigurableListableBeanFactory factory() {
+		return (ConfigurableListableBeanFactory) this.context.getAutowireCapableBeanFactory();
 	}
 
 }

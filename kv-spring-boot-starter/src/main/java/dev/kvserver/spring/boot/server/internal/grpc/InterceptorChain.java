@@ -102,11 +102,10 @@ public final class InterceptorChain {
 			chain.add(this.beans.hasOwnAuthenticator() ? this.logins.afterAuthenticator() : this.logins.after());
 		}
 		chain.addAll(this.limits.values());
-		List<ServerInterceptor> applied = concat(global, second).toList();
 		if (this.beans.hasGrpcSecurity()) {
-			chain.addAll(SecurityGuards.methodRules(applied, this.beans::isOwn));
+			chain.addAll(SecurityGuards.methodRules(concat(global, second).toList(), this.beans::isOwn));
 		}
-		ServerInterceptor closed = this.gate.before(applied);
+		ServerInterceptor closed = this.gate.interceptor();
 		if (closed != null) {
 			chain.add(0, closed);
 		}
@@ -158,15 +157,6 @@ public final class InterceptorChain {
 	 */
 	public @Nullable KvAuthenticator authenticator() {
 		return this.beans.authenticator();
-	}
-
-	/**
-	 * Whether a call passes through Spring Security, in the chain or as a global
-	 * interceptor.
-	 */
-	boolean hasSpringSecurity(boolean onSpringsServer) {
-		return concat(this.application.values(), onSpringsServer ? this.beans.global() : List.of())
-			.anyMatch(GrpcLibraries::isSpringSecurity);
 	}
 
 	/**

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanDefinitionCustomizer;
 import org.springframework.beans.factory.config.CustomScopeConfigurer;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
@@ -57,6 +58,7 @@ import org.springframework.grpc.server.exception.GrpcExceptionHandler;
 import org.springframework.grpc.server.exception.GrpcExceptionHandlerInterceptor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -155,6 +157,32 @@ class InterceptorChainTests {
 		this.contextRunner.withBean("policy", Object.class, () -> guard, AFTER_THE_CHAIN)
 			.run((context) -> assertThat(context).getFailure()
 				.hasMessageContainingAll("'policy' would not protect", "Declare " + KvGuard.class.getName()));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { BeanDefinition.SCOPE_SINGLETON, BeanDefinition.SCOPE_PROTOTYPE })
+	void lazyGuardThatIsDeclaredAsAnObjectFailsTheStart(String scope) {
+		KvGuard guard = (effect) -> false;
+		this.contextRunner.withBean("policy", Object.class, () -> guard, LAZY, (bean) -> bean.setScope(scope))
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("'policy' would not protect"));
+	}
+
+	@Test
+	void lazyBeanOfAnotherTypeStaysLazyAndIsCheckedWhenItIsCreated() {
+		this.contextRunner.withBean("policy", Policy.class, GuardingPolicy::new, LAZY)
+			.withBean("other", Object.class, () -> "no guard", LAZY)
+			.run((context) -> assertThatException().isThrownBy(() -> context.getBean("policy"))
+				.withStackTraceContaining("'policy' would not protect"));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { BeanDefinition.SCOPE_SINGLETON, BeanDefinition.SCOPE_PROTOTYPE })
+	void lazyGuardThatIsDeclaredAsOneApplies(String scope) {
+		this.contextRunner.withBean("policy", KvGuard.class, GuardingPolicy::new, LAZY, (bean) -> bean.setScope(scope))
+			.run((context) -> {
+				assertPutFails(context.getBean(KvServer.class), "PERMISSION_DENIED: etcdserver: permission denied");
+				assertThat(context.getBean("policy")).isInstanceOf(KvGuard.class);
+			});
 	}
 
 	@ParameterizedTest
@@ -404,6 +432,19 @@ class InterceptorChainTests {
 		public @Nullable String user(ServerCall<?, ?> call, Metadata headers) {
 			return null;
 		}
+
+		@Override
+		public boolean allows(KvEffect effect) {
+			return false;
+		}
+
+	}
+
+	interface Policy {
+
+	}
+
+	static class GuardingPolicy implements Policy, KvGuard {
 
 		@Override
 		public boolean allows(KvEffect effect) {
