@@ -4,7 +4,9 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
@@ -16,6 +18,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +26,10 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.DirectorySync;
-import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
@@ -125,11 +128,30 @@ final class DirectoryStore implements BackupStore {
 	@Override
 	public List<String> folders() {
 		requireLocation();
-		try (Stream<Path> entries = Files.list(this.root)) {
-			return entries.filter(Files::isDirectory).map((each) -> each.getFileName().toString()).toList();
+		List<String> folders = new ArrayList<>();
+		try (DirectoryStream<Path> entries = Files.newDirectoryStream(this.root)) {
+			for (Path entry : entries) {
+				if (isFolder(entry)) {
+					folders.add(entry.getFileName().toString());
+				}
+			}
+			return folders;
+		}
+		catch (DirectoryIteratorException ex) {
+			throw failure("read", requireNonNull(ex.getCause()));
 		}
 		catch (IOException ex) {
 			throw failure("read", ex);
+		}
+	}
+
+	/** Unlike {@link Files#isDirectory}, this does not take a failure for a "no". */
+	private static boolean isFolder(Path path) throws IOException {
+		try {
+			return Files.readAttributes(path, BasicFileAttributes.class).isDirectory();
+		}
+		catch (NoSuchFileException ex) {
+			return false;
 		}
 	}
 

@@ -55,11 +55,21 @@ final class RocksMultiRead implements AutoCloseable {
 			}
 			List<byte[]> next = keys.subList(values.size(), Math.min(keys.size(), values.size() + LOOKUPS));
 			if (!next.isEmpty()) {
-				values
-					.addAll(this.db.multiGetAsList(this.options, Collections.nCopies(next.size(), this.family), next));
+				lookUp(next, values);
 			}
 		}
 		return values;
+	}
+
+	/**
+	 * RocksDB's Java API returns {@code null} for a key that it has failed to read along
+	 * with others, unless a checksum is wrong. Only a single read reports each failure.
+	 */
+	private void lookUp(List<byte[]> keys, List<byte @Nullable []> values) throws RocksDBException {
+		List<byte[]> found = this.db.multiGetAsList(this.options, Collections.nCopies(keys.size(), this.family), keys);
+		for (int i = 0; i < keys.size(); i++) {
+			values.add((found.get(i) != null) ? found.get(i) : this.db.get(this.family, this.options, keys.get(i)));
+		}
 	}
 
 	private void step(List<byte[]> keys, List<byte @Nullable []> values) {

@@ -8,15 +8,18 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import dev.kvserver.server.failure.StorageException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.kvserver.server.failure.StorageException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -89,6 +92,34 @@ class RocksCorruptionTests {
 				default -> change(file);
 			}
 			assertThatExceptionOfType(StorageException.class).isThrownBy(() -> use(storage, "save"));
+			assertThat(this.reports).hasSize(1);
+		}
+	}
+
+	/**
+	 * RocksDB opens a file when it first reads it, which fails with an I/O error here.
+	 */
+	@Test
+	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows can keep a deleted file until it is closed")
+	void valueThatCannotBeReadIsNotReportedAsAbsent() throws IOException {
+		Path db = this.directory.resolve("db");
+		List<byte[]> keys = IntStream.range(0, 30).mapToObj(RocksCorruptionTests::key).toList();
+		RocksOptions fewFiles = new RocksOptions(1 << 20, 0, 20, 2);
+		try (Storage storage = RocksStorage.open(db, fewFiles)) {
+			for (byte[] key : keys) {
+				try (WriteBatch batch = storage.newBatch()) {
+					batch.put(Bucket.KEY, key, key);
+					storage.write(batch);
+				}
+				storage.flush();
+			}
+		}
+		try (Storage storage = RocksStorage.open(db, fewFiles); Stream<Path> files = Files.list(db)) {
+			storage.onDamage(this.reports::add);
+			for (Path table : files.filter((file) -> file.toString().endsWith(".sst")).toList()) {
+				Files.delete(table);
+			}
+			assertThatExceptionOfType(StorageException.class).isThrownBy(() -> storage.getAll(Bucket.KEY, keys));
 			assertThat(this.reports).hasSize(1);
 		}
 	}
