@@ -12,9 +12,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Limits the size of the log, on a dedicated thread. This agent flushes the store and
- * truncates the log when enough data has been appended since the last flush, or when the
- * log exceeds a limit in {@link KvServerOptions}. The agent also prepares the log's next
- * segment.
+ * truncates the log when a segment is full, or when the log exceeds a limit in
+ * {@link KvServerOptions}. Only then does it prepare the next segment, so that the log
+ * takes the space of two segments.
  * <p>
  * If the store cannot be flushed, {@link #doWork()} throws, which ends the loop. If a
  * segment cannot be prepared, the agent just retries, since the log may not need that
@@ -38,12 +38,10 @@ public final class LogRetention implements Agent {
 
 	private final LongSupplier storedIndex;
 
-	private final long flushAfterBytes;
+	/** The first segments are too small to be worth a flush. */
+	private final long minBytes;
 
 	private final KvServerOptions options;
-
-	/** The size of the log at the last flush. */
-	private long flushedBytes;
 
 	/** The stored index at the last flush; 0 before the first one. */
 	private long flushedIndex;
@@ -56,36 +54,35 @@ public final class LogRetention implements Agent {
 	 * @param storage the store that the log's entries are applied to
 	 * @param storedIndex returns the index of the last entry that was written to the
 	 * store
-	 * @param flushAfterBytes how many bytes may be appended before the store is flushed
+	 * @param segmentBytes the size that segments grow to
 	 * @param options the limits on log entries and log files, which can trigger an
 	 * earlier flush
 	 */
-	public LogRetention(SegmentLog log, Storage storage, LongSupplier storedIndex, long flushAfterBytes,
+	public LogRetention(SegmentLog log, Storage storage, LongSupplier storedIndex, long segmentBytes,
 			KvServerOptions options) {
 		this.log = log;
 		this.storage = storage;
 		this.storedIndex = storedIndex;
-		this.flushAfterBytes = flushAfterBytes;
+		this.minBytes = segmentBytes / 2;
 		this.options = options;
 	}
 
 	@Override
 	public int doWork() {
-		prepare();
-		// Read both values before the flush, so that the flush covers them.
-		long appendedBytes = this.log.appendedBytes();
+		// Read the index before the flush, so that the flush covers it.
 		long index = this.storedIndex.getAsLong();
-		if (appendedBytes - this.flushedBytes < this.flushAfterBytes && !isDue(index - this.flushedIndex)) {
-			return 0;
+		boolean due = (this.log.appendedBytes() >= this.minBytes && this.log.hasFileBefore(index + 1))
+				|| exceedsLimit(index - this.flushedIndex);
+		if (due) {
+			this.storage.flush();
+			this.log.truncateBefore(index + 1);
+			this.flushedIndex = index;
 		}
-		this.storage.flush();
-		this.log.truncateBefore(index + 1);
-		this.flushedBytes = appendedBytes;
-		this.flushedIndex = index;
-		return 1;
+		prepare();
+		return due ? 1 : 0;
 	}
 
-	private boolean isDue(long entries) {
+	private boolean exceedsLimit(long entries) {
 		int maxEntries = this.options.maxLogEntries();
 		int maxFiles = this.options.maxLogFiles();
 		return (maxEntries > 0 && entries >= maxEntries)

@@ -21,18 +21,28 @@ final class SealedSegments {
 	/** Guarded by this. */
 	private final Deque<SealedSegment> segments = new ArrayDeque<>();
 
+	/** Can be read while a deletion holds the lock and waits for the disk. */
+	private volatile int count;
+
 	SealedSegments(Disk disk, Path directory, Collection<SealedSegment> found) {
 		this.disk = disk;
 		this.directory = directory;
 		this.segments.addAll(found);
+		this.count = found.size();
 	}
 
 	synchronized void add(SealedSegment segment) {
 		this.segments.add(segment);
+		this.count = this.segments.size();
 	}
 
-	synchronized int count() {
-		return this.segments.size();
+	int count() {
+		return this.count;
+	}
+
+	/** Whether a segment only contains entries before an index. */
+	synchronized boolean hasBefore(long index) {
+		return !this.segments.isEmpty() && this.segments.element().lastIndex() < index;
 	}
 
 	/** Returns the segments that contain entries after the given index. */
@@ -64,6 +74,7 @@ final class SealedSegments {
 			while (oldest != null && oldest.lastIndex() < index) {
 				this.disk.delete(oldest.path());
 				this.segments.remove();
+				this.count = this.segments.size();
 				deleted++;
 				oldest = this.segments.peek();
 			}

@@ -438,6 +438,11 @@ public final class SegmentLog implements Log {
 		this.sealed.truncateBefore(index);
 	}
 
+	/** Whether {@link #truncateBefore} would delete a file. Any thread. */
+	boolean hasFileBefore(long index) {
+		return this.sealed.hasBefore(index);
+	}
+
 	/** Whether {@link #prepare()} has something to do. Any thread; does not block. */
 	public boolean isUnprepared() {
 		return this.spare.isMissing();

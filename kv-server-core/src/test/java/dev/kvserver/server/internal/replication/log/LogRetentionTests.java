@@ -57,6 +57,17 @@ class LogRetentionTests {
 		assertThat(LogFixture.replay(LogFixture.open(this.disk, false), 100)).isEmpty();
 	}
 
+	/** The previous flush can have been anywhere in a file. */
+	@Test
+	void fullFileIsDeletedBeforeTheNextOneIsPrepared() {
+		LogRetention perFile = retention(this.log, LogFixture.SEGMENT_BYTES, KvServerOptions.builder().build());
+		for (int i = 0; i < 200; i++) {
+			appendAndStore(1);
+			perFile.doWork();
+			assertThat(segments()).isOne();
+		}
+	}
+
 	@Test
 	void entriesThatAreNotStoredStayInTheLog() throws Exception {
 		appendAndStore(50);

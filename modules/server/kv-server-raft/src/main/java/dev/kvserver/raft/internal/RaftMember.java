@@ -168,8 +168,8 @@ final class RaftMember implements RaftConsensus {
 				new PeerRequests(this.node::running, files.votes()::storedTerm, new RequestsToLeader(), blocking),
 				files.upload(), this.peers);
 		this.receivers = receivers.andThen(this.peers::serve);
-		SnapshotTrigger snapshotTrigger = new SnapshotTrigger(jraft, this.memberId, state, this.snapshots,
-				files.upload(), this.log, (id) -> this.peers.link(id).matchIndex(this.leadership.term()), this.options);
+		SnapshotTrigger snapshotTrigger = new SnapshotTrigger(jraft, member, state, files,
+				(id) -> this.peers.link(id).matchIndex(this.leadership.term()), this.proposals, blocking);
 		this.voting = files.votes().progress();
 		this.stalls = new StallCheck(this.memberId, this.node, state, this.leadership, this.peers,
 				List.of(this.log.progress(), this.voting, machine.progress()), blocking,

@@ -39,6 +39,12 @@ final class SnapshotWriter implements Agent {
 	/** The time within which all instances are expected to have passed a snapshot. */
 	private static final Duration RETENTION = Duration.ofSeconds(15);
 
+	/**
+	 * The size of the log after a snapshot that ends its retention early, unless the
+	 * snapshot is larger. An instance that is so far behind has to load the store again.
+	 */
+	private static final long RETENTION_BYTES = 64 << 20;
+
 	private static final long MIN_LOG_BYTES = 8 << 20;
 
 	/**
@@ -98,7 +104,8 @@ final class SnapshotWriter implements Agent {
 
 	private void maintain() throws SQLException {
 		SnapshotTable.Snapshot newest = newestIntact();
-		if (newest != null && newest.age().compareTo(RETENTION) < 0) {
+		if (newest != null && newest.age().compareTo(RETENTION) < 0
+				&& logBytesAfter(newest) < Math.max(RETENTION_BYTES, newest.header().getSizeBytes())) {
 			return;
 		}
 		if (newest != null && newest.id() != this.keptId) {
@@ -129,13 +136,16 @@ final class SnapshotWriter implements Agent {
 
 	/** Whether the log has outgrown a snapshot, or the data or the quota has shrunk. */
 	private boolean isDue(SnapshotTable.Snapshot newest) {
-		LogPosition from = newest.position();
-		LogPosition to = this.follower.position();
-		long logBytes = to.totalBytes() - from.totalBytes() + (to.seq() - from.seq()) * ROW_BYTES;
 		long dataBytes = this.follower.quota().snapshotBytes();
 		long savedBytes = newest.header().getSizeBytes();
-		return logBytes > Math.max(MIN_LOG_BYTES, savedBytes) || savedBytes > MIN_LOG_BYTES + 2 * dataBytes
-				|| this.follower.quota().hasShrunkSince(from.seq());
+		return logBytesAfter(newest) > Math.max(MIN_LOG_BYTES, savedBytes) || savedBytes > MIN_LOG_BYTES + 2 * dataBytes
+				|| this.follower.quota().hasShrunkSince(newest.position().seq());
+	}
+
+	private long logBytesAfter(SnapshotTable.Snapshot snapshot) {
+		LogPosition from = snapshot.position();
+		LogPosition to = this.follower.position();
+		return to.totalBytes() - from.totalBytes() + (to.seq() - from.seq()) * ROW_BYTES;
 	}
 
 	@Override

@@ -173,9 +173,9 @@ public final class RaftLog implements LogStorage {
 	}
 
 	/**
-	 * Sets a callback for damaged entries, which runs on the executor. SOFAJRaft does not
-	 * report damage if it only needs the entry's term. Called before SOFAJRaft opens the
-	 * log.
+	 * Sets a callback for entries that are damaged or cannot be read, which runs on the
+	 * executor. SOFAJRaft takes such an entry for an absent one if it only needs its
+	 * term. Called before SOFAJRaft opens the log.
 	 */
 	public void onDamage(Consumer<StorageException> action) {
 		this.damageListener = action;
@@ -246,6 +246,11 @@ public final class RaftLog implements LogStorage {
 		return this.records.fileCount();
 	}
 
+	/** See {@link SegmentLog#appendedBytes()}. */
+	public long appendedBytes() {
+		return this.records.appendedBytes();
+	}
+
 	/**
 	 * The entry with the voting members at an index. Must be called before SOFAJRaft
 	 * opens the log.
@@ -302,7 +307,7 @@ public final class RaftLog implements LogStorage {
 		}
 		catch (StorageException ex) {
 			logger.error("Entry {} of the log cannot be read", index, ex);
-			if (CorruptionErrors.isDamage(ex) && isStillAt(index, record)) {
+			if (isStillAt(index, record)) {
 				this.executor.execute(() -> this.damageListener.accept(CorruptionErrors.inMember(ex)));
 			}
 			return null;
@@ -311,7 +316,7 @@ public final class RaftLog implements LogStorage {
 
 	/** The file of an entry can be deleted or closed while it is read. */
 	private synchronized boolean isStillAt(long index, long record) {
-		return !this.closed && this.positions.record(index) == record;
+		return !this.closed && index >= this.positions.firstIndex() && this.positions.record(index) == record;
 	}
 
 	@Override

@@ -52,6 +52,9 @@ public final class SnapshotStore implements SnapshotStorage, NothingOpen {
 
 	private volatile @Nullable SnapshotMeta mark;
 
+	/** Whether the mark was moved, and its file is unchanged. */
+	private volatile boolean moved;
+
 	/**
 	 * Opens the storage.
 	 * @param directory an existing directory
@@ -92,7 +95,7 @@ public final class SnapshotStore implements SnapshotStorage, NothingOpen {
 	 * Moves the mark to the last entry that the state machine has applied, so that
 	 * SOFAJRaft continues after it. The stored mark can be an earlier entry, or a later
 	 * configuration entry, which the state machine does not receive. The file is not
-	 * changed until the next snapshot.
+	 * changed yet.
 	 * @param index the index of the entry, which must be durable in the store
 	 * @param term the term of the entry. If the state was received from another member,
 	 * the log may have another entry at the index, which SOFAJRaft has to discard
@@ -106,6 +109,18 @@ public final class SnapshotStore implements SnapshotStorage, NothingOpen {
 		SnapshotMeta.Builder next = (voters != null) ? voters(voters) : unchanged;
 		if (entry != null && next != null && entry.getId().getTerm() == term) {
 			this.mark = next.setLastIncludedIndex(index).setLastIncludedTerm(term).build();
+			this.moved = true;
+		}
+	}
+
+	/**
+	 * Stores a mark that was {@linkplain #moveTo moved}, so that the log can be removed
+	 * up to it. Blocks on the disk.
+	 */
+	public synchronized void saveMoved() {
+		SnapshotMeta current = this.mark;
+		if (this.moved && current != null) {
+			save(current);
 		}
 	}
 
@@ -147,11 +162,12 @@ public final class SnapshotStore implements SnapshotStorage, NothingOpen {
 		return this.peers.metrics();
 	}
 
-	void save(SnapshotMeta next) {
+	synchronized void save(SnapshotMeta next) {
 		long begin = Histogram.begin();
 		SnapshotMark.write(SnapshotMark.path(this.directory), next);
 		metrics().marks().end(begin);
 		this.mark = next;
+		this.moved = false;
 	}
 
 	@Override

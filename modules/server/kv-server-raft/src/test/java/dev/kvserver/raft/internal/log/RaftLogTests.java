@@ -104,6 +104,19 @@ class RaftLogTests {
 	}
 
 	@Test
+	void entryThatCannotBeReadIsReported() throws IOException {
+		List<StorageException> reports = new ArrayList<>();
+		this.log.onDamage(reports::add);
+		append(1, 1, 1, 100_000);
+		append(2, 1, 1, 1_000_000);
+		try (Stream<Path> files = Files.list(this.directory)) {
+			Files.delete(files.filter((file) -> file.toString().endsWith(".log")).sorted().findFirst().orElseThrow());
+		}
+		assertThat(this.log.termOf(1)).isZero();
+		assertThat(reports).hasSize(1);
+	}
+
+	@Test
 	void logHasTheEntriesOfJRaft() {
 		logHasTheEntriesOfJRaft(Share.SMALL);
 	}
