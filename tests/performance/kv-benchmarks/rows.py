@@ -40,6 +40,8 @@ class Rows:
         self.large = keys('large', 100, 100_000)
         self.hot: Flags = {'keys': 100 * dice.randint(50, 150), 'value': 8 * dice.randint(16, 48)}
         self.watchers, self.page = dice.randint(400, 500), dice.randint(400, 600)
+        # With the default history, there are about 1,100 keys in each of 300 folders.
+        self.batched: Flags = {'count': 300, 'keys': 300 * round(history * dice.uniform(0.05, 0.06)), 'value': 100}
 
     @staticmethod
     def on(data: Flags, name: str, operation: str, fill: str = 'fill', **flags: int | str) -> Row:
@@ -64,6 +66,9 @@ class Rows:
 
     def replay_keys(self) -> Row:
         return self.catching_up('replay of 500 keys', 'replay-keys', count=self.watchers)
+
+    def replay_folders(self, name: str, fill: str) -> Row:
+        return self.on(self.batched | {'prefix': f'{fill}/'}, f'replay of 300 prefixes, {name}', 'replay-folders', fill)
 
     def pages(self) -> Row:
         return self.on(self.many, '100,000 keys in pages, during writes', 'pages', count=self.page)
@@ -101,6 +106,9 @@ class Rows:
             self.write('/metrics', 'metrics'),
             self.write('/health', 'health', calls=4),
             self.pages(),
+            self.replay_folders('written in batches', 'batches'),
+            self.replay_folders('written in batches that mix them', 'mixed-batches'),
+            self.replay_folders('deleted at once', 'deleted-batches'),
             *self.writes()]
 
     def watches(self) -> list[Row]:

@@ -16,19 +16,24 @@ import (
 const historyKeys = 500
 
 var watchOperations = map[string]operation{
-	"history":       plain(history),
-	"resume-keys":   catchingUp(func(start int64) []watcher { return eachKey("quiet/", start, false) }),
-	"resume-ranges": catchingUp(func(start int64) []watcher { return eachKey("quiet/", start, true) }),
-	"replay-keys":   catchingUp(func(start int64) []watcher { return eachKey("busy/", start, false) }),
-	"replay":        catchingUp(func(start int64) []watcher { return wholePrefix(start, false) }),
-	"replay-prev":   catchingUp(func(start int64) []watcher { return wholePrefix(start, true) }),
-	"create-watch":  createAndCancel,
+	"history":         plain(history),
+	"resume-keys":     catchingUp(func(start int64) []watcher { return eachKey("quiet/", start, false) }),
+	"resume-ranges":   catchingUp(func(start int64) []watcher { return eachKey("quiet/", start, true) }),
+	"replay-keys":     catchingUp(func(start int64) []watcher { return eachKey("busy/", start, false) }),
+	"replay":          catchingUp(func(start int64) []watcher { return wholePrefix(start, false) }),
+	"replay-prev":     catchingUp(func(start int64) []watcher { return wholePrefix(start, true) }),
+	"create-watch":    createAndCancel,
+	"batches":         plain(func() { batches(func(i int) int { return i * *count / *keys }) }),
+	"mixed-batches":   plain(func() { batches(func(i int) int { return i % *count }) }),
+	"deleted-batches": plain(deletedBatches),
+	"replay-folders":  catchingUp(eachFolder),
 }
 
-// A watcher has caught up when it gets the event of its last revision.
+// A watcher has caught up when it gets the event of its last revision, or else its number of events.
 type watcher struct {
 	request *pb.WatchCreateRequest
 	last    int64
+	events  int
 }
 
 // history makes as many puts as there are keys.
@@ -44,6 +49,37 @@ func history() {
 	})
 }
 
+// batches writes the keys in transactions of 100 puts, each key into one of the folders.
+func batches(folder func(key int) int) {
+	must(client.Put(ctx, "filled/"+*prefix, ""))
+	text := value()
+	inParallel((*keys+99)/100, func(batch int) {
+		var puts []clientv3.Op
+		for i := 100 * batch; i < min(*keys, 100*(batch+1)); i++ {
+			puts = append(puts, clientv3.OpPut(fmt.Sprintf("%s%05d/%d", *prefix, folder(i), i), text))
+		}
+		must(client.Txn(ctx).Then(puts...).Commit())
+	})
+}
+
+// deletedBatches leaves a history that consists of one deletion of all folders.
+func deletedBatches() {
+	batches(func(i int) int { return i % *count })
+	must(client.Delete(ctx, "filled/"+*prefix))
+	must(client.Put(ctx, "filled/"+*prefix, ""))
+	must(client.Delete(ctx, *prefix, clientv3.WithPrefix()))
+}
+
+// eachFolder has a watcher for each folder of the batches, which waits for all of its keys.
+func eachFolder(start int64) (all []watcher) {
+	for i := range *count {
+		folder := fmt.Sprintf("%s%05d/", *prefix, i)
+		all = append(all, watcher{request: &pb.WatchCreateRequest{Key: []byte(folder),
+			RangeEnd: []byte(clientv3.GetPrefixRangeEnd(folder)), StartRevision: start}, events: *keys / *count})
+	}
+	return all
+}
+
 // eachKey has watchers of single keys, or of the prefixes that these keys are. A quiet one starts at a random revision
 // before its event, and a busy one at the start of the history.
 func eachKey(folder string, start int64, ranges bool) (all []watcher) {
@@ -56,7 +92,7 @@ func eachKey(folder string, start int64, ranges bool) (all []watcher) {
 		if ranges {
 			request.RangeEnd = []byte(clientv3.GetPrefixRangeEnd(string(found[i].Key)))
 		}
-		all = append(all, watcher{request, found[i].ModRevision})
+		all = append(all, watcher{request: request, last: found[i].ModRevision})
 	}
 	return all
 }
@@ -65,8 +101,8 @@ func eachKey(folder string, start int64, ranges bool) (all []watcher) {
 func wholePrefix(start int64, previous bool) (all []watcher) {
 	last := must(client.Get(ctx, *prefix, clientv3.WithLastRev()...)).Kvs[0].ModRevision
 	for i := range int64(*count) {
-		all = append(all, watcher{&pb.WatchCreateRequest{Key: []byte(*prefix), PrevKv: previous,
-			RangeEnd: []byte(clientv3.GetPrefixRangeEnd(*prefix)), StartRevision: start + i*(last-start)/int64(*count)}, last})
+		all = append(all, watcher{last: last, request: &pb.WatchCreateRequest{Key: []byte(*prefix), PrevKv: previous,
+			RangeEnd: []byte(clientv3.GetPrefixRangeEnd(*prefix)), StartRevision: start + i*(last-start)/int64(*count)}})
 	}
 	return all
 }
@@ -106,6 +142,7 @@ func catchUp(all []watcher) {
 			}
 		}
 	}()
+	received := make([]int, len(all))
 	for left := len(all); left > 0; {
 		response := must(stream.Recv())
 		if response.Canceled {
@@ -114,7 +151,9 @@ func catchUp(all []watcher) {
 		if response.Created {
 			created <- true
 		}
-		if n := len(response.Events); n > 0 && response.Events[n-1].Kv.ModRevision == all[response.WatchId].last {
+		id, n := response.WatchId, len(response.Events)
+		received[id] += n
+		if n > 0 && (response.Events[n-1].Kv.ModRevision == all[id].last || received[id] == all[id].events) {
 			left--
 		}
 	}

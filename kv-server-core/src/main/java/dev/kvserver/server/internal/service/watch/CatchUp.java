@@ -3,12 +3,14 @@ package dev.kvserver.server.internal.service.watch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.server.internal.store.mvcc.view.KeyChanges;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 
@@ -22,9 +24,10 @@ import dev.kvserver.server.internal.support.metrics.LimitedLogger;
  * position become synced. Watchers that are below the compact revision, or have lost
  * their permission, are cancelled.
  * <p>
- * Consecutive watchers of different ranges share one read of the index. Together, they
- * get as much as one watcher alone, so their responses are written without asking their
- * streams again whether they are ready.
+ * Consecutive watchers of different ranges share one read of the index, and a scan also
+ * serves the watchers whose turn has not come. Together, they get as much as one watcher
+ * alone, so their responses are written without asking their streams again whether they
+ * are ready.
  */
 final class CatchUp {
 
@@ -37,6 +40,9 @@ final class CatchUp {
 	private static final int WATCHER_BYTES = 2 << 10;
 
 	private static final int ROUNDS_PER_TURN = 64;
+
+	/** The number of streams and watchers that are asked to take part in a scan. */
+	private static final int MAX_OFFERS = 4_096;
 
 	/** The size of the history after which live events have their turn. */
 	private static final long BYTES_PER_TURN = 1 << 20;
@@ -173,24 +179,65 @@ final class CatchUp {
 		if (chunk != null) {
 			deliver(watcher, chunk, view);
 		}
-		else if (watcher.isDense() || !share(watcher, view)) {
-			deliver(watcher, this.stored.scan(view, watcher.range(), watcher.cursor(), this.loop.position()), view);
+		else if (!watcher.isSparse() && this.stored.hasManyKeys(view, watcher, this.loop.behind())) {
+			scan(watcher, view);
+		}
+		else {
+			lookUp(watcher, view);
 		}
 	}
 
-	/** Returns {@code false} if the range of the watcher has to be scanned. */
-	private boolean share(Watcher watcher, StoreView view) {
-		IndexedHistory group = (this.shared != null) ? this.shared : this.stored.group(view, this.loop.position());
-		if (!group.add(watcher.range(), watcher.cursor())) {
-			return false;
+	/** The other watchers stay in their queues, and find their cursors advanced. */
+	private void scan(Watcher first, StoreView view) {
+		HistoryScan scan = this.stored.scan(view, first, this.loop.position());
+		int offers = offer(first.stream(), scan, MAX_OFFERS);
+		for (Iterator<WatchStream> others = this.waiting.iterator(); offers > 0 && others.hasNext();) {
+			offers = offer(others.next(), scan, offers - 1);
 		}
+		List<HistoryScan.Part> parts = scan.run();
+		this.bytes += scan.wastedBytes();
+		HistoryChunk own = scan.chunk(parts.getFirst());
+		if (!scan.isSparse() && (parts.size() == 1 || own.bytes() >= BYTES_PER_TURN / 8)) {
+			this.stored.keep(own);
+		}
+		for (HistoryScan.Part part : parts) {
+			part.watcher().setSparse(scan.isSparse());
+			write(part.watcher(), scan.chunk(part), view);
+		}
+		proceed(first);
+	}
+
+	/** Offers a number of a stream's watchers, and returns how many more may follow. */
+	private int offer(WatchStream stream, HistoryScan scan, int offers) {
+		if (stream.isEnded() || this.resuming.contains(stream) || !this.outbox.isOpen(stream)) {
+			return offers;
+		}
+		int left = offers;
+		for (Iterator<Watcher> each = stream.behind().iterator(); left > 0 && each.hasNext(); left--) {
+			Watcher watcher = each.next();
+			if (!watcher.isEnded() && !watcher.isDenied() && !watcher.wantsPrevious()) {
+				scan.offer(new HistoryScan.Part(watcher));
+			}
+		}
+		return left;
+	}
+
+	private void lookUp(Watcher watcher, StoreView view) {
+		KeyChanges changes = KeyChanges.find(view, watcher.range(), watcher.cursor());
+		watcher.setSparse(false);
+		watcher.setChangedKeys(changes.changedKeys());
+		if (changes.nextRevision() == changes.end() && changes.end() <= this.loop.position()) {
+			deliver(watcher, this.stored.readRevision(view, watcher.range(), watcher.cursor(), changes.end()), view);
+			return;
+		}
+		IndexedHistory group = (this.shared != null) ? this.shared : this.stored.group(view, this.loop.position());
+		group.add(watcher.range(), watcher.cursor(), changes);
 		this.shared = group;
 		this.sharing.add(watcher);
 		// Previous values do not count toward the size of a read, and can be large.
 		if (group.isFull() || watcher.wantsPrevious()) {
 			deliverShared(view);
 		}
-		return true;
 	}
 
 	private void deliverShared(StoreView view) {
@@ -229,6 +276,11 @@ final class CatchUp {
 	}
 
 	private void deliver(Watcher watcher, HistoryChunk chunk, StoreView view) {
+		write(watcher, chunk, view);
+		proceed(watcher);
+	}
+
+	private void write(Watcher watcher, HistoryChunk chunk, StoreView view) {
 		this.bytes += chunk.bytes() + WATCHER_BYTES;
 		if (this.loop.newest().compactRevision() > watcher.cursor()) {
 			// Parts of the history may be missing after a compaction. The next turn
@@ -236,13 +288,11 @@ final class CatchUp {
 			this.stored.clear();
 		}
 		else if (watcher.stream().large() == null) {
-			watcher.setDense(chunk.dense());
-			write(watcher, chunk, view);
+			writeEvents(watcher, chunk, view);
 		}
-		proceed(watcher);
 	}
 
-	private void write(Watcher watcher, HistoryChunk chunk, StoreView view) {
+	private void writeEvents(Watcher watcher, HistoryChunk chunk, StoreView view) {
 		List<WatchEvent> rest = chunk.since(watcher.cursor());
 		do {
 			int count = rest.isEmpty() ? 0 : this.writer.countThatFits(watcher, rest, this.loop.position(), view);

@@ -12,10 +12,9 @@ import dev.kvserver.server.internal.store.key.KeyRange;
  * @param from the first revision
  * @param last the last revision that was read, inclusive
  * @param events the changes of the range, in order
- * @param bytes the size of all changes that were read for it
- * @param dense whether a scan has found that the range has many of all changes
+ * @param bytes the size of the events
  */
-record HistoryChunk(KeyRange range, long from, long last, List<WatchEvent> events, long bytes, boolean dense) {
+record HistoryChunk(KeyRange range, long from, long last, List<WatchEvent> events, long bytes) {
 
 	/** The events in and after a revision. */
 	List<WatchEvent> since(long revision) {

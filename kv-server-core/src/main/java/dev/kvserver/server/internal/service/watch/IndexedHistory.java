@@ -24,8 +24,6 @@ import dev.kvserver.server.internal.store.mvcc.view.StoreView;
  */
 final class IndexedHistory {
 
-	private static final int MAX_KEYS_PER_RANGE = 1 << 15;
-
 	private final StoreView view;
 
 	private final EventHistory recent;
@@ -66,19 +64,13 @@ final class IndexedHistory {
 	/**
 	 * Adds a range that the group does not contain.
 	 * @param from the first revision, from the view's compact revision to the last one
-	 * @return {@code false} if so many keys have changed that a scan is cheaper
+	 * @param changes its changes since then
 	 */
-	boolean add(KeyRange range, long from) {
-		long maxKeys = Math.max(this.limits.usualKeys(), (this.last - from) / StoredHistory.DENSE);
-		KeyChanges changes = KeyChanges.find(this.view, range, from, (int) Math.min(MAX_KEYS_PER_RANGE, maxKeys));
-		if (changes == null) {
-			return false;
-		}
-		this.keys += Math.max(1, changes.keyCount());
+	void add(KeyRange range, long from, KeyChanges changes) {
+		this.keys += Math.max(1, changes.changedKeys());
 		this.firstBytes += WatchEvent.sizeBytes(changes.nextBytes());
 		this.from = Math.min(this.from, from);
 		this.parts.put(range, new Part(range, from, changes));
-		return true;
 	}
 
 	/** Whether no further range should be added. */
@@ -175,7 +167,8 @@ final class IndexedHistory {
 		}
 
 		boolean hasMore() {
-			return this.next <= IndexedHistory.this.last && this.revisions < IndexedHistory.this.limits.maxRevisions();
+			return this.next <= IndexedHistory.this.last && this.next < this.changes.end()
+					&& this.revisions < IndexedHistory.this.limits.maxRevisions();
 		}
 
 		void takeRevision() {
@@ -196,7 +189,7 @@ final class IndexedHistory {
 		HistoryChunk chunk(long end) {
 			long last = (this.next > IndexedHistory.this.last) ? IndexedHistory.this.last
 					: Math.min(this.next - 1, Math.max(this.latest, end));
-			return new HistoryChunk(this.range, this.from, last, this.events, this.bytes, false);
+			return new HistoryChunk(this.range, this.from, last, this.events, this.bytes);
 		}
 
 	}

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 
 import dev.kvserver.server.internal.store.mvcc.index.Revision;
+import dev.kvserver.server.internal.store.mvcc.view.KeyChanges;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 
 /**
@@ -35,6 +36,9 @@ final class LargeRevision {
 	 */
 	private final long oldestRevision;
 
+	/** The part of the revision that has the watcher's events. */
+	private final KeyChanges.Span span;
+
 	/** The position of the first change that the next step reads. */
 	private Revision next;
 
@@ -58,7 +62,8 @@ final class LargeRevision {
 		this.loop = loop;
 		this.writer = writer;
 		long revision = watcher.cursor();
-		this.next = new Revision(revision, 0);
+		this.span = KeyChanges.span(view, watcher.range(), revision);
+		this.next = this.span.first();
 		this.oldestRevision = (watcher.wantsPrevious() && revision > view.compactRevision()) ? revision - 1 : revision;
 	}
 
@@ -96,7 +101,7 @@ final class LargeRevision {
 		if (!this.more) {
 			this.head = this.writer.head(this.watcher, this.headerRevision);
 			this.responseBytes += this.head.length;
-			this.next = new Revision(this.next.main(), 0);
+			this.next = this.span.first();
 		}
 		return Outcome.INCOMPLETE;
 	}
@@ -148,7 +153,7 @@ final class LargeRevision {
 					events.add(event);
 				}
 			}
-			return !this.more;
+			return !this.more && at.sub() < this.span.lastSub();
 		});
 		return (this.loop.newest().compactRevision() > this.oldestRevision) ? List.of() : events;
 	}

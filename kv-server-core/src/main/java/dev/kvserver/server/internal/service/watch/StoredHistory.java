@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.internal.store.key.KeyRange;
-import dev.kvserver.server.internal.store.mvcc.index.Revision;
+import dev.kvserver.server.internal.store.mvcc.view.KeyChanges;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 
 /**
@@ -14,17 +14,21 @@ import dev.kvserver.server.internal.store.mvcc.view.StoreView;
  * <p>
  * The store orders changes by revision, so scanning it for each watcher would cost
  * watchers times history. {@link IndexedHistory} reads only the changes that the index
- * names, but visits each changed key once for each chunk. If these keys are many compared
- * with the revisions, much of the history belongs to the range anyway, and a scan is
- * cheaper.
+ * names, but they can be scattered, and it visits each changed key once for each chunk. A
+ * watcher with many changed keys therefore tries a {@link HistoryScan} first, together
+ * with the other watchers that are behind. If that finds too few events, they take their
+ * next chunks from the index.
  * <p>
  * Events that {@link EventHistory} has are taken from there. The last chunk is cached for
  * further watchers of the same range, even if they are on different streams.
  */
 final class StoredHistory {
 
-	/** A range is dense if it has one of this many changes. */
-	static final int DENSE = 8;
+	/** A scan may pass this many changes for the cost of one lookup. */
+	private static final int STEPS_PER_LOOKUP = 8;
+
+	/** The index visits this many keys for the cost of one step of a scan. */
+	private static final int KEYS_PER_STEP = 16;
 
 	private final EventHistory recent;
 
@@ -45,17 +49,62 @@ final class StoredHistory {
 	}
 
 	/**
-	 * Scans the changes of all keys for those of a range. Blocks on the disk.
+	 * Reads the changes of all keys. Blocks on the disk.
 	 * @param view the latest view; its compact revision is not above {@code from}
 	 * @param from the first revision
 	 * @param last the last revision that may be read, at least {@code from}
 	 */
-	HistoryChunk scan(StoreView view, KeyRange range, long from, long last) {
+	HistoryChunk readAll(StoreView view, long from, long last) {
 		this.kept = null;
-		Scan scan = new Scan(view, range, last);
-		scan.run(from);
-		this.kept = new HistoryChunk(range, from, scan.last, scan.events, scan.bytes,
-				(long) scan.events.size() * DENSE >= scan.visited);
+		HistoryScan scan = new HistoryScan(view, this.recent, this.limits, new HistoryScan.Part(from), last, 0);
+		this.kept = scan.chunk(scan.run().getFirst());
+		return this.kept;
+	}
+
+	/**
+	 * Whether a scan is worth trying for a watcher. Fewer keys are enough if many
+	 * watchers can share it.
+	 */
+	boolean hasManyKeys(StoreView view, Watcher watcher, int watchersBehind) {
+		return KeyChanges.exceed(view, watcher.range(), watcher.cursor(),
+				this.limits.usualKeys() / Math.clamp(watchersBehind, 1, KEYS_PER_STEP));
+	}
+
+	/**
+	 * Begins a scan at the cursor of a watcher. The more keys the index would have to
+	 * visit for each chunk, the more changes the scan may pass for each event.
+	 */
+	HistoryScan scan(StoreView view, Watcher watcher, long last) {
+		this.kept = null;
+		long ratio = STEPS_PER_LOOKUP + watcher.changedKeys() / ((long) KEYS_PER_STEP * this.limits.usualKeys());
+		return new HistoryScan(view, this.recent, this.limits, new HistoryScan.Part(watcher), last, ratio);
+	}
+
+	/** Keeps a chunk for further watchers of its range. */
+	void keep(HistoryChunk chunk) {
+		this.kept = chunk;
+	}
+
+	/**
+	 * Reads a revision that has changed too many keys of a range to sort them in memory.
+	 * Blocks on the disk.
+	 * @param from the first revision of the chunk; the range has no change between the
+	 * two
+	 */
+	HistoryChunk readRevision(StoreView view, KeyRange range, long from, long revision) {
+		this.kept = null;
+		KeyChanges.Span span = KeyChanges.span(view, range, revision);
+		List<WatchEvent> events = new ArrayList<>();
+		long[] bytes = { 0 };
+		view.history(span.first(), revision, (at, delete, stored) -> {
+			byte[] key = at.keyOf(stored);
+			if (range.contains(key)) {
+				bytes[0] += WatchEvent.sizeBytes(stored.length);
+				events.add(this.limits.event(revision, key, delete ? null : stored, bytes[0], view));
+			}
+			return at.sub() < span.lastSub();
+		});
+		this.kept = new HistoryChunk(range, from, revision, events, bytes[0]);
 		return this.kept;
 	}
 
@@ -76,82 +125,6 @@ final class StoredHistory {
 	/** Drops the last chunk. */
 	void clear() {
 		this.kept = null;
-	}
-
-	/** Collects the events of one chunk. */
-	private final class Scan {
-
-		private final StoreView view;
-
-		private final KeyRange range;
-
-		private final List<WatchEvent> events = new ArrayList<>();
-
-		/** The last revision of the chunk, which is lowered when the chunk is full. */
-		private long last;
-
-		private long revision;
-
-		private int revisions;
-
-		private int visited;
-
-		private long bytes;
-
-		Scan(StoreView view, KeyRange range, long last) {
-			this.view = view;
-			this.range = range;
-			this.last = last;
-		}
-
-		void run(long from) {
-			if (!StoredHistory.this.recent.contains(from)) {
-				this.view.history(new Revision(from, 0), this.last, this::scanned);
-				return;
-			}
-			for (long main = from; main <= this.last; main++) {
-				if (!StoredHistory.this.recent.contains(main)) {
-					this.last = main - 1;
-					return;
-				}
-				for (WatchEvent event : StoredHistory.this.recent.at(main).events()) {
-					if (admit(main, event.sizeBytes()) && this.range.contains(event.key())) {
-						this.events.add(event);
-					}
-				}
-			}
-		}
-
-		private boolean scanned(Revision at, boolean delete, byte[] stored) {
-			if (!admit(at.main(), WatchEvent.sizeBytes(stored.length))) {
-				return false;
-			}
-			byte[] key = at.keyOf(stored);
-			if (this.range.contains(key)) {
-				this.events.add(
-						StoredHistory.this.limits.event(at.main(), key, delete ? null : stored, this.bytes, this.view));
-			}
-			return true;
-		}
-
-		/** Counts a change, unless it belongs to a later chunk. */
-		private boolean admit(long main, long sizeBytes) {
-			if (main != this.revision) {
-				ChunkLimits limits = StoredHistory.this.limits;
-				if (this.revisions >= limits.maxRevisions() || limits.isReached(this.bytes, this.visited)) {
-					this.last = Math.min(this.last, main - 1);
-				}
-				if (main > this.last) {
-					return false;
-				}
-				this.revision = main;
-				this.revisions++;
-			}
-			this.visited++;
-			this.bytes += sizeBytes;
-			return true;
-		}
-
 	}
 
 }

@@ -410,7 +410,7 @@ public final class WatchLoop implements Agent, EventSink {
 			fallBehindCompacted(view.compactRevision(), from);
 			return true;
 		}
-		HistoryChunk chunk = this.stored.scan(view, KeyRange.all(), from, last);
+		HistoryChunk chunk = this.stored.readAll(view, from, last);
 		if (newest().compactRevision() > from) {
 			this.stored.clear();
 			return false;
@@ -447,6 +447,11 @@ public final class WatchLoop implements Agent, EventSink {
 	/** The last revision that was delivered to synced watchers. Loop thread. */
 	long position() {
 		return this.position;
+	}
+
+	/** The number of watchers that are behind. */
+	int behind() {
+		return this.behind;
 	}
 
 	/** The latest view, which may be ahead of the position. */

@@ -71,8 +71,11 @@ final class Watcher {
 	/** Nothing was sent since the last progress notification was due. */
 	private boolean idle = true;
 
-	/** Whether the last chunk of this watcher's history was dense. */
-	private boolean dense;
+	/** Whether the last scan has found too few events, so the index is used next. */
+	private boolean sparse;
+
+	/** The number of changed keys that the index has last found for this watcher. */
+	private int changedKeys;
 
 	/** The index among the watchers of its range. */
 	private int place;
@@ -185,15 +188,24 @@ final class Watcher {
 	void fallBehind(long nextRevision) {
 		this.cursor = nextRevision;
 		this.liveFrom = NEVER;
-		this.dense = false;
+		this.sparse = false;
+		this.changedKeys = 0;
 	}
 
-	boolean isDense() {
-		return this.dense;
+	boolean isSparse() {
+		return this.sparse;
 	}
 
-	void setDense(boolean dense) {
-		this.dense = dense;
+	void setSparse(boolean sparse) {
+		this.sparse = sparse;
+	}
+
+	int changedKeys() {
+		return this.changedKeys;
+	}
+
+	void setChangedKeys(int keys) {
+		this.changedKeys = keys;
 	}
 
 	void becomeSynced(long fromRevision) {

@@ -10,12 +10,17 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.server.Fixtures;
+import dev.kvserver.server.internal.store.mvcc.WriteTxn;
 import dev.kvserver.server.internal.store.mvcc.index.Revision;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
-import dev.kvserver.server.Fixtures;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -182,6 +187,86 @@ class CatchUpCostTests {
 		assertThat(received)
 			.isEqualTo(LongStream.concat(LongStream.range(2, 2 + HISTORY), LongStream.of(last)).boxed().toList());
 		assertThat(this.reads.get()).isLessThan(HISTORY + 2_000);
+	}
+
+	/**
+	 * Writes keys under prefixes in transactions of 100 puts. A transaction either fills
+	 * one prefix, or writes to all of them in turn.
+	 */
+	private void writeBatches(int prefixes, int keysEach, boolean interleaved) {
+		for (int first = 0; first < prefixes * keysEach; first += 100) {
+			WriteTxn txn = this.fixture.store.begin();
+			for (int i = first; i < first + 100; i++) {
+				int prefix = interleaved ? i % prefixes : i / keysEach;
+				txn.put(WatchFixture.bytes(prefix + "/" + Integer.reverse(i)), WatchFixture.bytes("value"), 0);
+			}
+			this.fixture.commit(txn);
+		}
+		this.fixture.run();
+		this.reads.set(0);
+	}
+
+	private static WatchCreateRequest.Builder watchPrefix(int prefix, long from) {
+		return WatchFixture.watch(prefix + "/", prefix + "0").setStartRevision(from);
+	}
+
+	private static void assertEachKeyOnceAndInOrder(List<WatchResponse> responses, int watchers, int keysEach) {
+		assertThat(responses.stream().collect(Collectors.groupingBy(WatchResponse::getWatchId)).values())
+			.hasSize(watchers)
+			.allSatisfy((ofWatcher) -> {
+				assertThat(revisions(ofWatcher)).hasSize(keysEach).isSorted();
+				assertThat(ofWatcher.stream()
+					.flatMap((response) -> response.getEventsList().stream())
+					.map((event) -> event.getKv().getKey())
+					.distinct()
+					.count()).isEqualTo(keysEach);
+			});
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void watchersOfBatchedWritesReadTheHistoryOnce(boolean interleaved) {
+		writeBatches(30, 1_100, interleaved);
+		WatchFixture.Client client = this.fixture.client();
+		IntStream.range(0, 30).forEach((prefix) -> client.send(watchPrefix(prefix, 1)));
+
+		assertEachKeyOnceAndInOrder(client.run(), 30, 1_100);
+		assertThat(this.reads.get()).isLessThan(30 * 1_100 + 1_000);
+		assertThat(this.jumps).isLessThan(1_000);
+	}
+
+	/** The prefix has more changed keys than one read keeps in memory. */
+	@Test
+	void watcherOfASmallShareOfBatchedWritesDoesNotReadTheOthers() {
+		writeBatches(12, 9_000, true);
+
+		assertEachKeyOnceAndInOrder(this.fixture.client().create(watchPrefix(7, 1)), 1, 9_000);
+		assertThat(this.reads.get()).isLessThan(2 * 9_000);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "30,1100,false", "6,9000,false", "6,9000,true" })
+	void watchersReadOnlyTheirPartOfALargeDeletion(int prefixes, int keysEach, boolean inSteps) {
+		WatchFixture deleting = inSteps ? new WatchFixture(WatchFixture.smallBounds(1 << 10, 1_000, 1 << 20),
+				counting(Storage.class, new MemoryStorage())) : this.fixture;
+		List<String> keys = IntStream.range(0, prefixes * keysEach)
+			.mapToObj((i) -> i / keysEach + "/" + i)
+			.sorted()
+			.toList();
+		WriteTxn puts = deleting.store.begin();
+		keys.forEach((key) -> puts.put(WatchFixture.bytes(key), new byte[0], 0));
+		deleting.commit(puts);
+		WriteTxn deletes = deleting.store.begin();
+		keys.forEach((key) -> WatchFixture.delete(deletes, key));
+		long deleted = deleting.commit(deletes);
+		deleting.run();
+		this.reads.set(0);
+
+		for (int prefix = 0; prefix < prefixes; prefix++) {
+			assertEachKeyOnceAndInOrder(deleting.client().create(watchPrefix(prefix, deleted).setFragment(inSteps)), 1,
+					keysEach);
+		}
+		assertThat(this.reads.get()).isLessThan(4L * keys.size());
 	}
 
 	@Test

@@ -11,7 +11,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.internal.service.watch.WatchFixture.Client;
-import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.WriteTxn;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 
@@ -88,7 +87,7 @@ class LargeRevisionTests {
 		assertThat(this.fixture.loop.previousValues()).isBetween(1, 8);
 		StoreView view = this.fixture.store.view();
 		List<WatchEvent> events = new StoredHistory(new EventHistory(1, 1), new ChunkLimits(1, 1))
-			.scan(view, KeyRange.all(), revision, revision)
+			.readAll(view, revision, revision)
 			.events();
 		assertThat(events.subList(1, KEYS.size()))
 			.allSatisfy((event) -> assertThat(event.key()).isSameAs(view.sharedKey(event.key().clone())));
