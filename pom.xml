@@ -659,7 +659,9 @@
 			<!-- Error Prone with NullAway. It triples the time of the compiler. -->
 			<id>error-prone</id>
 			<properties>
-				<error-prone>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.kvserver -XepOpt:NullAway:HandleTestAssertionLibraries=true</error-prone>
+				<!-- These checks only ask for another style, or flag what is deliberate here, such as comparing identities. -->
+				<error-prone.off>-Xep:AvoidValueSetter:OFF -Xep:BoxingComparator:OFF -Xep:DistinctVarargsChecker:OFF -Xep:IfChainToSwitch:OFF -Xep:InlineFormatString:OFF -Xep:JUnitMethodInvoked:OFF -Xep:ListRemoveAmbiguous:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:NotJavadoc:OFF -Xep:ReferenceEquality:OFF -Xep:UnnamedVariable:OFF</error-prone.off>
+				<error-prone>-Xplugin:ErrorProne ${error-prone.off} -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.kvserver -XepOpt:NullAway:HandleTestAssertionLibraries=true</error-prone>
 			</properties>
 			<build>
 				<pluginManagement>

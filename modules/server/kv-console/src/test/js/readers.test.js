@@ -1,7 +1,7 @@
 /* What a file or a value means does not depend on its line ends, byte order mark, spacing or letter case. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import { load } from './page.js';
 

@@ -52,6 +52,7 @@ public final class MajorityMonitor implements Agent {
 	private final long graceNanos;
 
 	/** The calls in progress, and whether they can write. */
+	@SuppressWarnings("UndefinedEquals") // a future only equals itself
 	private final Map<CompletableFuture<?>, Boolean> calls = new ConcurrentHashMap<>();
 
 	private volatile boolean lost;

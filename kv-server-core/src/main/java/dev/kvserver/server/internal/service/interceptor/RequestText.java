@@ -71,24 +71,20 @@ public final class RequestText {
 	}
 
 	private void value(Object value) {
-		if (value instanceof Message message) {
-			this.text.append('{');
-			fields(message, Set.of());
-			this.text.append(" }");
-		}
-		else if (value instanceof List<?> list) {
-			for (int i = 0; i < list.size() && !isFull(); i++) {
-				value(list.get(i));
+		switch (value) {
+			case Message message -> {
+				this.text.append('{');
+				fields(message, Set.of());
+				this.text.append(" }");
 			}
-		}
-		else if (value instanceof ByteString bytes) {
-			this.text.append(quote(bytes));
-		}
-		else if (value instanceof String string) {
-			value(ByteString.copyFromUtf8(string));
-		}
-		else {
-			this.text.append(value);
+			case List<?> list -> {
+				for (int i = 0; i < list.size() && !isFull(); i++) {
+					value(list.get(i));
+				}
+			}
+			case ByteString bytes -> this.text.append(quote(bytes));
+			case String string -> value(ByteString.copyFromUtf8(string));
+			default -> this.text.append(value);
 		}
 	}
 

@@ -74,21 +74,18 @@ public enum LogFormat {
 	}
 
 	private static void value(@Nullable Object value, JsonWriter json) throws IOException {
-		if (value instanceof Number number) {
-			json.value(number);
-		}
-		else if (value instanceof Boolean truth) {
-			json.value(truth);
-		}
-		else if (value instanceof Collection<?> values) {
-			json.beginArray();
-			for (Object element : values) {
-				value(element, json);
+		switch (value) {
+			case null -> json.nullValue();
+			case Number number -> json.value(number);
+			case Boolean truth -> json.value(truth);
+			case Collection<?> values -> {
+				json.beginArray();
+				for (Object element : values) {
+					value(element, json);
+				}
+				json.endArray();
 			}
-			json.endArray();
-		}
-		else {
-			json.value((value != null) ? value.toString() : null);
+			default -> json.value(value.toString());
 		}
 	}
 

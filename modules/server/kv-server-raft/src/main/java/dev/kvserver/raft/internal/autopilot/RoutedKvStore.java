@@ -44,6 +44,7 @@ final class RoutedKvStore extends ForwardingKvStore {
 	private final MemberRouter routes;
 
 	/** The pending responses from other members. */
+	@SuppressWarnings("UndefinedEquals") // a future only equals itself
 	private final Map<CompletableFuture<?>, Sent> awaited = new ConcurrentHashMap<>();
 
 	/** The term of the last leader that a poll has found. */
