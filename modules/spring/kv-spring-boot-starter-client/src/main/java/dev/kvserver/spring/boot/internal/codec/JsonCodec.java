@@ -8,9 +8,7 @@ import java.util.IllformedLocaleException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -62,18 +60,13 @@ public final class JsonCodec<T> implements KvCodec<T> {
 
 	private final Storage storage;
 
-	private final CheckedShapes checked;
-
 	private final JavaType type;
 
 	private JsonCodec(Storage storage, Type type) {
 		JsonMapper mapper = storage.mapper();
 		this.storage = storage;
-		JavaType resolved = mapper.constructType(type);
-		this.type = resolved;
-		this.checked = storage.shapes()
-			.computeIfAbsent(resolved, (absent) -> new CheckedShapes(storage.fields(), storage.simpleClasses()));
-		this.reader = mapper.readerFor(resolved);
+		this.type = mapper.constructType(type);
+		this.reader = mapper.readerFor(this.type);
 		this.writer = mapper.writer();
 	}
 
@@ -124,9 +117,7 @@ public final class JsonCodec<T> implements KvCodec<T> {
 					DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
 			.build();
 		List<String> names = unchecked.stream().map(Class::getName).toList();
-		StoredFields fields = new StoredFields(mapper);
-		return new Storage(mapper, new ClassCheck(mapper, names), new ValueCheck(mapper, fields, names), fields,
-				CheckedShapes.simpleClasses(mapper), new ConcurrentHashMap<>(), merge);
+		return new Storage(mapper, new ClassCheck(mapper, names), new ValueCheck(mapper, names), merge);
 	}
 
 	/**
@@ -145,10 +136,7 @@ public final class JsonCodec<T> implements KvCodec<T> {
 	public ByteString encode(T value) {
 		this.storage.classCheck().require(this.type);
 		ByteString json = write(value);
-		if (!this.checked.contains(value)) {
-			check(value, json);
-			this.checked.add(value);
-		}
+		check(value, json);
 		return json;
 	}
 
@@ -157,7 +145,7 @@ public final class JsonCodec<T> implements KvCodec<T> {
 		ByteString before = write(current);
 		return before.equals(stored) ? this::encode : (value) -> {
 			ByteString after = encode(value);
-			ByteString merged = this.storage.merge().merge(stored, before, after);
+			ByteString merged = this.storage.merge().apply(stored, before, after, (json) -> write(decode(json)));
 			if (!merged.equals(after)) {
 				check(value, merged);
 			}
@@ -296,8 +284,7 @@ public final class JsonCodec<T> implements KvCodec<T> {
 	}
 
 	/** What all codecs of an application share. */
-	private record Storage(JsonMapper mapper, ClassCheck classCheck, ValueCheck valueCheck, StoredFields fields,
-			Set<Class<?>> simpleClasses, Map<JavaType, CheckedShapes> shapes, JsonMerge merge) {
+	private record Storage(JsonMapper mapper, ClassCheck classCheck, ValueCheck valueCheck, JsonMerge merge) {
 	}
 
 }

@@ -1,8 +1,6 @@
 package dev.kvserver.spring.boot.internal.codec;
 
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -11,7 +9,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
@@ -28,6 +28,8 @@ import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.util.RawValue;
 
+import org.springframework.util.ObjectUtils;
+
 /**
  * Applies an update to stored JSON that has more than the class knows. Like a merge in
  * version control, it takes the changes between two versions and applies them to a third:
@@ -39,14 +41,18 @@ import tools.jackson.databind.util.RawValue;
  * merged  {"count":2,"gift":true}
  * </pre>
  *
- * The elements of a list have no names, so they are recognized by their content. If that
- * leaves a doubt, the update fails. As a modifier of the mapper, this class learns the
+ * Whatever the update has not changed stays as it is stored. In a changed list, the
+ * {@link ListPairing} finds each element again, and if that leaves a doubt about unknown
+ * properties, the update fails. As a modifier of the mapper, this class learns the
  * aliases and the type ids of the classes that are read. Thread-safe.
  */
 @SuppressWarnings("serial")
 final class JsonMerge extends ValueDeserializerModifier {
 
 	private static final Object NULL = new RawValue("null");
+
+	/** Limits the surroundings with which a part of a value is read, and so the cost. */
+	private static final int MAX_OUTLINE_ENTRIES = 50;
 
 	/** The names of the properties for which an alias stands. */
 	private final Map<String, Set<String>> aliases = new ConcurrentHashMap<>();
@@ -82,29 +88,41 @@ final class JsonMerge extends ValueDeserializerModifier {
 
 	/**
 	 * Returns {@code stored} or {@code after} itself if the result has the same content.
+	 * @param rewrite reads JSON with the class, and writes it again
 	 * @throws IllegalArgumentException if unknown properties cannot be placed
 	 */
-	ByteString merge(ByteString stored, ByteString before, ByteString after) {
-		Object old = parse(stored);
-		Object next = parse(after);
-		Object merged = merge(old, parse(before), next);
-		if (merged.equals(next)) {
-			return after;
+	ByteString apply(ByteString stored, ByteString before, ByteString after, UnaryOperator<ByteString> rewrite) {
+		if (before.equals(after)) {
+			return stored;
 		}
-		return merged.equals(old) ? stored : ByteString.copyFrom(JsonMapper.shared().writeValueAsBytes(merged));
+		Object next = parse(after);
+		Object merged = merge(parse(stored), parse(before), next, (json) -> {
+			try {
+				return parse(rewrite.apply(write(json)));
+			}
+			catch (RuntimeException ex) {
+				// A constructor can reject a part of a value.
+				return null;
+			}
+		});
+		return merged.equals(next) ? after : write(merged);
 	}
 
-	private Object merge(@Nullable Object stored, @Nullable Object before, Object after) {
+	private Object merge(@Nullable Object stored, @Nullable Object before, Object after, Place place) {
 		if (stored == null || before == null || stored.equals(before)) {
 			return after;
 		}
+		// Only the text shows the order of a map.
+		if (before.equals(after) && before.toString().equals(after.toString())) {
+			return stored;
+		}
 		if (stored instanceof Map<?, ?> old && before instanceof Map<?, ?> known && after instanceof Map<?, ?> next) {
-			return hasSameType(known, next) ? mergeObjects(old, known, next) : after;
+			return hasSameType(known, next) ? mergeObjects(old, known, next, place) : after;
 		}
 		if (stored instanceof List<?> old && before instanceof List<?> known && after instanceof List<?> next) {
-			return mergeLists(old, known, next);
+			return next.isEmpty() ? after : mergeLists(inKnownOrder(old, known, place), known, next, place);
 		}
-		return before.equals(after) ? stored : after;
+		return after;
 	}
 
 	private boolean hasSameType(Map<?, ?> before, Map<?, ?> after) {
@@ -117,135 +135,159 @@ final class JsonMerge extends ValueDeserializerModifier {
 		return !before.keySet().equals(after.keySet());
 	}
 
-	private Object mergeObjects(Map<?, ?> stored, Map<?, ?> before, Map<?, ?> after) {
+	private Object mergeObjects(Map<?, ?> stored, Map<?, ?> before, Map<?, ?> after, Place place) {
+		Map<Object, Object> knownNames = knownNames(stored, before, place);
+		Map<Object, Object> storedNames = new HashMap<>();
+		knownNames.forEach((storedName, name) -> storedNames.put(name, storedName));
 		Map<Object, Object> merged = new LinkedHashMap<>();
-		after.forEach((name, value) -> merged.put(name, merge(stored.get(name), before.get(name), value)));
+		after.forEach((name, value) -> {
+			Object storedName = storedNames.getOrDefault(name, name);
+			Object old = stored.get(storedName);
+			boolean replaced = id(old) != null && !Objects.equals(id(before.get(name)), id(value));
+			merged.put(this.aliases.containsKey(storedName) ? name : storedName,
+					replaced ? value : merge(old, before.get(name), value, place.property(stored, storedName, name)));
+		});
 		stored.forEach((name, value) -> {
-			if (isUnknown(name, before)) {
+			if (!knownNames.containsKey(name)) {
 				merged.putIfAbsent(name, value);
 			}
 		});
 		return merged;
 	}
 
-	private boolean isUnknown(Object name, Map<?, ?> known) {
-		return !known.containsKey(name)
-				&& this.aliases.getOrDefault(name, Set.of()).stream().noneMatch(known::containsKey);
+	/**
+	 * Maps the stored names that the class knows to the names that it writes. They differ
+	 * for an alias, and for the key of a map that has another spelling.
+	 */
+	private Map<Object, Object> knownNames(Map<?, ?> stored, Map<?, ?> before, Place place) {
+		boolean otherKeys = !stored.keySet().containsAll(before.keySet())
+				&& !before.keySet().containsAll(stored.keySet()) && Map.of().equals(place.read(Map.of()));
+		Map<Object, Object> names = new LinkedHashMap<>();
+		stored.forEach((name, value) -> {
+			Set<?> candidates = before.containsKey(name) ? Set.of(name) : otherKeys
+					? properties(place.read(Map.of(name, value))).keySet() : this.aliases.getOrDefault(name, Set.of());
+			candidates.stream().filter(before::containsKey).forEach((known) -> names.put(name, known));
+		});
+		return names;
 	}
 
-	private Object mergeLists(List<?> stored, List<?> before, List<?> after) {
-		int[] sources = sources(stored, before);
-		int[] origins = pair(before, after);
-		List<Object> merged = new ArrayList<>();
-		Set<Integer> removed = new HashSet<>(IntStream.range(0, before.size()).boxed().toList());
-		boolean added = false;
-		for (int index = 0; index < after.size(); index++) {
-			int origin = origins[index];
-			removed.remove(origin);
-			added |= origin < 0 && id(after.get(index)) == null;
-			merged.add((origin >= 0 && sources[origin] >= 0)
-					? merge(stored.get(sources[origin]), before.get(origin), after.get(index)) : after.get(index));
+	private Object mergeLists(List<?> stored, List<?> before, List<?> after, Place place) {
+		// An id that was never stored is only the default of a new property.
+		boolean hasIds = stored.stream().anyMatch((element) -> id(element) != null);
+		ListPairing pairing = new ListPairing(before, after, (element) -> hasIds ? id(element) : null);
+		IntPredicate hasUnknown = (index) -> hasUnknown(stored.get(index), before.get(index), place.element());
+		if (pairing.editedOrReplaced().anyMatch(hasUnknown)) {
+			throw refusal("whether the update changes or replaces that element. Remove and add in separate updates");
 		}
-		for (int index = 0; index < before.size(); index++) {
-			Object known = before.get(index);
-			boolean lost = (sources[index] < 0) ? known instanceof Map
-					: added && removed.contains(index) && hasUnknown(stored.get(sources[index]), known);
-			if (lost) {
-				throw new IllegalArgumentException("An element of a list has stored properties that its class does "
-						+ "not know, and it is unclear whether the update changes or replaces that element. Give the "
-						+ "elements a property 'id', remove and add in separate updates, or drop the properties "
-						+ "with put");
+		for (List<Integer> equal : indexes(before).boxed().collect(Collectors.groupingBy(before::get)).values()) {
+			if (equal.stream().map(pairing::isKept).distinct().count() > 1
+					&& equal.stream().map(stored::get).distinct().count() > 1
+					&& equal.stream().anyMatch(hasUnknown::test)) {
+				throw refusal("which of several equal elements the update removes. Remove all of them");
 			}
 		}
-		return merged;
-	}
-
-	private boolean hasUnknown(@Nullable Object stored, Object known) {
-		if (stored instanceof Map<?, ?> old && known instanceof Map<?, ?> properties) {
-			return old.keySet()
-				.stream()
-				.anyMatch((name) -> properties.containsKey(name) ? hasUnknown(old.get(name), properties.get(name))
-						: isUnknown(name, properties));
-		}
-		return stored instanceof List<?> old && known instanceof List<?> elements
-				&& IntStream.range(0, Math.min(old.size(), elements.size()))
-					.anyMatch((index) -> hasUnknown(old.get(index), elements.get(index)));
-	}
-
-	/** Returns where each element was stored. A set may have changed their order. */
-	private static int[] sources(List<?> stored, List<?> before) {
-		Set<Object> names = new HashSet<>();
-		before.forEach((element) -> names.addAll(properties(element).keySet()));
-		List<Object> known = new ArrayList<>();
-		for (Object element : stored) {
-			Map<Object, Object> kept = new HashMap<>(properties(element));
-			kept.keySet().retainAll(names);
-			known.add((element instanceof Map) ? kept : element);
-		}
-		return pair(known, before);
+		return indexes(after).mapToObj((index) -> {
+			int origin = pairing.origin(index);
+			return (origin < 0) ? after.get(index)
+					: merge(stored.get(origin), before.get(origin), after.get(index), place.element());
+		}).toList();
 	}
 
 	/**
-	 * Returns the index in the first list for each element of the second, or -1. The
-	 * strongest evidence counts first: equal content, the id, all texts, the position.
+	 * Returns the stored form of each element that the class has read. A set or a
+	 * constructor can change the order, and a time can have another spelling, so neither
+	 * the position nor the text identifies an element. The class therefore reads each
+	 * element alone, unless all of them are obviously in place.
 	 */
-	private static int[] pair(List<?> first, List<?> second) {
-		int[] origins = new int[second.size()];
-		Arrays.fill(origins, -1);
-		boolean[] taken = new boolean[first.size()];
-		List<Function<Object, @Nullable Object>> identities = List.of((element) -> element, JsonMerge::id,
-				(element) -> (id(element) == null && !texts(element).isEmpty()) ? texts(element) : null);
-		for (Function<Object, @Nullable Object> identity : identities) {
-			for (int index = 0; first.size() == second.size() && index < origins.length; index++) {
-				Object key = identity.apply(second.get(index));
-				if (origins[index] < 0 && !taken[index] && key != null
-						&& key.equals(identity.apply(first.get(index)))) {
-					origins[index] = index;
-					taken[index] = true;
-				}
-			}
-			Map<@Nullable Object, List<Integer>> candidates = new HashMap<>();
-			for (int index = first.size() - 1; index >= 0; index--) {
-				Object key = taken[index] ? null : identity.apply(first.get(index));
-				if (key != null) {
-					candidates.computeIfAbsent(key, (absent) -> new ArrayList<>()).add(index);
-				}
-			}
-			for (int index = 0; index < origins.length; index++) {
-				List<Integer> same = (origins[index] < 0) ? candidates.get(identity.apply(second.get(index))) : null;
-				if (same != null && !same.isEmpty()) {
-					origins[index] = same.remove(same.size() - 1);
-					taken[origins[index]] = true;
-				}
+	private List<?> inKnownOrder(List<?> stored, List<?> before, Place place) {
+		if (includes(stored, before)) {
+			return stored;
+		}
+		Set<?> unchanged = new HashSet<>(before);
+		List<Object> known = new ArrayList<>();
+		for (Object element : stored) {
+			Object read = unchanged.contains(element) ? null : place.element().read(element);
+			known.add((read != null) ? read : element);
+		}
+		ListPairing pairing = new ListPairing(known, before, JsonMerge::id);
+		List<Object> ordered = indexes(before)
+			.<Object>mapToObj(
+					(index) -> (pairing.origin(index) < 0) ? before.get(index) : stored.get(pairing.origin(index)))
+			.toList();
+		Set<Object> unplaced = new HashSet<>(stored);
+		ordered.forEach(unplaced::remove);
+		for (Object element : unplaced) {
+			if (!before.isEmpty() && before.stream().allMatch((other) -> hasUnknown(element, other, place.element()))) {
+				throw refusal("which element the class has made of it. Keep all stored elements when you read them");
 			}
 		}
-		for (int index = 0; first.size() == second.size() && index < origins.length; index++) {
-			if (origins[index] < 0 && !taken[index] && resembles(first.get(index), second.get(index))) {
-				origins[index] = index;
-			}
+		return ordered;
+	}
+
+	/** Whether stored JSON only differs from the known by additional properties. */
+	private static boolean includes(@Nullable Object stored, Object known) {
+		if (stored instanceof Map<?, ?> old && known instanceof Map<?, ?> object) {
+			return object.entrySet().stream().allMatch((entry) -> includes(old.get(entry.getKey()), entry.getValue()));
 		}
-		return origins;
+		if (stored instanceof List<?> old && known instanceof List<?> list) {
+			return old.size() == list.size() && indexes(list).allMatch((at) -> includes(old.get(at), list.get(at)));
+		}
+		return known.equals(stored);
 	}
 
-	private static boolean resembles(Object one, Object other) {
-		Set<?> texts = texts(one).entrySet();
-		return (id(one) == null || id(other) == null)
-				&& (texts.isEmpty() || !Collections.disjoint(texts, texts(other).entrySet()));
+	/** An empty property does not count, since a class can know it and leave it out. */
+	private boolean hasUnknown(Object stored, @Nullable Object known, Place place) {
+		if (stored instanceof Map<?, ?> old && known instanceof Map<?, ?> object) {
+			Map<Object, Object> names = knownNames(old, object, place);
+			return old.entrySet().stream().anyMatch((entry) -> {
+				Object name = names.get(entry.getKey());
+				return (name != null)
+						? hasUnknown(entry.getValue(), object.get(name), place.property(old, entry.getKey(), name))
+						: !NULL.equals(entry.getValue()) && !ObjectUtils.isEmpty(entry.getValue());
+			});
+		}
+		if (stored instanceof List<?> old && known instanceof List<?> list) {
+			List<?> ordered = inKnownOrder(old, list, place);
+			return indexes(list).anyMatch((index) -> hasUnknown(ordered.get(index), list.get(index), place.element()));
+		}
+		return false;
 	}
 
-	private static @Nullable Object id(Object element) {
+	private static IllegalArgumentException refusal(String doubtAndRemedy) {
+		return new IllegalArgumentException(
+				"An element of a list has stored properties that its class does not know, " + "and it is unclear "
+						+ doubtAndRemedy + ", store an 'id' in each element, or drop the properties " + "with put");
+	}
+
+	private static IntStream indexes(List<?> list) {
+		return IntStream.range(0, list.size());
+	}
+
+	private static @Nullable Object id(@Nullable Object element) {
 		Object id = properties(element).get("id");
 		return NULL.equals(id) ? null : id;
 	}
 
-	private static Map<Object, Object> texts(Object element) {
-		Map<Object, Object> texts = new HashMap<>(properties(element));
-		texts.values().removeIf((value) -> !(value instanceof String));
-		return texts;
+	private static Map<?, ?> properties(@Nullable Object element) {
+		return (element instanceof Map<?, ?> map) ? map : Map.of();
 	}
 
-	private static Map<?, ?> properties(Object element) {
-		return (element instanceof Map<?, ?> map) ? map : Map.of();
+	/** Returns a copy in which long lists and maps are cut short. */
+	private static Object outline(Object json) {
+		if (json instanceof Map<?, ?> object) {
+			Map<Object, Object> copy = new LinkedHashMap<>();
+			object.entrySet()
+				.stream()
+				.limit(MAX_OUTLINE_ENTRIES)
+				.forEach((entry) -> copy.put(entry.getKey(), outline(entry.getValue())));
+			return copy;
+		}
+		return (json instanceof List<?> list)
+				? list.stream().limit(MAX_OUTLINE_ENTRIES).map(JsonMerge::outline).toList() : json;
+	}
+
+	private static ByteString write(Object json) {
+		return ByteString.copyFrom(JsonMapper.shared().writeValueAsBytes(json));
 	}
 
 	private static Object parse(ByteString json) {
@@ -273,6 +315,29 @@ final class JsonMerge extends ValueDeserializerModifier {
 			return list;
 		}
 		return parser.hasToken(JsonToken.VALUE_STRING) ? parser.getString() : new RawValue(parser.getString());
+	}
+
+	/** A place in the stored value, such as that of the elements of one list. */
+	private interface Place {
+
+		/**
+		 * Returns what the class writes after it has read some JSON at this place, or
+		 * {@code null} if it rejects that JSON.
+		 */
+		@Nullable Object read(Object json);
+
+		default Place element() {
+			return (json) -> (read(List.of(json)) instanceof List<?> list && list.size() == 1) ? list.getFirst() : null;
+		}
+
+		default Place property(Map<?, ?> owner, Object storedName, Object knownName) {
+			return (json) -> {
+				Map<Object, Object> object = new LinkedHashMap<>(properties(outline(owner)));
+				object.put(storedName, json);
+				return properties(read(object)).get(knownName);
+			};
+		}
+
 	}
 
 }

@@ -1,13 +1,10 @@
 package dev.kvserver.spring.boot.internal.codec;
 
 import java.io.Writer;
-import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.time.temporal.Temporal;
 import java.util.ArrayList;
-import java.util.Date;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,19 +14,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
-import com.fasterxml.jackson.annotation.JsonFilter;
-import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonRawValue;
 import com.fasterxml.jackson.annotation.JsonValue;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.SerializationContext;
-import tools.jackson.databind.ValueSerializer;
-import tools.jackson.databind.annotation.JsonDeserialize;
-import tools.jackson.databind.annotation.JsonSerialize;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedMember;
@@ -38,7 +29,6 @@ import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.introspect.NopAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.ser.bean.BeanSerializerBase;
-import tools.jackson.databind.ser.jackson.JsonValueSerializer;
 
 import org.springframework.util.ReflectionUtils;
 
@@ -47,10 +37,6 @@ import org.springframework.util.ReflectionUtils;
  * include hidden fields, and properties that are only written or only read. Thread-safe.
  */
 final class StoredFields {
-
-	/** With these annotations, some values of a class can be lost and others kept. */
-	private static final List<Class<? extends Annotation>> CONVERTING = List.of(JsonSerialize.class, JsonRawValue.class,
-			JsonFilter.class);
 
 	private final JsonMapper mapper;
 
@@ -104,44 +90,24 @@ final class StoredFields {
 					: ReflectionUtils.findField(type, property.getInternalName());
 			Method getter = property.hasGetter() ? property.getGetter().getAnnotated() : null;
 			if (field != null && isState(field) && members.stream().noneMatch(StoredFields::selectsProperties)) {
-				fields.add(new StoredField(field, (getter != null && getter.trySetAccessible()) ? getter : null,
-						members.stream().noneMatch(StoredFields::converts), formatter(field, members)));
+				fields.add(new StoredField(field, (getter != null && getter.trySetAccessible()) ? getter : null));
 			}
 		}
 		Set<String> names = new HashSet<>();
 		ReflectionUtils.doWithFields(type, (field) -> {
 			if (!names.add(field.getName())) {
-				fields.add(new StoredField(field, null, false, null));
+				fields.add(new StoredField(field, null));
 			}
 			else if (field.isAnnotationPresent(JsonValue.class) || field.isAnnotationPresent(JsonAnyGetter.class)) {
 				// Jackson does not count these as properties.
 				fields.removeIf((known) -> known.field().equals(field));
-				fields.add(new StoredField(field, null, true, null));
+				fields.add(new StoredField(field, null));
 			}
 		}, StoredFields::isState);
 		try (JsonGenerator generator = this.mapper.createGenerator(Writer.nullWriter())) {
 			SerializationContext context = (SerializationContext) generator.objectWriteContext();
-			ValueSerializer<?> writer = context.findValueSerializer(type);
-			boolean byProperties = writer instanceof BeanSerializerBase;
-			return new Layout(List.copyOf(fields), byProperties,
-					(byProperties || (writer instanceof JsonValueSerializer && fields.size() == 1))
-							&& !converts(context.introspectClassAnnotations(this.mapper.constructType(type))));
+			return new Layout(List.copyOf(fields), context.findValueSerializer(type) instanceof BeanSerializerBase);
 		}
-	}
-
-	private @Nullable JsonMapper formatter(Field field, List<AnnotatedMember> members) {
-		List<JsonFormat> formats = members.stream()
-			.map((member) -> member.getAnnotation(JsonFormat.class))
-			.distinct()
-			.toList();
-		boolean time = Temporal.class.isAssignableFrom(field.getType()) || field.getType() == Date.class;
-		if (!time || formats.size() != 1 || formats.get(0) == null
-				|| members.stream().anyMatch(StoredFields::convertsWithoutFormat)) {
-			return null;
-		}
-		return this.mapper.rebuild()
-			.withConfigOverride(field.getType(), (type) -> type.setFormat(JsonFormat.Value.from(formats.get(0))))
-			.build();
 	}
 
 	private static boolean isState(Field field) {
@@ -155,38 +121,17 @@ final class StoredFields {
 		return (ignored != null && ignored.value().length > 0) || member.hasAnnotation(JsonIncludeProperties.class);
 	}
 
-	private static boolean converts(Annotated annotated) {
-		JsonFormat format = annotated.getAnnotation(JsonFormat.class);
-		return (format != null && (!format.pattern().isEmpty() || format.shape() != JsonFormat.Shape.STRING))
-				|| convertsWithoutFormat(annotated);
-	}
-
-	private static boolean convertsWithoutFormat(Annotated annotated) {
-		JsonProperty property = annotated.getAnnotation(JsonProperty.class);
-		JsonDeserialize reader = annotated.getAnnotation(JsonDeserialize.class);
-		return (property != null && property.access() != JsonProperty.Access.AUTO)
-				|| (reader != null && reader.builder() == Void.class)
-				|| CONVERTING.stream().anyMatch(annotated::hasAnnotation);
-	}
-
 	/**
 	 * How a class is stored.
 	 *
 	 * @param byProperties whether Jackson writes it without a custom serializer
-	 * @param plain whether no custom code or format converts it as a whole
 	 */
-	record Layout(List<StoredField> fields, boolean byProperties, boolean plain) {
+	record Layout(List<StoredField> fields, boolean byProperties) {
 
 	}
 
-	/**
-	 * A field that is stored.
-	 *
-	 * @param plain whether no annotation converts its value
-	 * @param formatter writes and reads its value alone, if it is a time that only
-	 * {@link JsonFormat} converts
-	 */
-	record StoredField(Field field, @Nullable Method getter, boolean plain, @Nullable JsonMapper formatter) {
+	/** A field that is stored. */
+	record StoredField(Field field, @Nullable Method getter) {
 
 		@Nullable Object of(Object owner) {
 			return ReflectionUtils.getField(this.field, owner);

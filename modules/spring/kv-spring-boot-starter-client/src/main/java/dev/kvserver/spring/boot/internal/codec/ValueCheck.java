@@ -54,9 +54,9 @@ final class ValueCheck {
 
 	private final List<String> unchecked;
 
-	ValueCheck(JsonMapper mapper, StoredFields fields, List<String> unchecked) {
+	ValueCheck(JsonMapper mapper, List<String> unchecked) {
 		this.mapper = mapper;
-		this.fields = fields;
+		this.fields = new StoredFields(mapper);
 		this.unchecked = unchecked;
 	}
 
@@ -92,7 +92,7 @@ final class ValueCheck {
 		return elements;
 	}
 
-	static @Nullable Comparator<?> comparatorOf(Object container) {
+	private static @Nullable Comparator<?> comparatorOf(Object container) {
 		Comparator<?> comparator = null;
 		if (container instanceof SortedMap<?, ?> map) {
 			comparator = map.comparator();

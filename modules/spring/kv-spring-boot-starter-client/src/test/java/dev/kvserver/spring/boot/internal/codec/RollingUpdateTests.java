@@ -1,5 +1,7 @@
 package dev.kvserver.spring.boot.internal.codec;
 
+import java.time.Instant;
+import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.TestInstance;
 
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.util.Assert;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -80,23 +83,94 @@ class RollingUpdateTests {
 
 	@Test
 	void elementsKeepTheirOwnProperties() {
-		assertThat(updateLines(LINES, new Line("b", 1), new Line("a", 2)))
-			.isEqualTo("{'lines':[{'sku':'b','count':1,'x':2},{'sku':'a','count':2,'x':1}]}");
-		assertThat(updateLines(LINES, new Line("b", 5))).isEqualTo("{'lines':[{'sku':'b','count':5,'x':2}]}");
-		assertThat(updateLines(LINES, new Line("c", 1), new Line("a", 3), new Line("b", 1)))
-			.isEqualTo("{'lines':[{'sku':'c','count':1},{'sku':'a','count':3,'x':1},{'sku':'b','count':1,'x':2}]}");
+		assertThat(updateLines(LINES, new Line("b", 1), new Line("a", 1)))
+			.isEqualTo("{'lines':[{'sku':'b','count':1,'x':2},{'sku':'a','count':1,'x':1}]}");
+		assertThat(updateLines(LINES, new Line("b", 1), new Line("c", 1)))
+			.isEqualTo("{'lines':[{'sku':'b','count':1,'x':2},{'sku':'c','count':1}]}");
+		assertThat(updateLines(LINES, new Line("b", 1), new Line("a", 1), new Line("b", 1)))
+			.isEqualTo("{'lines':[{'sku':'b','count':1},{'sku':'a','count':1,'x':1},{'sku':'b','count':1,'x':2}]}");
 	}
 
 	@Test
-	void elementThatMayHaveBeenReplacedFailsTheUpdate() {
-		assertThatIllegalArgumentException().isThrownBy(() -> updateLines(LINES, new Line("c", 1), new Line("b", 1)))
-			.withMessageContaining("'id'");
-		assertThat(this.texts.get("a")).isEqualTo(quoted(LINES));
-		assertThat(updateLines("{'lines':[{'sku':'a','count':1}],'x':1}", new Line("c", 1)))
-			.isEqualTo("{'lines':[{'sku':'c','count':1}],'x':1}");
+	void newCardNeverGetsTheTokenOfASimilarOne() {
+		String stored = "{'cards':[{'brand':'visa','number':'1111','token':'t'}]}";
+		Wallet replaced = new Wallet(List.of(new Card("visa", "2222")));
+		assertThatIllegalArgumentException().isThrownBy(() -> update(stored, Wallet.class, (_) -> replaced))
+			.withMessageContainingAll("separate updates", "'id'", "put");
+		assertThat(this.texts.get("a")).isEqualTo(quoted(stored));
+		String removed = update(stored, Wallet.class, (_) -> new Wallet(List.of()));
+		assertThat(update(removed, Wallet.class, (_) -> replaced))
+			.isEqualTo("{'cards':[{'brand':'visa','number':'2222'}]}");
+	}
+
+	@Test
+	void elementWithoutUnknownPropertiesCanBeReplaced() {
+		assertThat(updateLines("{'lines':[{'sku':'a','count':1,'none':null},{'sku':'b','count':1,'x':2}],'x':1}",
+				new Line("c", 1), new Line("b", 1)))
+			.isEqualTo("{'lines':[{'sku':'c','count':1},{'sku':'b','count':1,'x':2}],'x':1}");
+	}
+
+	@Test
+	void idTellsAChangeFromAReplacement() {
 		assertThat(update("{'all':[{'id':1,'name':'a','x':1},{'id':2,'name':'b','x':2}]}", People.class,
-				(people) -> new People(List.of(new Person(3, "b"), new Person(1, "c")))))
-			.isEqualTo("{'all':[{'id':3,'name':'b'},{'id':1,'name':'c','x':1}]}");
+				(_) -> new People(List.of(new Person(1, "c"), new Person(3, "b")))))
+			.isEqualTo("{'all':[{'id':1,'name':'c','x':1},{'id':3,'name':'b'}]}");
+		String team = "{'lead':{'id':1,'name':'a','x':1}}";
+		assertThat(update(team, Team.class, (_) -> new Team(new Person(1, "b"))))
+			.isEqualTo("{'lead':{'id':1,'name':'b','x':1}}");
+		assertThat(update(team, Team.class, (_) -> new Team(new Person(2, "a"))))
+			.isEqualTo("{'lead':{'id':2,'name':'a'}}");
+	}
+
+	@Test
+	void idThatIsRepeatedOrWasNeverStoredIdentifiesNothing() {
+		for (String stored : List.of("{'all':[{'name':'a','x':1}]}",
+				"{'all':[{'id':0,'name':'a','x':1},{'id':0,'name':'b','x':2}]}")) {
+			assertThatIllegalArgumentException()
+				.isThrownBy(() -> update(stored, People.class, (_) -> new People(List.of(new Person(0, "c")))));
+		}
+	}
+
+	@Test
+	void oneOfTwoEqualElementsIsOnlyRemovedIfItDoesNotMatterWhich() {
+		String stored = "{'lines':[{'sku':'a','count':1,'x':1},{'sku':'a','count':1,'x':2}]}";
+		assertThatIllegalArgumentException().isThrownBy(() -> updateLines(stored, new Line("a", 1)))
+			.withMessageContaining("equal elements");
+		assertThat(updateLines(stored)).isEqualTo("{'lines':[]}");
+		assertThat(updateLines(stored.replace("2", "1"), new Line("a", 1)))
+			.isEqualTo("{'lines':[{'sku':'a','count':1,'x':1}]}");
+	}
+
+	@Test
+	void listWithAnotherSpellingStaysAsItIsStored() {
+		String slots = "'slots':[{'at':'2030-01-01T09:00:00.000Z'},{'opens':'09:00'},{'size':'BIG'},{'size':'BIG'}]}";
+		assertThat(update("{'name':'a'," + slots, Plan.class, (plan) -> new Plan("b", plan.slots())))
+			.isEqualTo("{'name':'b'," + slots);
+	}
+
+	@Test
+	void keyWithAnotherSpellingIsNoUnknownProperty() {
+		String stored = "{'lines':{'BIG':{'sku':'a','count':1,'x':1}}}";
+		assertThat(update(stored, Sizes.class, (_) -> new Sizes(Map.of(Size.LARGE, new Line("a", 2)))))
+			.isEqualTo("{'lines':{'BIG':{'sku':'a','count':2,'x':1}}}");
+		assertThat(update(stored, Sizes.class, (_) -> new Sizes(Map.of()))).isEqualTo("{'lines':{}}");
+	}
+
+	@Test
+	void renamedListKeepsThePropertiesOfItsElements() {
+		assertThat(updateLines(LINES.replace("lines", "items"), new Line("b", 1)))
+			.isEqualTo("{'lines':[{'sku':'b','count':1,'x':2}]}");
+	}
+
+	@Test
+	void classThatRejectsASingleElementOnlyFailsIfPropertiesWouldBeLost() {
+		String stored = "{'ends':[{'opens':'09:00'},{'opens':'10:00'}]}";
+		UnaryOperator<Span> swap = (span) -> new Span(span.ends().reversed());
+		assertThat(update(stored, Span.class, swap)).isEqualTo("{'ends':[{'opens':'10:00:00'},{'opens':'09:00:00'}]}");
+		assertThatIllegalArgumentException()
+			.isThrownBy(() -> update(stored.replace("'}", "','x':1}"), Span.class, swap));
+		assertThat(update("{'ends':[{'size':'LARGE','x':1},{'x':2}]}", Span.class, swap))
+			.isEqualTo("{'ends':[{'x':2},{'size':'LARGE','x':1}]}");
 	}
 
 	@Test
@@ -106,7 +180,8 @@ class RollingUpdateTests {
 						Stock.class, (stock) -> new Stock(Map.of("b", new Line("b", 2)), null)))
 			.isEqualTo("{'lines':{'b':{'sku':'b','count':2,'x':2}},'x':3}");
 		assertThat(update("{'remark':'n','x':1}", Stock.class, (stock) -> new Stock(null, null))).isEqualTo("{'x':1}");
-		assertThat(update("{'remark':'n','x':1}", Stock.class, (stock) -> stock)).isEqualTo("{'note':'n','x':1}");
+		assertThat(update("{'remark':'n','x':1}", Stock.class, (_) -> new Stock(null, "m")))
+			.isEqualTo("{'note':'m','x':1}");
 		assertThat(update("{'@type':'Circle','radius':1,'x':1}", Shape.class, (circle) -> new Square(2)))
 			.isEqualTo("{'@type':'Square','side':2}");
 	}
@@ -137,7 +212,41 @@ class RollingUpdateTests {
 	record Line(String sku, int count) {
 	}
 
-	record Order(List<Line> lines) {
+	record Order(@JsonAlias("items") List<Line> lines) {
+	}
+
+	record Card(String brand, String number) {
+	}
+
+	record Wallet(List<Card> cards) {
+	}
+
+	enum Size {
+
+		@JsonAlias("BIG")
+		LARGE
+
+	}
+
+	record Sizes(Map<Size, Line> lines) {
+	}
+
+	@JsonInclude(JsonInclude.Include.NON_NULL)
+	record Slot(@Nullable Instant at, @Nullable LocalTime opens, @Nullable Size size) {
+	}
+
+	record Plan(String name, List<Slot> slots) {
+	}
+
+	record Span(List<Slot> ends) {
+
+		Span {
+			Assert.isTrue(ends.size() == 2, "A span has two ends");
+		}
+
+	}
+
+	record Team(Person lead) {
 	}
 
 	record Person(long id, String name) {

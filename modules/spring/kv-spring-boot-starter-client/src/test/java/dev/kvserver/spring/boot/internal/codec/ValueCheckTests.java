@@ -10,6 +10,7 @@ import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Calendar;
 import java.util.Comparator;
 import java.util.Date;
@@ -22,7 +23,6 @@ import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
@@ -92,6 +92,7 @@ class ValueCheckTests {
 				arguments(new Blank(false, 0, List.of(0)), new Blank(false, 0, List.of(1)), "value.numbers[*]"),
 				arguments(Script.at(0), Script.at(1), "value.script"),
 				arguments(Script.at(0), Script.at(64), "value.script"),
+				arguments(new Cut("abc"), new Cut("abcd"), "value.text"),
 				arguments(new Masked(""), new Masked("4111"), "value.number"),
 				arguments(new Day(LocalDate.of(2030, 1, 1)), new Day(LocalDate.of(1930, 1, 1)), "@JsonFormat"),
 				arguments(new Event(NOON), new Event(NOON.withNano(1)), "Truncate it first"),
@@ -125,14 +126,11 @@ class ValueCheckTests {
 	}
 
 	@Test
-	void formattedTimeIsCheckedWithoutReadingTheWholeValue() {
+	void formattedTimeIsStoredIfItsPatternKeepsIt() {
 		KvCodec<Object> codec = codec(Meeting.class);
 		Meeting meeting = new Meeting();
-		codec.encode(meeting);
-		int created = Meeting.created.get();
 		meeting.start = NOON.plusHours(1);
 		assertThat(codec.encode(meeting).toStringUtf8()).contains("2030-01-01 13:00");
-		assertThat(Meeting.created).hasValue(created);
 		meeting.end = new Date(1);
 		assertThatIllegalArgumentException().isThrownBy(() -> codec.encode(meeting)).withMessageContaining("value.end");
 	}
@@ -184,6 +182,25 @@ class ValueCheckTests {
 			"{'big':1e-999999999}", "{'count':3000000000}", "{'count':3e9}", "{'count':'2.9'}" })
 	void numberThatDoesNotFitIsNotRead(String json) {
 		assertThatExceptionOfType(JacksonException.class).isThrownBy(() -> codec(Numbers.class).decode(json(json)));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "{'tiny':200}", "{'tiny':128.0}", "{'tiny':'200'}", "{'tiny':-129}", "{'bytes':[1,200]}",
+			"{'single':1e40}", "{'single':-1e40}", "{'single':'1e40'}", "{'singles':[1e40]}", "{'wide':1e400}",
+			"{'keys':{'200':1}}", "{'keys':{'1':1e40}}" })
+	void numberBeyondItsRangeIsNotRead(String json) {
+		assertThatExceptionOfType(JacksonException.class).isThrownBy(() -> codec(Ranges.class).decode(json(json)));
+	}
+
+	@Test
+	void numbersAtTheEndsOfTheirRangesAreRead() {
+		KvCodec<Object> codec = codec(Ranges.class);
+		Ranges ends = new Ranges(Byte.MAX_VALUE, Base64.getDecoder().decode("1234"), Float.MAX_VALUE,
+				new float[] { Float.NEGATIVE_INFINITY, Float.MIN_VALUE }, -Double.MAX_VALUE,
+				Map.of(Byte.MIN_VALUE, Float.POSITIVE_INFINITY));
+		assertThat(codec.decode(codec.encode(ends))).usingRecursiveComparison().isEqualTo(ends);
+		assertThat(((Ranges) codec.decode(json("{'bytes':[-128,127],'wide':1e40}"))).bytes()).containsExactly(-128,
+				127);
 	}
 
 	@Test
@@ -324,6 +341,15 @@ class ValueCheckTests {
 
 	}
 
+	record Cut(String text) {
+
+		@Override
+		public String text() {
+			return this.text.substring(0, 3);
+		}
+
+	}
+
 	record Day(@JsonFormat(pattern = "yy-MM-dd") LocalDate date) {
 	}
 
@@ -332,17 +358,11 @@ class ValueCheckTests {
 
 	static class Meeting {
 
-		static final AtomicInteger created = new AtomicInteger();
-
 		@JsonFormat(pattern = "yyyy-MM-dd HH:mm")
 		private LocalDateTime start = NOON;
 
 		@JsonFormat(pattern = "yyyy-MM-dd HH:mm", timezone = "GMT+8")
 		public Date end = new Date(60_000);
-
-		Meeting() {
-			created.incrementAndGet();
-		}
 
 		public LocalDateTime getStart() {
 			return this.start;
@@ -371,6 +391,9 @@ class ValueCheckTests {
 	}
 
 	record Located(Path path) {
+	}
+
+	record Ranges(byte tiny, byte[] bytes, float single, float[] singles, double wide, Map<Byte, Float> keys) {
 	}
 
 	record Numbers(int count, Long total, int[] counts, List<@Nullable Integer> boxed, @Nullable BigInteger big) {
