@@ -437,7 +437,8 @@ public final class KvValues<T> {
 
 	/**
 	 * Delivers each change that is made after this method has returned. If the server
-	 * compacts changes while the watch is disconnected, the client logs a warning.
+	 * compacts changes while the watch is disconnected, the listener receives all
+	 * existing values, but not the deletions that it has missed.
 	 * @param listener receives one change at a time, in order, and may block. If the
 	 * listener throws an exception, for example from {@link KvTypedEntry#value()}, the
 	 * exception is logged with the key and the revision, and the watch continues

@@ -40,14 +40,14 @@ public interface KvWatchListener {
 	 * the server has compacted the changes before they were delivered. Or the server has
 	 * lost its data or was restored, and now has fewer revisions than before.
 	 * <p>
-	 * The watch continues when this method returns. It first delivers a put for each key
-	 * whose current value it has missed, without the previous value. These puts come in
-	 * parts of several megabytes, each in revision order. Missed deletions are not
-	 * delivered, unless the watch includes initial values. Such a watch delivers a
-	 * deletion for each key that is gone, and a put for each existing key.
+	 * The watch continues when this method returns. It first delivers a put for each
+	 * existing key, without the previous value, so the listener receives some values
+	 * twice. These puts come in the order of the keys, in parts of several megabytes.
+	 * Missed deletions are not delivered, unless the watch includes initial values. Such
+	 * a watch also delivers a deletion for each key that is gone.
 	 * @param compactRevision the first revision that can still be watched
 	 * @return the first revision to deliver: the compact revision, or a later revision if
-	 * the listener has read the current values itself, and needs no missed puts
+	 * the listener has read the current values itself, and needs no puts for them
 	 */
 	default long onCompacted(long compactRevision) {
 		return compactRevision;

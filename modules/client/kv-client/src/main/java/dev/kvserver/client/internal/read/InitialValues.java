@@ -84,6 +84,18 @@ final class InitialValues {
 		this.read = this.values;
 	}
 
+	/**
+	 * Begins with the state of an old revision, so that the watch can deliver the history
+	 * after it. If that revision is compacted meanwhile, the result is a newer state.
+	 */
+	InitialValues at(long oldRevision) {
+		this.values = new PagedRead(this.reader, this.range.toBuilder().setRevision(oldRevision).build());
+		this.read = this.values;
+		// The next compaction removes it, so even a small result needs the check.
+		this.delayed = true;
+		return this;
+	}
+
 	/** Reads one page, for {@link #take}. */
 	CompletableFuture<List<KvEntry>> nextPage() {
 		return this.read.next(Long.MAX_VALUE, 1);

@@ -124,7 +124,8 @@ public final class PagedRead {
 
 	/** Prepares another read of the same range, for the keys that have changed. */
 	PagedRead changedAfter(long since) {
-		PagedRead changes = new PagedRead(this.reader, this.range.toBuilder().setMinModRevision(since + 1).build());
+		PagedRead changes = new PagedRead(this.reader,
+				this.range.toBuilder().clearRevision().setMinModRevision(since + 1).build());
 		changes.pageKeys = this.pageKeys;
 		return changes;
 	}

@@ -1,10 +1,12 @@
 package dev.kvserver.client.internal.read;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -23,7 +25,6 @@ import dev.kvserver.client.internal.runtime.Recoverable.Progress;
 import dev.kvserver.client.internal.runtime.RevisionPartListener;
 import dev.kvserver.client.internal.runtime.SystemTimer;
 import dev.kvserver.client.watch.KvEvent;
-import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -43,7 +44,7 @@ import static java.util.Objects.requireNonNull;
  * runs on a serial executor, as does the listener. While the listener is busy, a limited
  * number of responses are buffered here, and the rest wait on the server.
  */
-final class ResumingWatch implements KvWatch, Recoverable {
+final class ResumingWatch implements StoreWatch, Recoverable {
 
 	private static final Logger logger = LoggerFactory.getLogger(ResumingWatch.class);
 
@@ -72,6 +73,9 @@ final class ResumingWatch implements KvWatch, Recoverable {
 
 	private final CompletableFuture<Long> started = new CompletableFuture<>();
 
+	/** Completes with {@code false} if {@link #awaitBegin} has waited in vain. */
+	private final CompletableFuture<Boolean> begun = new CompletableFuture<>();
+
 	private volatile boolean running = true;
 
 	private volatile @Nullable WatchStream stream;
@@ -88,14 +92,14 @@ final class ResumingWatch implements KvWatch, Recoverable {
 	 */
 	private boolean revisionKnown;
 
-	/** Whether the current values are delivered after a compaction. */
+	/** Whether the listener has all values, and so needs no history after a gap. */
 	private final boolean followsValues;
 
 	/** The current values that must be delivered first, if any. */
 	private @Nullable InitialValues initial;
 
-	/** The puts of compacted revisions that must be delivered first, if any. */
-	private @Nullable MissedPuts missed;
+	/** The revision whose puts were delivered as values after a gap; 0 if none. */
+	private long reloaded;
 
 	/**
 	 * Used to find missed deletions; {@code null} if they are not needed.
@@ -149,6 +153,18 @@ final class ResumingWatch implements KvWatch, Recoverable {
 	}
 
 	@Override
+	public void awaitBegin(Duration timeout) {
+		if (this.request.startRevision() == 0) {
+			long nanos = TimeUnit.NANOSECONDS.convert(timeout);
+			Futures.await(this.begun.completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS).copy());
+		}
+	}
+
+	private boolean isLate() {
+		return !this.begun.getNow(true);
+	}
+
+	@Override
 	public boolean isRunning() {
 		return this.running;
 	}
@@ -176,6 +192,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		if (open != null) {
 			open.close();
 		}
+		this.begun.complete(true);
 		this.started.completeExceptionally(cause);
 		this.onEnd.accept(this);
 	}
@@ -186,9 +203,6 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		}
 		if (this.initial != null) {
 			load(this.initial);
-		}
-		else if (this.missed != null) {
-			load(this.missed);
 		}
 		else {
 			subscribe();
@@ -230,26 +244,20 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		}));
 	}
 
-	private void load(MissedPuts puts) {
-		Futures.onDone(puts.nextPart(), (events, failure) -> this.serial.execute(() -> {
-			if (failure != null && !PagedRead.isRevisionLost(failure)) {
-				interrupted(Futures.unwrap(failure));
-				return;
-			}
-			if (events != null) {
-				deliver(events, false);
-				this.missed = puts.hasMore() ? puts : null;
-			}
-			begin();
-		}));
-	}
-
 	private void loaded(InitialValues values, List<KvEntry> page) {
+		this.begun.complete(true);
 		deliver(values.take(page), false);
 		if (values.isDone()) {
 			this.initial = null;
 			this.revisionKnown = true;
-			this.next = values.revision() + 1;
+			if (this.followsValues) {
+				this.next = values.revision() + 1;
+			}
+			else if (values.revision() != this.reloaded) {
+				// More history was lost during the read, and with it more deletions.
+				this.reloaded = 0;
+				reportGap(values.revision() + 1);
+			}
 		}
 		begin();
 	}
@@ -269,7 +277,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 			created(revision);
 		}
 		else if (response.getCanceled()) {
-			if (this.next == 0 && revision > 0) {
+			if (this.next == 0 && revision > 0 && !isLate()) {
 				// Resume here, or writes made before the retry would be missed.
 				this.next = revision + 1;
 				this.revisionKnown = true;
@@ -328,6 +336,10 @@ final class ResumingWatch implements KvWatch, Recoverable {
 
 	private void created(long revision) {
 		this.backoff.reset();
+		if (this.next == 0 && isLate()) {
+			compacted(revision, revision + 1);
+			return;
+		}
 		if (this.next == 0) {
 			this.next = revision + 1;
 		}
@@ -367,7 +379,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 			else if (response != null && !check.matches(response)) {
 				logger.warn("The server does not have the keys that a watch received up to revision {}: "
 						+ "it has lost its data or was restored", revision);
-				compacted(1, response.getHeader().getRevision() + 1);
+				compacted(response.getHeader().getRevision(), response.getHeader().getRevision() + 1);
 			}
 			else {
 				checked.compared();
@@ -397,7 +409,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 				long revision = response.getHeader().getRevision();
 				logger.warn("A watch has received revision {}, but the server is at {}: it has lost its data, "
 						+ "or is a different server", lastSeen(), revision);
-				compacted(1, revision + 1);
+				compacted(revision, revision + 1);
 			}
 		}));
 	}
@@ -415,7 +427,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		if (this.partial != null && event.revision() == this.next && from.repeated > 0) {
 			from.repeated--;
 		}
-		else if (event.revision() >= this.next) {
+		else if (event.revision() >= this.next && (event.revision() != this.reloaded || event.isDelete())) {
 			from.repeated = 0;
 			from.add((this.keys != null) ? this.keys.withSharedKey(event) : event);
 		}
@@ -474,7 +486,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 
 	private void cancelled(WatchResponse response) {
 		if (response.getCompactRevision() > 0) {
-			compacted(this.next, response.getCompactRevision());
+			compacted(response.getCompactRevision(), response.getCompactRevision());
 		}
 		else {
 			interrupted(CallFailures.ofCancelReason(response.getCancelReason()));
@@ -482,35 +494,43 @@ final class ResumingWatch implements KvWatch, Recoverable {
 	}
 
 	/**
-	 * Continues after revisions that the server does not have.
-	 * @param firstMissed the first of them; 1 if the server has another history
+	 * Continues after a gap. Any key may differ from what the listener has seen, since a
+	 * restore can set it back to an old revision.
+	 * @param readable the revision at which the keys are read
+	 * @param compactRevision the first revision that can be watched
 	 */
-	private void compacted(long firstMissed, long compactRevision) {
+	private void compacted(long readable, long compactRevision) {
 		closeStream();
 		if (!this.running) {
 			return;
 		}
-		this.next = compactRevision;
 		this.partial = null;
+		this.reloaded = 0;
+		reportGap(compactRevision);
+		if (this.followsValues) {
+			this.initial = currentValues();
+		}
+		else if (this.next == compactRevision) {
+			logger.warn("The watch of {} may have missed changes before revision {}. It gets all existing keys, "
+					+ "but no earlier deletions", Text.quote(this.request.key()), compactRevision);
+			if (this.request.types().contains(KvEvent.Type.PUT)) {
+				this.reloaded = readable;
+				this.initial = new InitialValues(this.reader, this.request, this.unused, null, true).at(readable);
+			}
+		}
+		begin();
+	}
+
+	private void reportGap(long compactRevision) {
+		this.next = compactRevision;
 		try {
-			this.next = Math.max(compactRevision, this.listener.onCompacted(compactRevision));
+			if (this.running) {
+				this.next = Math.max(compactRevision, this.listener.onCompacted(compactRevision));
+			}
 		}
 		catch (Throwable ex) {
 			logger.error("A watch listener has failed; the watch continues", ex);
 		}
-		if (this.followsValues) {
-			this.initial = currentValues();
-		}
-		else if (this.next == compactRevision && firstMissed < compactRevision) {
-			logger.warn(
-					"The watch of {} has missed revisions {} to {}, which the server no longer has. It gets the "
-							+ "keys that have changed, but no deletions",
-					Text.quote(this.request.key()), firstMissed, compactRevision - 1);
-			if (this.request.types().contains(KvEvent.Type.PUT)) {
-				this.missed = new MissedPuts(this.reader, this.request, this.unused, firstMissed, compactRevision - 1);
-			}
-		}
-		begin();
 	}
 
 	private void interrupted(RuntimeException cause) {
@@ -600,6 +620,9 @@ final class ResumingWatch implements KvWatch, Recoverable {
 			if (response.getCreated()) {
 				this.comparing = ResumingWatch.this.keys != null;
 				this.connected = !response.getCanceled();
+				if (this.connected) {
+					ResumingWatch.this.begun.complete(true);
+				}
 			}
 			int size = response.getSerializedSize();
 			this.waitingResponses.incrementAndGet();

@@ -39,7 +39,7 @@ public final class ResumingWatcher implements StoreWatcher {
 	}
 
 	@Override
-	public KvWatch watch(KvWatchRequest request, UnusedValues unused, KvWatchListener listener) {
+	public StoreWatch watch(KvWatchRequest request, UnusedValues unused, KvWatchListener listener) {
 		return open(request, unused, listener, false);
 	}
 
@@ -48,7 +48,7 @@ public final class ResumingWatcher implements StoreWatcher {
 		return open(KvWatchRequest.prefix(prefix).initialValues(), UnusedValues.NONE, listener, true);
 	}
 
-	private KvWatch open(KvWatchRequest request, UnusedValues unused, KvWatchListener listener, boolean copied) {
+	private StoreWatch open(KvWatchRequest request, UnusedValues unused, KvWatchListener listener, boolean copied) {
 		this.scheduler.checkOpen();
 		ResumingWatch watch = new ResumingWatch(this.reader, this.scheduler, request, unused,
 				this.tracing.traced(listener), copied, this::remove);

@@ -12,7 +12,7 @@ import dev.kvserver.proto.extensionpb.UnusedValues;
 public interface StoreWatcher {
 
 	/** Opens a watch. */
-	default KvWatch watch(KvWatchRequest request, KvWatchListener listener) {
+	default StoreWatch watch(KvWatchRequest request, KvWatchListener listener) {
 		return watch(request, UnusedValues.NONE, listener);
 	}
 
@@ -20,7 +20,7 @@ public interface StoreWatcher {
 	 * Opens a watch for a listener that does not use some values, which may then be
 	 * empty.
 	 */
-	KvWatch watch(KvWatchRequest request, UnusedValues unused, KvWatchListener listener);
+	StoreWatch watch(KvWatchRequest request, UnusedValues unused, KvWatchListener listener);
 
 	/**
 	 * Watches a prefix with its initial values, for a listener that keeps them. The watch

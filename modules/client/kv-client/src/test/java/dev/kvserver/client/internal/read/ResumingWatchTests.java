@@ -330,7 +330,7 @@ class ResumingWatchTests {
 	}
 
 	@Test
-	void keysThatChangedInCompactedRevisionsAreDeliveredOnceAndInOrder() throws Exception {
+	void afterAGapAllKeysAreDeliveredAndThenTheRemainingHistory() throws Exception {
 		put("p/unchanged", "0");
 		awaitStart(this.client.watch(KvWatchRequest.prefix("p/"), this.log));
 		goAway();
@@ -344,15 +344,50 @@ class ResumingWatchTests {
 		this.direct.delete("p/gone", TIMEOUT);
 		this.direct.compact(CompactionRequest.newBuilder().setRevision(compacted).setPhysical(true).build()).get();
 		this.server.server().listen();
-		assertThat(List.of(this.log.next().text(), this.log.next().text(), this.log.next().text())).containsExactly("1",
-				"2", "3");
+		for (String change : List.of("p/a=2", "p/gone=replaced", "p/later=replaced", "p/unchanged=0", "p/z=1",
+				"p/later=3")) {
+			KvEvent event = this.log.next();
+			assertThat(event.keyText() + "=" + event.text()).isEqualTo(change);
+		}
 		assertThat(this.log.next()).matches(KvEvent::isDelete).returns("p/gone", KvEvent::keyText);
 		put("p/a", "4");
 		assertThat(this.log.next().text()).isEqualTo("4");
 	}
 
 	@Test
-	void missedPutsComeInParts() throws Exception {
+	void compactionDuringTheReloadIsReportedAndDoesNotRepeatTheKeys() throws Exception {
+		long first = put("p/a", "1");
+		long compacted = put("p/gone", "2");
+		this.direct.compact(CompactionRequest.newBuilder().setRevision(compacted).build()).get();
+		CountDownLatch release = new CountDownLatch(1);
+		this.client.watch(KvWatchRequest.prefix("p/").fromRevision(first), new KvWatchListener() {
+
+			@Override
+			public void onEvents(List<KvEvent> events) {
+				ResumingWatchTests.this.log.onEvents(events);
+				awaitQuietly(release);
+			}
+
+			@Override
+			public long onCompacted(long compactRevision) {
+				return ResumingWatchTests.this.log.onCompacted(compactRevision);
+			}
+
+		});
+		assertThat(EventLog.next(this.log.compactions)).isEqualTo(compacted);
+		assertThat(List.of(this.log.next().text(), this.log.next().text())).containsExactly("1", "2");
+		this.direct.delete("p/gone", TIMEOUT);
+		long again = put("p/b", "3");
+		this.direct.compact(CompactionRequest.newBuilder().setRevision(again).build()).get();
+		release.countDown();
+		assertThat(this.log.next().text()).isEqualTo("3");
+		assertThat(EventLog.next(this.log.compactions)).isEqualTo(again + 1);
+		put("p/a", "4");
+		assertThat(this.log.next().text()).isEqualTo("4");
+	}
+
+	@Test
+	void keysComeInPartsAfterAGap() throws Exception {
 		long first = put("other", "");
 		int keys = 3 * (int) (HeapLimit.PART_BYTES >> 20);
 		for (int i = 0; i < keys; i++) {
@@ -370,7 +405,7 @@ class ResumingWatchTests {
 	}
 
 	@Test
-	void watchOfDeletionsGetsNoMissedPuts() throws Exception {
+	void watchOfDeletionsGetsNoPutsAfterAGap() throws Exception {
 		long first = put("p/a", "1");
 		this.direct.compact(CompactionRequest.newBuilder().setRevision(put("other", "")).build()).get();
 		this.client.watch(KvWatchRequest.prefix("p/").onlyDeletes().fromRevision(first), this.log);

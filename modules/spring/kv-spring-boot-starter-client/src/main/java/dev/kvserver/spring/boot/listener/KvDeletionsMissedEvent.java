@@ -2,9 +2,10 @@ package dev.kvserver.spring.boot.listener;
 
 /**
  * Published if a {@link KvListener} may have missed deletions, because the server no
- * longer has the revisions that the listener needs next. The event is published on the
- * listener's thread, before the listener receives the keys that have changed in these
- * revisions.
+ * longer has the revisions that the listener needs next, or because the listener has
+ * begun later than the application. The event is published on the listener's thread. The
+ * listener then receives all existing keys. If more revisions are compacted meanwhile,
+ * the event is published again.
  * <p>
  * It is not published for a listener that takes no deletions, nor for one with
  * {@link KvListener#initialValues() initial values}, which receives the missed deletions.

@@ -43,7 +43,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  * not start. That applies to a method that is {@code @Async} and returns no future, and
  * to a method that returns a {@code Callable}, for example.
  * <p>
- * Events are delivered from the time the context has started until it begins to stop. At
+ * Events are delivered from the time the context has started until it begins to stop. The
+ * start waits for at most the request timeout until the listeners have begun. A listener
+ * that begins later first receives all existing keys, as it does after a compaction. At
  * shutdown, a subscription to a reactive result is cancelled at once. Other running calls
  * are awaited, and are interrupted after {@code
  * spring.lifecycle.timeout-per-shutdown-phase}.
@@ -75,11 +77,11 @@ public @interface KvListener {
 	 * the order of the keys.
 	 * <p>
 	 * This also decides what happens if the server no longer has the events that the
-	 * listener has missed. That is the case after a compaction, and after a restart of a
-	 * server whose data was in memory. A listener with initial values then receives a
-	 * deletion for each key that is gone, and all existing keys again. A listener without
-	 * initial values receives the keys that have changed, with their current values, and
-	 * a {@link KvDeletionsMissedEvent} reports that deletions may be missing.
+	 * listener has missed. That is the case after a compaction, a restore, and a restart
+	 * of a server whose data was in memory. A listener with initial values then receives
+	 * a deletion for each key that is gone, and all existing keys again. A listener
+	 * without initial values also receives all existing keys, and a
+	 * {@link KvDeletionsMissedEvent} reports that deletions may be missing.
 	 * @return {@code false} to receive only changes after the listener has started
 	 */
 	boolean initialValues() default false;

@@ -101,7 +101,7 @@ public final class KvListenerBeanPostProcessor implements BeanPostProcessor, Bea
 	 * @param observer receives each of them
 	 */
 	public void observe(Consumer<ListenerInvoker> observer) {
-		this.registry.attach(observer, (listener) -> observer.accept(listener.invoker()));
+		this.registry.attach(observer, (found) -> found.stream().map(KvListenerMethod::invoker).forEach(observer));
 	}
 
 	ListenerRegistry registry() {

@@ -1,13 +1,16 @@
 package dev.kvserver.spring.boot.internal.listener;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.read.StoreWatch;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
@@ -19,7 +22,8 @@ import org.springframework.util.StringUtils;
 
 /**
  * Starts the listeners after most other beans, and stops them before most other beans. It
- * has the same phase as Spring's message listener containers.
+ * has the same phase as Spring's message listener containers. The start waits until the
+ * watches have begun, so that a listener receives what a runner writes.
  */
 public final class KvListenerLifecycle implements SmartLifecycle {
 
@@ -67,26 +71,39 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 			}
 			this.stopped = new CompletableFuture<>();
 		}
-		this.listeners.registry().attach(this, this::watch);
+		this.listeners.registry().attach(this, this::watchAll);
 	}
 
-	private void watch(KvListenerMethod listener) {
+	/** Opens all watches first, so that they share one timeout. */
+	private void watchAll(List<KvListenerMethod> found) {
+		if (found.isEmpty()) {
+			return;
+		}
 		// Called without the lock, since this can create beans.
-		ClientParts parts = ClientInternals.of(client(listener));
+		ClientParts parts = ClientInternals.of(client(found.getFirst()));
+		List<StoreWatch> opened = found.stream().flatMap((listener) -> watch(listener, parts).stream()).toList();
+		Duration timeout = parts.scheduler().requestTimeout();
+		long start = System.nanoTime();
+		opened.forEach((watch) -> watch.awaitBegin(timeout.minusNanos(System.nanoTime() - start)));
+	}
+
+	private Optional<StoreWatch> watch(KvListenerMethod listener, ClientParts parts) {
 		KvValueConverter converter = this.converters.getObject();
 		if (listener.isEncrypted()) {
 			parts.encryption().requireSecret();
 		}
 		synchronized (this) {
-			if (isRunning()) {
-				// Each call of the method has a span, so the watch listener needs no span
-				// of its own.
-				KvWatchListener calls = listener.listener(this.stopped, converter, parts.tracing().tracer(),
-						this.events);
-				this.watches.add(parts.watcher()
-					.background()
-					.watch(listener.request(), listener.isEncrypted() ? parts.encryption().decrypting(calls) : calls));
+			if (!isRunning()) {
+				return Optional.empty();
 			}
+			// Each call of the method has a span, so the watch listener needs no span of
+			// its own.
+			KvWatchListener calls = listener.listener(this.stopped, converter, parts.tracing().tracer(), this.events);
+			StoreWatch watch = parts.watcher()
+				.background()
+				.watch(listener.request(), listener.isEncrypted() ? parts.encryption().decrypting(calls) : calls);
+			this.watches.add(watch);
+			return Optional.of(watch);
 		}
 	}
 

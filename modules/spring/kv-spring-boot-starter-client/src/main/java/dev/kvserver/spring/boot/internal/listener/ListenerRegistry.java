@@ -15,28 +15,28 @@ final class ListenerRegistry {
 
 	private final List<KvListenerMethod> found = new ArrayList<>();
 
-	private final Map<Object, Consumer<KvListenerMethod>> consumers = new LinkedHashMap<>();
+	private final Map<Object, Consumer<List<KvListenerMethod>>> consumers = new LinkedHashMap<>();
 
 	void add(KvListenerMethod listener) {
-		List<Consumer<KvListenerMethod>> current;
+		List<Consumer<List<KvListenerMethod>>> current;
 		synchronized (this) {
 			this.found.add(listener);
 			current = List.copyOf(this.consumers.values());
 		}
-		current.forEach((consumer) -> consumer.accept(listener));
+		current.forEach((consumer) -> consumer.accept(List.of(listener)));
 	}
 
 	/**
 	 * Passes all listeners to a consumer, including those of beans that are created
 	 * later.
 	 */
-	void attach(Object owner, Consumer<KvListenerMethod> consumer) {
+	void attach(Object owner, Consumer<List<KvListenerMethod>> consumer) {
 		List<KvListenerMethod> before;
 		synchronized (this) {
 			this.consumers.put(owner, consumer);
 			before = List.copyOf(this.found);
 		}
-		before.forEach(consumer);
+		consumer.accept(before);
 	}
 
 	/**

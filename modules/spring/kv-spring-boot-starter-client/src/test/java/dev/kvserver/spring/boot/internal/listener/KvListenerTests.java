@@ -137,7 +137,7 @@ class KvListenerTests {
 	}
 
 	@Test
-	void listenerBehindACompactionGetsTheChangedKeysAndIsToldOfDeletions() {
+	void listenerBehindACompactionGetsTheKeysAndIsToldOfDeletions() {
 		try (RemoteServer remote = new RemoteServer(null)) {
 			KvServer server = remote.server();
 			this.contextRunner.withBean(GapListener.class)
