@@ -127,10 +127,11 @@ final class JsonMerge extends ValueDeserializerModifier {
 
 	private boolean hasSameType(Map<?, ?> before, Map<?, ?> after) {
 		return this.typeIds.stream()
-			.allMatch((name) -> Objects.equals(before.get(name), after.get(name)) || !dropsProperties(before, after));
+			.allMatch((name) -> Objects.equals(before.get(name), after.get(name))
+					|| (!name.startsWith("@") && !dropsProperties(before, after)));
 	}
 
-	/** Another class may have an ordinary property with the name of a type id. */
+	/** Another class may have an ordinary property with the name of a custom type id. */
 	private static boolean dropsProperties(Map<?, ?> before, Map<?, ?> after) {
 		return !before.keySet().equals(after.keySet());
 	}
@@ -254,9 +255,9 @@ final class JsonMerge extends ValueDeserializerModifier {
 	}
 
 	private static IllegalArgumentException refusal(String doubtAndRemedy) {
-		return new IllegalArgumentException(
-				"An element of a list has stored properties that its class does not know, " + "and it is unclear "
-						+ doubtAndRemedy + ", store an 'id' in each element, or drop the properties " + "with put");
+		String message = "An element of a list has stored properties that its class does not know, and it is "
+				+ "unclear " + doubtAndRemedy + ", store an 'id' in each element, or drop the properties with put";
+		return new IllegalArgumentException(message);
 	}
 
 	private static IntStream indexes(List<?> list) {

@@ -184,6 +184,8 @@ class RollingUpdateTests {
 			.isEqualTo("{'note':'m','x':1}");
 		assertThat(update("{'@type':'Circle','radius':1,'x':1}", Shape.class, (circle) -> new Square(2)))
 			.isEqualTo("{'@type':'Square','side':2}");
+		assertThat(update("{'@type':'Circle','radius':1,'x':1}", Shape.class, (_) -> new Ring(1)))
+			.isEqualTo("{'@type':'Ring','radius':1}");
 	}
 
 	@Test
@@ -265,6 +267,9 @@ class RollingUpdateTests {
 	}
 
 	record Circle(int radius) implements Shape {
+	}
+
+	record Ring(int radius) implements Shape {
 	}
 
 	record Square(int side) implements Shape {
