@@ -11,6 +11,7 @@ import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.internal.shared.flags.GoText;
 import io.netty.util.NetUtil;
+import io.netty.handler.ssl.OpenSsl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -183,6 +184,14 @@ final class FlagChecks {
 		}
 		if (min.equals("TLS1.3") && this.values.isSet(EtcdFlag.CIPHER_SUITES)) {
 			throw new FlagException("cipher suites cannot be configured when only TLS1.3 is enabled");
+		}
+		String provider = this.values.text(EtcdFlag.TLS_PROVIDER);
+		if (!List.of("jdk", "openssl").contains(provider)) {
+			throw new FlagException(
+					"unexpected --tls-provider " + GoText.quote(provider) + " (must be one of: jdk, openssl)");
+		}
+		if (provider.equals("openssl") && !OpenSsl.isAvailable()) {
+			throw new FlagException("--tls-provider=openssl needs Linux with glibc; remove the flag to use the JDK");
 		}
 	}
 

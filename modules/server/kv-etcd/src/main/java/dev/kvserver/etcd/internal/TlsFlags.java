@@ -231,7 +231,7 @@ final class TlsFlags {
 			.minVersion(version(this.values.text(EtcdFlag.TLS_MIN_VERSION)))
 			.maxVersion(max.isEmpty() ? null : version(max))
 			.ciphers(this.ciphers);
-		if (this.side.equals(Side.CLIENT) && !required && this.ciphers.isEmpty() && BoringSsl.supports(source)) {
+		if (this.side.equals(Side.CLIENT) && this.values.text(EtcdFlag.TLS_PROVIDER).equals("openssl")) {
 			tls.provider(TlsProvider.OPENSSL);
 		}
 		if (required) {

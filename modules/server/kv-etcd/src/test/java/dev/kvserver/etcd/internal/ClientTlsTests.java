@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Map;
 
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
@@ -18,9 +19,12 @@ import dev.kvserver.etcd.internal.log.LogOutputs;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.AuthUserListRequest;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsProvider;
 import dev.kvserver.testing.Certificates;
+import dev.kvserver.testing.ChildProcess;
+import dev.kvserver.testing.Ports;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
@@ -31,12 +35,15 @@ import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 /** The flags for TLS of clients. The client has a certificate with the name root. */
 @Tag("integration")
@@ -128,14 +135,40 @@ class ClientTlsTests {
 	}
 
 	@Test
-	void serverCertificateWithoutTheKeyUsageForSignaturesIsLeftToTheJdk() throws Exception {
-		X509Bundle own = this.certificates.issue("CN=server",
-				(builder) -> builder.algorithm(CertificateBuilder.Algorithm.ecp256)
-					.setKeyUsage(true, CertificateBuilder.KeyUsage.keyEncipherment));
-		this.flags.set(EtcdFlag.CERT_FILE, write("cert.pem", own.getCertificatePEM()));
-		this.flags.set(EtcdFlag.KEY_FILE, write("key.pem", own.getPrivateKeyPEM()));
+	void protocolThatTheJdkForbidsIsRefused() throws Exception {
+		int port = Ports.reserve();
+		String url = "https://127.0.0.1:" + port;
+		String policy = write("java.security", "jdk.tls.disabledAlgorithms=TLSv1.2");
+		try (ChildProcess process = ChildProcess.java(Main.class, "-Djava.security.properties=" + policy)
+			.arguments("--data-dir=" + this.flags.text(EtcdFlag.DATA_DIR), "--listen-peer-urls=http://127.0.0.1:0",
+					"--listen-client-urls=" + url, "--advertise-client-urls=" + url,
+					"--cert-file=" + this.flags.text(EtcdFlag.CERT_FILE),
+					"--key-file=" + this.flags.text(EtcdFlag.KEY_FILE))
+			.start()) {
+			process.awaitOutput("ready to serve client requests");
+			assertThat(handshake(port, "TLSv1.3")).isEqualTo("TLSv1.3");
+			assertThatIOException().isThrownBy(() -> handshake(port, "TLSv1.2"));
+		}
+	}
+
+	@Test
+	@EnabledOnOs(OS.LINUX)
+	void boringSslIsOnlyUsedOnRequest() throws Exception {
 		this.flags.set(EtcdFlag.TRUSTED_CA_FILE, "");
 		assertThat(TlsFlags.ofClients(this.flags, null)).extracting(TlsOptions::provider).isEqualTo(TlsProvider.JDK);
+		this.flags.set(EtcdFlag.TLS_PROVIDER, "openssl");
+		assertThat(TlsFlags.ofClients(this.flags, null)).extracting(TlsOptions::provider)
+			.isEqualTo(TlsProvider.OPENSSL);
+		try (KvServer server = new ServerProcess(this.flags, Map.of()).start()) {
+			assertThat(handshake(server.port(), "TLSv1.2")).isEqualTo("TLSv1.2");
+		}
+	}
+
+	@Test
+	void unknownProviderIsRejected() throws Exception {
+		this.flags.set(EtcdFlag.TLS_PROVIDER, "boringssl");
+		assertThatExceptionOfType(FlagException.class).isThrownBy(() -> FlagChecks.check(this.flags, true))
+			.withMessageContaining("jdk, openssl");
 	}
 
 	@Test
@@ -144,6 +177,16 @@ class ClientTlsTests {
 				(builder) -> builder.setKeyUsage(true, CertificateBuilder.KeyUsage.keyEncipherment));
 		try (KvServer server = new ServerProcess(this.flags, Map.of()).start()) {
 			assertThat(post(server, HttpClient.Version.HTTP_2, "user/list", "{}")).contains("\"header\"");
+		}
+	}
+
+	private String handshake(int port, String protocol) throws Exception {
+		SSLContext tls = SSLContext.getInstance("TLS");
+		tls.init(null, new TrustManager[] { this.certificates.trust() }, null);
+		try (SSLSocket socket = (SSLSocket) tls.getSocketFactory().createSocket("127.0.0.1", port)) {
+			socket.setEnabledProtocols(new String[] { protocol });
+			socket.startHandshake();
+			return socket.getSession().getProtocol();
 		}
 	}
 

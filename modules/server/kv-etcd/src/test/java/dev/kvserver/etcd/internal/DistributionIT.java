@@ -165,7 +165,8 @@ class DistributionIT {
 	@Timeout(value = 300, threadMode = ThreadMode.SEPARATE_THREAD)
 	void boringSslIsLoadedFromTheDistribution(@TempDir Path directory) throws Exception {
 		Process process = launcher(DISTRIBUTION, "--listen-peer-urls=http://127.0.0.1:0", "--auto-tls",
-				"--listen-client-urls=https://127.0.0.1:0", "--advertise-client-urls=https://127.0.0.1:0")
+				"--tls-provider=openssl", "--listen-client-urls=https://127.0.0.1:0",
+				"--advertise-client-urls=https://127.0.0.1:0")
 			.directory(directory.toFile())
 			.start();
 		try {

@@ -239,6 +239,9 @@ public enum EtcdFlag {
 
 	PEER_PREVIOUS_SECRET_FILE(OWN, TEXT, "", "File with the former secret, which is accepted while it is replaced."),
 
+	TLS_PROVIDER(OWN, TEXT, "jdk",
+			"TLS implementation for clients: jdk, or openssl for BoringSSL, which ignores Java's security settings."),
+
 	ENABLE_CONSOLE(OWN, BOOLEAN, "true",
 			"Whether to serve the console at /console/. Unless set, it needs the gateway, "
 					+ "and HTTP only on loopback addresses."),
