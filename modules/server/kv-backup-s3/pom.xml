@@ -81,6 +81,23 @@
 				</exclusion>
 			</exclusions>
 		</dependency>
+		<!-- For the profiles of "aws login". -->
+		<dependency>
+			<groupId>software.amazon.awssdk</groupId>
+			<artifactId>signin</artifactId>
+			<version>${aws-sdk.version}</version>
+			<scope>runtime</scope>
+			<exclusions>
+				<exclusion>
+					<groupId>software.amazon.awssdk</groupId>
+					<artifactId>apache5-client</artifactId>
+				</exclusion>
+				<exclusion>
+					<groupId>software.amazon.awssdk</groupId>
+					<artifactId>netty-nio-client</artifactId>
+				</exclusion>
+			</exclusions>
+		</dependency>
 		<dependency>
 			<groupId>software.amazon.awssdk</groupId>
 			<artifactId>url-connection-client</artifactId>

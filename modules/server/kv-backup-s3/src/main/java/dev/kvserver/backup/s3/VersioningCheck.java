@@ -1,6 +1,7 @@
 package dev.kvserver.backup.s3;
 
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -10,6 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 import software.amazon.awssdk.services.s3.model.ExpirationStatus;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.LifecycleRuleAndOperator;
@@ -17,9 +19,9 @@ import software.amazon.awssdk.services.s3.model.LifecycleRuleFilter;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * Warns if a bucket keeps deleted objects and replaced manifests forever. The response to
- * an upload shows whether the bucket has versioning, so that needs no permission.
- * Thread-safe.
+ * Warns if a bucket keeps deleted objects and replaced manifests forever. The bucket is
+ * only asked if an upload has a version id, which some servers also send although they
+ * keep no versions. Thread-safe.
  */
 final class VersioningCheck {
 
@@ -41,7 +43,7 @@ final class VersioningCheck {
 	}
 
 	/**
-	 * Reads the lifecycle rules after the first upload that has a version. Never fails.
+	 * Reads the bucket's settings after the first upload that has a version. Never fails.
 	 */
 	void uploaded(@Nullable String versionId) {
 		// A bucket with suspended versioning reports the text "null".
@@ -53,14 +55,27 @@ final class VersioningCheck {
 				+ "a day, until the bucket may refuse it")
 			.formatted(this.root);
 		try {
-			if (rules().stream().noneMatch(this::expiresOldVersions)) {
+			if (hasVersioning() && rules().stream().noneMatch(this::expiresOldVersions)) {
 				logger.warn("{} has versioning, and keeps all old versions. {}", this.location, advice);
 			}
 		}
 		catch (SdkException | UncheckedIOException ex) {
-			logger.info("{} has versioning, and its lifecycle rules cannot be checked, which needs "
-					+ "s3:GetLifecycleConfiguration. {}", this.location, advice);
-			logger.debug("The lifecycle rules cannot be read", ex);
+			logger.info("{} may have versioning. Its settings cannot be checked, which needs s3:GetBucketVersioning "
+					+ "and s3:GetLifecycleConfiguration. {}", this.location, advice);
+			logger.debug("The settings of the bucket cannot be read", ex);
+		}
+	}
+
+	private boolean hasVersioning() {
+		try {
+			return this.client.getBucketVersioning((get) -> get.bucket(this.location.bucket()))
+				.status() == BucketVersioningStatus.ENABLED;
+		}
+		catch (S3Exception ex) {
+			if (ex.statusCode() == HttpURLConnection.HTTP_NOT_IMPLEMENTED) {
+				return false;
+			}
+			throw ex;
 		}
 	}
 

@@ -72,6 +72,23 @@ class CredentialsTests {
 		}
 	}
 
+	@Test
+	void aProfileOfAwsLoginWorks() throws Exception {
+		String session = "arn:aws:iam::123456789012:user/backups";
+		Files.writeString(this.home.resolve("config"), "[default]\nlogin_session = " + session + "\n");
+		String name = HexFormat.of()
+			.formatHex(MessageDigest.getInstance("SHA-256").digest(session.getBytes(StandardCharsets.UTF_8)));
+		Files.writeString(Files.createDirectories(this.home.resolve(".aws/login/cache")).resolve(name + ".json"), """
+				{"accessToken": {"accessKeyId": "LOGGEDIN", "secretAccessKey": "secret", "sessionToken": "session",
+				"accountId": "123456789012", "expiresAt": "2999-01-01T00:00:00Z"},
+				"clientId": "client", "dpopKey": "key", "refreshToken": "refresh"}""");
+		try (FakeS3 aws = new FakeS3(
+				(request) -> Response.ok("<ListBucketResult><Name>bucket</Name></ListBucketResult>"))) {
+			assertThat(list(aws, Map.of())).contains("Objects: {}");
+			assertThat(aws.requests).last().asString().contains("Credential=LOGGEDIN/");
+		}
+	}
+
 	private String list(FakeS3 aws, Map<String, String> more) throws IOException {
 		Map<String, String> variables = new HashMap<>(more);
 		variables.putAll(Map.of("HOME", this.home.toString(), "AWS_EC2_METADATA_DISABLED", "true", "AWS_REGION",

@@ -109,18 +109,33 @@ class S3StoreTests {
 		assertThat(loggedWith("null", none)).isEmpty();
 	}
 
+	@Test
+	void aVersionIdAloneIsNoReasonForAWarning() throws IOException {
+		Response none = Response.error(404, "NoSuchLifecycleConfiguration");
+		assertThat(loggedWith("1", Response.ok("<VersioningConfiguration/>"), none)).isEmpty();
+		assertThat(loggedWith("1", Response.error(501, "NotImplemented"), none)).isEmpty();
+		assertThat(loggedWith("1", Response.error(403, "AccessDenied"), none)).singleElement()
+			.asString()
+			.contains("INFO", "s3:GetBucketVersioning");
+	}
+
 	private static Response rule(String content) {
 		return Response.ok("<LifecycleConfiguration><Rule>" + content + "</Rule></LifecycleConfiguration>");
 	}
 
 	private List<String> loggedWith(String version, Response lifecycle) throws IOException {
+		return loggedWith(version,
+				Response.ok("<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"), lifecycle);
+	}
+
+	private List<String> loggedWith(String version, Response versioning, Response lifecycle) throws IOException {
 		Logger logger = (Logger) LoggerFactory.getLogger(VersioningCheck.class);
 		ListAppender<ILoggingEvent> log = new ListAppender<>();
 		log.start();
 		logger.addAppender(log);
 		Response stored = new Response(200, "", Map.of("ETag", "\"1\"", "x-amz-version-id", version));
-		try (FakeS3 s3 = new FakeS3((request) -> request.contains("?lifecycle") ? lifecycle : stored);
-				BackupStore store = s3.open()) {
+		try (FakeS3 s3 = new FakeS3((request) -> request.contains("?lifecycle") ? lifecycle
+				: request.contains("?versioning") ? versioning : stored); BackupStore store = s3.open()) {
 			store.put("a", file(0));
 			store.put("a", file(0));
 			return log.list.stream().map(Object::toString).toList();

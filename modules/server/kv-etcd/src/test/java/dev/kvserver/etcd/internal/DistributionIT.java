@@ -57,9 +57,10 @@ class DistributionIT {
 	/** Thousands of generated classes, which take long and lead to no further jar. */
 	private static final Pattern AWS_MESSAGE = Pattern.compile("awssdk\\.services\\.\\w+\\.(model|transform)\\.");
 
-	/** The AWS SDK loads these by reflection, for a pod's role and for single sign-on. */
+	/** The AWS SDK loads these by reflection, for a pod's role and for logins. */
 	private static final List<String> AWS_IDENTITIES = List.of(
 			"software.amazon.awssdk.services.sts.internal.StsWebIdentityCredentialsProviderFactory",
+			"software.amazon.awssdk.services.signin.auth.LoginProfileCredentialsProviderFactory",
 			"software.amazon.awssdk.services.sso.auth.SsoProfileCredentialsProviderFactory",
 			"software.amazon.awssdk.services.ssooidc.SsoOidcProfileTokenProviderFactory");
 
