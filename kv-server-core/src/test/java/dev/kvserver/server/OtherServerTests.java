@@ -14,9 +14,11 @@ import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.SnapshotRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
@@ -112,6 +114,11 @@ class OtherServerTests {
 			.toList()) {
 			assertThat(read.get()).isEqualTo(1_500_000);
 		}
+		for (var stream : clients.stream()
+			.map((client) -> TestCall.open(client.getChannel(), KVGrpc.getRangeStreamMethod(), RANGE))
+			.toList()) {
+			assertThat(stream.next().getRangeResponse().getKvsCount()).isOne();
+		}
 	}
 
 	@Test
@@ -137,6 +144,9 @@ class OtherServerTests {
 			return range(channel, RANGE).getCode() == Status.Code.UNAVAILABLE;
 		});
 		assertThat(range(channel, RANGE.toBuilder().setKeysOnly(true).build()).isOk()).isTrue();
+		assertThat(KVGrpc.newBlockingStub(channel).rangeStream(RANGE)).toIterable().hasSize(1);
+		assertThat(MaintenanceGrpc.newBlockingStub(channel).snapshot(SnapshotRequest.getDefaultInstance())).toIterable()
+			.hasSizeGreaterThan(32);
 		var other = TestCall.open(channel, WatchGrpc.getWatchMethod(),
 				WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder().setKey(KEY)).build());
 		assertThat(other.next().getCreated()).isTrue();

@@ -1,9 +1,12 @@
 package dev.kvserver.server.internal.engine.serving;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import javax.net.ssl.SSLSession;
 
 import com.google.protobuf.MessageLite;
@@ -44,6 +47,10 @@ import org.jspecify.annotations.Nullable;
  * used up, a large response ends its call with a status that makes clients retry. Before
  * that happens, watchers are throttled ({@link WatchThrottle}), and single responses wait
  * for a limited time ({@link ResponseAdmission}).
+ * <p>
+ * RangeStream and Snapshot cannot fill their share on a server with data: the former
+ * waits for the engine's budget before each chunk, and the latter has few calls with
+ * small messages. They are counted apart, so that other clients cannot make them fail.
  */
 final class OtherServerInterceptor implements ServerInterceptor {
 
@@ -53,12 +60,17 @@ final class OtherServerInterceptor implements ServerInterceptor {
 	/** What a stream may buffer without being counted. */
 	private static final int MAX_READY_BYTES = 128 << 10;
 
+	private static final Set<String> CHUNKED = Set.of(KVGrpc.getRangeStreamMethod().getFullMethodName(),
+			MaintenanceGrpc.getSnapshotMethod().getFullMethodName());
+
 	private static final Status UNREAD = Status.UNAVAILABLE
 		.withDescription("kvserver: the response was dropped, since clients have not read earlier ones");
 
 	private final int maxMessageBytes;
 
 	private final MemoryBudget unread;
+
+	private final MemoryBudget unreadChunks;
 
 	private final WatchThrottle watches;
 
@@ -70,6 +82,7 @@ final class OtherServerInterceptor implements ServerInterceptor {
 	private OtherServerInterceptor(KvServerOptions options) {
 		this.maxMessageBytes = options.port().maxMessageBytes();
 		this.unread = new MemoryBudget(MemoryPlan.of(options).bytes(MemoryShare.RESPONSES));
+		this.unreadChunks = new MemoryBudget(this.unread.maxBytes());
 		this.watches = new WatchThrottle(Math.max(1, this.unread.maxBytes() / 2));
 		TlsOptions tls = options.port().tls();
 		this.names = (tls != null && tls.clientAuth() != ClientAuthentication.NONE) ? new CertifiedNames(tls) : null;
@@ -96,7 +109,8 @@ final class OtherServerInterceptor implements ServerInterceptor {
 		if (WatchGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
 			attributes = attributes.toBuilder().set(WatchThrottle.KEY, this.watches).build();
 		}
-		LimitedCall<Q, A> limited = new LimitedCall<>(call, attributes);
+		LimitedCall<Q, A> limited = new LimitedCall<>(call, attributes,
+				CHUNKED.contains(call.getMethodDescriptor().getFullMethodName()) ? this.unreadChunks : this.unread);
 		return new Events<>(next.startCall(limited, headers), limited);
 	}
 
@@ -122,6 +136,8 @@ final class OtherServerInterceptor implements ServerInterceptor {
 
 		private final Attributes attributes;
 
+		private final MemoryBudget budget;
+
 		private final @Nullable WatchThrottle throttle;
 
 		private final AtomicLong unreadBytes = new AtomicLong();
@@ -130,8 +146,9 @@ final class OtherServerInterceptor implements ServerInterceptor {
 
 		private volatile boolean ended;
 
-		LimitedCall(ServerCall<Q, A> call, Attributes attributes) {
+		LimitedCall(ServerCall<Q, A> call, Attributes attributes, MemoryBudget budget) {
 			super(call);
+			this.budget = budget;
 			this.attributes = attributes;
 			this.throttle = attributes.get(WatchThrottle.KEY);
 		}
@@ -162,7 +179,7 @@ final class OtherServerInterceptor implements ServerInterceptor {
 			if (bytes <= ResponseMemory.FREE_BYTES) {
 				super.sendMessage(message);
 			}
-			else if (OtherServerInterceptor.this.unread.isUsedUp()) {
+			else if (this.budget.isUsedUp()) {
 				close(UNREAD, new Metadata());
 			}
 			else {
@@ -171,7 +188,7 @@ final class OtherServerInterceptor implements ServerInterceptor {
 		}
 
 		private void sendCounted(A message, int bytes) {
-			OtherServerInterceptor.this.unread.take(bytes);
+			this.budget.take(bytes);
 			if (this.throttle != null) {
 				this.throttle.budget().take(bytes);
 			}
@@ -193,7 +210,7 @@ final class OtherServerInterceptor implements ServerInterceptor {
 			if (this.unreadBytes.get() > 0
 					&& (this.ended || (!getMethodDescriptor().getType().serverSendsOneMessage() && isReady()))) {
 				long bytes = this.unreadBytes.getAndSet(0);
-				OtherServerInterceptor.this.unread.release(bytes);
+				this.budget.release(bytes);
 				if (this.throttle != null) {
 					this.throttle.budget().release(bytes);
 				}
