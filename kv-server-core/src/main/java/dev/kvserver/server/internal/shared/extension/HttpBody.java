@@ -16,6 +16,10 @@ public interface HttpBody {
 	 */
 	void read(Reader reader);
 
+	/** States that no further part will be requested, so that none has to be kept. */
+	default void ignoreRest() {
+	}
+
 	/**
 	 * A body that has already arrived.
 	 * @param body the bytes, may be empty

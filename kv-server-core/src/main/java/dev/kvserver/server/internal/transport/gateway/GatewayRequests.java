@@ -162,6 +162,7 @@ final class GatewayRequests {
 	 */
 	Message single() {
 		this.ended = true;
+		this.body.ignoreRest();
 		if (isTooLarge()) {
 			throw EtcdError.REQUEST_TOO_LARGE.status().asRuntimeException();
 		}

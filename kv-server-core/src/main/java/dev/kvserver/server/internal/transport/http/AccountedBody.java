@@ -28,4 +28,9 @@ public final class AccountedBody implements HttpBody {
 		this.body.read(reader);
 	}
 
+	@Override
+	public void ignoreRest() {
+		this.body.ignoreRest();
+	}
+
 }

@@ -9,7 +9,7 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * A body that is read while it arrives. Confined to the connection's event loop, except
- * for {@link #read(Reader)}.
+ * for the methods of {@link HttpBody}.
  */
 final class StreamedBody implements HttpBody {
 
@@ -25,6 +25,8 @@ final class StreamedBody implements HttpBody {
 	 * call, the caller of {@link #deliver} delivers it afterwards.
 	 */
 	private boolean delivering;
+
+	private boolean ignored;
 
 	StreamedBody(Channel channel, Runnable onWanted) {
 		this.channel = channel;
@@ -42,11 +44,30 @@ final class StreamedBody implements HttpBody {
 		}
 	}
 
+	@Override
+	public void ignoreRest() {
+		if (this.channel.eventLoop().inEventLoop()) {
+			this.ignored = true;
+			notifyConnection();
+		}
+		else if (this.channel.isActive()) {
+			this.channel.eventLoop().execute(this::ignoreRest);
+		}
+	}
+
 	private void want(Reader next) {
 		this.reader = next;
+		notifyConnection();
+	}
+
+	private void notifyConnection() {
 		if (!this.delivering) {
 			this.onWanted.run();
 		}
+	}
+
+	boolean isIgnored() {
+		return this.ignored;
 	}
 
 	boolean isWanted() {

@@ -310,6 +310,10 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 			this.body.deliver(next, false);
 			releaseProcessedLines();
 		}
+		// Lines that nobody takes would stop the reading, and so hide a disconnect.
+		while (this.body.isIgnored() && !this.received.isEmpty()) {
+			this.receivedBytes -= this.received.remove().size() - NEWLINE.size();
+		}
 		count();
 		readMore();
 	}

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -99,8 +100,9 @@ class WebSocketTests {
 		}
 	}
 
-	@Test
-	void aDisconnectIsNoticedBehindAFurtherMessage() throws Exception {
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 30_000 })
+	void aDisconnectIsNoticedBehindFurtherMessages(int bytes) throws Exception {
 		try (GatewayServer own = new GatewayServer(PortTransport.NIO);
 				Connection connection = connection(own, "/v3/lock/lock")) {
 			own.post("/v3/lease/grant", "{\"ID\":1,\"TTL\":3600}");
@@ -108,7 +110,9 @@ class WebSocketTests {
 			own.post("/v3/lock/lock", "{\"name\":\"bA==\",\"lease\":1}");
 			connection.send("{\"name\":\"bA==\",\"lease\":2}");
 			own.awaitKeys(2);
-			connection.send("{}");
+			for (int i = 0; i < 5; i++) {
+				connection.send("{}" + " ".repeat(bytes));
+			}
 			connection.socket.sendPing(ByteBuffer.allocate(0)).get(60, TimeUnit.SECONDS);
 			assertThat(connection.receive()).isEqualTo("pong 0");
 			connection.socket.abort();
