@@ -77,9 +77,12 @@ final class RandomClient implements AutoCloseable {
 
 	private final ServerSetup setup;
 
+	private final CallTimes times;
+
 	private long calls;
 
-	RandomClient(ServerSetup setup, int port, long seed) {
+	RandomClient(ServerSetup setup, int port, long seed, CallTimes times) {
+		this.times = times;
 		this.setup = setup;
 		this.random = new SplittableRandom(seed);
 		this.messages = new StrangeMessages(seed);
@@ -98,8 +101,11 @@ final class RandomClient implements AutoCloseable {
 		for (; System.nanoTime() < endNanos && this.failures.isEmpty(); requests++) {
 			this.outstanding.acquire();
 			MethodDescriptor method = method();
-			CompletionStage<String> end = (this.random.nextInt(3) == 0) ? post(method) : call(method);
+			boolean gateway = this.random.nextInt(3) == 0;
+			Runnable ended = this.times.begin(method.getFullName() + (gateway ? " over HTTP" : ""));
+			CompletionStage<String> end = gateway ? post(method) : call(method);
 			end.thenAccept((failed) -> {
+				ended.run();
 				if (!failed.isEmpty()) {
 					this.failures.add(failed);
 				}

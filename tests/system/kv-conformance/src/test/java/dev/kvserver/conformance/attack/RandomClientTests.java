@@ -25,7 +25,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  *
  * <p>
  * {@code -Dkv.attack.seconds} sets the duration. {@code -Dkv.seed} repeats the choices of
- * a run, but not its timing. They include the {@link ServerSetup}.
+ * a run, but not its timing. They include the {@link ServerSetup}. The log shows the
+ * longest call, and the threads of the server if a call has stalled.
  */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("stress")
@@ -54,7 +55,9 @@ class RandomClientTests {
 				bystander.writeAndRead(100);
 				LeakCheck leaks = server.leakCheck();
 				List<String> before = Vitals.threads(server.pid());
-				long requests = attack(server.port(), bystander);
+				CallTimes times = new CallTimes(() -> logThreads(server));
+				long requests = attack(server.port(), bystander, times);
+				LOGGER.info("The longest call was {}", times.longest());
 				long moreBytes = leaks.assertNothingIsLeft();
 				List<String> after = Vitals.threads(server.pid());
 				LOGGER.info("{} requests, {} more bytes of heap", requests, moreBytes);
@@ -76,22 +79,28 @@ class RandomClientTests {
 		}
 	}
 
-	private long attack(int port, Bystander bystander) throws Exception {
+	private long attack(int port, Bystander bystander, CallTimes times) throws Exception {
 		long end = System.nanoTime() + TIME.toNanos();
 		List<CompletableFuture<Long>> clients = new ArrayList<>();
 		for (int i = 0; i < CLIENTS; i++) {
 			long own = this.seed + i;
-			clients.add(CompletableFuture.supplyAsync(() -> attack(port, own, end)));
+			clients.add(CompletableFuture.supplyAsync(() -> attack(port, own, end, times)));
 		}
 		while (!clients.stream().allMatch(CompletableFuture::isDone)) {
 			clients.stream().filter(CompletableFuture::isCompletedExceptionally).forEach(CompletableFuture::join);
-			bystander.writeAndRead(100);
+			Runnable ended = times.begin("a write and a read of the bystander");
+			bystander.writeAndRead(2);
+			ended.run();
 		}
 		return clients.stream().mapToLong(CompletableFuture::join).sum();
 	}
 
-	private long attack(int port, long seed, long end) {
-		try (RandomClient client = new RandomClient(this.setup, port, seed)) {
+	private static void logThreads(OursProcess server) {
+		server.pids().forEach((pid) -> LOGGER.warn("The threads of the process {}:\n{}", pid, Vitals.dump(pid)));
+	}
+
+	private long attack(int port, long seed, long end, CallTimes times) {
+		try (RandomClient client = new RandomClient(this.setup, port, seed, times)) {
 			return client.attackUntil(end);
 		}
 		catch (InterruptedException ex) {

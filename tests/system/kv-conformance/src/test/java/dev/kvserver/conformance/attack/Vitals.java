@@ -19,9 +19,14 @@ final class Vitals {
 
 	/** Returns the names of the threads that must keep running. */
 	static List<String> threads(long pid) throws IOException {
-		String dump = ChildProcess.of(ChildProcess.jdkTool("jcmd"), Long.toString(pid), "Thread.print").run().output();
+		String dump = dump(pid);
 		assertThat(dump).containsPattern(THREAD);
 		return THREAD.matcher(dump).results().map((match) -> match.group(1)).toList();
+	}
+
+	/** Returns the stack traces of all threads. */
+	static String dump(long pid) {
+		return ChildProcess.of(ChildProcess.jdkTool("jcmd"), Long.toString(pid), "Thread.print").run().output();
 	}
 
 	/**

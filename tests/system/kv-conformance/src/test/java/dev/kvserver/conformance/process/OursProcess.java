@@ -205,6 +205,11 @@ public final class OursProcess extends RestartableProcess {
 		return process().pid();
 	}
 
+	/** Returns the ids of this process, and of the member to which it forwards. */
+	public List<Long> pids() {
+		return (this.upstream != null) ? List.of(pid(), this.upstream.pid()) : List.of(pid());
+	}
+
 	@Override
 	public List<String> output() {
 		return (this.upstream == null) ? super.output()
