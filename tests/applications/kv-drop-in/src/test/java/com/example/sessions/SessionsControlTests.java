@@ -87,11 +87,11 @@ class SessionsControlTests {
 	}
 
 	@Test
-	void slowRequestWinsWithTheValueThatItHadRead() {
+	void slowRequestWinsWithAValueEqualToWhatItHadRead() {
 		String id = visit(10);
 		Session slow = begin(id);
 		resize(id, 20);
-		slow.setAttribute("content", slow.getRequiredAttribute("content"));
+		slow.setAttribute("content", slow.<byte[]>getRequiredAttribute("content").clone());
 		this.sessions.save(slow);
 		assertThat(find(id).<byte[]>getAttribute("content")).hasSize(10);
 	}

@@ -62,6 +62,12 @@ public final class KvSession implements Session {
 	 */
 	private final Set<String> assigned = new HashSet<>();
 
+	/**
+	 * The names of the attributes that were set to the object that they already had,
+	 * since the last save. They are only saved if that object has changed.
+	 */
+	private final Set<String> setAgain = new HashSet<>();
+
 	private volatile FailedSaves.@Nullable Failure saveFailure;
 
 	private boolean timeoutAssigned;
@@ -164,9 +170,19 @@ public final class KvSession implements Session {
 		return names;
 	}
 
+	/**
+	 * Sets an attribute. Setting the very object that was read only saves it if it has
+	 * changed, since Spring sets each session-scoped bean again after a request that has
+	 * used it.
+	 */
 	@Override
+	@SuppressWarnings("ReferenceEquality")
 	public void setAttribute(String name, @Nullable Object value) {
 		change(() -> {
+			if (value != null && value == this.values.get(name)) {
+				this.setAgain.add(name);
+				return;
+			}
 			this.assigned.add(name);
 			this.unchanged.remove(name);
 			if (value != null) {
@@ -269,7 +285,7 @@ public final class KvSession implements Session {
 	 */
 	synchronized CompletableFuture<@Nullable Void> save() {
 		this.values.forEach((name, value) -> {
-			if (savesReadAttributes() || this.assigned.contains(name)) {
+			if (savesReadAttributes() || this.assigned.contains(name) || this.setAgain.contains(name)) {
 				ByteString bytes = encode(name, value);
 				if (!bytes.equals(this.unchanged.get(name))) {
 					this.unchanged.remove(name);
@@ -279,6 +295,7 @@ public final class KvSession implements Session {
 		});
 		Assigned set = new Assigned(new HashSet<>(this.assigned), this.timeoutAssigned);
 		this.assigned.clear();
+		this.setAgain.clear();
 		this.timeoutAssigned = false;
 		SessionRecord after = content(this.encoded);
 		CompletableFuture<Saved> previous = this.saved;
@@ -307,9 +324,9 @@ public final class KvSession implements Session {
 
 	/** Whether a request for the Actuator has read the session, and changed nothing. */
 	synchronized boolean isUnchangedActuatorRead() {
-		return this.readByActuator && this.assigned.stream().noneMatch(this.values::containsKey)
-				&& this.id.equals(this.first.id()) && this.timeout.equals(this.first.timeout())
-				&& this.encoded.equals(this.first.attributes());
+		return this.readByActuator && this.setAgain.isEmpty()
+				&& this.assigned.stream().noneMatch(this.values::containsKey) && this.id.equals(this.first.id())
+				&& this.timeout.equals(this.first.timeout()) && this.encoded.equals(this.first.attributes());
 	}
 
 	FailedSaves.@Nullable Failure saveFailure() {

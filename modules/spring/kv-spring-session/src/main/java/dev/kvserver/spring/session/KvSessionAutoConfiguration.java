@@ -30,7 +30,6 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
 import org.springframework.boot.session.autoconfigure.SessionTimeout;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -126,11 +125,6 @@ public final class KvSessionAutoConfiguration {
 	@Bean
 	SessionLifecycle kvSessionLifecycle(SessionStore store, ApplicationEventPublisher publisher) {
 		return new SessionLifecycle(store, publisher);
-	}
-
-	@Bean
-	CreatedListenerCheck kvSessionListenerCheck(ApplicationContext context, KvSessionProperties properties) {
-		return new CreatedListenerCheck(context, properties.isCreatedEvents());
 	}
 
 	@Configuration(proxyBeanMethods = false)

@@ -36,9 +36,9 @@ public class KvSessionProperties implements KvPropertyGroup {
 	private FlushMode flushMode = FlushMode.ON_SAVE;
 
 	/**
-	 * Whether all instances publish a SessionCreatedEvent for each new session, and call
-	 * HttpSessionListener.sessionCreated. A new session then takes two writes instead of
-	 * one.
+	 * Whether new sessions are announced even if this application has no listener for
+	 * them, for the meter 'kv.session.events' or for another application that shares the
+	 * sessions. An announcement takes a second write.
 	 */
 	private boolean createdEvents;
 

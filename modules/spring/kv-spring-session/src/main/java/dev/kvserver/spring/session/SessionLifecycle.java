@@ -1,6 +1,7 @@
 package dev.kvserver.spring.session;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +51,7 @@ final class SessionLifecycle implements SmartLifecycle {
 		this.events = new SessionEvents(store, publisher);
 		this.listeners = new SessionListeners(publisher);
 		this.counts = new SessionCounts(store);
+		store.announceIf(this.listeners::existForNewSessions);
 	}
 
 	SessionCounts counts() {
@@ -57,12 +59,23 @@ final class SessionLifecycle implements SmartLifecycle {
 	}
 
 	@Override
-	public synchronized void start() {
-		KvWatch run = this.counts.watch(this::publishFrom);
-		this.watch = run;
-		publishFrom(0);
-		schedule(run);
+	public void start() {
+		KvWatch events;
+		synchronized (this) {
+			KvWatch run = this.counts.watch(this::publishFrom);
+			this.watch = run;
+			publishFrom(0);
+			schedule(run);
+			events = this.published;
+		}
 		this.store.budget().refresh();
+		if (events != null) {
+			// A listener would miss the first sessions. The watch logs its own failure.
+			events.started()
+				.exceptionally((failure) -> 0L)
+				.completeOnTimeout(0L, this.store.scheduler().requestTimeout().toNanos(), TimeUnit.NANOSECONDS)
+				.join();
+		}
 	}
 
 	/**

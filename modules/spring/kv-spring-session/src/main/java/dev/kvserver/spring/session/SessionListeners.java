@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import jakarta.servlet.http.HttpSessionEvent;
 import jakarta.servlet.http.HttpSessionListener;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -24,7 +26,8 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Finds the listeners for session events. If in doubt, it assumes that a listener exists,
- * which only costs the transfer of deleted and expired sessions. Not thread-safe.
+ * which only costs the transfer of deleted and expired sessions, or a second write for a
+ * new one. Creates no bean. Thread-safe.
  */
 final class SessionListeners {
 
@@ -45,37 +48,51 @@ final class SessionListeners {
 	/** The number of all listeners at the last search. */
 	private int searched = -1;
 
-	private boolean found;
+	private boolean forNewSessions = true;
+
+	private boolean forEndedSessions = true;
 
 	SessionListeners(ApplicationEventPublisher publisher) {
 		this.publisher = publisher;
 	}
 
-	/** Whether an event could reach a listener. Cheap unless a listener was added. */
-	boolean exist() {
+	/** Whether any event could reach a listener. Cheap unless a listener was added. */
+	synchronized boolean exist() {
+		search();
+		return this.forNewSessions || this.forEndedSessions;
+	}
+
+	/** Like {@link #exist}, but only for the event of a new session. */
+	synchronized boolean existForNewSessions() {
+		search();
+		return this.forNewSessions;
+	}
+
+	private void search() {
 		if (!(this.publisher instanceof ApplicationContext context)) {
-			return true;
+			return;
 		}
 		List<AbstractApplicationContext> contexts = new ArrayList<>();
 		for (ApplicationContext each = context; each != null; each = each.getParent()) {
 			if (!(each instanceof AbstractApplicationContext known)) {
-				return true;
+				return;
 			}
 			contexts.add(known);
 		}
 		int count = contexts.stream().mapToInt((each) -> each.getApplicationListeners().size()).sum();
 		if (count != this.searched) {
-			this.found = contexts.stream().anyMatch(SessionListeners::existIn);
+			this.forNewSessions = contexts.stream().anyMatch((each) -> existIn(each, SessionCreatedEvent.class));
+			this.forEndedSessions = contexts.stream()
+				.anyMatch(
+						(each) -> existIn(each, SessionDeletedEvent.class) || existIn(each, SessionExpiredEvent.class));
 			this.searched = count;
 		}
-		return this.found;
 	}
 
-	private static boolean existIn(AbstractApplicationContext context) {
-		return Stream.of(SessionCreatedEvent.class, SessionDeletedEvent.class, SessionExpiredEvent.class)
-			.flatMap((event) -> find(context, event).stream())
+	private static boolean existIn(AbstractApplicationContext context, Class<?> event) {
+		return find(context, event).stream()
 			.anyMatch((listener) -> listener.name().equals(ADAPTER)
-					? hasSecondAdapter(context) || ServletApi.hasListeners(context)
+					? hasSecondAdapter(context) || ServletApi.hasListeners(context, event)
 					: !listener.forAllEvents() || !UNCONCERNED.matcher(listener.name()).matches());
 	}
 
@@ -87,8 +104,8 @@ final class SessionListeners {
 			.count() > 1;
 	}
 
-	/** Returns the listeners of a context that accept an event. Creates no bean. */
-	static List<Listener> find(AbstractApplicationContext context, Class<?> event) {
+	/** Returns the listeners of a context that accept an event. */
+	private static List<Listener> find(AbstractApplicationContext context, Class<?> event) {
 		List<Listener> listeners = new ArrayList<>();
 		for (ApplicationListener<?> listener : List.copyOf(context.getApplicationListeners())) {
 			GenericApplicationListenerAdapter adapter = new GenericApplicationListenerAdapter(listener);
@@ -117,8 +134,9 @@ final class SessionListeners {
 			// instance which events it supports.
 			if (accepted.isAssignableFrom(event)
 					&& !(forAllEvents && beans.containsSingleton(BeanFactoryUtils.transformedBeanName(name)))) {
-				listeners.add(new Listener(type.toClass().isInterface() ? "the bean '" + name + "'"
-						: ClassUtils.getUserClass(type.toClass()).getName(), forAllEvents));
+				listeners.add(new Listener(
+						type.toClass().isInterface() ? name : ClassUtils.getUserClass(type.toClass()).getName(),
+						forAllEvents));
 			}
 		}
 	}
@@ -129,15 +147,23 @@ final class SessionListeners {
 	 * @param name its class, method or bean
 	 * @param forAllEvents whether it accepts events of any type
 	 */
-	record Listener(String name, boolean forAllEvents) {
+	private record Listener(String name, boolean forAllEvents) {
 	}
 
 	/** A separate class, since a reactive application lacks the Servlet API. */
 	private static final class ServletApi {
 
 		/** The adapter also gets the beans of parent contexts. */
-		static boolean hasListeners(ApplicationContext context) {
-			return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(context, HttpSessionListener.class).length > 0;
+		static boolean hasListeners(ApplicationContext context, Class<?> event) {
+			return Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(context, HttpSessionListener.class))
+				.anyMatch((name) -> event != SessionCreatedEvent.class || !ignoresCreation(context.getType(name)));
+		}
+
+		/** Whether a class has kept the empty default method for new sessions. */
+		private static boolean ignoresCreation(@Nullable Class<?> type) {
+			return type != null && !type.isInterface()
+					&& ClassUtils.getMethod(ClassUtils.getUserClass(type), "sessionCreated", HttpSessionEvent.class)
+						.getDeclaringClass() == HttpSessionListener.class;
 		}
 
 	}

@@ -167,8 +167,8 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 
 	/**
 	 * The parts of a session that a request has set explicitly. They overwrite the values
-	 * that concurrent requests have saved, even if the request has set the same value
-	 * that it read.
+	 * that concurrent requests have saved, even if the request has set a value equal to
+	 * the one that it read.
 	 *
 	 * @param attributes the names of the attributes that were set or removed
 	 * @param timeout whether the timeout was set

@@ -17,7 +17,7 @@ import org.springframework.session.SessionIdGenerator;
  * @param codec converts the values of attributes
  * @param ids creates the ids
  * @param indexes determines the index values of a session
- * @param createdEvents whether new sessions are announced to all instances
+ * @param createdEvents whether new sessions are announced even without a listener
  */
 record SessionSettings(String prefix, Duration timeout, SaveMode saveMode, KvCodec<Object> codec,
 		SessionIdGenerator ids, IndexResolver<Session> indexes, boolean createdEvents) {

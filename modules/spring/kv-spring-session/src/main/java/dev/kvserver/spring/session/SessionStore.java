@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -89,6 +90,8 @@ final class SessionStore {
 
 	private final Throttle spaceWarnings = new Throttle(Duration.ofSeconds(10));
 
+	private volatile BooleanSupplier creationListened = () -> false;
+
 	SessionStore(KvClient client, SessionSettings settings) {
 		ClientParts parts = ClientInternals.of(client);
 		this.reader = parts.reader();
@@ -105,6 +108,18 @@ final class SessionStore {
 		this.budget.setEvictor(this.cleanup::evict);
 		this.settings = settings;
 		this.temporaryKeys = new TemporaryKeys(this.writer);
+	}
+
+	/** Sets the test of whether the application listens for new sessions. */
+	void announceIf(BooleanSupplier listened) {
+		this.creationListened = listened;
+	}
+
+	/**
+	 * Whether new sessions are announced to all instances, which takes a second write.
+	 */
+	boolean announces() {
+		return this.settings.createdEvents() || this.creationListened.getAsBoolean();
 	}
 
 	StoreReader reader() {
@@ -395,7 +410,7 @@ final class SessionStore {
 			txn.addSuccess(Requests.deleteOp(Keys.of(this.keys.access(id))));
 		}
 		txn.addSuccess(Requests.deleteOp(Keys.of(this.keys.data(id))));
-		if (this.settings.createdEvents()) {
+		if (announces()) {
 			txn.addSuccess(Requests.deleteOp(Keys.of(this.keys.announcement(id))));
 		}
 		this.keys.indexes(current.content()).forEach((index) -> txn.addSuccess(Requests.deleteOp(Keys.of(index))));

@@ -53,6 +53,8 @@ final class SessionWrite {
 
 	private final SessionRecord next;
 
+	private final boolean announces;
+
 	/** {@code null} if the data key stays as it is. */
 	private final @Nullable ByteString data;
 
@@ -68,6 +70,7 @@ final class SessionWrite {
 		this.keys = store.keys();
 		this.current = current;
 		this.next = next;
+		this.announces = current == null && store.announces();
 		if (current != null && next.isAccessOf(current.content()) && keepsLease(current, next)
 				&& current.data().currentSecret()) {
 			this.data = null;
@@ -189,7 +192,7 @@ final class SessionWrite {
 
 	private List<String> temporaryKeys() {
 		if (this.current == null) {
-			return this.store.settings().createdEvents() ? List.of(this.keys.announcement(this.next.id())) : List.of();
+			return this.announces ? List.of(this.keys.announcement(this.next.id())) : List.of();
 		}
 		String former = this.current.content().id();
 		return hasNewId() ? List.of(this.keys.data(former), this.keys.former(former)) : List.of();

@@ -71,8 +71,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
 		properties = { "server.address=127.0.0.1", "server.servlet.session.timeout=10m",
 				"server.servlet.session.cookie.name=SID", "spring.security.user.name=ann",
-				"spring.security.user.password=secret", "kv.session.created-events=true",
-				"management.endpoints.web.exposure.include=health,kv",
+				"spring.security.user.password=secret", "management.endpoints.web.exposure.include=health,kv",
 				"management.endpoint.health.probes.add-additional-paths=true", "kv.client.request-timeout=10m" })
 @AutoConfigureTestKv(transport = AutoConfigureTestKv.Transport.RANDOM_PORT)
 class ServletApplicationTests {

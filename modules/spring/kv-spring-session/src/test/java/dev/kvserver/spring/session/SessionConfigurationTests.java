@@ -23,10 +23,7 @@ import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.TestKvExtension;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import jakarta.servlet.http.HttpSessionEvent;
-import jakarta.servlet.http.HttpSessionListener;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,25 +35,14 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.webflux.autoconfigure.WebFluxAutoConfiguration;
 import org.springframework.boot.webflux.autoconfigure.WebSessionIdResolverAutoConfiguration;
-import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Lazy;
-import org.springframework.context.event.EventListener;
-import org.springframework.security.core.session.SessionRegistryImpl;
-import org.springframework.security.web.session.HttpSessionCreatedEvent;
-import org.springframework.security.web.session.HttpSessionEventPublisher;
 import org.springframework.session.IndexResolver;
 import org.springframework.session.ReactiveMapSessionRepository;
 import org.springframework.session.Session;
 import org.springframework.session.SessionIdGenerator;
-import org.springframework.session.events.AbstractSessionEvent;
-import org.springframework.session.events.SessionCreatedEvent;
-import org.springframework.session.events.SessionDestroyedEvent;
 import org.springframework.session.web.http.SessionRepositoryFilter;
 import org.springframework.test.web.reactive.server.ExchangeResult;
 import org.springframework.test.web.reactive.server.WebTestClient;
@@ -232,25 +218,6 @@ class SessionConfigurationTests {
 	}
 
 	@Test
-	@ExtendWith(OutputCaptureExtension.class)
-	void listenersForNewSessionsNeedTheProperty(CapturedOutput output) {
-		WebApplicationContextRunner others = this.servlet.withUserConfiguration(OtherListeners.class)
-			.withBean(HttpSessionEventPublisher.class)
-			.withBean(SessionRegistryImpl.class);
-		others.run((context) -> assertThat(context).hasNotFailed());
-		others.withUserConfiguration(CreatedListeners.class)
-			.withPropertyValues("kv.session.created-events=true")
-			.run((context) -> assertThat(context).hasNotFailed());
-		assertThat(output).doesNotContain("kv.session.created-events");
-		this.reactive.withUserConfiguration(CreatedListeners.class)
-			.run((context) -> assertThat(output).contains("kv.session.created-events", "onCreated(", "onSession(",
-					"'lambda'", "'lazy'", "$CreatedListeners,"));
-		others.withUserConfiguration(CreatedListeners.class)
-			.run((context) -> assertThat(output).contains("CreatedListeners.sessionCreated", "onSecurity(")
-				.doesNotContain("OtherListeners"));
-	}
-
-	@Test
 	void backsOff() {
 		this.servlet.withPropertyValues("kv.session.enabled=false")
 			.run((context) -> assertThat(context).doesNotHaveBean(SessionStore.class)
@@ -285,54 +252,6 @@ class SessionConfigurationTests {
 				server.kv().advance(Duration.ofSeconds(11));
 				web.get().uri("/").cookie("SID", id).exchange().expectBody(String.class).isEqualTo("1");
 			});
-	}
-
-	static class CreatedListeners implements HttpSessionListener, ApplicationListener<SessionCreatedEvent> {
-
-		@Override
-		public void sessionCreated(HttpSessionEvent event) {
-		}
-
-		@Override
-		public void onApplicationEvent(SessionCreatedEvent event) {
-		}
-
-		@EventListener(SessionCreatedEvent.class)
-		void onCreated() {
-		}
-
-		@EventListener
-		void onSession(AbstractSessionEvent event) {
-		}
-
-		@EventListener
-		void onSecurity(HttpSessionCreatedEvent event) {
-		}
-
-		@Bean
-		ApplicationListener<SessionCreatedEvent> lambda() {
-			return this::onSession;
-		}
-
-		@Bean
-		@Lazy
-		ApplicationListener<AbstractSessionEvent> lazy() {
-			return this::onSession;
-		}
-
-	}
-
-	static class OtherListeners implements HttpSessionListener {
-
-		@EventListener
-		void onAny(Object event) {
-		}
-
-		@Bean
-		ApplicationListener<SessionDestroyedEvent> destroyed() {
-			return this::onAny;
-		}
-
 	}
 
 	/** Not a {@code @Configuration}, so that other tests do not find it. */

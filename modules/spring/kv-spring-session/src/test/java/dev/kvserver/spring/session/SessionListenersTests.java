@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 import com.google.protobuf.Message;
@@ -17,6 +18,8 @@ import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.TestKvExtension;
 import io.grpc.MethodDescriptor;
+import jakarta.servlet.ServletContext;
+import jakarta.servlet.http.HttpSessionEvent;
 import jakarta.servlet.http.HttpSessionListener;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -30,17 +33,23 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.EventListener;
 import org.springframework.security.context.DelegatingApplicationListener;
+import org.springframework.security.web.session.HttpSessionCreatedEvent;
+import org.springframework.security.web.session.HttpSessionEventPublisher;
+import org.springframework.session.events.AbstractSessionEvent;
+import org.springframework.session.events.SessionCreatedEvent;
 import org.springframework.session.events.SessionDeletedEvent;
 import org.springframework.session.events.SessionExpiredEvent;
 import org.springframework.session.web.http.SessionEventHttpSessionListenerAdapter;
+import org.springframework.web.context.WebApplicationContext;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The content of the sessions that end is only requested if somebody listens. */
+/** Events only cost a transfer or a write if somebody listens. */
 class SessionListenersTests {
 
 	@RegisterExtension
@@ -104,6 +113,76 @@ class SessionListenersTests {
 				.run((context) -> assertThat(this.watches).anyMatch(WatchCreateRequest::getPrevKv)));
 	}
 
+	@ParameterizedTest
+	@ValueSource(classes = { OfNewServletSessions.class, OfNewSessions.class, OfAllEvents.class,
+			LazyLambdaOfNewSessions.class, OfSpringSecurity.class })
+	void listenerForNewSessionsGetsThemWithoutASetting(Class<?> listener) {
+		this.servlet.withUserConfiguration(listener).run((context) -> {
+			// Spring Security's publisher needs what a web server would register.
+			context.getBean(ServletContext.class)
+				.setAttribute(WebApplicationContext.ROOT_WEB_APPLICATION_CONTEXT_ATTRIBUTE,
+						context.getSourceApplicationContext());
+			KvSessionRepository sessions = context.getBean(KvSessionRepository.class);
+			sessions.save(sessions.createSession());
+			await("the event").until(() -> context.getBean(Counter.class).created.get() == 1);
+		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { OfServlets.class, OfOneEvent.class, LazyLambda.class })
+	void newSessionIsOneWriteForOtherListeners(Class<?> listener) {
+		this.servlet.withUserConfiguration(listener).run((context) -> {
+			KvSessionRepository sessions = context.getBean(KvSessionRepository.class);
+			long before = server.kv().revision();
+			sessions.save(sessions.createSession());
+			assertThat(server.kv().revision()).isEqualTo(before + 1);
+		});
+	}
+
+	static class Counter {
+
+		final AtomicInteger created = new AtomicInteger();
+
+	}
+
+	static class OfNewServletSessions extends Counter implements HttpSessionListener {
+
+		@Override
+		public void sessionCreated(HttpSessionEvent event) {
+			this.created.incrementAndGet();
+		}
+
+	}
+
+	static class OfNewSessions extends Counter {
+
+		@EventListener(SessionCreatedEvent.class)
+		void onCreated() {
+			this.created.incrementAndGet();
+		}
+
+	}
+
+	static class LazyLambdaOfNewSessions extends Counter {
+
+		@Bean
+		@Lazy
+		ApplicationListener<AbstractSessionEvent> lazy() {
+			return (event) -> this.created.incrementAndGet();
+		}
+
+	}
+
+	@Import(HttpSessionEventPublisher.class)
+	static class OfSpringSecurity extends Counter {
+
+		@EventListener(HttpSessionCreatedEvent.class)
+		void onCreated() {
+			this.created.incrementAndGet();
+		}
+
+	}
+
 	static class OfServlets implements HttpSessionListener {
 
 	}
@@ -125,10 +204,13 @@ class SessionListenersTests {
 
 	}
 
-	static class OfAllEvents {
+	static class OfAllEvents extends Counter {
 
 		@EventListener
 		void onAny(Object event) {
+			if (event instanceof SessionCreatedEvent) {
+				this.created.incrementAndGet();
+			}
 		}
 
 	}
