@@ -38,8 +38,10 @@ import static org.assertj.core.api.Assertions.assertThat;
  * What applications expect of Redis's caches. Redis can store a value after its method
  * has returned, so the tests wait for their first hit.
  */
-@SpringBootTest(webEnvironment = WebEnvironment.NONE, properties = { "spring.cache.type=${shared.cache.type:}",
-		"spring.cache.redis.time-to-live=10m", "kv.cache.shared=true", "kv.cache.caches.local.shared=false" })
+@SpringBootTest(webEnvironment = WebEnvironment.NONE,
+		properties = { "spring.cache.type=${shared.cache.type:}", "spring.cache.redis.time-to-live=10m",
+				"kv.cache.shared=true", "kv.cache.caches.local.shared=false", "kv.cache.caches.users.shared=false",
+				"kv.cache.caches.users.copy-values=false" })
 class CachesControlTests {
 
 	private static final PasswordEncoder PASSWORDS = new BCryptPasswordEncoder(4);
@@ -58,6 +60,12 @@ class CachesControlTests {
 			assertThat(logins.authenticate(UsernamePasswordAuthenticationToken.unauthenticated(this.id, "secret"))
 				.isAuthenticated()).isTrue();
 		}
+	}
+
+	@Test
+	void tenantInTheKeySeparatesTheirValues() {
+		awaitHit((value) -> this.service.invoice("acme", this.id, value));
+		assertThat(this.service.invoice("globex", this.id, "other")).isEqualTo("other");
 	}
 
 	@Test
@@ -127,6 +135,11 @@ class CachesControlTests {
 		@Cacheable(cacheNames = "local", key = "#id")
 		public List<String> list(String id, String value) {
 			return new ArrayList<>(List.of(value));
+		}
+
+		@Cacheable(cacheNames = "invoices", key = "{#tenant, #id}")
+		public String invoice(String tenant, String id, String value) {
+			return value;
 		}
 
 		@Cacheable(cacheNames = "pages", key = "#uri")

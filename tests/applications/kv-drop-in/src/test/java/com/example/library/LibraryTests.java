@@ -138,6 +138,7 @@ class LibraryTests {
 		this.visitor.logIn(this.name);
 		this.visitor.get("/books/1");
 		this.visitor.post("/staff/rename", "id=1&title=Persuasion");
+		assertThat(this.visitor.get("/books/1")).isEqualTo("Persuasion by Austen");
 		this.books.deleteById(1L);
 		assertThat(this.visitor.get("/books/1")).isEqualTo("Persuasion by Austen");
 	}

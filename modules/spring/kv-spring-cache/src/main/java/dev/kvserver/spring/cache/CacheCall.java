@@ -23,6 +23,8 @@ final class CacheCall implements CacheOperationInvoker {
 
 	private @Nullable RuntimeException failure;
 
+	private boolean asyncAndTransactional;
+
 	private CacheCall(CacheOperationInvoker invoker, Method method) {
 		this.invoker = invoker;
 		this.method = method;
@@ -33,6 +35,21 @@ final class CacheCall implements CacheOperationInvoker {
 		CacheCall call = new CacheCall(invoker, method);
 		CURRENT.set(call);
 		return call;
+	}
+
+	/**
+	 * Notes that this thread's call is asynchronous, and a cache of it follows
+	 * transactions.
+	 */
+	static void markAsAsyncAndTransactional() {
+		CacheCall call = CURRENT.get();
+		if (call != null) {
+			call.asyncAndTransactional = true;
+		}
+	}
+
+	boolean isAsyncAndTransactional() {
+		return this.asyncAndTransactional;
 	}
 
 	/**

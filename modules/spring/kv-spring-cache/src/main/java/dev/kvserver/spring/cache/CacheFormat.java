@@ -9,18 +9,27 @@ import org.springframework.util.ClassUtils;
  * How a cache keeps its entries.
  *
  * @param namePrefix precedes the name of the cache in the store
- * @param codec encodes the values; {@code null} if they are kept as they are
+ * @param codec encodes the values that are copied
+ * @param copiesAll whether all values are copied, and not only those with credentials
  * @param allowsNull whether {@code null} can be cached
  */
-record CacheFormat(String namePrefix, @Nullable KvCodec<Object> codec, boolean allowsNull) {
+record CacheFormat(String namePrefix, KvCodec<Object> codec, boolean copiesAll, boolean allowsNull) {
+
+	private static final ClassLoader LOADER = CacheFormat.class.getClassLoader();
+
+	private static final String CREDENTIALS = "org.springframework.security.core.CredentialsContainer";
+
+	/** Spring Security erases the password of such an object after each login. */
+	private static final @Nullable Class<?> CREDENTIALS_TYPE = ClassUtils.isPresent(CREDENTIALS, LOADER)
+			? ClassUtils.resolveClassName(CREDENTIALS, LOADER) : null;
 
 	/** Returns a format with Java's serialization. */
 	static CacheFormat serializing(String namePrefix, boolean allowsNull) {
-		return new CacheFormat(namePrefix, new KvSerialization(ClassUtils.getDefaultClassLoader()), allowsNull);
+		return new CacheFormat(namePrefix, new KvSerialization(ClassUtils.getDefaultClassLoader()), true, allowsNull);
 	}
 
-	CacheFormat withCodec(@Nullable KvCodec<Object> other) {
-		return new CacheFormat(this.namePrefix, other, this.allowsNull);
+	CacheFormat with(KvCodec<Object> otherCodec, boolean copies) {
+		return new CacheFormat(this.namePrefix, otherCodec, copies, this.allowsNull);
 	}
 
 	/**
@@ -31,7 +40,8 @@ record CacheFormat(String namePrefix, @Nullable KvCodec<Object> codec, boolean a
 			throw new IllegalArgumentException("The settings for Redis do not allow null in this cache. "
 					+ "Add unless = \"#result == null\" to the annotation");
 		}
-		return (value != null && this.codec != null) ? new EncodedValue(this.codec, this.codec.encode(value)) : value;
+		boolean copies = this.copiesAll || (CREDENTIALS_TYPE != null && CREDENTIALS_TYPE.isInstance(value));
+		return (value != null && copies) ? new EncodedValue(this.codec, this.codec.encode(value)) : value;
 	}
 
 }

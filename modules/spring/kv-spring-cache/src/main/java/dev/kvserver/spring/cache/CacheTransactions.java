@@ -11,6 +11,7 @@ import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
@@ -20,8 +21,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import static java.util.Objects.requireNonNullElseGet;
 
 /**
- * Follows Spring's thread-bound transactions for the caches of one manager. It is the
- * only class that needs {@code spring-tx}. Thread-safe.
+ * Follows Spring's thread-bound transactions for the caches of one manager. Only created
+ * if {@code spring-tx} is on the class path. Thread-safe.
  * <p>
  * A transaction can read rows as they were when it began, long before it uses a cache.
  * Only its transaction manager can report that moment. If the manager is not a bean, the
@@ -40,6 +41,14 @@ final class CacheTransactions {
 	/** The start of the last transaction, whose callbacks can still use its entities. */
 	private final ThreadLocal<@Nullable FeedPosition> completedStart = new ThreadLocal<>();
 
+	/** What this thread's request holds, or else its outermost writing transaction. */
+	private final ThreadLocal<@Nullable HeldObjects> held = new ThreadLocal<>();
+
+	/** The number of writing transactions that this thread has begun. */
+	private final ThreadLocal<Long> writes = ThreadLocal.withInitial(() -> 0L);
+
+	private volatile boolean hasReactiveManager;
+
 	CacheTransactions(ChangeFeed feed) {
 		this.feed = feed;
 	}
@@ -57,16 +66,49 @@ final class CacheTransactions {
 				configurable.setTransactionExecutionListeners(listeners);
 			}
 		}
+		if (BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, ReactiveTransactionManager.class).length > 0) {
+			this.hasReactiveManager = true;
+		}
 	}
 
 	/**
-	 * Notes that this thread can keep entities from now on, across transactions.
+	 * Notes that this thread can keep objects from now on, across transactions.
+	 * @param openInView whether it also keeps a persistence context
 	 * @return ends the request, on the same thread
 	 */
-	Runnable beginRequest() {
-		FeedPosition outer = this.requestStart.get();
-		this.requestStart.set(requireNonNullElseGet(outer, this.feed::position));
-		return () -> this.requestStart.set(outer);
+	Runnable beginRequest(boolean openInView) {
+		FeedPosition outerStart = this.requestStart.get();
+		HeldObjects outerObjects = this.held.get();
+		if (openInView && outerStart == null) {
+			this.requestStart.set(this.feed.position());
+		}
+		this.held.set(requireNonNullElseGet(outerObjects, HeldObjects::new));
+		return () -> {
+			this.requestStart.set(outerStart);
+			this.held.set(outerObjects);
+		};
+	}
+
+	/** Returns what a rollback on this thread would drop, if anything. */
+	@Nullable HeldObjects held() {
+		// Registers with a transaction whose manager is not a bean.
+		transaction();
+		return this.held.get();
+	}
+
+	/** Returns a number that grows whenever this thread begins a writing transaction. */
+	long writes() {
+		return this.writes.get();
+	}
+
+	/** Whether this thread is in a transaction, or in one of its callbacks. */
+	boolean isActive() {
+		return TransactionSynchronizationManager.isActualTransactionActive();
+	}
+
+	/** Whether an asynchronous method can run a transaction that no thread shows. */
+	boolean hasReactiveManager() {
+		return this.hasReactiveManager;
 	}
 
 	/** Returns a cache's part of this thread's transaction, if one is running. */
@@ -103,6 +145,10 @@ final class CacheTransactions {
 					!dirty && TransactionSynchronizationManager.isCurrentTransactionReadOnly());
 			TransactionSynchronizationManager.registerSynchronization(transaction);
 			this.current.set(transaction);
+			if (!transaction.readOnly) {
+				this.writes.set(writes() + 1);
+				this.held.set(transaction.objects);
+			}
 		}
 		return transaction;
 	}
@@ -145,6 +191,12 @@ final class CacheTransactions {
 
 		private final List<RuntimeException> failures = new ArrayList<>();
 
+		private final @Nullable HeldObjects outerObjects = CacheTransactions.this.held.get();
+
+		private final HeldObjects objects = requireNonNullElseGet(this.outerObjects, HeldObjects::new);
+
+		private int rollbacksAtSuspension;
+
 		private boolean ended;
 
 		Transaction(FeedPosition start, boolean readOnly) {
@@ -159,16 +211,21 @@ final class CacheTransactions {
 
 		@Override
 		public void suspend() {
+			this.rollbacksAtSuspension = this.objects.rollbacks();
 			CacheTransactions.this.current.remove();
 		}
 
 		@Override
 		public void resume() {
 			CacheTransactions.this.current.set(this);
+			if (this.objects.rollbacks() != this.rollbacksAtSuspension) {
+				this.caches.values().forEach(TransactionCache::dropValues);
+			}
 		}
 
 		@Override
 		public void savepointRollback(Object savepoint) {
+			this.objects.rolledBack();
 			this.caches.values().forEach(TransactionCache::rolledBackToSavepoint);
 		}
 
@@ -194,6 +251,10 @@ final class CacheTransactions {
 		public void afterCompletion(int status) {
 			CacheTransactions.this.current.remove();
 			CacheTransactions.this.completedStart.set(this.start);
+			CacheTransactions.this.held.set(this.outerObjects);
+			if (status != STATUS_COMMITTED && !this.readOnly) {
+				this.objects.rolledBack();
+			}
 			if (!this.ended) {
 				end(status == STATUS_COMMITTED);
 				throwFailure();

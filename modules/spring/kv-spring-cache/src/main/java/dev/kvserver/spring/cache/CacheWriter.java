@@ -180,15 +180,17 @@ final class CacheWriter {
 	 * Sets an entry, and removes it from the copies of other instances.
 	 * @param value an {@link EncodedValue} or {@code null}, if the cache is shared
 	 * @param earlier the miss that the value may have been loaded after
-	 * @param precondition if it does not hold, the entry is evicted instead
+	 * @param start a point before the value was read or written in the database. Two
+	 * writers can reach the cache in another order than the database, so the entry is
+	 * evicted instead if it has changed since
 	 * @param waits whether the caller waits for the result
-	 * @return the store's reason for rejecting the value, which is then only cached in
-	 * this instance; {@code null} if it was not rejected
+	 * @return completes normally even if the store has no room for the value, which is
+	 * then only cached in this instance
 	 */
-	CompletableFuture<@Nullable KvException> put(Object key, EntryId id, @Nullable Object value,
-			@Nullable CacheMiss earlier, @Nullable Precondition precondition, boolean waits) {
-		if (precondition != null && !holds(precondition, id, Long.MAX_VALUE)) {
-			return evict(id, waits, false).<@Nullable KvException>thenApply((present) -> null);
+	CompletableFuture<?> put(Object key, EntryId id, @Nullable Object value, @Nullable CacheMiss earlier,
+			@Nullable FeedPosition start, boolean waits) {
+		if (start != null && !isUnchanged(id, start, Long.MAX_VALUE)) {
+			return evict(id, waits, false);
 		}
 		ByteString bytes = SharedValues.bytes(value);
 		Pending pending = begin(id, new SimpleValueWrapper(value), waits);
@@ -201,7 +203,7 @@ final class CacheWriter {
 			// The value was not loaded after a miss, so no earlier eviction affects it.
 			return sendPut(new CacheMiss(key, id, epoch, Long.MAX_VALUE, 0, 0), bytes);
 		}, NonBlockingThreads::runOutside)
-			.thenCompose((written) -> verify(written, precondition))
+			.thenCompose((written) -> verify(written, start))
 			.whenComplete((written, failure) -> {
 				if (!waits && !this.deferred.remove(id, pending) && failure == null) {
 					// The caller's next change may have reached the store first.
@@ -212,26 +214,24 @@ final class CacheWriter {
 					this.copy.store(written.miss(), written.loadedAt(), value, Long.MAX_VALUE);
 				}
 				pending.done().complete(null);
-			})
-			.<@Nullable KvException>thenApply((written) -> (written != null) ? written.refusal() : null);
+			});
 	}
 
-	private boolean holds(Precondition precondition, EntryId id, long endRevision) {
-		return this.copy.countChanges(id, precondition.start(), endRevision) <= precondition.ownChanges();
+	private boolean isUnchanged(EntryId id, FeedPosition start, long endRevision) {
+		return this.copy.countChanges(id, start, endRevision) == 0;
 	}
 
 	/**
 	 * Evicts a value again if another change has preceded it. The store cannot compare
 	 * that, since an eviction leaves no key behind, but the watch delivers it first.
 	 */
-	private CompletableFuture<@Nullable Written> verify(@Nullable Written written,
-			@Nullable Precondition precondition) {
-		if (written == null || precondition == null) {
+	private CompletableFuture<@Nullable Written> verify(@Nullable Written written, @Nullable FeedPosition start) {
+		if (written == null || start == null) {
 			return CompletableFuture.<@Nullable Written>completedFuture(written);
 		}
 		CacheMiss put = written.miss();
-		return this.feed.delivered(precondition.start().epoch(), put.revision())
-			.<@Nullable Written>thenCompose((complete) -> (complete && holds(precondition, put.id(), put.revision()))
+		return this.feed.delivered(start.epoch(), put.revision())
+			.<@Nullable Written>thenCompose((complete) -> (complete && isUnchanged(put.id(), start, put.revision()))
 					? CompletableFuture.<@Nullable Written>completedFuture(written)
 					: sendEviction(put.id(), this.writer, false).<@Nullable Written>thenApply((deleted) -> null));
 	}
@@ -239,18 +239,18 @@ final class CacheWriter {
 	private CompletableFuture<@Nullable Written> sendPut(CacheMiss miss, ByteString bytes) {
 		CacheChange change = new CacheChange(false, this.cache, miss.id());
 		if (this.shared == null || miss.id().isLocal()) {
-			return sendLocalPut(change, miss, null);
+			return sendLocalPut(change, miss);
 		}
 		return this.shared.put(miss, bytes, this.feed.announce(change))
-			.<@Nullable Written>thenApply((response) -> written(change, miss, response, null))
+			.<@Nullable Written>thenApply((response) -> written(change, miss, response))
 			.exceptionallyCompose((failure) -> {
 				if (CallFailures.isConnectionLost(failure)) {
 					// A second put could overwrite a newer value, but an eviction is
 					// safe.
-					return sendLocalPut(change, miss, null).<@Nullable Written>thenApply((evicted) -> null);
+					return sendLocalPut(change, miss).<@Nullable Written>thenApply((evicted) -> null);
 				}
 				return (failure.getCause() instanceof KvException ex
-						&& (ex instanceof OverBudgetException || mayBeTooLarge(ex))) ? sendLocalPut(change, miss, ex)
+						&& (ex instanceof OverBudgetException || mayBeTooLarge(ex))) ? sendLocalPut(change, miss)
 								: CompletableFuture.<@Nullable Written>failedFuture(failure);
 			});
 	}
@@ -261,19 +261,17 @@ final class CacheWriter {
 	}
 
 	/** Announces a value that only this instance keeps. */
-	private CompletableFuture<@Nullable Written> sendLocalPut(CacheChange change, CacheMiss miss,
-			@Nullable KvException refusal) {
+	private CompletableFuture<@Nullable Written> sendLocalPut(CacheChange change, CacheMiss miss) {
 		TxnRequest request = deletions(miss.id()).addSuccess(this.feed.announce(change)).build();
 		return this.writer.submit(Write.of(request).idempotent())
-			.thenApply((response) -> written(change, miss, response, refusal));
+			.thenApply((response) -> written(change, miss, response));
 	}
 
-	private @Nullable Written written(CacheChange change, CacheMiss miss, TxnResponse response,
-			@Nullable KvException refusal) {
+	private @Nullable Written written(CacheChange change, CacheMiss miss, TxnResponse response) {
 		acknowledged(change, miss.epoch(), response);
 		long revision = response.getHeader().getRevision();
-		return response.getSucceeded()
-				? new Written(miss.marked(revision, 0), Math.min(miss.revision(), revision), refusal) : null;
+		return response.getSucceeded() ? new Written(miss.marked(revision, 0), Math.min(miss.revision(), revision))
+				: null;
 	}
 
 	/**
@@ -410,25 +408,12 @@ final class CacheWriter {
 	}
 
 	/**
-	 * Requires that nobody else has changed an entry since its value was read or written
-	 * in the database. Two writers can reach the cache in another order than the
-	 * database.
-	 *
-	 * @param start a point before the database was used
-	 * @param ownChanges how many changes of the entry the caller has announced since
-	 */
-	record Precondition(FeedPosition start, int ownChanges) {
-
-	}
-
-	/**
 	 * A put that the store has applied.
 	 *
 	 * @param miss has the revision of the put
 	 * @param loadedAt the revision after which an eviction makes the value obsolete
-	 * @param refusal why the store does not have the value
 	 */
-	private record Written(CacheMiss miss, long loadedAt, @Nullable KvException refusal) {
+	private record Written(CacheMiss miss, long loadedAt) {
 
 	}
 

@@ -10,9 +10,8 @@ import java.util.TreeSet;
 import static java.util.Objects.requireNonNull;
 
 /**
- * The latest changes of one cache in an epoch. A writer that knows how many of them are
- * its own can tell whether somebody else has changed an entry. Guarded by the
- * {@link NearCache}.
+ * The latest changes of one cache in an epoch, from which a writer can tell whether
+ * somebody else has changed an entry. Guarded by the {@link NearCache}.
  */
 final class ChangeHistory {
 

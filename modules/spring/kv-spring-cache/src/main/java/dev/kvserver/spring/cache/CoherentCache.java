@@ -16,7 +16,6 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.spring.cache.CacheLoads.Load;
 import dev.kvserver.spring.cache.CacheLoads.Loaded;
-import dev.kvserver.spring.cache.CacheWriter.Precondition;
 import dev.kvserver.spring.cache.SharedValues.LookupResult;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +23,6 @@ import org.springframework.cache.Cache;
 import org.springframework.cache.Cache.ValueRetrievalException;
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.interceptor.CacheErrorHandler;
-import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
 import org.springframework.cache.support.SimpleValueWrapper;
 import org.springframework.util.Assert;
 
@@ -54,20 +52,26 @@ final class CoherentCache implements Cache {
 
 	private final LongAdder hits;
 
-	private final boolean copies;
-
 	private final Caller caller;
 
 	/** Whether the caller is a synchronous method. */
 	private final boolean blocking;
 
-	/** Whether this view follows transactions. */
+	/** Whether this view follows transactions, and keeps the order of concurrent puts. */
 	private final boolean transactional;
+
+	/** Is {@code null} if this view does not follow transactions, or there are none. */
+	private final @Nullable CacheTransactions transactions;
 
 	/**
 	 * The transaction of an asynchronous method, which may complete on another thread.
 	 */
 	private final @Nullable TransactionCache callersTransaction;
+
+	private final @Nullable HeldObjects callersObjects;
+
+	/** The thread's writing transactions before the call of a method that puts. */
+	private final @Nullable Long writesBefore;
 
 	/** The point before a synchronous method has computed the value that it puts. */
 	private final @Nullable FeedPosition putStart;
@@ -94,12 +98,15 @@ final class CoherentCache implements Cache {
 		this.copy = parts.copy();
 		this.hits = parts.counts().hits();
 		this.caller = caller;
-		this.copies = parts.format().codec() != null;
 		this.blocking = blocking;
 		this.transactional = transactional;
+		this.transactions = transactional ? parts.transactions() : null;
 		this.beginEpoch = (caller == Caller.CACHEABLE && !blocking) ? this.copy.epoch() : null;
 		this.beginRevision = (this.beginEpoch != null) ? this.beginEpoch.revision() : 0;
 		this.callersTransaction = blocking ? null : threadsTransaction();
+		this.callersObjects = blocking ? null : threadsObjects();
+		this.writesBefore = (this.transactions != null && (caller == Caller.PUT || caller == Caller.ANY_OPERATION))
+				? this.transactions.writes() : null;
 		this.putStart = (caller == Caller.PUT && blocking && transactional)
 				? requireNonNullElseGet(readsSince(), parts.feed()::position) : null;
 	}
@@ -109,16 +116,6 @@ final class CoherentCache implements Cache {
 			ThreadLocal<@Nullable CacheMiss> lastMiss, BoundedWait boundedWait,
 			Supplier<CacheErrorHandler> errorHandler, ChangeFeed feed, @Nullable CacheTransactions transactions,
 			AtomicInteger changingTransactions) {
-
-		/**
-		 * Throws the store's reason for rejecting a value, but only for a custom error
-		 * handler, since other cache providers accept large values.
-		 */
-		void reportRefusal(@Nullable KvException refusal) {
-			if (refusal != null && this.errorHandler.get().getClass() != SimpleCacheErrorHandler.class) {
-				throw refusal;
-			}
-		}
 
 	}
 
@@ -168,6 +165,10 @@ final class CoherentCache implements Cache {
 	/** Returns a view that follows transactions. */
 	CoherentCache transactionAware() {
 		return new CoherentCache(this.name, this.parts, this.caller, this.blocking, true);
+	}
+
+	boolean followsTransactions() {
+		return this.transactions != null;
 	}
 
 	Parts parts() {
@@ -236,14 +237,18 @@ final class CoherentCache implements Cache {
 		NearCache.Entry entry = this.copy.find(key);
 		if (entry != null) {
 			this.hits.increment();
-			noteRead(this.copies ? null : transaction(), entry.id(), entry);
+			hold(entry.id(), entry.get());
 		}
 		return handOut(entry);
 	}
 
-	private static void noteRead(@Nullable TransactionCache transaction, EntryId id, @Nullable ValueWrapper kept) {
-		if (transaction != null && kept != null) {
-			transaction.read(id, kept.get());
+	/** Notes that the caller has the object of an entry, so that a rollback drops it. */
+	private void hold(EntryId id, @Nullable Object kept) {
+		if (HeldObjects.canChange(kept)) {
+			HeldObjects objects = (this.callersObjects != null) ? this.callersObjects : threadsObjects();
+			if (objects != null) {
+				objects.add(this.copy, id);
+			}
 		}
 	}
 
@@ -252,8 +257,9 @@ final class CoherentCache implements Cache {
 		return transaction != null && transaction.bypasses(key);
 	}
 
-	private @Nullable ValueWrapper handOut(@Nullable ValueWrapper kept) {
-		return (this.copies && kept != null) ? new SimpleValueWrapper(EncodedValue.decode(kept.get())) : kept;
+	private static @Nullable ValueWrapper handOut(@Nullable ValueWrapper kept) {
+		return (kept != null && kept.get() instanceof EncodedValue encoded)
+				? new SimpleValueWrapper(EncodedValue.decode(encoded)) : kept;
 	}
 
 	private EntryId id(Object key) {
@@ -279,16 +285,12 @@ final class CoherentCache implements Cache {
 		boolean changed = transaction != null && transaction.bypasses(key);
 		ValueWrapper pending = changed ? null : this.parts.writer().pendingValue(id);
 		if (pending != null) {
-			noteRead(transaction, id, pending);
 			return CompletableFuture.completedFuture(LookupResult.local(bypass(key, id), pending));
 		}
 		return this.parts.loads().begin(key, id).thenCompose((miss) -> {
 			ValueWrapper own = (transaction != null) ? transaction.find(miss) : null;
 			return (own != null || changed) ? CompletableFuture.completedFuture(LookupResult.local(miss, own))
-					: this.parts.loads().find(miss).thenApply((found) -> {
-						noteRead(transaction, id, found.value());
-						return found;
-					});
+					: this.parts.loads().find(miss);
 		});
 	}
 
@@ -300,6 +302,9 @@ final class CoherentCache implements Cache {
 	private LookupResult remember(LookupResult found) {
 		if (this.caller == Caller.CACHEABLE || this.caller == Caller.ANY_OPERATION) {
 			this.missed = found.miss();
+		}
+		if (found.value() != null) {
+			hold(found.miss().id(), found.value().get());
 		}
 		return count(found);
 	}
@@ -333,7 +338,7 @@ final class CoherentCache implements Cache {
 			this.hits.increment();
 		}
 		try {
-			return (T) await(load.value).handOut(load == own);
+			return (T) take(id, await(load.value), load == own);
 		}
 		catch (InterruptedException ex) {
 			throw new ValueRetrievalException(key, valueLoader, KvException.interrupted(ex));
@@ -347,6 +352,11 @@ final class CoherentCache implements Cache {
 			}
 			throw new ValueRetrievalException(key, valueLoader, ex.getCause());
 		}
+	}
+
+	private @Nullable Object take(EntryId id, Loaded loaded, boolean asOwner) {
+		hold(id, loaded.kept());
+		return loaded.handOut(asOwner);
 	}
 
 	/** Like {@code join()}, but an interrupt ends the wait. */
@@ -399,13 +409,13 @@ final class CoherentCache implements Cache {
 		if (transaction != null && !transaction.sharesLoad(id)) {
 			Load own = new Load(bypass(key, id), null, null);
 			loadAsync(own, find(key, id), valueLoader, transaction);
-			return own.value.thenApply((loaded) -> (T) loaded.handOut(true));
+			return own.value.thenApply((loaded) -> (T) take(id, loaded, true));
 		}
 		FeedPosition start = readsSince();
 		ValueWrapper pending = this.parts.writer().pendingValue(id);
 		if (pending != null) {
 			this.hits.increment();
-			return CompletableFuture.completedFuture((T) EncodedValue.decode(pending.get()));
+			return CompletableFuture.completedFuture((T) take(id, Loaded.found(pending), false));
 		}
 		return this.parts.boundedWait().of(this.parts.loads().begin(key, id), bypass(key, id)).thenCompose((miss) -> {
 			Load own = new Load(miss, start, null);
@@ -417,7 +427,7 @@ final class CoherentCache implements Cache {
 			else {
 				this.hits.increment();
 			}
-			return load.value.thenApply((loaded) -> (T) loaded.handOut(load == own));
+			return load.value.thenApply((loaded) -> (T) take(id, loaded, load == own));
 		});
 	}
 
@@ -479,7 +489,9 @@ final class CoherentCache implements Cache {
 		// Nothing is stored if there is no epoch, for example after a failed lookup.
 		CacheMiss miss = (looked != null && looked.key().equals(key)) ? looked : new CacheMiss(key, id(key),
 				this.beginEpoch, this.beginRevision, this.parts.timer().nanoTime(), CacheMiss.NO_STORE);
-		finish(fill(miss, value, transaction()).stored(), report);
+		Loaded loaded = fill(miss, value, transaction());
+		hold(miss.id(), loaded.kept());
+		finish(loaded.stored(), report);
 	}
 
 	private void write(Object key, @Nullable Object value, Consumer<RuntimeException> report) {
@@ -496,16 +508,26 @@ final class CoherentCache implements Cache {
 			var unused = noteEviction(id, this.parts.writer().evict(id, false, false), report);
 			throw ex;
 		}
-		TransactionCache transaction = transaction();
-		if (transaction != null && !transaction.hasEnded()) {
+		if (mayDependOnATransaction()) {
 			finish(noteEviction(id, this.parts.writer().evict(id, waits(), false), report), report);
-			transaction.put(key, id, kept);
+			TransactionCache transaction = transaction();
+			if (transaction != null) {
+				transaction.put(key, id, kept);
+			}
 			return;
 		}
-		Precondition precondition = (this.putStart != null) ? new Precondition(this.putStart, 0) : null;
-		CompletableFuture<@Nullable KvException> put = this.parts.writer()
-			.put(key, id, kept, earlier, precondition, waits());
-		finish((this.caller != Caller.UNKNOWN) ? put.thenAccept(this.parts::reportRefusal) : put, report);
+		hold(id, kept);
+		finish(this.parts.writer().put(key, id, kept, earlier, this.putStart, waits()), report);
+	}
+
+	/**
+	 * Whether a put is made within a transaction, or after its method has run one. Which
+	 * of the two holds for a method with both annotations depends on the order of advice.
+	 */
+	private boolean mayDependOnATransaction() {
+		return this.transactions != null && (this.callersTransaction != null || this.transactions.isActive()
+				|| (this.writesBefore != null && this.writesBefore != this.transactions.writes())
+				|| (!this.blocking && this.transactions.hasReactiveManager()));
 	}
 
 	/**
@@ -617,16 +639,18 @@ final class CoherentCache implements Cache {
 	}
 
 	private @Nullable TransactionCache threadsTransaction() {
-		CacheTransactions transactions = this.parts.transactions();
-		return (this.transactional && transactions != null) ? transactions.of(this.parts) : null;
+		return (this.transactions != null) ? this.transactions.of(this.parts) : null;
+	}
+
+	private @Nullable HeldObjects threadsObjects() {
+		return (this.transactions != null) ? this.transactions.held() : null;
 	}
 
 	/**
 	 * How old the rows that this thread reads can be; {@code null} if they are current.
 	 */
 	private @Nullable FeedPosition readsSince() {
-		CacheTransactions transactions = this.parts.transactions();
-		return (this.transactional && transactions != null) ? transactions.readsSince() : null;
+		return (this.transactions != null) ? this.transactions.readsSince() : null;
 	}
 
 	/**

@@ -40,7 +40,12 @@ final class CoherentInterceptor extends CacheInterceptor {
 	@Override
 	protected Collection<? extends Cache> getCaches(CacheOperationInvocationContext<CacheOperation> context,
 			CacheResolver resolver) {
-		return CacheViews.of(super.getCaches(context, resolver), context);
+		Collection<Cache> views = CacheViews.of(super.getCaches(context, resolver), context);
+		if (!CacheViews.isBlocking(context.getMethod())
+				&& views.stream().anyMatch((view) -> view instanceof CoherentCache own && own.followsTransactions())) {
+			CacheCall.markAsAsyncAndTransactional();
+		}
+		return views;
 	}
 
 	@Override
@@ -53,7 +58,8 @@ final class CoherentInterceptor extends CacheInterceptor {
 		try {
 			Object result = super.execute(call, target, method, arguments);
 			call.throwFailure();
-			return result;
+			return (NonBlockingThreads.REACTOR && result != null && call.isAsyncAndTransactional())
+					? ReactiveTransactions.refuseWithin(result, method) : result;
 		}
 		finally {
 			call.end();

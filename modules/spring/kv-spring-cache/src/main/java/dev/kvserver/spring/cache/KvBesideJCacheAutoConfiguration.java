@@ -1,5 +1,6 @@
 package dev.kvserver.spring.cache;
 
+import com.github.benmanes.caffeine.cache.CacheLoader;
 import dev.kvserver.client.KvClient;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -30,8 +31,9 @@ public final class KvBesideJCacheAutoConfiguration {
 	@Primary
 	@ConditionalOnMissingBean
 	KvCacheManager kvCacheManager(KvCacheAutoConfiguration configuration, KvClient client, KvCacheProperties properties,
-			CacheProperties common, ObjectProvider<CacheManagerCustomizer<?>> customizers, ApplicationContext context) {
-		return configuration.cacheManager(client, properties, common, customizers, context);
+			CacheProperties common, ObjectProvider<CacheManagerCustomizer<?>> customizers,
+			ObjectProvider<CacheLoader<Object, Object>> loader, ApplicationContext context) {
+		return configuration.cacheManager(client, properties, common, customizers, loader, context);
 	}
 
 }

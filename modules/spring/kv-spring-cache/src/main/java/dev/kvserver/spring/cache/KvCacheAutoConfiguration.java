@@ -2,6 +2,7 @@ package dev.kvserver.spring.cache;
 
 import java.util.function.Function;
 
+import com.github.benmanes.caffeine.cache.CacheLoader;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
@@ -12,7 +13,6 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnResource;
@@ -32,6 +32,7 @@ import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
@@ -49,8 +50,10 @@ public final class KvCacheAutoConfiguration {
 	@ConditionalOnBean(KvClient.class)
 	@Conditional({ NoCacheType.class, NoJCacheProvider.class })
 	KvCacheManager cacheManager(KvClient client, KvCacheProperties properties, CacheProperties common,
-			ObjectProvider<CacheManagerCustomizer<?>> customizers, ApplicationContext context) {
-		Function<String, CacheFormat> formats = ProviderSettings.copy(context, common, properties);
+			ObjectProvider<CacheManagerCustomizer<?>> customizers, ObjectProvider<CacheLoader<Object, Object>> loader,
+			ApplicationContext context) {
+		Function<String, CacheFormat> formats = ProviderSettings.copy(context, common, loader.getIfUnique(),
+				properties);
 		KvCacheManager manager = new KvCacheManager(client, properties);
 		manager.setFormats(formats);
 		new CacheManagerCustomizers(customizers.orderedStream().toList()).customize(manager);
@@ -77,13 +80,15 @@ public final class KvCacheAutoConfiguration {
 
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
-	@ConditionalOnClass(name = "org.springframework.orm.jpa.EntityManagerHolder")
-	@ConditionalOnBooleanProperty(name = "spring.jpa.open-in-view", matchIfMissing = true)
-	static class OpenInViewConfiguration {
+	@ConditionalOnClass(name = "org.springframework.transaction.TransactionExecutionListener")
+	static class RequestsConfiguration {
 
 		@Bean
-		OpenInViewFilter kvCacheOpenInViewFilter(ObjectProvider<KvCacheManager> managers) {
-			return new OpenInViewFilter(managers);
+		CacheRequestFilter kvCacheRequestFilter(ObjectProvider<KvCacheManager> managers, ApplicationContext context) {
+			boolean jpa = ClassUtils.isPresent("org.springframework.orm.jpa.EntityManagerHolder",
+					context.getClassLoader());
+			return new CacheRequestFilter(managers,
+					jpa && context.getEnvironment().getProperty("spring.jpa.open-in-view", Boolean.class, true));
 		}
 
 	}

@@ -38,15 +38,16 @@ import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 /**
  * Caches whose entries are in the heap of each instance, and are invalidated through the
  * store. An instance sees its own changes at once, and the changes of other instances
  * within {@link KvCacheProperties#getMaxStaleness()}. A cache is created when it is first
- * used, and accepts {@code null} values. Shared caches return copies of their values.
- * Other callers see what a Spring transaction puts or loads only after its commit.
+ * used, and accepts {@code null} values. Shared caches return copies of their values, and
+ * all caches copy a {@code CredentialsContainer} of Spring Security. For other callers, a
+ * put in a Spring transaction is an eviction, and they see what a writing transaction
+ * loads only after its commit.
  * <p>
  * If the store fails, a lookup is a miss rather than an error. Puts and evictions block
  * until the store has acknowledged them, and throw the exceptions of {@link KvClient}
@@ -201,7 +202,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		boolean shares = requireNonNullElse(settings.getShared(), this.properties.isShared());
 		boolean copies = shares || requireNonNullElse(settings.getCopyValues(), this.properties.isCopyValues());
 		CacheFormat format = this.formats.apply(name);
-		KvCodec<Object> codec = this.codecs.getOrDefault(name, requireNonNull(format.codec()));
+		KvCodec<Object> codec = this.codecs.getOrDefault(name, format.codec());
 		String storedName = URLEncoder.encode(format.namePrefix() + name, UTF_8);
 		SharedValues shared = shares ? new SharedValues(this.reader, this.writer, this.scheduler, this.encryption,
 				this.budgets, this.properties.getPrefix(), storedName, timeToLive, codec) : null;
@@ -212,11 +213,9 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		this.feed.register(storedName, copy);
 		this.features.add(FeatureRegistry.Kind.CACHES, this.properties.getPrefix(), storedName);
 		this.writers.add(writer);
-		return new CoherentCache(name,
-				new CoherentCache.Parts(format.withCodec(copies ? codec : null), copy, loads, writer, timer,
-						new CoherentCache.Counts(), new ThreadLocal<>(),
-						new BoundedWait(this.properties.getMaxStaleness()), () -> this.errorHandler.get(), this.feed,
-						this.transactions, new AtomicInteger()),
+		return new CoherentCache(name, new CoherentCache.Parts(format.with(codec, copies), copy, loads, writer, timer,
+				new CoherentCache.Counts(), new ThreadLocal<>(), new BoundedWait(this.properties.getMaxStaleness()),
+				() -> this.errorHandler.get(), this.feed, this.transactions, new AtomicInteger()),
 				this.properties.isTransactionAware());
 	}
 

@@ -18,7 +18,7 @@ final class NonBlockingThreads {
 
 	private static final ClassLoader LOADER = NonBlockingThreads.class.getClassLoader();
 
-	private static final boolean REACTOR = ClassUtils.isPresent("reactor.core.scheduler.Schedulers", LOADER);
+	static final boolean REACTOR = ClassUtils.isPresent("reactor.core.scheduler.Schedulers", LOADER);
 
 	private static final String NETTY = "io.netty.util.concurrent.FastThreadLocalThread";
 

@@ -5,13 +5,17 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
+import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.CacheLoader;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.CaffeineSpec;
+import com.github.benmanes.caffeine.cache.LoadingCache;
 import com.github.benmanes.caffeine.cache.Policy;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.spring.cache.KvCacheProperties.Settings;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -34,28 +38,42 @@ import static java.util.Objects.requireNonNull;
  * Caffeine or Redis, where {@code kv.cache} does not set them. An application with Redis
  * settings may rely on receiving copies of cached values, so copying is enabled for it by
  * default.
+ * <p>
+ * A setting that only lets entries go earlier is ignored. One that decides which value is
+ * returned, and that these caches cannot honor, fails the start.
  */
 final class ProviderSettings {
 
 	private static final Log logger = LogFactory.getLog(ProviderSettings.class);
 
-	private static final List<String> IGNORED_BEANS = List.of(CacheLoader.class.getName(),
-			"org.springframework.boot.cache.autoconfigure.JCacheManagerCustomizer");
+	static final String NO_PREFIX = "Remove it. Each cache has its own entries, so methods that rely on the same "
+			+ "entries must name the same cache";
+
+	static final String FIXED_TIME = "Remove it, and set the shortest time that it gives in 'kv.cache.time-to-live' or "
+			+ "'kv.cache.caches.<name>.time-to-live'";
+
+	private static final String CUSTOMIZER = "org.springframework.boot.cache.autoconfigure.JCacheManagerCustomizer";
 
 	private static final String REDIS = "org.springframework.data.redis.cache.RedisCacheManager";
 
 	private ProviderSettings() {
 	}
 
-	/** Returns the format of each cache. */
+	/**
+	 * Returns the format of each cache.
+	 * @param loader the loader that Spring Boot would give to Caffeine's caches
+	 */
 	static Function<String, CacheFormat> copy(ApplicationContext context, CacheProperties common,
-			KvCacheProperties target) {
-		CaffeineCacheManager caffeine = caffeine(context, common);
+			@Nullable CacheLoader<Object, Object> loader, KvCacheProperties target) {
+		CaffeineCacheManager caffeine = caffeine(context, common, loader);
 		List<String> names = List.copyOf(caffeine.getCacheNames());
 		// Read the defaults from a new cache that has no configuration of its own.
 		caffeine.setCacheNames(null);
-		Limits defaults = limits(caffeine, ProviderSettings.class.getName());
+		Limits defaults = limits(caffeine, ProviderSettings.class.getName(), "the default configuration");
 		CacheProperties.Redis redisProperties = common.getRedis();
+		if (!redisProperties.isUseKeyPrefix()) {
+			throw refusal("'spring.cache.redis.use-key-prefix=false'", NO_PREFIX);
+		}
 		CacheFormat format = CacheFormat.serializing(Objects.toString(redisProperties.getKeyPrefix(), ""),
 				redisProperties.isCacheNullValues());
 		Optional<RedisSettings> redisBeans = ClassUtils.isPresent(REDIS, context.getClassLoader())
@@ -65,13 +83,13 @@ final class ProviderSettings {
 			Optional<Duration> redis = redisBeans.flatMap((beans) -> beans.defaultTime())
 				.or(() -> Optional.ofNullable(redisProperties.getTimeToLive()))
 				.map((time) -> (time.isZero() || time.isNegative()) ? KvCacheManager.MAX_DURATION : clamp(time));
-			defaults.time().or(() -> redis).ifPresent(target::setTimeToLive);
+			shortest(Stream.of(defaults.time(), redis)).ifPresent(target::setTimeToLive);
 		}
 		if (!binder.bind("kv.cache.max-entries", String.class).isBound()) {
 			defaults.entries().ifPresent(target::setMaxEntries);
 		}
 		for (String name : names) {
-			Limits limits = limits(caffeine, name);
+			Limits limits = limits(caffeine, name, "the cache '" + name + "'");
 			Settings settings = target.getCaches().computeIfAbsent(name, (absent) -> new Settings());
 			if (settings.getTimeToLive() == null && !limits.time().equals(defaults.time())) {
 				limits.time().ifPresent(settings::setTimeToLive);
@@ -94,10 +112,12 @@ final class ProviderSettings {
 
 	/** Configures a manager that is only asked for its settings. */
 	@SuppressWarnings("unchecked")
-	private static CaffeineCacheManager caffeine(ListableBeanFactory beans, CacheProperties common) {
+	private static CaffeineCacheManager caffeine(ListableBeanFactory beans, CacheProperties common,
+			@Nullable CacheLoader<Object, Object> loader) {
 		CaffeineCacheManager manager = new CaffeineCacheManager();
-		// Caffeine rejects refreshAfterWrite without a loader.
-		manager.setCacheLoader((key) -> key);
+		if (loader != null) {
+			manager.setCacheLoader(loader);
+		}
 		String specification = common.getCaffeine().getSpec();
 		beans.getBeanProvider(Caffeine.class).ifUnique(manager::setCaffeine);
 		beans.getBeanProvider(CaffeineSpec.class).ifUnique(manager::setCaffeineSpec);
@@ -111,16 +131,29 @@ final class ProviderSettings {
 			.customize(manager);
 	}
 
-	private static Limits limits(CaffeineCacheManager manager, String name) {
-		Policy<Object, Object> policy = ((CaffeineCache) requireNonNull(manager.getCache(name))).getNativeCache()
-			.policy();
-		Optional<Duration> time = policy.refreshAfterWrite()
-			.map(Policy.FixedRefresh::getRefreshesAfter)
-			.or(() -> policy.expireAfterWrite()
-				.or(policy::expireAfterAccess)
-				.map(Policy.FixedExpiration::getExpiresAfter));
+	private static Limits limits(CaffeineCacheManager manager, String name, String owner) {
+		Cache<Object, Object> cache = ((CaffeineCache) requireNonNull(manager.getCache(name))).getNativeCache();
+		if (cache instanceof LoadingCache) {
+			throw refusal("the CacheLoader for Caffeine in " + owner, "Remove it, load the values in the @Cacheable "
+					+ "methods, and replace any refreshAfterWrite with expireAfterWrite");
+		}
+		Policy<Object, Object> policy = cache.policy();
+		if (policy.expireVariably().isPresent()) {
+			throw refusal("the Expiry for Caffeine in " + owner, FIXED_TIME);
+		}
+		Optional<Duration> time = shortest(Stream.of(policy.expireAfterWrite(), policy.expireAfterAccess())
+			.map((expiry) -> expiry.map(Policy.FixedExpiration::getExpiresAfter)));
 		return new Limits(time.map(ProviderSettings::clamp),
 				policy.eviction().filter((eviction) -> !eviction.isWeighted()).map(Policy.Eviction::getMaximum));
+	}
+
+	private static Optional<Duration> shortest(Stream<Optional<Duration>> times) {
+		return times.flatMap(Optional::stream).min(Duration::compareTo);
+	}
+
+	static IllegalStateException refusal(String setting, String step) {
+		return new IllegalStateException("The caches of KV Server cannot honor " + setting + ", which decides what "
+				+ "a cache returns. " + step + ". To keep the other provider instead, set 'spring.cache.type'");
 	}
 
 	private static Duration clamp(Duration time) {
@@ -129,13 +162,11 @@ final class ProviderSettings {
 
 	private static void logIgnoredBeans(ApplicationContext context) {
 		ClassLoader loader = context.getClassLoader();
-		for (String type : IGNORED_BEANS) {
-			if (ClassUtils.isPresent(type, loader)) {
-				for (String bean : context.getBeanNamesForType(ClassUtils.resolveClassName(type, loader), true,
-						false)) {
-					logger.info("The bean '" + bean + "' configures another cache provider, not these caches. "
-							+ "Set the expiry and the size of caches in 'kv.cache'");
-				}
+		if (ClassUtils.isPresent(CUSTOMIZER, loader)) {
+			for (String bean : context.getBeanNamesForType(ClassUtils.resolveClassName(CUSTOMIZER, loader), true,
+					false)) {
+				logger.info("The bean '" + bean + "' configures another cache provider, not these caches. "
+						+ "Set the expiry and the size of caches in 'kv.cache'");
 			}
 		}
 	}

@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 import com.google.protobuf.ByteString;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.client.value.KvCodec;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCustomizer;
 import org.springframework.context.ApplicationContext;
 import org.springframework.data.redis.cache.CacheKeyPrefix;
@@ -20,15 +20,20 @@ import org.springframework.data.redis.cache.RedisCacheManager.RedisCacheManagerB
 import org.springframework.data.redis.cache.RedisCacheWriter.TtlFunction;
 import org.springframework.data.redis.serializer.RedisSerializationContext.SerializationPair;
 
+import static dev.kvserver.spring.cache.ProviderSettings.refusal;
 import static java.util.Objects.requireNonNull;
 
 /**
  * The cache settings from an application's Redis configuration beans. Only loaded if
  * Spring Data Redis is on the class path.
+ * <p>
+ * The application's own code for keys or times to live can depend on a tenant, or on the
+ * value. Ignoring it would return values that Redis does not return, so it is refused.
  */
 final class RedisSettings {
 
-	private static final Log logger = LogFactory.getLog(RedisSettings.class);
+	private static final String OWN_KEYS = "Remove it. If it adds something to the keys, such as a tenant, add that "
+			+ "with the 'key' of each cache annotation, or with a KeyGenerator";
 
 	private final RedisCacheManagerBuilder builder = RedisCacheManager.builder();
 
@@ -58,7 +63,68 @@ final class RedisSettings {
 		RedisSettings settings = new RedisSettings();
 		settings.builder.cacheDefaults(defaults);
 		customizers.forEach((customizer) -> customizer.customize(settings.builder));
+		settings.checkWriter();
+		check(settings.builder.cacheDefaults(), "the default configuration");
+		settings.builder.getConfiguredCaches()
+			.forEach((name) -> check(settings.configuration(name), "the cache '" + name + "'"));
 		return Optional.of(settings);
+	}
+
+	private static void check(RedisCacheConfiguration configuration, String owner) {
+		String place = " for Redis in " + owner;
+		Class<?> prefix = configuration.getKeyPrefix().getClass();
+		if (!configuration.usePrefix()) {
+			throw refusal("disableKeyPrefix()" + place, ProviderSettings.NO_PREFIX);
+		}
+		if (prefix != CacheKeyPrefix.simple().getClass() && prefix != CacheKeyPrefix.prefixed("").getClass()) {
+			throw refusal("the function of computePrefixWith" + place,
+					OWN_KEYS + ". Set a fixed prefix with prefixCacheNameWith");
+		}
+		if (!isOfRedis(serializer(configuration.getKeySerializationPair()))) {
+			throw refusal("the serializer of serializeKeysWith" + place, OWN_KEYS);
+		}
+		if (!converters(configuration).equals(converters(RedisCacheConfiguration.defaultCacheConfig()))) {
+			throw refusal("the conversion of keys" + place, OWN_KEYS);
+		}
+		if (configuration.getTtlFunction().getClass() != TtlFunction.just(Duration.ZERO).getClass()) {
+			throw refusal("the TtlFunction" + place, ProviderSettings.FIXED_TIME);
+		}
+	}
+
+	private void checkWriter() {
+		RedisCacheManager manager;
+		try {
+			manager = this.builder.enableCreateOnMissingCache().build();
+		}
+		catch (IllegalStateException ex) {
+			// No customizer has set a writer.
+			return;
+		}
+		if (!isOfRedis(requireNonNull(manager.getCache(RedisSettings.class.getName())).getNativeCache())) {
+			throw refusal("the application's RedisCacheWriter", OWN_KEYS);
+		}
+	}
+
+	private static boolean isOfRedis(@Nullable Object part) {
+		return part != null && part.getClass().getName().startsWith("org.springframework.data.redis.");
+	}
+
+	/**
+	 * No method returns the serializer of a pair. One that is not found counts as the
+	 * application's own.
+	 */
+	private static @Nullable Object serializer(SerializationPair<String> pair) {
+		DirectFieldAccessor writer = new DirectFieldAccessor(pair.getWriter());
+		return writer.isReadableProperty("serializer") ? writer.getPropertyValue("serializer") : null;
+	}
+
+	/** Only the text of a conversion service lists its converters, with hash codes. */
+	private static String converters(RedisCacheConfiguration configuration) {
+		return configuration.getConversionService().toString().replaceAll("@\\p{XDigit}+", "");
+	}
+
+	private RedisCacheConfiguration configuration(String cache) {
+		return this.builder.getCacheConfigurationFor(cache).orElse(this.builder.cacheDefaults());
 	}
 
 	/**
@@ -66,29 +132,13 @@ final class RedisSettings {
 	 * stored in Redis as JSON may not be {@code Serializable}.
 	 */
 	CacheFormat format(String cache) {
-		RedisCacheConfiguration configuration = this.builder.getCacheConfigurationFor(cache)
-			.orElse(this.builder.cacheDefaults());
+		RedisCacheConfiguration configuration = configuration(cache);
 		SerializationPair<Object> values = configuration.getValueSerializationPair();
 		KvCodec<Object> codec = KvCodec.of((value) -> ByteString.copyFrom(values.write(value).duplicate()),
 				(bytes) -> requireNonNull(values.read(ByteBuffer.wrap(bytes.toByteArray()))));
-		return new CacheFormat(namePrefix(cache, configuration.getKeyPrefix()), codec,
+		String prefix = configuration.getKeyPrefixFor("");
+		return new CacheFormat(prefix.substring(0, prefix.length() - CacheKeyPrefix.SEPARATOR.length()), codec, true,
 				configuration.getAllowCacheNullValues());
-	}
-
-	/**
-	 * Returns the prefix if it is constant. A custom prefix function is ignored, since it
-	 * could return a different prefix in each instance.
-	 */
-	private static String namePrefix(String cache, CacheKeyPrefix prefix) {
-		if (prefix.getClass() == CacheKeyPrefix.prefixed("").getClass()) {
-			String text = prefix.compute("");
-			return text.substring(0, text.length() - CacheKeyPrefix.SEPARATOR.length());
-		}
-		if (prefix.getClass() != CacheKeyPrefix.simple().getClass()) {
-			logger.warn("The CacheKeyPrefix for Redis has no effect on the cache '" + cache + "'. Separate "
-					+ "applications with 'kv.cache.prefix', and tenants with the keys of the cache");
-		}
-		return "";
 	}
 
 	Optional<Duration> defaultTime() {
@@ -98,19 +148,12 @@ final class RedisSettings {
 	/** Reports each cache that has a time to live of its own. */
 	void forEachCache(BiConsumer<String, Duration> action) {
 		for (String name : this.builder.getConfiguredCaches()) {
-			this.builder.getCacheConfigurationFor(name)
-				.flatMap(RedisSettings::time)
-				.ifPresent((time) -> action.accept(name, time));
+			time(configuration(name)).ifPresent((time) -> action.accept(name, time));
 		}
 	}
 
 	private static Optional<Duration> time(RedisCacheConfiguration configuration) {
-		TtlFunction function = configuration.getTtlFunction();
-		if (function.getClass() != TtlFunction.just(Duration.ZERO).getClass()) {
-			logger.warn("A TtlFunction for Redis has no effect. Set the time to live of its caches in 'kv.cache'");
-			return Optional.empty();
-		}
-		return Optional.of(function.getTimeToLive("", null)).filter((time) -> time.compareTo(Duration.ZERO) > 0);
+		return Optional.of(configuration.getTtlFunction().getTimeToLive("", null)).filter(Duration::isPositive);
 	}
 
 }

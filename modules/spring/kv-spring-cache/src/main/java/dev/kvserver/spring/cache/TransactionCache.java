@@ -2,21 +2,16 @@ package dev.kvserver.spring.cache;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-import dev.kvserver.spring.cache.CacheWriter.Precondition;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.support.SimpleValueWrapper;
-import org.springframework.util.ClassUtils;
 
 /**
  * What one database transaction has done with one cache. Thread-safe, since an
@@ -25,13 +20,12 @@ import org.springframework.util.ClassUtils;
  * Until the commit, other callers read the old rows, and may cache them again. So the
  * transaction evicts at once and again when it ends, and bypasses the common entries of
  * the keys that it has changed. What it puts or loads may never be committed, and stays
- * here until then. Even a committed value can be obsolete: it may come from a snapshot,
- * or another transaction may have committed later but reached the cache first. A value is
- * therefore only published if nobody else has changed its key since the transaction
- * began.
+ * here until then.
  * <p>
- * A cache without copies hands out its own objects, which the transaction may change in
- * place. A rollback therefore drops the entries that it has read, in this instance only.
+ * The value of a changed key is never published, since a commit does not prove that the
+ * change was stored: after an error that the application has caught, PostgreSQL rolls
+ * back and reports success. Any other value may come from an old snapshot, so it is only
+ * published if nobody has changed its key since the transaction began.
  */
 final class TransactionCache {
 
@@ -47,13 +41,11 @@ final class TransactionCache {
 	/** Guarded by this, like the following fields. The oldest value is the first. */
 	private final Map<EntryId, Value> values = new LinkedHashMap<>();
 
-	private final Map<EntryId, Change> changes = new LinkedHashMap<>();
+	/** The changed entries, each with the receiver of a failure of its last eviction. */
+	private final Map<EntryId, Consumer<RuntimeException>> changes = new LinkedHashMap<>();
 
 	/** The entries that were set atomically, and must not outlast a rollback. */
-	private final Map<EntryId, Change> tentative = new HashMap<>();
-
-	/** The common entries whose objects this transaction may have changed in place. */
-	private final Set<EntryId> read = new HashSet<>();
+	private final Map<EntryId, Consumer<RuntimeException>> tentative = new HashMap<>();
 
 	private boolean ended;
 
@@ -99,22 +91,6 @@ final class TransactionCache {
 		return current ? new SimpleValueWrapper(value.kept()) : null;
 	}
 
-	/** Notes that the object of a common entry was handed to this transaction. */
-	void read(EntryId id, @Nullable Object kept) {
-		if (this.readOnly || kept == null || kept instanceof EncodedValue || kept instanceof String
-				|| ClassUtils.isPrimitiveWrapper(kept.getClass())) {
-			return;
-		}
-		synchronized (this) {
-			this.read.add((this.read.size() < this.parts.copy().maxEntries()) ? id : EntryId.ALL);
-		}
-	}
-
-	private void dropWhatWasRead() {
-		this.read.forEach(this.parts.copy()::drop);
-		this.read.clear();
-	}
-
 	/**
 	 * Takes a value that was loaded after a miss.
 	 * @return completes, always normally, when the caller can go on
@@ -123,14 +99,17 @@ final class TransactionCache {
 		boolean publishes;
 		synchronized (this) {
 			publishes = readsCommittedRows() && !hasChanged(miss.id());
-			keep(new Value(miss, kept, publishes ? Origin.PUBLISHED_LOAD : Origin.LOAD));
+			keep(new Value(miss, kept, publishes));
 		}
 		return publishes ? this.parts.loads().fill(miss, kept, this.start) : CompletableFuture.allOf();
 	}
 
-	/** Takes the value of a put, after its key was {@linkplain #evicted evicted}. */
+	/**
+	 * Keeps the value of a put for this transaction alone, after its key was
+	 * {@linkplain #evicted evicted}.
+	 */
 	synchronized void put(Object key, EntryId id, @Nullable Object kept) {
-		keep(new Value(this.parts.copy().miss(key, id, this.parts.copy().epoch()), kept, Origin.PUT));
+		keep(new Value(this.parts.copy().miss(key, id, this.parts.copy().epoch()), kept, false));
 	}
 
 	private void keep(Value value) {
@@ -159,18 +138,9 @@ final class TransactionCache {
 			this.values.clear();
 		}
 		this.values.remove(id);
-		Change earlier = this.changes.get(id);
-		Change change = new Change((earlier != null) ? earlier.announced() : new AtomicInteger(), report);
-		this.changes.put(id, change);
-		return count(change, eviction);
-	}
-
-	private <T> CompletableFuture<T> count(Change change, CompletableFuture<T> request) {
-		return request.whenComplete((result, failure) -> {
-			if (failure == null) {
-				change.announced().incrementAndGet();
-			}
-			else {
+		this.changes.put(id, report);
+		return eviction.whenComplete((result, failure) -> {
+			if (failure != null) {
 				this.failing = true;
 			}
 		});
@@ -178,77 +148,57 @@ final class TransactionCache {
 
 	/** Notes an entry that others can see already, and that a rollback must evict. */
 	synchronized void evictUnlessCommitted(EntryId id, Consumer<RuntimeException> report) {
-		this.tentative.put(id, new Change(new AtomicInteger(), report));
+		this.tentative.put(id, report);
 	}
 
-	/** Drops all values, since some may reflect rows that were rolled back. */
-	synchronized void rolledBackToSavepoint() {
+	/** Drops all values, since some may reflect changes that were rolled back. */
+	synchronized void dropValues() {
 		this.values.clear();
-		dropWhatWasRead();
-		this.tentative.forEach((id, change) -> {
-			var unused = evicted(id, this.parts.writer().evict(id, false, false), change.report());
+	}
+
+	synchronized void rolledBackToSavepoint() {
+		dropValues();
+		this.tentative.forEach((id, report) -> {
+			var unused = evicted(id, this.parts.writer().evict(id, false, false), report);
 		});
 		this.tentative.clear();
 	}
 
-	synchronized boolean hasEnded() {
-		return this.ended;
-	}
-
 	/**
-	 * Repeats the evictions, and publishes the values after a commit.
+	 * Repeats the evictions, and publishes the other loads after a commit.
 	 * @param failures gets the exceptions that the error handler throws
 	 */
 	void end(boolean committed, Consumer<RuntimeException> failures) {
-		Map<EntryId, Value> published;
+		List<Value> committedValues;
 		synchronized (this) {
 			this.ended = true;
 			this.committed = committed;
-			published = committed ? new HashMap<>(this.values) : Map.of();
+			committedValues = committed ? List.copyOf(this.values.values()) : List.of();
 			this.values.clear();
 			if (!this.changes.isEmpty()) {
 				this.parts.changingTransactions().decrementAndGet();
 			}
 			if (!committed) {
 				this.tentative.forEach(this.changes::putIfAbsent);
-				dropWhatWasRead();
 			}
 		}
 		Steps steps = new Steps(failures);
-		Change clear = this.changes.get(EntryId.ALL);
-		if (clear != null) {
-			steps.add(count(clear, evict(EntryId.ALL)), clear.report());
-			steps.await();
-		}
-		int clears = (clear != null) ? clear.announced().get() : 0;
-		this.changes.forEach((id, change) -> {
-			Value value = published.get(id);
-			if (value != null && value.origin() == Origin.PUT) {
-				steps.add(publish(value, clears + change.announced().get()), change.report());
-			}
-			else if (clear == null) {
-				steps.add(evict(id), change.report());
+		this.changes.forEach((id, report) -> {
+			if (id.equals(EntryId.ALL) || !this.changes.containsKey(EntryId.ALL)) {
+				steps.add(evict(id), report);
 			}
 		});
-		published.forEach((id, value) -> {
-			if (value.origin() == Origin.LOAD && !hasChanged(id)) {
+		for (Value value : committedValues) {
+			if (!value.published() && !hasChanged(value.miss().id())) {
 				steps.add(this.parts.loads().fill(value.miss(), value.kept(), this.start), failures);
 			}
-		});
+		}
 		steps.await();
 	}
 
 	private CompletableFuture<?> evict(EntryId id) {
 		this.parts.loads().abandon(id);
 		return this.parts.writer().evict(id, waits(), false);
-	}
-
-	private CompletableFuture<?> publish(Value value, int ownChanges) {
-		CacheMiss miss = value.miss();
-		this.parts.loads().abandon(miss.id());
-		return this.parts.writer()
-			.put(miss.key(), miss.id(), value.kept(), null, new Precondition(this.start, ownChanges), waits())
-			.thenAccept(this.parts::reportRefusal);
 	}
 
 	private boolean waits() {
@@ -299,19 +249,8 @@ final class TransactionCache {
 
 	}
 
-	private enum Origin {
-
-		PUT, LOAD, PUBLISHED_LOAD
-
-	}
-
 	/** A value, which is valid until its key changes after the miss. */
-	private record Value(CacheMiss miss, @Nullable Object kept, Origin origin) {
-
-	}
-
-	/** A changed entry, with the number of this transaction's announcements of it. */
-	private record Change(AtomicInteger announced, Consumer<RuntimeException> report) {
+	private record Value(CacheMiss miss, @Nullable Object kept, boolean published) {
 
 	}
 

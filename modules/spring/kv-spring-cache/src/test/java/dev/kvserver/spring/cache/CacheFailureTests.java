@@ -26,6 +26,7 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.spring.cache.CoherentCache.Caller;
 import dev.kvserver.spring.cache.FaultyConnection.State;
 import dev.kvserver.spring.cache.Instances.Instance;
 import org.springframework.cache.Cache;
@@ -139,13 +140,19 @@ class CacheFailureTests {
 	@Test
 	void handlerGetsTheFailuresAfterACommit() {
 		beLenient();
-		this.other.hold("c", "old");
 		this.transaction.executeWithoutResult((status) -> {
-			this.cache.put("b", new byte[1_700_000]);
 			this.cache.evict("c");
+			this.one.connection().set(State.DOWN);
 		});
-		assertThat(this.handled).hasSize(1);
-		assertThat(this.other.afterTheBound().get("c")).isNull();
+		assertThat(this.handled).singleElement().isInstanceOf(KvException.class);
+	}
+
+	@Test
+	void valueThatIsTooLargeIsNoFailureWithAnyHandler() {
+		beLenient();
+		((CoherentCache) this.cache).forInvocation(Caller.PUT, true).put("b", new byte[1_700_000]);
+		assertThat(this.cache.get("b", byte[].class)).hasSize(1_700_000);
+		assertThat(this.handled).isEmpty();
 	}
 
 	@Test

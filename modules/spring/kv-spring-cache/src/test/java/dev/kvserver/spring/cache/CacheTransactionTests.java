@@ -124,16 +124,18 @@ class CacheTransactionTests {
 	}
 
 	@Test
-	void clearIsRepeatedAndKeepsLaterPuts() {
+	void clearIsRepeatedAndPutsStayPrivate() {
 		this.one.write((status) -> {
 			this.one.books().save(3, "replaced");
 			this.one.books().renameAll("new");
 			this.one.books().save(2, "saved");
 			elsewhere(() -> assertEverywhere(1, "old"));
 			assertThat(this.one.books().title(1)).isEqualTo("new");
+			assertThat(this.one.instance().cache().get(2L, String.class)).isEqualTo("saved");
 		});
-		assertThat(this.one.instance().cache().get(2L, String.class)).isEqualTo("saved");
+		assertThat(this.one.instance().cache().get(2L)).isNull();
 		assertEverywhere(1, "new");
+		assertEverywhere(2, "saved");
 		assertEverywhere(3, "new");
 	}
 
@@ -258,7 +260,6 @@ class CacheTransactionTests {
 	}
 
 	@Test
-	@SuppressWarnings("NullAway") // the filter only passes the request on
 	void entityOfTheRequestIsNotPublished() throws Exception {
 		this.one.books().title(3);
 		FilterChain request = (in, out) -> {
@@ -267,9 +268,49 @@ class CacheTransactionTests {
 			this.one.write((status) -> this.one.books().titleOf(1, "old"));
 			this.one.books().title(2);
 		};
-		new OpenInViewFilter(this.contexts.get(0).getBeanProvider(KvCacheManager.class)).doFilter(null, null, request);
+		handle(request, true);
 		assertEverywhere(1, "new");
 		assertThat(this.one.instance().cache().get(2L)).isNotNull();
+	}
+
+	@Test
+	void rollbackDropsWhatARequestWithoutOpenInViewHolds() throws Exception {
+		Books books = this.one.books();
+		handle((in, out) -> {
+			StringBuilder title = books.editable(1);
+			this.one.write((status) -> {
+				title.append(" and new");
+				status.setRollbackOnly();
+			});
+		}, false);
+		assertThat(books.editable(1)).hasToString("old");
+	}
+
+	@Test
+	void innerRollbackDropsWhatTheOuterTransactionHolds() {
+		Books books = this.one.books();
+		books.editable(1);
+		this.one.write((outer) -> {
+			List<StringBuilder> titles = List.of(books.editable(1), books.editable(2));
+			this.one.run(TransactionDefinition.PROPAGATION_REQUIRES_NEW, (inner) -> {
+				titles.forEach((title) -> title.append(" and new"));
+				inner.setRollbackOnly();
+			});
+		});
+		assertThat(books.editable(1)).hasToString("old");
+		assertThat(books.editable(2)).hasToString("old");
+	}
+
+	@SuppressWarnings("NullAway") // the filter only passes the request on
+	private void handle(FilterChain request, boolean openInView) throws Exception {
+		new CacheRequestFilter(this.contexts.get(0).getBeanProvider(KvCacheManager.class), openInView).doFilter(null,
+				null, request);
+	}
+
+	@Test
+	void putOfAMethodThatOnlyReadsInATransactionIsKept() {
+		this.one.books().saveAnd(1, "new", () -> this.one.inSnapshot(true, () -> this.one.books().title(2)));
+		assertThat(this.one.instance().cache().get(1L, String.class)).isEqualTo("new");
 	}
 
 	@Test
@@ -299,11 +340,12 @@ class CacheTransactionTests {
 			}
 		});
 		this.one.books().save(1, "new");
-		LongStream.rangeClosed(1, BOOKS).forEach(this.one.books()::title);
+		LongStream.of(1, 2).forEach(this.one.books()::title);
 		if (this.instances.properties().isShared()) {
-			LongStream.rangeClosed(1, BOOKS).forEach(this.other.books()::title);
+			LongStream.of(1, 2).forEach(this.other.books()::title);
 		}
 		assertThat(this.loads).hasValue(2);
+		LongStream.rangeClosed(3, BOOKS).forEach((id) -> assertThat(this.one.books().title(id)).isEqualTo("new"));
 	}
 
 	@Test

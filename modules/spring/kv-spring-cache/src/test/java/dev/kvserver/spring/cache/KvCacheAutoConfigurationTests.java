@@ -106,6 +106,8 @@ class KvCacheAutoConfigurationTests {
 	@ParameterizedTest
 	@CsvSource({ "spring.cache.redis.time-to-live=30s, PT30S, 10000",
 			"'spring.cache.caffeine.spec=maximumSize=5,expireAfterAccess=1m', PT1M, 5",
+			"'spring.cache.caffeine.spec=expireAfterWrite=1h,expireAfterAccess=1m', PT1M, 10000",
+			"spring.cache.caffeine.spec=expireAfterWrite=1m spring.cache.redis.time-to-live=30s, PT30S, 10000",
 			"spring.cache.caffeine.spec=expireAfterWrite=1m kv.cache.timeToLive=2m, PT2M, 10000" })
 	void propertiesOfOtherProvidersAreDefaults(String properties, Duration timeToLive, long maxEntries) {
 		this.runner.withPropertyValues(properties.split(" ", -1))
@@ -128,8 +130,7 @@ class KvCacheAutoConfigurationTests {
 		RedisCacheConfiguration redis = RedisCacheConfiguration.defaultCacheConfig().entryTtl(Duration.ofSeconds(5));
 		RedisCacheManagerBuilderCustomizer customizer = (builder) -> builder
 			.withCacheConfiguration("vets", redis.entryTtl(Duration.ofSeconds(7)))
-			.withCacheConfiguration("owners", redis)
-			.withCacheConfiguration("pets", redis.entryTtl((key, value) -> (Duration) key));
+			.withCacheConfiguration("owners", redis);
 		this.runner.withBean(RedisCacheConfiguration.class, () -> redis)
 			.withBean(RedisCacheManagerBuilderCustomizer.class, () -> customizer)
 			.withPropertyValues("kv.cache.caches.owners.time-to-live=9s")
@@ -148,7 +149,7 @@ class KvCacheAutoConfigurationTests {
 			"spring.cache.redis.time-to-live=30s kv.cache.copy-values=false, false" })
 	void propertiesForRedisAskForCopies(String properties, boolean copies) {
 		this.runner.withPropertyValues(properties.split(" ", -1))
-			.run((context) -> assertThat(format(context).codec() != null).isEqualTo(copies));
+			.run((context) -> assertThat(format(context).copiesAll()).isEqualTo(copies));
 	}
 
 	@Test

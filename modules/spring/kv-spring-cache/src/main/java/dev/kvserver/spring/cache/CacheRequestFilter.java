@@ -16,14 +16,18 @@ import org.springframework.core.Ordered;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Tells the caches when a request begins. With JPA's {@code open-in-view}, a loader can
- * get an entity that the request has read long before, like a row of an old snapshot.
+ * Tells the caches when a request begins and ends, since it keeps cached objects across
+ * transactions. With JPA's {@code open-in-view}, a loader can also get an entity that the
+ * request has read long before, like a row of an old snapshot.
  */
-final class OpenInViewFilter implements Filter, Ordered {
+final class CacheRequestFilter implements Filter, Ordered {
 
 	private final Supplier<List<CacheTransactions>> transactions;
 
-	OpenInViewFilter(ObjectProvider<KvCacheManager> managers) {
+	private final boolean openInView;
+
+	CacheRequestFilter(ObjectProvider<KvCacheManager> managers, boolean openInView) {
+		this.openInView = openInView;
 		this.transactions = SingletonSupplier
 			.of(() -> managers.stream().map(KvCacheManager::transactions).filter(Objects::nonNull).toList());
 	}
@@ -36,7 +40,10 @@ final class OpenInViewFilter implements Filter, Ordered {
 	@Override
 	public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
 			throws IOException, ServletException {
-		List<Runnable> ends = this.transactions.get().stream().map(CacheTransactions::beginRequest).toList();
+		List<Runnable> ends = this.transactions.get()
+			.stream()
+			.map((each) -> each.beginRequest(this.openInView))
+			.toList();
 		try {
 			chain.doFilter(request, response);
 		}
