@@ -349,6 +349,18 @@ groups:
           summary: '{{ $labels.instance }} has held a lock for {{ $value | humanizeDuration }}.'
           description: Its holder may be stuck. /actuator/kv of that instance lists the locks that it holds.
 
+  - name: kv-server-jobs
+    rules:
+      - alert: KvJobUnfinished
+        expr: >-
+          max by (job, role, name) (kv_job_last_unfinished_seconds)
+          > max by (job, role, name) (kv_job_last_success_seconds)
+        labels:
+          severity: warning
+        annotations:
+          summary: A turn of {{ $labels.name }} in {{ $labels.job }} did not finish, and none has succeeded since.
+          description: Its instance died or lost the leadership. Check what the job has done, and run it again.
+
   - name: kv-server-budgets
     rules:
       - alert: KvLoginsEvicted

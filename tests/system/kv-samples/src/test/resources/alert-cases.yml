@@ -560,6 +560,21 @@ tests:
         exp_samples:
           - { labels: '{alertname="KvBudgetRefusals", job="bad", feature="rate-limits"}', value: 1 }
 
+  - name: a job has not succeeded since an unfinished turn
+    interval: 1m
+    input_series:
+      - { series: 'kv_job_last_unfinished_seconds{job="bad", name="a"}', values: '0x5 300x5' }
+      - { series: 'kv_job_last_success_seconds{job="bad", name="a"}', values: '100x11' }
+      - { series: 'kv_job_last_unfinished_seconds{job="bad", name="repeated"}', values: '0x5 300x5' }
+      - { series: 'kv_job_last_success_seconds{job="bad", name="repeated"}', values: '100x7 400x3' }
+      - { series: 'kv_job_last_unfinished_seconds{job="new", name="a"}', values: '0x11' }
+      - { series: 'kv_job_last_success_seconds{job="new", name="a"}', values: '0x11' }
+    promql_expr_test:
+      - expr: count by (alertname, job, name) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="KvJobUnfinished", job="bad", name="a"}', value: 1 }
+
   - name: a lock is held for a long time
     interval: 1m
     input_series:

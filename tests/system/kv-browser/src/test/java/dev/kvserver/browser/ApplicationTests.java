@@ -12,6 +12,7 @@ import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.console.internal.KvConsole;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import dev.kvserver.spring.session.KvSessionRepository;
 import dev.kvserver.testing.Waiting;
 import io.grpc.Metadata;
@@ -31,6 +32,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
 import org.springframework.grpc.server.security.GrpcSecurity;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.security.config.Customizer;
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.core.userdetails.UserDetailsService;
@@ -66,7 +69,8 @@ class ApplicationTests {
 			.properties("server.port=0", "kv.server.listen.addresses=localhost:0", "spring.grpc.server.enabled=false",
 					"spring.application.name=shop", "kv.client.namespace=eu/", "kv.cache.prefix=cached/",
 					"kv.cache.caches.prices.shared=true", "kv.session.prefix=logins", "kv.config.prefix=settings",
-					"kv.leader.identity=shop-0", "kv.server.mode=standalone")
+					"kv.server.auth.enabled=false", "kv.leader.prefix=elected/", "kv.leader.identity=shop-0",
+					"kv.server.mode=standalone")
 			.properties(properties)
 			.run();
 	}
@@ -101,6 +105,14 @@ class ApplicationTests {
 		}
 		SHOP.getBean(KvClient.class).put("settings/shop/mail/host", "mx");
 		expect(this.tab.show("configuration").row("mail/host")).containsText("mx");
+	}
+
+	@Test
+	void listsTheJobs() {
+		Locator job = this.tab.logIn("alice").show("application").row("mailer.send");
+		expect(job).containsText(Pattern.compile("shop.*\\d:\\d\\d.*succeeded.*shop-0", Pattern.DOTALL));
+		job.locator("a").click();
+		expect(this.tab.main()).containsText("outcome=succeeded");
 	}
 
 	@Test
@@ -197,6 +209,15 @@ class ApplicationTests {
 		sessions.save(sessions.createSession());
 	}
 
+	static class Mailer {
+
+		@KvLeaderOnly
+		@Scheduled(fixedRateString = "1d")
+		void send() {
+		}
+
+	}
+
 	/**
 	 * Has the interceptor of docs/develop/grpc.md, and also accepts each name as its
 	 * password.
@@ -204,7 +225,13 @@ class ApplicationTests {
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
 	@EnableCaching
+	@EnableScheduling
 	static class SecuredShop {
+
+		@Bean
+		Mailer mailer() {
+			return new Mailer();
+		}
 
 		@Bean
 		@GlobalServerInterceptor

@@ -105,6 +105,9 @@ public final class KvElection implements AutoCloseable {
 	/** The token of the last leadership that was lost. */
 	private volatile long lostToken;
 
+	/** The token of the last leader that this candidate has seen. */
+	private volatile long leaderToken;
+
 	/** The request that revokes the lost leadership's lease. Guarded by this. */
 	private CompletableFuture<?> revocation = CompletableFuture.completedFuture(null);
 
@@ -388,6 +391,16 @@ public final class KvElection implements AutoCloseable {
 	}
 
 	/**
+	 * The {@linkplain KvOwnership#token() token} of the leader, as far as this client
+	 * knows. While there is no leader, it is the token of the previous one.
+	 * @return the token, or 0 if this candidate has not seen a leader yet
+	 */
+	public long leaderToken() {
+		KvOwnership own = leadership();
+		return (own != null) ? own.token() : this.leaderToken;
+	}
+
+	/**
 	 * All candidates, as far as this client knows.
 	 * @return their identities, the leader first and then in the order in which they will
 	 * lead
@@ -541,6 +554,9 @@ public final class KvElection implements AutoCloseable {
 				.toList();
 			this.identities = sorted.stream().map(KvEntry::text).toList();
 			this.first = sorted.isEmpty() ? null : sorted.get(0);
+			if (!sorted.isEmpty()) {
+				KvElection.this.leaderToken = sorted.getFirst().createRevision();
+			}
 		}
 
 		/**

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import dev.kvserver.testing.ChildProcess;
 import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.Ports;
@@ -38,6 +39,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -56,6 +59,9 @@ class PrometheusTests {
 
 	/** The part of a name that only instances with a database have. */
 	private static final String DATABASE = "_database_";
+
+	/** The start of a name that only an application with a scheduled job has. */
+	private static final String JOB = "kv_job_";
 
 	private final HttpClient http = HttpClient.newHttpClient();
 
@@ -99,6 +105,16 @@ class PrometheusTests {
 		awaitAlerts("KvNoLeader", "KvMemberDown", "KvNoMajority");
 		this.members.get(0).close();
 		awaitAlerts("KvClusterSilent");
+	}
+
+	@Test
+	void alertForJobsUsesExportedNames() throws IOException {
+		start("--spring.main.sources=" + Nightly.class.getName(), "--kv.server.mode=standalone",
+				"--kv.server.store.data-dir=" + this.directory);
+		String scraped = this.members.getFirst().getBean(PrometheusMeterRegistry.class).scrape();
+		assertThat(METRIC.matcher(MonitoringFiles.alerts().getOrDefault("KvJobUnfinished", "")).results()).hasSize(2)
+			.allMatch((name) -> scraped.contains("\n" + name.group() + "{"));
+		assertThat(Promtool.complaints(scraped)).noneMatch((complaint) -> complaint.startsWith(JOB));
 	}
 
 	@Test
@@ -156,7 +172,7 @@ class PrometheusTests {
 			.collect(Collectors.toCollection(TreeSet::new));
 		assertThat(names).contains("kv_leader", "kv_log_syncs_seconds_bucket", "process_files_max_files",
 				"kv_database_losses_total");
-		names.removeIf((name) -> name.contains(DATABASE) != ofDatabase);
+		names.removeIf((name) -> name.contains(DATABASE) != ofDatabase || name.startsWith(JOB));
 		for (String name : names) {
 			awaitResults("count by (instance) (" + name + ")", 3);
 		}
@@ -260,6 +276,16 @@ class PrometheusTests {
 					.start());
 		await("Prometheus, see target/prometheus.log").ignoreExceptions()
 			.until(() -> get("/-/ready").statusCode() == 200 && query("kv_leader == 1").size() == 3);
+	}
+
+	@EnableScheduling
+	static class Nightly {
+
+		@KvLeaderOnly
+		@Scheduled(cron = "@midnight")
+		void run() {
+		}
+
 	}
 
 }

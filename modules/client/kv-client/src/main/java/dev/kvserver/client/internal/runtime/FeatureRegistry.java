@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records where the users of a client keep caches and sessions, for the console. The
- * store does not show that: a local cache has no keys. Also reports when the application
- * uses a feature that instances must share. Thread-safe.
+ * Records where the users of a client keep caches, sessions and jobs, for the console.
+ * The store does not show that: a local cache has no keys. Also reports when the
+ * application uses a feature that instances must share. Thread-safe.
  */
 public final class FeatureRegistry {
 
@@ -87,7 +87,7 @@ public final class FeatureRegistry {
 	/** What the keys with a prefix are for. */
 	public enum Kind {
 
-		CACHES, SESSIONS
+		CACHES, SESSIONS, JOBS
 
 	}
 

@@ -14,8 +14,23 @@ import org.springframework.aot.hint.annotation.Reflective;
  * the leader does the work. In the other instances, a call does nothing, and returns
  * {@code null}, an empty {@code Optional} or an empty publisher.
  * <p>
- * A scheduled method whose last turn was skipped runs once when its instance becomes the
- * leader, unless it has a cron expression.
+ * A scheduled method is a <em>job</em>, which is named after its bean and its method, as
+ * in {@code invoices.send}. The leader records each of its turns in the store, so that
+ * the schedule holds for the application as a whole:
+ * <ul>
+ * <li>No turn begins twice, and the turns of a job do not overlap within an instance.
+ * While the record cannot be written, the turn waits.</li>
+ * <li>A new leader runs the latest cron turn that it has skipped and that nobody has
+ * begun.</li>
+ * <li>A rate or a delay counts from the recorded turn. An initial delay counts from the
+ * start of each instance.</li>
+ * <li>A turn that does not end within its leadership is reported as unfinished, and is
+ * only repeated if the job is {@link #repeatable}. A turn that throws an exception has
+ * ended.</li>
+ * </ul>
+ * Nothing is recorded for a schedule whose period is at most
+ * {@code kv.leader.time-to-live}, for a prototype bean, or for a call that the
+ * application makes itself.
  * <p>
  * If the leadership is lost while the method runs, the method's thread is interrupted
  * before another instance can become the leader. A method that ignores the interruption
@@ -51,5 +66,13 @@ public @interface KvLeaderOnly {
 	 * @return the role; {@code spring.application.name} if it is empty
 	 */
 	String value() default "";
+
+	/**
+	 * Whether the next leader repeats a scheduled turn that did not finish, because its
+	 * instance died or its leadership ended. The method must cope with work that is
+	 * already partly or completely done. A turn that throws an exception is not repeated.
+	 * @return {@code false} to only report such a turn
+	 */
+	boolean repeatable() default false;
 
 }

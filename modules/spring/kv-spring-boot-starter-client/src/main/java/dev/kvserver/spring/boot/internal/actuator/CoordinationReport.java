@@ -1,24 +1,29 @@
 package dev.kvserver.spring.boot.internal.actuator;
 
 import java.util.List;
+import java.util.function.Supplier;
 
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.spring.boot.internal.discovery.ApplicationRegistration;
 import dev.kvserver.spring.boot.internal.discovery.ApplicationRegistration.Service;
+import dev.kvserver.spring.boot.internal.leader.JobReport;
+import dev.kvserver.spring.boot.internal.leader.LeadershipLifecycle;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 
 /**
- * Locks, roles and services of this instance of the application.
+ * Locks, roles, jobs and services of this instance of the application.
  *
  * @param identity name of this instance that other instances see
  * @param roles roles for which this instance is a candidate
+ * @param jobs scheduled jobs of those roles, with their last turn in any instance
  * @param locks locks that this instance holds
  * @param services services that this instance provides
  */
-public record CoordinationReport(String identity, List<Role> roles, List<Lock> locks, List<Service> services) {
+public record CoordinationReport(String identity, List<Role> roles, List<JobReport> jobs, List<Lock> locks,
+		List<Service> services) {
 
 	static @Nullable CoordinationReport of(BeanFactory beans) {
 		KvLeadership leadership = beans.getBeanProvider(KvLeadership.class).getIfAvailable();
@@ -29,6 +34,8 @@ public record CoordinationReport(String identity, List<Role> roles, List<Lock> l
 		ApplicationRegistration registration = beans.getBeanProvider(ApplicationRegistration.class).getIfAvailable();
 		return new CoordinationReport(leadership.identity(),
 				leadership.roles().stream().sorted().map((role) -> Role.of(leadership, role)).toList(),
+				(leadership instanceof LeadershipLifecycle lifecycle)
+						? lifecycle.jobs().stream().map(Supplier::get).toList() : List.of(),
 				locks.held().stream().map((hold) -> new Lock(hold.name(), hold.token())).toList(),
 				(registration != null) ? registration.services() : List.of());
 	}

@@ -4,6 +4,7 @@ import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 import dev.kvserver.spring.boot.internal.support.AnnotatedMethods;
 import dev.kvserver.spring.boot.internal.support.MethodAdvisingPostProcessor;
@@ -11,21 +12,25 @@ import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopInfrastructureBean;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.scheduling.annotation.SchedulingConfigurer;
-import org.springframework.scheduling.config.ScheduledTaskHolder;
-import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.Assert;
+
+import static java.util.Objects.requireNonNull;
 
 /**
  * Creates proxies for beans with methods that are annotated with {@link KvLeaderOnly}.
  */
 public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProcessor
-		implements SmartInitializingSingleton, SchedulingConfigurer, DisposableBean {
+		implements SmartInitializingSingleton, DisposableBean {
 
 	private static final long serialVersionUID = 1L;
 
@@ -34,11 +39,11 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 	/** The role of each annotated bean method. */
 	private final transient Map<Method, String> roles = new ConcurrentHashMap<>();
 
-	private final transient SkippedTurns turns = new SkippedTurns();
+	private final transient ScheduledJobs jobs = new ScheduledJobs(this::leadership, this::hasLazyBeans);
 
 	private transient @Nullable ObjectProvider<LeadershipLifecycle> leadership;
 
-	private transient @Nullable ObjectProvider<ScheduledTaskHolder> tasks;
+	private transient @Nullable ConfigurableListableBeanFactory beans;
 
 	private transient volatile @Nullable LeadershipLifecycle found;
 
@@ -59,24 +64,44 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 
 	@Override
 	protected MethodInterceptor interceptor(BeanFactory beans) {
-		ObjectProvider<LeadershipLifecycle> known = beans.getBeanProvider(LeadershipLifecycle.class);
-		this.leadership = known;
-		this.tasks = beans.getBeanProvider(ScheduledTaskHolder.class);
-		return new LeaderOnlyInterceptor((method) -> leadership(known).role(role(method)), this.turns);
+		this.beans = (ConfigurableListableBeanFactory) beans;
+		this.leadership = beans.getBeanProvider(LeadershipLifecycle.class);
+		return new LeaderOnlyInterceptor((method) -> leadership().role(role(method)));
 	}
 
 	@Override
-	public void configureTasks(ScheduledTaskRegistrar registrar) {
-		if (this.tasks != null) {
-			this.turns.scheduleWith(registrar, this.tasks.stream().toList());
+	public Object postProcessAfterInitialization(Object bean, String beanName) {
+		Object proxy = super.postProcessAfterInitialization(bean, beanName);
+		if (proxy instanceof Advised && !(bean instanceof AopInfrastructureBean) && hasUniqueName(beanName)) {
+			AnnotatedMethods.find(AopUtils.getTargetClass(bean), KvLeaderOnly.class).forEach((method, annotation) -> {
+				if (!AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class).isEmpty()) {
+					this.jobs.add(new JobMethod(beanName + "." + method.getName(), role(method),
+							annotation.repeatable(), proxy, method));
+				}
+			});
 		}
+		return proxy;
+	}
+
+	/** The objects of a prototype have one name, so they cannot have a record each. */
+	private boolean hasUniqueName(String beanName) {
+		return this.beans != null && this.beans.containsBeanDefinition(beanName)
+				&& !this.beans.getMergedBeanDefinition(beanName).isPrototype();
+	}
+
+	private boolean hasLazyBeans() {
+		ConfigurableListableBeanFactory factory = requireNonNull(this.beans);
+		return Stream.of(factory.getBeanDefinitionNames())
+			.filter((name) -> !factory.containsSingleton(name))
+			.flatMap((name) -> Stream.ofNullable(factory.getType(name, false)))
+			.anyMatch((type) -> !annotatedMethods(type).isEmpty());
 	}
 
 	/** Caches the bean, since a job can still be called while its context closes. */
-	private LeadershipLifecycle leadership(ObjectProvider<LeadershipLifecycle> provider) {
+	private LeadershipLifecycle leadership() {
 		LeadershipLifecycle known = this.found;
 		if (known == null) {
-			known = provider.getObject();
+			known = requireNonNull(this.leadership).getObject();
 			this.found = known;
 		}
 		return known;
@@ -89,6 +114,9 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 	 */
 	@Override
 	public void afterSingletonsInstantiated() {
+		// A singleton follows all bean definitions, so this configurer sees the scheduler
+		// that the other configurers have chosen.
+		requireNonNull(this.beans).registerSingleton("kvScheduledJobs", this.jobs);
 		if (this.leadership != null && !this.roles.isEmpty()) {
 			this.leadership.ifAvailable((known) -> {
 				if (known.isRunning()) {
@@ -107,6 +135,7 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 	@Override
 	public void destroy() {
 		this.onDestroy.run();
+		this.jobs.close();
 	}
 
 	@Override

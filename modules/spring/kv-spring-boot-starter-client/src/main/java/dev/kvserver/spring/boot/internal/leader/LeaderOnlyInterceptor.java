@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 import dev.kvserver.api.internal.Text;
+import dev.kvserver.spring.boot.internal.leader.JobRecord.Outcome;
 import dev.kvserver.spring.boot.internal.support.MethodAdvisingPostProcessor;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -37,11 +38,8 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 
 	private final Function<Method, LeaderRole> roles;
 
-	private final SkippedTurns turns;
-
-	LeaderOnlyInterceptor(Function<Method, LeaderRole> roles, SkippedTurns turns) {
+	LeaderOnlyInterceptor(Function<Method, LeaderRole> roles) {
 		this.roles = roles;
-		this.turns = turns;
 	}
 
 	@Override
@@ -49,27 +47,42 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 		Method method = MethodAdvisingPostProcessor.targetMethod(invocation);
 		LeaderRole role = this.roles.apply(method);
 		ProxyMethodInvocation call = (ProxyMethodInvocation) invocation;
-		SkippedTurns.Job job = this.turns.job(call, role);
 		Class<?> type = method.getReturnType();
 		if (REACTIVE && LeaderPublisher.isSupported(type)) {
 			// Defer the call, since the method may begin its work before it returns.
-
-			return LeaderPublisher.defer(role, job, type, () -> call.invocableClone().proceed());
+			return LeaderPublisher.defer(role, () -> ScheduledCall.gate(call).begin(), type,
+					() -> call.invocableClone().proceed());
 		}
-		@Nullable Object[] result = new Object[1];
+		Turn.Gate gate = ScheduledCall.gate(call);
+		if (!REACTIVE || !KotlinDetector.isSuspendingFunction(method)) {
+			return run(invocation, method, role, gate);
+		}
+		// Spring turns the function into a publisher, which has not started yet.
+		Object value = run(invocation, method, role, Turn.Gate.OPEN);
+		return (value != null && LeaderPublisher.isSupported(value.getClass()))
+				? LeaderPublisher.defer(role, gate, value.getClass(), () -> value) : value;
+	}
+
+	private static @Nullable Object run(MethodInvocation invocation, Method method, LeaderRole role, Turn.Gate gate)
+			throws Throwable {
+		@Nullable Object[] result = { emptyResult(method.getReturnType()) };
 		// A nested call propagates an interruption, so that the outer call also ends.
 		boolean nested = role.work().isRunningHere();
-		boolean done = job.call(() -> role.run(() -> {
-			job.started();
-			result[0] = nested ? invocation.proceed() : proceed(invocation, method, role);
-		}));
-		Object value = result[0];
-		if (REACTIVE && value != null && KotlinDetector.isSuspendingFunction(method)) {
-			// Spring has turned the function into a publisher, which has not started yet.
-			return LeaderPublisher.isSupported(value.getClass())
-					? LeaderPublisher.defer(role, job, value.getClass(), () -> value) : value;
-		}
-		return done ? value : emptyResult(type);
+		role.run(() -> {
+			Turn turn = gate.begin();
+			if (turn == null) {
+				return;
+			}
+			Outcome outcome = Outcome.FAILED;
+			try {
+				result[0] = nested ? invocation.proceed() : proceed(invocation, method, role);
+				outcome = Outcome.SUCCEEDED;
+			}
+			finally {
+				turn.end(role.work().wasInterruptedHere() ? Outcome.UNFINISHED : outcome).join();
+			}
+		});
+		return result[0];
 	}
 
 	/**

@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.internal.leader;
 
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicReference;
 
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -12,7 +13,9 @@ import org.springframework.util.ClassUtils;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
 
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Text;
+import dev.kvserver.spring.boot.internal.leader.JobRecord.Outcome;
 
 import static java.util.Objects.requireNonNull;
 
@@ -30,15 +33,15 @@ final class LeaderPublisher implements Publisher<Object> {
 
 	private final LeaderRole role;
 
-	private final SkippedTurns.Job job;
+	private final Turn.Gate gate;
 
 	private final ReactiveAdapter adapter;
 
 	private final Source source;
 
-	private LeaderPublisher(LeaderRole role, SkippedTurns.Job job, ReactiveAdapter adapter, Source source) {
+	private LeaderPublisher(LeaderRole role, Turn.Gate gate, ReactiveAdapter adapter, Source source) {
 		this.role = role;
-		this.job = job;
+		this.gate = gate;
 		this.adapter = adapter;
 		this.source = source;
 	}
@@ -49,20 +52,21 @@ final class LeaderPublisher implements Publisher<Object> {
 	}
 
 	/** Returns an instance of a {@link #isSupported supported} type for a source. */
-	static Object defer(LeaderRole role, SkippedTurns.Job job, Class<?> type, Source source) {
+	static Object defer(LeaderRole role, Turn.Gate gate, Class<?> type, Source source) {
 		ReactiveAdapter adapter = requireNonNull(ReactiveAdapterRegistry.getSharedInstance().getAdapter(type));
-		return adapter.fromPublisher(new LeaderPublisher(role, job, adapter, source));
+		return adapter.fromPublisher(new LeaderPublisher(role, gate, adapter, source));
 	}
 
 	@Override
 	public void subscribe(Subscriber<? super Object> subscriber) {
 		Guard<Object> guard = new Guard<>(this.role, subscriber);
-		if (!this.job.call(() -> this.role.work().add(this.role::leadership, guard))) {
+		Turn turn = this.role.work().add(this.role::leadership, guard) ? this.gate.begin() : null;
+		if (turn == null) {
 			subscriber.onSubscribe(guard);
-			subscriber.onComplete();
+			guard.onComplete();
 			return;
 		}
-		this.job.started();
+		guard.turn.set(turn);
 		Publisher<Object> publisher;
 		try {
 			publisher = this.adapter.toPublisher(this.source.get());
@@ -107,6 +111,9 @@ final class LeaderPublisher implements Publisher<Object> {
 		private final LeaderRole role;
 
 		private final Subscriber<? super T> subscriber;
+
+		/** Is {@code null} once the turn has ended. */
+		private final AtomicReference<@Nullable Turn> turn = new AtomicReference<>(Turn.UNRECORDED);
 
 		private volatile @Nullable Subscription upstream;
 
@@ -153,16 +160,16 @@ final class LeaderPublisher implements Publisher<Object> {
 
 		@Override
 		public void onError(Throwable failure) {
-			end(() -> this.subscriber.onError(failure));
+			end(Outcome.FAILED, () -> this.subscriber.onError(failure));
 		}
 
 		@Override
 		public void onComplete() {
-			end(this.subscriber::onComplete);
+			end(Outcome.SUCCEEDED, this.subscriber::onComplete);
 		}
 
-		private synchronized void end(Runnable signal) {
-			this.role.work().remove(this);
+		private synchronized void end(Outcome outcome, Runnable signal) {
+			endTurn(this.revoked ? Outcome.UNFINISHED : outcome);
 			if (!this.ended) {
 				this.ended = true;
 				signal.run();
@@ -183,7 +190,14 @@ final class LeaderPublisher implements Publisher<Object> {
 			if (subscription != null) {
 				subscription.cancel();
 			}
-			this.role.work().remove(this);
+			endTurn(Outcome.UNFINISHED);
+		}
+
+		private void endTurn(Outcome outcome) {
+			Turn begun = this.turn.getAndSet(null);
+			if (begun != null) {
+				Futures.onDone(begun.end(outcome), (_, _) -> this.role.work().remove(this));
+			}
 		}
 
 	}

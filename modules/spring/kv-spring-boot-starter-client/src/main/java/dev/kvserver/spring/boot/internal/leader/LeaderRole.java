@@ -32,8 +32,7 @@ final class LeaderRole implements KvElectionListener {
 
 	private final LeaderTasks work = new LeaderTasks();
 
-	/** The jobs whose last call was skipped. */
-	private final Set<SkippedTurns.Job> skipped = ConcurrentHashMap.newKeySet();
+	private final Set<JobRunner> jobs = ConcurrentHashMap.newKeySet();
 
 	private volatile @Nullable KvElection election;
 
@@ -78,8 +77,9 @@ final class LeaderRole implements KvElectionListener {
 		return this.work;
 	}
 
-	Set<SkippedTurns.Job> skipped() {
-		return this.skipped;
+	/** Returns the modifiable set of this role's jobs that have a record. */
+	Set<JobRunner> jobs() {
+		return this.jobs;
 	}
 
 	@Nullable KvElection election() {
@@ -91,17 +91,23 @@ final class LeaderRole implements KvElectionListener {
 		return (joined != null) ? joined.leadership() : null;
 	}
 
-	/** Runs a task if this instance is the leader, and returns whether it was run. */
-	<E extends Throwable> boolean run(LeaderTasks.Work<E> task) throws E {
-		return this.work.run(this::leadership, task);
+	/** Returns the token of the last known leader, or 0. */
+	long leaderToken() {
+		KvElection joined = this.election;
+		return (joined != null) ? joined.leaderToken() : 0;
+	}
+
+	/** Runs a task if this instance is the leader. */
+	<E extends Throwable> void run(LeaderTasks.Work<E> task) throws E {
+		this.work.run(this::leadership, task);
 	}
 
 	@Override
 	public void onGranted(KvOwnership leadership) {
 		logger.info("This instance is the leader of " + Text.quote(this.name));
 		leadership.onLost(this.work::interrupt);
+		this.jobs.forEach(JobRunner::check);
 		this.events.publishEvent(KvLeadershipGrantedEvent.of(this.name, leadership));
-		this.skipped.forEach(SkippedTurns.Job::catchUp);
 	}
 
 	/**
@@ -110,6 +116,7 @@ final class LeaderRole implements KvElectionListener {
 	 */
 	@Override
 	public void onRevoked(KvOwnership leadership) {
+		this.jobs.forEach(JobRunner::cancelWakeUp);
 		if (leadership.isHeld()) {
 			this.work.awaitEnd(this.settings.handOverTimeout());
 			this.work.interrupt();

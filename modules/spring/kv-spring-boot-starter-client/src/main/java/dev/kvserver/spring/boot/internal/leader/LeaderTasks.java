@@ -47,21 +47,19 @@ final class LeaderTasks {
 	 * while holding this object's lock, so that work is either started before
 	 * {@link #interrupt} or not at all
 	 * @param work the work
-	 * @return whether the work was run
 	 */
-	<E extends Throwable> boolean run(Supplier<@Nullable KvOwnership> leadership, Work<E> work) throws E {
+	<E extends Throwable> void run(Supplier<@Nullable KvOwnership> leadership, Work<E> work) throws E {
 		boolean outermost;
 		synchronized (this) {
 			KvOwnership outer = this.threads.get(Thread.currentThread());
 			KvOwnership current = (outer != null && outer.isHeld()) ? outer : leadership.get();
 			if (current == null) {
-				return false;
+				return;
 			}
 			outermost = this.threads.putIfAbsent(Thread.currentThread(), current) == null;
 		}
 		try {
 			work.run();
-			return true;
 		}
 		finally {
 			if (outermost) {

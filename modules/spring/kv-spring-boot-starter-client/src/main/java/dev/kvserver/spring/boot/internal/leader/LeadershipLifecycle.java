@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.internal.leader;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.scheduling.TaskScheduler;
 
 /** Takes part in the elections while the application context runs. Thread-safe. */
 public final class LeadershipLifecycle extends PhasedLifecycle
@@ -40,6 +42,9 @@ public final class LeadershipLifecycle extends PhasedLifecycle
 
 	/** The number of child contexts that use each role. Guarded by this. */
 	private final Map<String, Integer> users = new HashMap<>();
+
+	private volatile Runnable onNewJob = () -> {
+	};
 
 	/**
 	 * Settings of all elections.
@@ -115,6 +120,32 @@ public final class LeadershipLifecycle extends PhasedLifecycle
 	@Override
 	public synchronized Set<String> roles() {
 		return Set.copyOf(this.roles.keySet());
+	}
+
+	/** Returns a source of current reports for each job, by role and name. */
+	public synchronized List<Supplier<JobReport>> jobs() {
+		return this.roles.values()
+			.stream()
+			.flatMap((role) -> role.jobs().stream().sorted(Comparator.comparing(JobRunner::toString)))
+			.<Supplier<JobReport>>map((job) -> job::report)
+			.toList();
+	}
+
+	/** Sets the action that runs whenever a job was added to {@link #jobs()}. */
+	public void onNewJob(Runnable action) {
+		this.onNewJob = action;
+	}
+
+	JobRunner newRunner(JobMethod method, TaskScheduler scheduler) {
+		LeaderRole role = role(method.role());
+		JobRunner runner = new JobRunner(method, role, this.client.get(), this.settings, scheduler);
+		role.jobs().add(runner);
+		this.onNewJob.run();
+		return runner;
+	}
+
+	Settings settings() {
+		return this.settings;
 	}
 
 	LeaderRole role(String name) {
