@@ -24,6 +24,12 @@ class PagesTests {
 	}
 
 	@Test
+	void pageShowsTheDelayedWork() throws IOException {
+		String source = Files.readString(MODULE.resolve("src/test/java/com/example/recipes/Reservations.java"));
+		assertThat(PAGES.resolve("jobs.md")).content().contains(source.substring(source.indexOf("import ")) + "```");
+	}
+
+	@Test
 	void pageShowsTheSettings() throws IOException {
 		String settings = Files.readString(MODULE.resolve("src/test/resources/scoreboard.properties"));
 		assertThat(PAGES.resolve("listeners.md")).content().contains(settings + "```");
