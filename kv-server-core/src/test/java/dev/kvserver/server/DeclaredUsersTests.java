@@ -86,7 +86,7 @@ class DeclaredUsersTests {
 	@Test
 	void firstCallNeedsAUserAndItsPrefixes() {
 		AuthServer server = start(
-				APP.withRole("all", new DeclaredRole(Set.of(""), Set.of())).withUser("reader", user("reader", "all")));
+				APP.withRole("all", new DeclaredRole(Set.of("*"), Set.of())).withUser("reader", user("reader", "all")));
 		assertThat(put(server.anonymous(), "app/a")).isEqualTo(ANONYMOUS);
 		Channel app = server.login("app");
 		List<String> keys = List.of("app/a", "shared/a", "inbox/a", "app0");

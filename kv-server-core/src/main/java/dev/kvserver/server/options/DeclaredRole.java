@@ -8,12 +8,16 @@ import dev.kvserver.api.internal.Checks;
 
 /**
  * A role of an {@link AuthDeclaration}. As in etcd, the permission to write does not
- * include the permission to read. The empty prefix stands for all keys.
+ * include the permission to read. {@value #ALL_KEYS} stands for all keys. A prefix must
+ * not be empty, and cannot contain a wildcard.
  *
  * @param read the prefixes of the keys that the role can read and watch
  * @param write the prefixes of the keys that the role can put and delete
  */
 public record DeclaredRole(Set<String> read, Set<String> write) {
+
+	/** Takes the place of a prefix, and stands for all keys. */
+	public static final String ALL_KEYS = "*";
 
 	/**
 	 * Checks the values.
@@ -22,16 +26,24 @@ public record DeclaredRole(Set<String> read, Set<String> write) {
 		read = checked(read, "read");
 		write = checked(write, "write");
 		Checks.require(!read.isEmpty() || !write.isEmpty(), "prefixes", "none",
-				"a prefix to read or to write; [\"\"] for all keys");
+				"a prefix to read or to write; \"*\" for all keys");
 	}
 
 	/**
-	 * Rejects a set that contains both the empty prefix and other prefixes. Otherwise a
-	 * stray comma could grant access to all keys.
+	 * An empty prefix is usually a variable without a value, and would match every key.
 	 */
 	private static Set<String> checked(Set<String> prefixes, String option) {
-		Checks.require(prefixes.size() == 1 || !prefixes.contains(""), option, "an empty prefix beside others",
-				"the empty prefix alone, since it stands for all keys");
+		for (String prefix : prefixes) {
+			Checks.require(!prefix.isBlank(), option, "an empty prefix",
+					"a prefix such as orders/, or \"*\" for all keys");
+			int wildcard = prefix.indexOf(ALL_KEYS);
+			if (wildcard >= 0) {
+				Checks.require(prefix.equals(ALL_KEYS), option, prefix,
+						(wildcard == 0) ? "\"*\" alone for all keys, or a prefix without wildcards"
+								: "\"" + prefix.substring(0, wildcard)
+										+ "\" for all keys that start with it, since a prefix has no wildcards");
+			}
+		}
 		return Collections.unmodifiableSet(new TreeSet<>(prefixes));
 	}
 

@@ -286,8 +286,13 @@ final class DeclarationPlan {
 		return types.entrySet().stream().map((each) -> on(each.getKey()).setPermType(each.getValue()).build()).toList();
 	}
 
+	/** Returns the text with which the keys of a declared prefix start. */
+	static String keyPrefix(String declared) {
+		return declared.equals(DeclaredRole.ALL_KEYS) ? "" : declared;
+	}
+
 	private static Permission.Builder on(String prefix) {
-		ByteString key = Keys.of(prefix);
+		ByteString key = Keys.of(keyPrefix(prefix));
 		return Permission.newBuilder().setKey(Keys.prefixStart(key)).setRangeEnd(Keys.prefixEnd(key));
 	}
 

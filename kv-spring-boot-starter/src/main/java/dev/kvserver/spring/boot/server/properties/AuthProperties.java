@@ -41,7 +41,7 @@ public class AuthProperties {
 
 	/**
 	 * Roles by name. Each role lists the key prefixes that it can 'read' and the key
-	 * prefixes that it can 'write'.
+	 * prefixes that it can 'write'. Use '*' for all keys.
 	 */
 	private Map<String, Role> roles = new LinkedHashMap<>();
 

@@ -96,7 +96,7 @@ class AuthDeclarationMapperTests {
 				    Admin: { roles: root }
 				    "[jo.doe@example.com]": { roles: Read-All }
 				  roles:
-				    Read-All: { read: [ "" ] }
+				    Read-All: { read: [ "*" ] }
 				""");
 		Map<String, Object> variables = Map.of("KV_SERVER_AUTH_USERS_ROOT_PASSWORD_HASH", "{bcrypt}" + HASH,
 				"KV_SERVER_AUTH_USERS_MYAPP_PASSWORD", "a", "KV_SERVER_AUTH_USERS_TWO_WORDS_PASSWORD", "b",
@@ -104,7 +104,7 @@ class AuthDeclarationMapperTests {
 				"KV_SERVER_AUTH_ROLES_READALL_WRITE", "a/,b/", "KV_SERVER_AUTH_USERS_NOT_DECLARED_PASSWORD", SECRET,
 				"KV_SERVER_AUTH_USERS_ROOT_PASWORD", SECRET);
 		AuthDeclaration expected = AuthDeclaration.ENABLED
-			.withRole("Read-All", new DeclaredRole(Set.of(""), Set.of("a/", "b/")))
+			.withRole("Read-All", new DeclaredRole(Set.of("*"), Set.of("a/", "b/")))
 			.withUser("root", new DeclaredUser(null, HASH, Set.of()))
 			.withUser("my-app", new DeclaredUser("a", null, Set.of("Read-All")))
 			.withUser("two-words", new DeclaredUser("b", null, Set.of("root")))
@@ -138,7 +138,11 @@ class AuthDeclarationMapperTests {
 			users.ro-ot.roles=root | users | Rename one of them
 			roles.root.read=a | roles.root | Use another name
 			roles.app.read= | roles.app | Use a prefix to read or to write
-			roles.app.write=a/, | roles.app | Use the empty prefix alone
+			roles.app.write=a/, | roles.app | Use a prefix such as orders/, or "*" for all keys
+			roles.app.write[0]= | roles.app | Use a prefix such as orders/, or "*" for all keys
+			roles.app.write[0]=${MISSING:} | roles.app | Use a prefix such as orders/, or "*" for all keys
+			roles.app.read=orders/* | roles.app | Use "orders/" for all keys that start with it
+			roles.app.read=** | roles.app | Use "*" alone
 			roles.app.write=${MISSING}/ | roles.app.write | Set the environment variable
 			roles.app.raed=a | roles.app.raed | nearest is 'kv.server.auth.roles.app.read'
 			enabled= | enabled | Set it to true

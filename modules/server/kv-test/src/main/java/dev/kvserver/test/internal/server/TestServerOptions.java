@@ -55,7 +55,8 @@ final class TestServerOptions {
 						"none, since root may use all keys");
 			}
 			else {
-				Set<String> prefixes = user.prefixes().isEmpty() ? Set.of("") : Set.copyOf(user.prefixes());
+				Set<String> prefixes = user.prefixes().isEmpty() ? Set.of(DeclaredRole.ALL_KEYS)
+						: Set.copyOf(user.prefixes());
 				declaration = declaration.withRole(user.name(), new DeclaredRole(prefixes, prefixes));
 			}
 			declaration = declaration.withUser(user.name(),
