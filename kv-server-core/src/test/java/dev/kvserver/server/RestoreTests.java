@@ -1,5 +1,6 @@
 package dev.kvserver.server;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
@@ -107,6 +109,11 @@ class RestoreTests {
 		assertThatIsRefused(Arrays.copyOf(file, file.length - 4096), "the file ends here");
 		assertThatIsRefused(new byte[100_000], "is not a bbolt file");
 		assertThatIsRefused("hello".getBytes(StandardCharsets.US_ASCII), "is not a bbolt file");
+		ByteArrayOutputStream zipped = new ByteArrayOutputStream();
+		try (GZIPOutputStream gzip = new GZIPOutputStream(zipped)) {
+			gzip.write(file);
+		}
+		assertThatIsRefused(zipped.toByteArray(), "it is compressed");
 		byte[] withoutTail = Arrays.copyOf(file, file.length - TAIL_BYTES);
 		int name = new String(withoutTail, StandardCharsets.ISO_8859_1).lastIndexOf("key");
 		withoutTail[name + 2] = 'x';

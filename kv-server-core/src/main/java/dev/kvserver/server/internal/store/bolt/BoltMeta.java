@@ -1,6 +1,9 @@
 package dev.kvserver.server.internal.store.bolt;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,9 @@ record BoltMeta(int pageBytes, long root, long pages, long transaction) {
 	private static final int MIN_PAGE_BYTES = 1 << 10;
 
 	private static final int MAX_PAGE_BYTES = 16 << 20;
+
+	/** The first bytes of gzip, ZIP, Zstandard, xz, bzip2 and 7z. */
+	private static final Pattern COMPRESSED = Pattern.compile("1f8b|504b0304|28b52ffd|fd377a58|425a68|377abcaf");
 
 	/** Reads the newer of the valid meta pages. */
 	static BoltMeta read(BoltFile file) {
@@ -48,6 +54,11 @@ record BoltMeta(int pageBytes, long root, long pages, long transaction) {
 	}
 
 	private static BoltFormatException absent(BoltFile file) {
+		ByteBuffer start = file.read(0, Integer.BYTES);
+		if (start != null && COMPRESSED.matcher(HexFormat.of().toHexDigits(start.order(ByteOrder.BIG_ENDIAN).getInt()))
+			.lookingAt()) {
+			return file.notBolt("it is compressed, so unpack it first");
+		}
 		ByteBuffer page = file.read(0, BoltFormat.PAGE_HEADER_BYTES + BoltFormat.META_BYTES);
 		if (page == null) {
 			return file.notBolt("it has only " + file.sizeBytes() + " bytes");

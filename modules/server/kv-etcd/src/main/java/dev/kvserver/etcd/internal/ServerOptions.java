@@ -129,7 +129,7 @@ final class ServerOptions {
 				.cluster(cluster)
 				.store(store)
 				.endpoints(endpoints())
-				.maxTxnOps(number(EtcdFlag.MAX_TXN_OPS))
+				.maxTxnOps(limit(EtcdFlag.MAX_TXN_OPS))
 				.maxFormatLevel(number(EtcdFlag.MAX_FORMAT_LEVEL))
 				.watchProgressNotifyInterval(progress())
 				.compactionPolicy(compaction)
@@ -227,6 +227,11 @@ final class ServerOptions {
 		return (int) Math.min(Integer.MAX_VALUE, this.values.number(flag));
 	}
 
+	/** Zero selects the default. etcd starts with it, but then refuses the requests. */
+	private int limit(EtcdFlag flag) {
+		return (number(flag) != 0) ? number(flag) : Integer.parseInt(flag.defaultText());
+	}
+
 	/** Zero selects the default. */
 	private int batchLimit() {
 		int limit = number(EtcdFlag.COMPACTION_BATCH_LIMIT);
@@ -306,8 +311,8 @@ final class ServerOptions {
 		return PortOptions.builder()
 			.listenAddresses(addresses)
 			.reusePort(this.values.bool(EtcdFlag.SOCKET_REUSE_PORT))
-			.maxRequestBytes((int) Math.min(Integer.MAX_VALUE - PortOptions.MESSAGE_OVERHEAD_BYTES,
-					this.values.number(EtcdFlag.MAX_REQUEST_BYTES)))
+			.maxRequestBytes(
+					Math.min(Integer.MAX_VALUE - PortOptions.MESSAGE_OVERHEAD_BYTES, limit(EtcdFlag.MAX_REQUEST_BYTES)))
 			.maxConcurrentStreams((streams > MAX_STREAMS) ? 0 : (int) streams)
 			.keepalive(keepalive())
 			.httpAccess(HttpAccess.of(origins, this.values.texts(EtcdFlag.HOST_WHITELIST)))

@@ -37,6 +37,14 @@ class ServerOptionsTests {
 	}
 
 	@Test
+	void limitsOfZeroAreTheDefaults() throws FlagException {
+		this.values.set(EtcdFlag.MAX_TXN_OPS, "0");
+		this.values.set(EtcdFlag.MAX_REQUEST_BYTES, "0");
+		assertThat(options().maxTxnOps()).isEqualTo(128);
+		assertThat(options().port().maxRequestBytes()).isEqualTo(1536 << 10);
+	}
+
+	@Test
 	void compactionPauseOfZeroIsTheDefaultOfEtcd() throws FlagException {
 		assertThat(options().compactionPause()).isEqualTo(Duration.ofMillis(10));
 		this.values.set(EtcdFlag.COMPACTION_SLEEP_INTERVAL, "0");
