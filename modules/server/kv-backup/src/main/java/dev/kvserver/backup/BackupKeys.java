@@ -63,10 +63,6 @@ public final class BackupKeys {
 	}
 
 	private static byte[] decode(String text, int number) {
-		if (SavedText.isGarbled(text)) {
-			throw new IllegalArgumentException(
-					"key %d is not UTF-8. Save its %d bytes in Base64, in a UTF-8 file".formatted(number, KEY_BYTES));
-		}
 		if (!text.matches("[A-Za-z0-9+/]{43}=?")) {
 			throw new IllegalArgumentException(
 					"key %d is not %d bytes in Base64. Create one with 'openssl rand -base64 %2$d'".formatted(number,

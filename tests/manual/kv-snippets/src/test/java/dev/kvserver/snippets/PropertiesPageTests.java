@@ -40,6 +40,25 @@ class PropertiesPageTests {
 			with their unit: `10s`, `5m`, `64KB`. A misspelled property fails the start, and the message has the
 			nearest known name. A misspelled environment variable is logged as a warning.
 
+			## Values
+
+			These rules apply to all properties on this page:
+
+			- An empty value, such as `${RETENTION:}`, is the same as no value, unless the description of the property
+			  says otherwise. A section can be empty, too.
+			- An empty item in a list is skipped. The start fails if the list has no other item, or belongs to a role.
+			- A placeholder without a value fails the start. For the text `${NAME}` itself, write `\\${NAME}`, or
+			  `\\\\${NAME}` in a properties file.
+			- Spaces and line ends around a value are dropped. A password keeps its spaces. Around a namespace, a
+			  key prefix or the name of the store, they fail the start.
+			- Put a secret in quotes if YAML would read it as a number or a boolean.
+			- Put the name of a user, a role or a cache in brackets unless it only has ASCII letters, digits,
+			  `-` and `_`: `"[system:node]"`. An environment variable has only the letters and digits of the name, as in
+			  `KV_CACHE_CACHES_EXCHANGERATES_SHARED`.
+			- You can also write `1h30m` for `90m`, and `100Mi` for `100MB`.
+			- A path must not start with a quote, `~`, `$` or `%`, which only a shell expands. Use the full path, or a
+			  placeholder such as `${user.home}`.
+
 			## Common properties
 
 			The server starts without any setting. These twenty cover what most applications change:
@@ -154,7 +173,7 @@ class PropertiesPageTests {
 			.isSubsetOf(properties().keySet());
 	}
 
-	private static SortedMap<String, Map<String, @Nullable Object>> properties() throws IOException {
+	static SortedMap<String, Map<String, @Nullable Object>> properties() throws IOException {
 		SortedMap<String, Map<String, @Nullable Object>> properties = new TreeMap<>();
 		ClassLoader loader = PropertiesPageTests.class.getClassLoader();
 		for (URL metadata : Collections.list(loader.getResources("META-INF/spring-configuration-metadata.json"))) {

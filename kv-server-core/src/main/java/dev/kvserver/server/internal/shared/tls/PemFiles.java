@@ -15,6 +15,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 
+import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.support.crypto.KeyChecks;
 import dev.kvserver.server.internal.support.crypto.PemKeys;
@@ -33,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * @param authorities the CA certificates that clients are verified with, or {@code null}
  */
 public record PemFiles(Path certificate, Path key, @Nullable Path authorities) implements TlsSource {
+
+	private static final String ENCODING = ", or the file is not UTF-8";
 
 	@Override
 	public TlsMaterial load() {
@@ -120,7 +123,7 @@ public record PemFiles(Path certificate, Path key, @Nullable Path authorities) i
 	static List<X509Certificate> certificates(Path file) throws IOException, GeneralSecurityException {
 		List<X509Certificate> certificates = PemKeys.certificates(text(file));
 		if (certificates.isEmpty()) {
-			throw new IllegalArgumentException("There is no certificate in PEM format in " + file);
+			throw new IllegalArgumentException("There is no certificate in PEM format in " + file + ENCODING);
 		}
 		return certificates;
 	}
@@ -128,18 +131,13 @@ public record PemFiles(Path certificate, Path key, @Nullable Path authorities) i
 	static PrivateKey key(Path file, X509Certificate owner) throws IOException, GeneralSecurityException {
 		PrivateKey found = PemKeys.privateKey(text(file), owner.getPublicKey().getAlgorithm());
 		if (found == null) {
-			throw new IllegalArgumentException("There is no private key in " + file);
+			throw new IllegalArgumentException("There is no private key in " + file + ENCODING);
 		}
 		return found;
 	}
 
 	private static String text(Path file) throws IOException {
-		try {
-			return PemKeys.text(Files.readAllBytes(file));
-		}
-		catch (GeneralSecurityException ex) {
-			throw new IllegalArgumentException(file + ": " + ex.getMessage(), ex);
-		}
+		return SavedText.decodePem(Files.readAllBytes(file), file);
 	}
 
 }

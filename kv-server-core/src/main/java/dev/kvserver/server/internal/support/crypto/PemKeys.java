@@ -1,8 +1,8 @@
 package dev.kvserver.server.internal.support.crypto;
 
+import dev.kvserver.api.internal.SavedText;
 import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
 import java.security.KeyFactory;
@@ -39,7 +39,8 @@ public final class PemKeys {
 
 	private static final Pattern BLOCK = Pattern.compile(BEGIN + " ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
 
-	private static final Pattern MARKER_OR_BINARY = Pattern.compile("-----[A-Z]|[\\x00-\\x08]");
+	/** A block that was appended to a file in UTF-16 is read as other characters. */
+	private static final Pattern MARKER_OR_BINARY = Pattern.compile("-----[A-Z]|[^\\x09-\\xff]");
 
 	private static final byte[] RSA = Der.sequence(Der.identifier(1, 2, 840, 113549, 1, 1, 1), new byte[] { 5, 0 });
 
@@ -54,15 +55,16 @@ public final class PemKeys {
 	/**
 	 * Returns the text of a PEM file. The text around the blocks can have any encoding.
 	 * @param file the content of the file
-	 * @return one character for each byte
-	 * @throws GeneralSecurityException if the blocks are in UTF-16
+	 * @return the text
+	 * @throws GeneralSecurityException if the file is marked as UTF-16, but is not
 	 */
 	public static String text(byte[] file) throws GeneralSecurityException {
-		String text = new String(file, StandardCharsets.ISO_8859_1);
-		if (text.contains("-\0B\0E\0G\0I\0N")) {
-			throw new GeneralSecurityException("the PEM file is not UTF-8");
+		try {
+			return SavedText.decodePem(file, "the PEM file");
 		}
-		return text;
+		catch (IllegalArgumentException ex) {
+			throw new GeneralSecurityException(ex.getMessage(), ex);
+		}
 	}
 
 	/**

@@ -113,9 +113,13 @@ class PemFilesTests {
 				.withMessageContainingAll("key.pem", "the private key is encrypted");
 		}
 		PemFiles files = files(server, "");
+		Files.writeString(files.key(), server.getPrivateKeyPEM(), StandardCharsets.UTF_16);
+		assertThat(loaded(files)).isEqualTo(server.getKeyPair().getPrivate());
+		Files.writeString(files.key(), "# Müller\n" + server.getPrivateKeyPEM(), StandardCharsets.ISO_8859_1);
+		assertThat(loaded(files)).isEqualTo(server.getKeyPair().getPrivate());
 		Files.writeString(files.key(), server.getPrivateKeyPEM(), StandardCharsets.UTF_16LE);
 		assertThatExceptionOfType(TlsException.class).isThrownBy(files::load)
-			.withMessageContaining("key.pem: the PEM file is not UTF-8");
+			.withMessageContaining("key.pem, or the file is not UTF-8");
 	}
 
 	@Test

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.cert.CertificateException;
 import java.util.Base64;
 import java.util.List;
@@ -91,11 +92,16 @@ class RevocationListTests {
 	}
 
 	@Test
-	void utf16IsNamedWithTheFile() throws IOException {
+	void listInUtf16IsReadAndNoAppendedListIsSkipped() throws IOException {
 		Path file = Files.writeString(this.directory.resolve("pem.crl"), pem(this.alice).replace("_", ""),
 				StandardCharsets.UTF_16);
+		assertThatExceptionOfType(CertificateException.class)
+			.isThrownBy(() -> RevocationList.open(file).check(this.alice.getCertificatePath()))
+			.withMessageEndingWith("revoked");
+		String appended = pem(this.certificates.client("bob")).replace("_", "");
+		Files.writeString(file, appended + appended, StandardOpenOption.APPEND);
 		assertThatExceptionOfType(TlsException.class).isThrownBy(() -> RevocationList.open(file))
-			.withMessageContainingAll("pem.crl", "not UTF-8");
+			.withMessageContainingAll("pem.crl", "binary data");
 	}
 
 }

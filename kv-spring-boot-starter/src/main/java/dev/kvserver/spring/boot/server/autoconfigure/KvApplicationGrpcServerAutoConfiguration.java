@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.server.autoconfigure;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
+import dev.kvserver.spring.boot.internal.support.ConditionalOnKvProperty;
 import dev.kvserver.spring.boot.server.internal.grpc.ApplicationServer;
 import dev.kvserver.spring.boot.server.internal.grpc.BuiltInInterceptors;
 import dev.kvserver.spring.boot.server.internal.grpc.DevhGrpcServer;
@@ -20,7 +21,6 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerExecutorProvider;
@@ -49,7 +49,7 @@ import org.springframework.grpc.server.service.GrpcServiceConfigurer;
 		beforeName = { "org.springframework.boot.grpc.server.autoconfigure.GrpcServerAutoConfiguration",
 				"org.springframework.boot.grpc.server.autoconfigure.GrpcServerServicesAutoConfiguration",
 				"org.springframework.boot.grpc.server.autoconfigure.health.GrpcServerHealthAutoConfiguration" })
-@ConditionalOnBooleanProperty(EtcdServices.EXPOSE)
+@ConditionalOnKvProperty(name = EtcdServices.EXPOSE)
 @ConditionalOnBean(KvServer.class)
 @Import({ SpringGrpcServer.class, ServletGrpcServer.class, DevhGrpcServer.class })
 public final class KvApplicationGrpcServerAutoConfiguration {

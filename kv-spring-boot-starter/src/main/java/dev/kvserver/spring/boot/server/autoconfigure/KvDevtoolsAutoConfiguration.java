@@ -2,13 +2,13 @@ package dev.kvserver.spring.boot.server.autoconfigure;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.devtools.restart.Restarter;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 
+import dev.kvserver.spring.boot.internal.support.ConditionalOnKvProperty;
 import dev.kvserver.spring.boot.server.KvServerFactory;
 import dev.kvserver.spring.boot.server.internal.lifecycle.RestartServerFactory;
 import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
@@ -20,7 +20,7 @@ import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
  */
 @AutoConfiguration(before = KvServerAutoConfiguration.class)
 @ConditionalOnClass(Restarter.class)
-@ConditionalOnBooleanProperty(name = "kv.server.devtools.keep-store", matchIfMissing = true)
+@ConditionalOnKvProperty(name = "kv.server.devtools.keep-store", matchIfMissing = true)
 @Conditional(EmbeddedServerCondition.class)
 public final class KvDevtoolsAutoConfiguration {
 

@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.server.autoconfigure;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.internal.support.ConditionalOnKvProperty;
 import dev.kvserver.spring.boot.server.KvGrpcServices;
 import dev.kvserver.spring.boot.server.internal.grpc.EtcdServices;
 import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
@@ -8,7 +9,6 @@ import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
 import io.grpc.BindableService;
 
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -32,7 +32,7 @@ class KvGrpcServicesConfiguration {
 	}
 
 	@Configuration(proxyBeanMethods = false)
-	@ConditionalOnBooleanProperty(EtcdServices.EXPOSE)
+	@ConditionalOnKvProperty(name = EtcdServices.EXPOSE)
 	static class ServiceBeansConfiguration {
 
 		@Bean
@@ -72,14 +72,14 @@ class KvGrpcServicesConfiguration {
 		}
 
 		@Bean
-		@ConditionalOnBooleanProperty(name = "kv.server.election.enabled", matchIfMissing = true)
+		@ConditionalOnKvProperty(name = "kv.server.election.enabled", matchIfMissing = true)
 		@ConditionalOnMissingBean(name = "kvElectionService")
 		BindableService kvElectionService(KvGrpcServices services) {
 			return services.election();
 		}
 
 		@Bean
-		@ConditionalOnBooleanProperty(name = "kv.server.lock.enabled", matchIfMissing = true)
+		@ConditionalOnKvProperty(name = "kv.server.lock.enabled", matchIfMissing = true)
 		@ConditionalOnMissingBean(name = "kvLockService")
 		BindableService kvLockService(KvGrpcServices services) {
 			return services.lock();

@@ -8,6 +8,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.internal.sharing.SharedStoreCheck;
+import dev.kvserver.spring.boot.internal.support.KvBindHandler;
 import dev.kvserver.spring.boot.server.KvServerFactory;
 import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
 import dev.kvserver.spring.boot.server.internal.diagnostics.KvDiagnosticsConfiguration;
@@ -49,9 +50,9 @@ import org.springframework.context.annotation.ImportRuntimeHints;
 @Conditional(EmbeddedServerCondition.class)
 @EnableConfigurationProperties({ KvServerProperties.class, KvClusterProperties.class, KvBackupProperties.class })
 @ImportRuntimeHints(ServerRuntimeHints.class)
-@Import({ KvStoreConfiguration.class, KvInterceptorsConfiguration.class, KvKeepaliveConfiguration.class,
-		KvGrpcServicesConfiguration.class, KvEmbeddedClientConfiguration.class, KvClusterConfiguration.class,
-		KvTlsReloadConfiguration.class, KvDiagnosticsConfiguration.class })
+@Import({ KvBindHandler.Advisor.class, KvStoreConfiguration.class, KvInterceptorsConfiguration.class,
+		KvKeepaliveConfiguration.class, KvGrpcServicesConfiguration.class, KvEmbeddedClientConfiguration.class,
+		KvClusterConfiguration.class, KvTlsReloadConfiguration.class, KvDiagnosticsConfiguration.class })
 public final class KvServerAutoConfiguration {
 
 	@Bean

@@ -1,7 +1,7 @@
 package dev.kvserver.spring.boot.server.autoconfigure;
 
+import dev.kvserver.spring.boot.internal.support.ConditionalOnKvProperty;
 import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 
 /** Matches if the server accepts connections, on a port or in process. */
 class OpenPortCondition extends AnyNestedCondition {
@@ -10,12 +10,12 @@ class OpenPortCondition extends AnyNestedCondition {
 		super(ConfigurationPhase.PARSE_CONFIGURATION);
 	}
 
-	@ConditionalOnBooleanProperty(name = "kv.server.listen.enabled", matchIfMissing = true)
+	@ConditionalOnKvProperty(name = "kv.server.listen.enabled", matchIfMissing = true)
 	static class OnPort {
 
 	}
 
-	@ConditionalOnBooleanProperty("kv.server.in-process.enabled")
+	@ConditionalOnKvProperty(name = "kv.server.in-process.enabled")
 	static class InProcess {
 
 	}

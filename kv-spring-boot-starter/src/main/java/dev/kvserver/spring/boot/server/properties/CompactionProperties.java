@@ -2,10 +2,10 @@ package dev.kvserver.spring.boot.server.properties;
 
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.spring.boot.internal.support.KvBindHandler;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
-import org.springframework.boot.convert.DurationStyle;
 
 /**
  * Compaction properties of the embedded server.
@@ -63,7 +63,7 @@ public class CompactionProperties {
 			if (revisions) {
 				throw new IllegalArgumentException(REVISIONS_REQUIRED);
 			}
-			return DurationStyle.detectAndParse(duration);
+			return KvBindHandler.duration(duration);
 		});
 	}
 

@@ -9,6 +9,7 @@ import dev.kvserver.server.internal.shared.options.PortAddresses;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
+import org.springframework.util.Assert;
 
 /**
  * Parses the addresses of {@code kv.server.listen}, which are etcd's URLs with an
@@ -51,6 +52,10 @@ final class ListenUrl {
 	private static EtcdUrl parse(String text, boolean tls, String tlsProperties) {
 		String address = text.strip();
 		boolean scheme = address.matches("(?i)[a-z]+://.*|unixs?:.*");
+		// An empty host is often a variable without a value, so it opens no interface.
+		String port = address.replaceFirst("(?i)^https?://", "");
+		Assert.isTrue(!port.matches(":\\d+"), () -> "The host is missing. Use '" + address.replace(port, "*" + port)
+				+ "' for all interfaces, or '" + address.replace(port, "localhost" + port) + "' for this machine only");
 		EtcdUrl url;
 		try {
 			url = EtcdUrl.parse(scheme ? address : "https://" + address);

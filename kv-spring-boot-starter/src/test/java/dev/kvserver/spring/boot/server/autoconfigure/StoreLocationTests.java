@@ -77,8 +77,9 @@ class StoreLocationTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "s3://bucket/data", "classpath:data", "optional:file:/data", "file://host/data", "file:",
-			"${NO_SUCH_VARIABLE}" })
-	void otherSchemesAreRefused(String value) {
+			"${NO_SUCH_VARIABLE}", "\"/data\"", "'/data'", "\u201c/data\u201d", "~/kv", "file:~/kv", "$HOME/kv",
+			"%APPDATA%/kv" })
+	void otherSchemesAndTheSyntaxOfAShellAreRefused(String value) {
 		assertFails(this.runner.withPropertyValues(DATA_DIR + value), "kv.server.store.data-dir");
 	}
 
@@ -99,12 +100,12 @@ class StoreLocationTests {
 		try {
 			write(this.runner.withPropertyValues(DATA_DIR + literal));
 			ApplicationContextRunner url = this.runner.withPropertyValues(DATA_DIR + "file:" + meant);
-			assertFails(url, "The data is in the folder '" + literal + "'",
-					"move all its content into '" + meant + "'");
+			assertFails(url, "The data is in the folder '" + literal + "'", "move all its content into '" + meant + "'",
+					"set the property to that path, without 'file:'");
 			assertThat(meant).doesNotExist();
 			FileSystemUtils.copyRecursively(literal, meant);
 			FileSystemUtils.deleteRecursively(literal);
-			assertHasData(url);
+			assertHasData(this.runner.withPropertyValues(DATA_DIR + meant));
 		}
 		finally {
 			FileSystemUtils.deleteRecursively(literal);
@@ -113,6 +114,25 @@ class StoreLocationTests {
 			while (parent.delete()) {
 				parent = parent.getParentFile();
 			}
+		}
+	}
+
+	@ParameterizedTest
+	@DisabledOnOs(OS.WINDOWS)
+	@CsvSource(quoteCharacter = '`', value = { "``, \"NAME\", It has quotes", "``, ~NAME, only a shell expands",
+			"file:, ~NAME, only a shell expands" })
+	void storeInAFolderThatAShellWouldHaveExpandedIsNamed(String scheme, String template, String cause)
+			throws IOException {
+		String name = template.replace("NAME", this.directory.getFileName().toString());
+		Path literal = Path.of(name).toAbsolutePath();
+		try {
+			write(this.runner.withPropertyValues(DATA_DIR + literal));
+			assertFails(this.runner.withPropertyValues(DATA_DIR + scheme + name),
+					"The data is in the folder '" + literal + "'", cause);
+			assertHasData(this.runner.withPropertyValues(DATA_DIR + "./" + name));
+		}
+		finally {
+			FileSystemUtils.deleteRecursively(literal);
 		}
 	}
 

@@ -165,6 +165,17 @@ class AuthDeclarationMapperTests {
 	}
 
 	@Test
+	void finalLineEndOfAVariableIsNotPartOfAPassword() {
+		this.runner
+			.withPropertyValues(PREFIX + "enabled=true", PREFIX + "users.root.password=${ROOT_PASSWORD}",
+					PREFIX + "users.root.password-hash=${ROOT_HASH:}")
+			.withInitializer(
+					source(new SystemEnvironmentPropertySource("variables", Map.of("ROOT_PASSWORD", SECRET + "\n"))))
+			.run((context) -> assertThat(context.getBean(KvServer.class).options().auth().declaration())
+				.isEqualTo(AuthDeclaration.ENABLED.withUser("root", new DeclaredUser(SECRET, null, Set.of()))));
+	}
+
+	@Test
 	void rootIsRequired() {
 		this.runner.withPropertyValues(PREFIX + "enabled=true")
 			.run((context) -> assertThat(context).getFailure()

@@ -18,6 +18,7 @@ import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvClientEndpointAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvClientMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
+import dev.kvserver.spring.boot.internal.support.KvBindHandler;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerEndpointAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.actuator.KvServerMetricsAutoConfiguration;
@@ -111,6 +112,7 @@ class KvBackupPropertiesTests {
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """
 			location=/backups                           | location        | file:/directory
+			location=file:~/backups                     | location        | only a shell expands
 			location=s3://id:hidden@bucket              | location        | without credentials
 			location=                                   | restore         | Set 'kv.backup.location'
 			interval=0                                  | interval        | from 10 ms
@@ -235,7 +237,7 @@ class KvBackupPropertiesTests {
 		StandardEnvironment environment = new StandardEnvironment();
 		TestPropertyValues.of(properties).applyTo(environment);
 		return BackupOptionsMapper.addTo(KvServerOptions.builder().build(),
-				Binder.get(environment).bindOrCreate("kv.backup", KvBackupProperties.class), null);
+				KvBindHandler.bindOrCreate(Binder.get(environment), "kv.backup", KvBackupProperties.class), null);
 	}
 
 	private static void archive(ConfigurableApplicationContext context, String key, String value) {

@@ -2,6 +2,8 @@ package dev.kvserver.client.transport;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
@@ -15,6 +17,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
 
+import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.api.internal.tls.ServerTrustManager;
 import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;
@@ -45,7 +48,7 @@ final class GoCompatibleCredentials {
 				keys.stream().filter(X509KeyManager.class::isInstance).findFirst().ifPresent(copy::keyManager);
 			}
 			else if (chain != null && key != null) {
-				copy.keyManager(new ByteArrayInputStream(chain), new ByteArrayInputStream(key),
+				copy.keyManager(pem(chain, "the certificate chain"), pem(key, "the private key"),
 						given.getPrivateKeyPassword());
 			}
 			copy.trustManager(Stream.of(ServerTrustManager.of(trust(given)))
@@ -59,6 +62,15 @@ final class GoCompatibleCredentials {
 		}
 	}
 
+	/**
+	 * The JDK only finds a block at the start of a line, so not after the byte order mark
+	 * of UTF-8.
+	 */
+	private static InputStream pem(byte[] file, String name) {
+		String text = SavedText.decodePem(file, name).replace("\u00ef\u00bb\u00bf-----", "\n-----");
+		return new ByteArrayInputStream(text.getBytes(StandardCharsets.ISO_8859_1));
+	}
+
 	private static TrustManager @Nullable [] trust(TlsChannelCredentials given)
 			throws IOException, GeneralSecurityException {
 		byte[] roots = given.getRootCertificates();
@@ -69,7 +81,7 @@ final class GoCompatibleCredentials {
 		KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
 		store.load(null, null);
 		for (Certificate root : CertificateFactory.getInstance("X.509")
-			.generateCertificates(new ByteArrayInputStream(roots))) {
+			.generateCertificates(pem(roots, "the CA file"))) {
 			store.setCertificateEntry("authority-" + store.size(), root);
 		}
 		TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

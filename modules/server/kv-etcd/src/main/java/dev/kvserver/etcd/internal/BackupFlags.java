@@ -1,7 +1,6 @@
 package dev.kvserver.etcd.internal;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -89,7 +88,8 @@ final class BackupFlags {
 			return BackupKeys.NONE;
 		}
 		try {
-			List<String> lines = new String(Files.readAllBytes(Path.of(file)), StandardCharsets.UTF_8).lines()
+			List<String> lines = SavedText.decode(Files.readAllBytes(Path.of(file)), "the file")
+				.lines()
 				.map(SavedText::withoutMark)
 				.filter((line) -> !line.isBlank())
 				.toList();

@@ -1,14 +1,13 @@
 package dev.kvserver.etcd.internal;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 
+import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.etcd.internal.flags.ConfigFile;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
@@ -18,7 +17,6 @@ import dev.kvserver.server.internal.shared.flags.GoText;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
-import org.yaml.snakeyaml.reader.ReaderException;
 
 /** etcd's configuration file, YAML or JSON. */
 final class FileSettings {
@@ -66,7 +64,7 @@ final class FileSettings {
 
 	private static List<@Nullable Object> documents(String file) throws FlagException {
 		try {
-			return GoYaml.documents(new ByteArrayInputStream(Files.readAllBytes(Path.of(file))));
+			return GoYaml.documents(SavedText.decode(Files.readAllBytes(Path.of(file)), file));
 		}
 		catch (IOException ex) {
 			throw new FlagException(GoFiles.cannotOpen(file, ex));
@@ -74,11 +72,8 @@ final class FileSettings {
 		catch (MarkedYAMLException ex) {
 			throw new FlagException(NO_YAML + YamlProblem.text(ex));
 		}
-		catch (YAMLException ex) {
-			// UTF-16 without a byte order mark is valid UTF-8 with many zeros.
-			boolean encoding = ex.getCause() instanceof CharacterCodingException
-					|| (ex instanceof ReaderException character && character.getCodePoint() == 0);
-			throw new FlagException(NO_YAML + (encoding ? file + " is not UTF-8" : ex.getMessage()));
+		catch (YAMLException | IllegalArgumentException ex) {
+			throw new FlagException(NO_YAML + ex.getMessage());
 		}
 	}
 

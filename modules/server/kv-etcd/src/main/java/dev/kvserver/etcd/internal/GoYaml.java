@@ -1,6 +1,5 @@
 package dev.kvserver.etcd.internal;
 
-import java.io.InputStream;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +17,11 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.StreamReader;
-import org.yaml.snakeyaml.reader.UnicodeReader;
 import org.yaml.snakeyaml.resolver.Resolver;
+import org.yaml.snakeyaml.scanner.Scanner;
+import org.yaml.snakeyaml.scanner.ScannerImpl;
+import org.yaml.snakeyaml.tokens.ScalarToken;
+import org.yaml.snakeyaml.tokens.Token;
 
 /**
  * Reads YAML in the dialect of the library that etcd uses. It differs from SnakeYAML's in
@@ -35,7 +37,7 @@ final class GoYaml extends SafeConstructor {
 
 	private static final Pattern FLOAT = Pattern.compile("[-+]?(\\.[0-9]+|[0-9]+(\\.[0-9]*)?)([eE][-+]?[0-9]+)?");
 
-	private GoYaml(InputStream in, LoaderOptions options) {
+	private GoYaml(String text, LoaderOptions options) {
 		super(options);
 		this.yamlConstructors.put(PLAIN, new AbstractConstruct() {
 
@@ -45,22 +47,38 @@ final class GoYaml extends SafeConstructor {
 			}
 
 		});
-		setComposer(new Composer(new ParserImpl(new TabsAsSpaces(in), options), new PlainScalars(), options));
+		setComposer(new Composer(new ParserImpl(new StreamReader(withSpacesBetweenScalars(text, options)), options),
+				new PlainScalars(), options));
 	}
 
 	/**
-	 * Reads all documents. Blocks.
-	 * @param in the bytes, in UTF-8 or, with a byte order mark, in UTF-16
+	 * Reads all documents.
+	 * @param text the content of a file
 	 * @return the content of each document, {@code null} for an empty one
-	 * @throws org.yaml.snakeyaml.error.YAMLException if they cannot be read or parsed
+	 * @throws org.yaml.snakeyaml.error.YAMLException if they cannot be parsed
 	 */
-	static List<@Nullable Object> documents(InputStream in) {
-		GoYaml yaml = new GoYaml(in, new LoaderOptions());
+	static List<@Nullable Object> documents(String text) {
+		GoYaml yaml = new GoYaml(text, new LoaderOptions());
 		List<@Nullable Object> documents = new ArrayList<>();
 		while (yaml.checkData()) {
 			documents.add(yaml.getData());
 		}
 		return documents;
+	}
+
+	/** Replaces tabs with spaces, except at the start of a line and within a scalar. */
+	private static String withSpacesBetweenScalars(String text, LoaderOptions options) {
+		String spaced = text.replaceAll("(?<=.)\t", " ");
+		int[] original = text.codePoints().toArray();
+		int[] result = spaced.codePoints().toArray();
+		Scanner tokens = new ScannerImpl(new StreamReader(spaced), options);
+		while (!tokens.checkToken(Token.ID.StreamEnd)) {
+			if (tokens.getToken() instanceof ScalarToken scalar) {
+				int start = scalar.getStartMark().getIndex();
+				System.arraycopy(original, start, result, start, scalar.getEndMark().getIndex() - start);
+			}
+		}
+		return new String(result, 0, result.length);
 	}
 
 	private static @Nullable Object scalar(String text) {
@@ -91,24 +109,6 @@ final class GoYaml extends SafeConstructor {
 		public Tag resolve(NodeId kind, @Nullable String value, boolean implicit) {
 			Tag usual = super.resolve(kind, value, implicit);
 			return (kind == NodeId.scalar && implicit && !usual.equals(Tag.MERGE)) ? PLAIN : usual;
-		}
-
-	}
-
-	/**
-	 * Shows the scanner a space when it looks ahead at a tab, except in the indentation.
-	 * The text of a scalar is copied with other methods, so it keeps its tabs.
-	 */
-	private static final class TabsAsSpaces extends StreamReader {
-
-		TabsAsSpaces(InputStream in) {
-			super(new UnicodeReader(in));
-		}
-
-		@Override
-		public int peek(int index) {
-			int next = super.peek(index);
-			return (next == '\t' && getColumn() > 0) ? ' ' : next;
 		}
 
 	}

@@ -1,7 +1,6 @@
 package dev.kvserver.etcd.internal;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,15 +57,18 @@ final class SecretFlags {
 	private static ClusterSecret read(FlagValues values, EtcdFlag flag, Function<String, ClusterSecret> conversion)
 			throws FlagException {
 		String file = values.text(flag);
+		String secret;
 		try {
-			String secret = new String(Files.readAllBytes(Path.of(file)), StandardCharsets.UTF_8);
-			if (SavedText.isGarbled(secret)) {
-				throw new FlagException("--" + flag.flagName() + ": " + file + " is not UTF-8");
-			}
-			return conversion.apply(secret);
+			secret = SavedText.decode(Files.readAllBytes(Path.of(file)), file);
 		}
 		catch (IOException ex) {
 			throw new FlagException("--" + flag.flagName() + ": " + GoFiles.cannotOpen(file, ex));
+		}
+		catch (IllegalArgumentException ex) {
+			throw new FlagException("--" + flag.flagName() + ": " + ex.getMessage());
+		}
+		try {
+			return conversion.apply(secret);
 		}
 		catch (IllegalArgumentException ex) {
 			throw new FlagException("the secret in --" + flag.flagName() + " is too weak: " + ex.getMessage()

@@ -1,18 +1,24 @@
 package dev.kvserver.etcd.internal;
 
+import java.io.ByteArrayInputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
+import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.etcd.internal.log.LogOutputs;
@@ -25,6 +31,7 @@ import dev.kvserver.server.tls.TlsProvider;
 import dev.kvserver.testing.Certificates;
 import dev.kvserver.testing.ChildProcess;
 import dev.kvserver.testing.Ports;
+import dev.kvserver.testing.SavedFiles;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
@@ -196,6 +203,24 @@ class ClientTlsTests {
 		post(server, version, "role/add", "{\"name\":\"root\"}");
 		post(server, version, "user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
 		assertThat(post(server, version, "enable", "{}")).contains("\"header\"");
+	}
+
+	@Test
+	void javaClientReadsACaFileWithAByteOrderMark() throws Exception {
+		this.flags.set(EtcdFlag.TRUSTED_CA_FILE, "");
+		try (KvServer server = new ServerProcess(this.flags, Map.of()).start()) {
+			for (Charset encoding : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+				byte[] authority = (SavedFiles.MARK + this.certificates.authorityPem()).getBytes(encoding);
+				try (GrpcKvStore store = GrpcKvStore.builder(List.of("https://localhost:" + server.port()))
+					.credentials(TlsChannelCredentials.newBuilder()
+						.trustManager(new ByteArrayInputStream(authority))
+						.build())
+					.requestTimeout(Duration.ofMinutes(1))
+					.build()) {
+					assertThat(store.get("missing", Duration.ofMinutes(1))).isNull();
+				}
+			}
+		}
 	}
 
 	private String post(KvServer server, HttpClient.Version version, String method, String json) throws Exception {

@@ -126,7 +126,7 @@ class DiscoveryTests {
 				Files.writeString(file, text);
 				assertThat(DiscoveryService.join(flags)).startsWith("a=http://127.0.0.1:");
 			}
-			Files.writeString(file, pem, StandardCharsets.UTF_16);
+			Files.writeString(file, pem, StandardCharsets.UTF_16LE);
 			assertThatExceptionOfType(FlagException.class).isThrownBy(() -> DiscoveryService.join(flags))
 				.withMessageContainingAll("saved.pem", "not UTF-8");
 		}

@@ -132,7 +132,7 @@ class FileSettingsTests {
 	@CsvSource({ "ISO-8859-1, # Gr\u00f6\u00dfe", "UTF-16LE, name: a" })
 	void otherEncodingIsNamedWithTheFile(String encoding, String text) {
 		assertThatExceptionOfType(FlagException.class).isThrownBy(() -> read(text.getBytes(Charset.forName(encoding))))
-			.withMessageEndingWith("etcd.yml is not UTF-8");
+			.withMessageContaining("etcd.yml is not UTF-8 in line 1");
 	}
 
 	/** The invalid interval ends the command before it starts a server. */

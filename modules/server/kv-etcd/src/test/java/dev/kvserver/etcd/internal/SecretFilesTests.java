@@ -50,8 +50,13 @@ class SecretFilesTests {
 		assertThat(BackupKeys.of(List.of(SavedFiles.MARK + SECRET, "none"))).isEqualTo(expected);
 	}
 
+	@Test
+	void byteOrderMarkSelectsTheEncoding() throws Exception {
+		assertThat(BackupFlags.keys(write(SECRET, "UTF-16"))).isEqualTo(BackupKeys.of(List.of(SECRET)));
+	}
+
 	@ParameterizedTest
-	@ValueSource(strings = { "UTF-16", "UTF-16LE", "ISO-8859-1" })
+	@ValueSource(strings = { "UTF-16LE", "ISO-8859-1" })
 	void otherEncodingIsNamedWithTheFile(String encoding) throws Exception {
 		String file = write(SECRET + (encoding.startsWith("ISO") ? "\u00e4" : ""), encoding);
 		this.values.set(EtcdFlag.PEER_SECRET_FILE, file);

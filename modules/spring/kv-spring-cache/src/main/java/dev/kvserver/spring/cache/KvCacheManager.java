@@ -196,7 +196,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	}
 
 	private Cache create(String name) {
-		Settings settings = this.properties.getCaches().getOrDefault(name, new Settings());
+		Settings settings = this.properties.settingsOf(name);
 		Duration timeToLive = requireNonNullElse(settings.getTimeToLive(), this.properties.getTimeToLive());
 		long maxEntries = requireNonNullElse(settings.getMaxEntries(), this.properties.getMaxEntries());
 		boolean shares = requireNonNullElse(settings.getShared(), this.properties.isShared());

@@ -5,6 +5,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
+import dev.kvserver.spring.boot.internal.support.KnownProperties;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 
@@ -121,6 +122,14 @@ public class KvCacheProperties implements KvPropertyGroup {
 
 	public void setCaches(Map<String, Settings> caches) {
 		this.caches = caches;
+	}
+
+	/**
+	 * Returns the settings of a cache. An environment variable can only spell its name in
+	 * lower case and without punctuation.
+	 */
+	Settings settingsOf(String name) {
+		return this.caches.getOrDefault(name, this.caches.getOrDefault(KnownProperties.plain(name), new Settings()));
 	}
 
 	/** The settings of one cache. Unset properties default to the global settings. */

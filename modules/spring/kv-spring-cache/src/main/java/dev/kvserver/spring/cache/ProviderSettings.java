@@ -17,6 +17,7 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.spring.boot.internal.support.KvBindHandler;
 import dev.kvserver.spring.cache.KvCacheProperties.Settings;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
@@ -79,18 +80,18 @@ final class ProviderSettings {
 		Optional<RedisSettings> redisBeans = ClassUtils.isPresent(REDIS, context.getClassLoader())
 				? RedisSettings.of(context, format) : Optional.empty();
 		Binder binder = Binder.get(context.getEnvironment());
-		if (!binder.bind("kv.cache.time-to-live", String.class).isBound()) {
+		if (!KvBindHandler.bind(binder, "kv.cache.time-to-live", String.class).isBound()) {
 			Optional<Duration> redis = redisBeans.flatMap((beans) -> beans.defaultTime())
 				.or(() -> Optional.ofNullable(redisProperties.getTimeToLive()))
 				.map((time) -> (time.isZero() || time.isNegative()) ? KvCacheManager.MAX_DURATION : clamp(time));
 			shortest(Stream.of(defaults.time(), redis)).ifPresent(target::setTimeToLive);
 		}
-		if (!binder.bind("kv.cache.max-entries", String.class).isBound()) {
+		if (!KvBindHandler.bind(binder, "kv.cache.max-entries", String.class).isBound()) {
 			defaults.entries().ifPresent(target::setMaxEntries);
 		}
 		for (String name : names) {
 			Limits limits = limits(caffeine, name, "the cache '" + name + "'");
-			Settings settings = target.getCaches().computeIfAbsent(name, (absent) -> new Settings());
+			Settings settings = target.getCaches().computeIfAbsent(name, target::settingsOf);
 			if (settings.getTimeToLive() == null && !limits.time().equals(defaults.time())) {
 				limits.time().ifPresent(settings::setTimeToLive);
 			}
@@ -99,10 +100,10 @@ final class ProviderSettings {
 			}
 		}
 		redisBeans.ifPresent((redis) -> redis.forEachCache((name, time) -> {
-			Settings settings = target.getCaches().computeIfAbsent(name, (absent) -> new Settings());
+			Settings settings = target.getCaches().computeIfAbsent(name, target::settingsOf);
 			settings.setTimeToLive(Objects.requireNonNullElse(settings.getTimeToLive(), clamp(time)));
 		}));
-		if (!binder.bind("kv.cache.copy-values", String.class).isBound()) {
+		if (!KvBindHandler.bind(binder, "kv.cache.copy-values", String.class).isBound()) {
 			target.setCopyValues(redisBeans.isPresent()
 					|| binder.bind("spring.cache.redis", Bindable.mapOf(String.class, String.class)).isBound());
 		}

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -39,6 +40,7 @@ import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.data.redis.cache.RedisCacheConfiguration;
 import org.springframework.data.redis.serializer.GenericToStringSerializer;
 import org.springframework.data.redis.serializer.RedisSerializationContext.SerializationPair;
@@ -86,6 +88,18 @@ class KvCacheAutoConfigurationTests {
 	void startsWithoutAStoreAndWithoutMicrometer() {
 		this.runner.withClassLoader(new FilteredClassLoader("io.micrometer.core"))
 			.run((context) -> assertThat(context).getBean(CacheManager.class).isInstanceOf(KvCacheManager.class));
+	}
+
+	@Test
+	void environmentVariableFindsACacheThatOnlyTheCodeNames() {
+		SystemEnvironmentPropertySource variables = new SystemEnvironmentPropertySource("test-systemEnvironment",
+				Map.of("KV_CACHE_CACHES_EXCHANGERATES_MAXENTRIES", "7"));
+		this.runner.withInitializer((context) -> context.getEnvironment().getPropertySources().addFirst(variables))
+			.run((context) -> {
+				KvCacheProperties properties = context.getBean(KvCacheProperties.class);
+				assertThat(properties.settingsOf("exchangeRates").getMaxEntries()).isEqualTo(7);
+				assertThat(properties.settingsOf("rates").getMaxEntries()).isNull();
+			});
 	}
 
 	@ParameterizedTest

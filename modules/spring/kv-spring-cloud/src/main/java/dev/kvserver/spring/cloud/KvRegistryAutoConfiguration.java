@@ -9,13 +9,13 @@ import dev.kvserver.spring.boot.internal.discovery.ApplicationRegistration;
 import dev.kvserver.spring.boot.internal.discovery.KvRegistrar;
 import dev.kvserver.spring.boot.internal.discovery.LocalInstances;
 import dev.kvserver.spring.boot.internal.sharing.ConditionalOnMissingOrWrappingBean;
+import dev.kvserver.spring.boot.internal.support.ConditionalOnKvProperty;
 import dev.kvserver.spring.boot.properties.KvRegistrationProperties;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
@@ -36,7 +36,7 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration(after = KvServiceAutoConfiguration.class, before = ServiceRegistryAutoConfiguration.class)
 @ConditionalOnClass(ServiceRegistry.class)
 @ConditionalOnDiscoveryEnabled
-@ConditionalOnBooleanProperty(name = "kv.registration.enabled", matchIfMissing = true)
+@ConditionalOnKvProperty(name = "kv.registration.enabled", matchIfMissing = true)
 @ConditionalOnBean(KvServices.class)
 public final class KvRegistryAutoConfiguration {
 

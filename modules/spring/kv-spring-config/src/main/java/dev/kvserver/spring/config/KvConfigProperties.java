@@ -39,7 +39,8 @@ public class KvConfigProperties implements KvPropertyGroup {
 	/**
 	 * Prefix of the keys that 'spring.config.import=kv:' reads. It is followed by
 	 * 'application' for keys that all applications share, and by the value of
-	 * 'spring.application.name' for this application's own keys.
+	 * 'spring.application.name' for this application's own keys. An empty value means no
+	 * prefix.
 	 */
 	private String prefix = "config/";
 

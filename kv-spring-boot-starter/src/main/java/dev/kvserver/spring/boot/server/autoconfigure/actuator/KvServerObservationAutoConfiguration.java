@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.server.autoconfigure.actuator;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.internal.support.ConditionalOnKvProperty;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.internal.grpc.BuiltInInterceptors;
 import dev.kvserver.spring.boot.server.internal.grpc.EtcdServices;
@@ -15,7 +16,6 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
@@ -47,7 +47,7 @@ public final class KvServerObservationAutoConfiguration {
 	 * case.
 	 */
 	@Bean
-	@ConditionalOnBooleanProperty(EtcdServices.EXPOSE)
+	@ConditionalOnKvProperty(name = EtcdServices.EXPOSE)
 	@ConditionalOnClass(name = "io.micrometer.core.instrument.binder.grpc.GrpcServerObservationContext")
 	@ConditionalOnMissingBean(name = "kvGrpcObservationPredicate")
 	ObservationPredicate kvGrpcObservationPredicate(BeanFactory beans) {

@@ -1,8 +1,8 @@
 package dev.kvserver.spring.boot.server.autoconfigure.actuator;
 
+import dev.kvserver.spring.boot.internal.support.ConditionalOnKvProperty;
 import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 
 /**
  * Matches if observations are explicitly enabled. If the property is not set, matches
@@ -17,12 +17,12 @@ class ObservedCallsCondition extends AnyNestedCondition {
 		super(ConfigurationPhase.REGISTER_BEAN);
 	}
 
-	@ConditionalOnBooleanProperty(name = PROPERTY)
+	@ConditionalOnKvProperty(name = PROPERTY)
 	static class ObservationEnabled {
 
 	}
 
-	@ConditionalOnBooleanProperty(name = PROPERTY, matchIfMissing = true)
+	@ConditionalOnKvProperty(name = PROPERTY, matchIfMissing = true)
 	@ConditionalOnBean(type = "io.micrometer.tracing.Tracer")
 	static class Traced {
 

@@ -3,7 +3,6 @@ package dev.kvserver.spring.boot.server.internal.embedded;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -23,6 +22,7 @@ import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.internal.support.KvBindHandler;
 import dev.kvserver.spring.boot.internal.support.UnknownPropertyCheck;
 import dev.kvserver.spring.boot.server.KvServerFactory;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ManagedServer;
@@ -111,7 +111,9 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		// Check the names first. A misspelled property could cause the data directory to
 		// be created for a single server instead of a cluster member.
 		UnknownPropertyCheck.check(binder);
-		KvServerProperties properties = binder.bindOrCreate("kv.server", KvServerProperties.class);
+		// Ignore the declared users for now: profile-specific files are read later, and
+		// can declare other users.
+		KvServerProperties properties = KvBindHandler.bindWithoutUsers(binder, "kv.server", KvServerProperties.class);
 		StoreProperties store = properties.getStore();
 		BootstrapDatabase.Provider provider = BootstrapDatabase.Provider.find();
 		if (provider == null || store.excludesDatabase()) {
@@ -133,14 +135,10 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	private static @Nullable DefaultBootstrapServer open(Binder binder, SslBundles bundles,
 			KvServerProperties properties, StoreOptions store, @Nullable BootstrapDatabase database) {
 		boolean users = Boolean.TRUE.equals(properties.getAuth().getEnabled());
-		// Ignore the declared users for now: profile-specific files are read later, and
-		// can declare other users.
 		properties.getAuth().setEnabled(null);
-		properties.getAuth().setUsers(Map.of());
-		properties.getAuth().setRoles(Map.of());
-		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
+		KvClusterProperties cluster = KvBindHandler.bindOrCreate(binder, "kv.cluster", KvClusterProperties.class);
 		KvServerOptions options = ServerOptionsMapper.options(properties, cluster,
-				binder.bindOrCreate("kv.backup", KvBackupProperties.class), binder, bundles, store,
+				KvBindHandler.bindOrCreate(binder, "kv.backup", KvBackupProperties.class), binder, bundles, store,
 				properties.getGrpc().getKeepalive().options(), (builder) -> withoutFormatRise(builder, Build.CURRENT),
 				null);
 		PeerSecurity.requireProtection(options, users);

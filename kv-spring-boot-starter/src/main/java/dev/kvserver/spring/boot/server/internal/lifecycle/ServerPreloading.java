@@ -4,12 +4,14 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.spring.boot.internal.support.KvBindHandler;
 import dev.kvserver.spring.boot.internal.support.ServerMode;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.NativeDetector;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -29,12 +31,14 @@ final class ServerPreloading implements ApplicationListener<ApplicationEnvironme
 	@Override
 	public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
 		ConfigurableEnvironment environment = event.getEnvironment();
+		Binder binder = Binder.get(environment);
 		if (NativeDetector.inNativeImage() || Runtime.getRuntime().availableProcessors() == 1 || isTest(environment)
 				|| !ServerMode.of(environment).hasServer()
-				|| "false".equalsIgnoreCase(environment.getProperty("kv.server.listen.enabled"))) {
+				|| !KvBindHandler.bind(binder, "kv.server.listen.enabled", Boolean.class).orElseGet(() -> true)) {
 			return;
 		}
-		boolean durable = StringUtils.hasText(environment.getProperty("kv.server.store.data-dir"));
+		boolean durable = StringUtils
+			.hasText(binder.bind("kv.server.store.data-dir", String.class).orElseGet(() -> ""));
 		Thread thread = DaemonThreads.create("kv-preload", () -> preload(durable));
 		if (THREAD.compareAndSet(null, thread)) {
 			thread.start();

@@ -5,7 +5,6 @@ import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.backup.BackupKeys;
 import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.BackupOptions;
@@ -15,6 +14,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
+import dev.kvserver.spring.boot.internal.support.PathProperty;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.util.ClassUtils;
@@ -82,6 +82,9 @@ public final class BackupOptionsMapper {
 
 		static KvBackup backup(String text, KvBackupProperties properties) {
 			BackupLocation parsed = convertSecret("kv.backup.location", () -> BackupLocation.of(text));
+			if (text.startsWith("file:")) {
+				OptionsMapper.convert("kv.backup.location", text, () -> PathProperty.parse(text));
+			}
 			BackupLocation location = text.startsWith("s3:") ? WithS3.logIn(parsed, properties.getS3()) : parsed;
 			BackupKeys keys = convertSecret("kv.backup.encryption-keys",
 					() -> BackupKeys.of(properties.getEncryptionKeys()));
@@ -107,8 +110,7 @@ public final class BackupOptionsMapper {
 			String id = properties.getAccessKey();
 			String secret = properties.getSecretKey();
 			if (StringUtils.hasText(id) && StringUtils.hasText(secret)) {
-				return ((S3Location) location).withCredentials(SavedText.withoutMark(id).strip(),
-						SavedText.withoutMark(secret).strip());
+				return ((S3Location) location).withCredentials(id, secret);
 			}
 			if (StringUtils.hasText(id) || StringUtils.hasText(secret)) {
 				throw new InvalidPropertiesException(

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.tls.ClusterSecret;
 import dev.kvserver.server.options.KvServerOptions;
@@ -16,7 +15,6 @@ import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Encryption;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.TlsOptions;
-import dev.kvserver.spring.boot.internal.secret.EncryptionSecrets;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import io.netty.util.NetUtil;
@@ -78,14 +76,6 @@ public final class PeerSecurity {
 	}
 
 	private static ClusterSecret read(String property, String value, Function<String, ClusterSecret> conversion) {
-		// Spring Boot leaves an unresolved placeholder in the bound value.
-		if (value.contains("${")) {
-			throw new InvalidPropertiesException("'" + property + "' contains a placeholder that has no value.",
-					"Set the property or the environment variable that it names.");
-		}
-		if (SavedText.isGarbled(value)) {
-			throw EncryptionSecrets.notUtf8(property);
-		}
 		try {
 			return conversion.apply(value);
 		}

@@ -7,6 +7,7 @@ import java.util.UUID;
 
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
+import dev.kvserver.spring.boot.internal.support.KvBindHandler;
 import dev.kvserver.spring.boot.internal.support.ServerMode;
 import dev.kvserver.spring.boot.server.properties.StoreProperties;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -67,6 +68,10 @@ public final class IsolationDefaults {
 
 	public static final Map<String, Object> PROPERTIES = properties();
 
+	/** A test needs neither the identity nor the logins of a deployed instance. */
+	private static final String OF_THE_DEPLOYMENT = "kv\\.(encryption|backup|cluster|registration|rate-limit\\.secret"
+			+ "|client\\.password|leader\\.identity|server\\.(name|store\\.jdbc))\\b.*";
+
 	private static final String NAME = "kvTestDefaults";
 
 	private static final String ISOLATION = "kvTestIsolation";
@@ -118,6 +123,7 @@ public final class IsolationDefaults {
 		}
 		keepLogin(environment, properties);
 		replaceMissingSecrets(environment, properties);
+		properties.put(KvBindHandler.OPTIONAL_VARIABLES, OF_THE_DEPLOYMENT);
 		// The in-process name must be unique in the JVM, which can hold the contexts of
 		// several tests.
 		Object name = (earlier != null) ? earlier.getProperty(IN_PROCESS_NAME) : null;
@@ -143,6 +149,8 @@ public final class IsolationDefaults {
 	static void addForTrainingRun(ConfigurableEnvironment environment) {
 		Map<String, Object> properties = new HashMap<>(PROPERTIES);
 		properties.keySet().removeIf((name) -> name.equals(ServerMode.PROPERTY) || name.startsWith("kv.client."));
+		// A training run serves nobody, and usually has no variables of the deployment.
+		properties.put(KvBindHandler.OPTIONAL_VARIABLES, "kv\\.(?!server\\.auth).*");
 		environment.getPropertySources().addFirst(new MapPropertySource(ISOLATION, properties));
 	}
 
@@ -172,7 +180,8 @@ public final class IsolationDefaults {
 		if (!appliesTo(environment)) {
 			return bean;
 		}
-		StoreProperties properties = Binder.get(environment).bindOrCreate("kv.server.store", StoreProperties.class);
+		StoreProperties properties = KvBindHandler.bindOrCreate(Binder.get(environment), "kv.server.store",
+				StoreProperties.class);
 		StoreOptions test = properties.options(properties.excludesDatabase() ? null : bean.database());
 		return test.toBuilder().quotaBytes(bean.quotaBytes()).blockCacheBytes(bean.blockCacheBytes()).build();
 	}

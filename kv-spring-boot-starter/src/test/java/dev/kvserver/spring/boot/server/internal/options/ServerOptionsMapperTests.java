@@ -33,6 +33,7 @@ import dev.kvserver.server.options.PortTransport;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.internal.support.KvBindHandler;
 import dev.kvserver.spring.boot.server.autoconfigure.MetadataJson;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
@@ -246,17 +247,16 @@ class ServerOptionsMapperTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "name, ''", "version, 3.7", "cluster.peer-urls, a:2380", "cluster.election-timeout, 100ms",
+	@CsvSource({ "version, 3.7", "cluster.peer-urls, a:2380", "cluster.election-timeout, 100ms",
 			"cluster.catch-up-entries, -1", "cluster.heartbeat-interval, 0ms", "cluster.corrupt-check-interval, -1s",
-			"listen.addresses, ''", "grpc.max-request-size, 0B", "grpc.max-request-size, 4GB",
-			"grpc.max-metadata-size, 0B", "grpc.max-metadata-size, 2GB", "grpc.max-concurrent-streams, -1",
-			"grpc.max-txn-ops, 0", "grpc.event-loop-threads, -1", "grpc.keepalive.permit.time, -1s",
-			"grpc.keepalive.time, -1s", "grpc.keepalive.timeout, 0s", "store.wal-dir, w", "store.restore-from, f",
-			"store.block-cache-size, -1B", "compaction.retention, x", "compaction.retention, 1ms",
-			"compaction.retention, 999999999999999999", "compaction.retention, 876001", "store.fsync-interval, 0ms",
-			"store.fsync-interval, 2h", "snapshot.count, -1", "watch.progress-notify-interval, 0s",
-			"warnings.apply-duration, 0s", "warnings.request-duration, 0s", "lifecycle.shutdown-grace, -1s",
-			"lifecycle.recovery-timeout, 0s" })
+			"grpc.max-request-size, 0B", "grpc.max-request-size, 4GB", "grpc.max-metadata-size, 0B",
+			"grpc.max-metadata-size, 2GB", "grpc.max-concurrent-streams, -1", "grpc.max-txn-ops, 0",
+			"grpc.event-loop-threads, -1", "grpc.keepalive.permit.time, -1s", "grpc.keepalive.time, -1s",
+			"grpc.keepalive.timeout, 0s", "store.wal-dir, w", "store.restore-from, f", "store.block-cache-size, -1B",
+			"compaction.retention, x", "compaction.retention, 1ms", "compaction.retention, 999999999999999999",
+			"compaction.retention, 876001", "store.fsync-interval, 0ms", "store.fsync-interval, 2h",
+			"snapshot.count, -1", "watch.progress-notify-interval, 0s", "warnings.apply-duration, 0s",
+			"warnings.request-duration, 0s", "lifecycle.shutdown-grace, -1s", "lifecycle.recovery-timeout, 0s" })
 	void invalidValueIsReportedWithTheNameOfItsProperty(String property, String value) {
 		assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
 			.isThrownBy(() -> options(Map.of(property, value)))
@@ -270,8 +270,7 @@ class ServerOptionsMapperTests {
 	void contradictoryValuesAreReported() {
 		Map<String, Map<String, String>> invalid = Map.of("store.restore-bump-revision",
 				Map.of("store.data-dir", "d", "store.restore-from", "f", "store.restore-bump-revision", "-8"),
-				"in-process.name", Map.of("in-process.enabled", "true", "in-process.name", " "), "http.enabled",
-				Map.of("http.enabled", "false", "listen.http-addresses", "127.0.0.1:0"));
+				"http.enabled", Map.of("http.enabled", "false", "listen.http-addresses", "127.0.0.1:0"));
 		invalid.forEach(
 				(property, properties) -> assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
 					.isThrownBy(() -> options(properties))
@@ -347,10 +346,17 @@ class ServerOptionsMapperTests {
 	}
 
 	@Test
+	void addressWithoutAHostGetsTheSpellingsToUse() {
+		assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
+			.isThrownBy(() -> options(Map.of("listen.addresses", ":2379")))
+			.withMessageContainingAll("'*:2379' for all interfaces", "'localhost:2379' for this machine");
+	}
+
+	@Test
 	void secretThatIsNotUtf8IsRefused() {
 		assertThatExceptionOfType(InvalidPropertiesException.class)
 			.isThrownBy(() -> options(Map.of("cluster.secret", "0123456789abcdef0123456789abcde\uFFFD")))
-			.withMessageContaining("The secret in 'kv.cluster.secret' is not UTF-8");
+			.withMessageContaining("'kv.cluster.secret' is not UTF-8");
 	}
 
 	@Test
@@ -411,8 +417,8 @@ class ServerOptionsMapperTests {
 		Map<String, String> prefixed = new HashMap<>();
 		properties.forEach((name, value) -> prefixed.put(fullName(name), value));
 		Binder binder = new Binder(new MapConfigurationPropertySource(prefixed));
-		return MappedOptions.of(binder.bindOrCreate("kv.server", KvServerProperties.class),
-				binder.bindOrCreate("kv.cluster", KvClusterProperties.class), null);
+		return MappedOptions.of(KvBindHandler.bindOrCreate(binder, "kv.server", KvServerProperties.class),
+				KvBindHandler.bindOrCreate(binder, "kv.cluster", KvClusterProperties.class), null);
 	}
 
 	private static String fullName(String property) {

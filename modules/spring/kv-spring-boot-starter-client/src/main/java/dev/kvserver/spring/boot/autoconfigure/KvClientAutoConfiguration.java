@@ -20,6 +20,7 @@ import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
 import dev.kvserver.spring.boot.internal.secret.EncryptionSecrets;
 import dev.kvserver.spring.boot.internal.secret.SecretCheck;
 import dev.kvserver.spring.boot.internal.sharing.SharedStoreCheck;
+import dev.kvserver.spring.boot.internal.support.KvBindHandler;
 import dev.kvserver.spring.boot.internal.support.MessageRuntimeHints;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import dev.kvserver.spring.boot.properties.KvEncryptionProperties;
@@ -38,6 +39,7 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.thread.Threading;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
@@ -50,6 +52,7 @@ import org.springframework.core.task.VirtualThreadTaskExecutor;
  */
 @AutoConfiguration(after = SslAutoConfiguration.class)
 @EnableConfigurationProperties({ KvClientProperties.class, KvEncryptionProperties.class })
+@Import(KvBindHandler.Advisor.class)
 @ImportRuntimeHints(MessageRuntimeHints.class)
 public final class KvClientAutoConfiguration {
 

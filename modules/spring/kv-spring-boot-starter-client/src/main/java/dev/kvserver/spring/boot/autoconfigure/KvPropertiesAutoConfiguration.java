@@ -5,16 +5,19 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
+import dev.kvserver.spring.boot.internal.support.KvBindHandler;
 import dev.kvserver.spring.boot.internal.support.UnknownPropertyCheck;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} that rejects unknown properties of
- * the starter.
+ * {@link EnableAutoConfiguration Auto-configuration} that checks the names and the values
+ * of the starter's properties.
  */
 @AutoConfiguration
+@Import(KvBindHandler.Advisor.class)
 public final class KvPropertiesAutoConfiguration {
 
 	@Bean

@@ -6,6 +6,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.ConfigurationCondition;
 import org.springframework.core.env.Environment;
@@ -13,6 +14,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
 
 import dev.kvserver.client.naming.KvServices;
+import dev.kvserver.spring.boot.internal.support.KvBindHandler;
 
 import static java.util.Objects.requireNonNull;
 
@@ -45,7 +47,7 @@ class RegistrationCondition extends SpringBootCondition implements Configuration
 			}
 		}
 		boolean usual = cloud && hasServices(requireNonNull(context.getBeanFactory()));
-		boolean wanted = environment.getProperty(PROPERTY, Boolean.class, usual);
+		boolean wanted = KvBindHandler.bind(Binder.get(environment), PROPERTY, Boolean.class).orElseGet(() -> usual);
 		return outcome(wanted, PROPERTY + " is " + wanted);
 	}
 

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +83,7 @@ public class KvClientProperties implements KvPropertyGroup {
 	}
 
 	public void setUsername(@Nullable String username) {
-		this.username = StringUtils.hasText(username) ? SavedText.withoutMark(username) : null;
+		this.username = username;
 	}
 
 	public @Nullable String getPassword() {
@@ -92,7 +91,7 @@ public class KvClientProperties implements KvPropertyGroup {
 	}
 
 	public void setPassword(@Nullable String password) {
-		this.password = (password != null) ? SavedText.withoutMark(password) : null;
+		this.password = password;
 	}
 
 	public Tls getTls() {

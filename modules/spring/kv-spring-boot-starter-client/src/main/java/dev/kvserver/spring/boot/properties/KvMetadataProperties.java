@@ -16,7 +16,8 @@ import org.springframework.boot.convert.DurationUnit;
 public class KvMetadataProperties implements KvPropertyGroup {
 
 	/**
-	 * Prefix of the keys of Spring Integration's metadata store.
+	 * Prefix of the keys of Spring Integration's metadata store. An empty value means no
+	 * prefix.
 	 */
 	private String prefix = "metadata/";
 

@@ -26,7 +26,7 @@ public class KvRateLimitProperties implements KvPropertyGroup {
 	/**
 	 * Random text that is hashed with the name of each bucket, so that nobody can test
 	 * guessed names or choose their slots. Changing this value resets the buckets. When
-	 * not set, it is derived from 'kv.encryption.secret'.
+	 * not set, it is derived from 'kv.encryption.secret'. An empty value means no secret.
 	 */
 	private @Nullable String secret;
 

@@ -33,7 +33,8 @@ public class KvRegistrationProperties implements KvPropertyGroup {
 
 	/**
 	 * Prefix of the service name under which the web server is registered. The gRPC
-	 * server is registered without a prefix.
+	 * server is registered without a prefix, and so is the web server if this value is
+	 * empty.
 	 */
 	private String httpPrefix = "http/";
 

@@ -3,25 +3,33 @@ package dev.kvserver.spring.boot.test;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import com.google.gson.Strictness;
+import dev.kvserver.api.internal.SavedText;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.core.io.Resource;
 import org.springframework.test.context.TestContextAnnotationUtils;
+import org.springframework.util.Assert;
 
 /** Loads the files of {@link KvData}. */
 final class DataFiles {
+
+	private static final Gson JSON = new GsonBuilder().setStrictness(Strictness.STRICT).create();
+
+	private static final Pattern PLACE = Pattern.compile(" at line \\d+ column \\d+");
 
 	private DataFiles() {
 	}
@@ -42,24 +50,26 @@ final class DataFiles {
 
 	static Map<String, String> read(Resource file) {
 		try {
-			String json = StandardCharsets.UTF_8.newDecoder()
-				.decode(ByteBuffer.wrap(file.getContentAsByteArray()))
-				.toString();
+			String json = SavedText.decode(file.getContentAsByteArray(), "@KvData: " + file.getDescription());
 			Map<String, String> entries = new LinkedHashMap<>();
-			JsonParser.parseString(json)
-				.getAsJsonObject()
-				.entrySet()
-				.forEach((member) -> entries.put(member.getKey(), text(member.getValue())));
+			JsonObject object = JSON.fromJson(json, JsonObject.class);
+			Assert.notNull(object, () -> "@KvData: " + file.getDescription() + " is not a JSON object, but empty");
+			object.entrySet().forEach((member) -> entries.put(member.getKey(), text(member.getValue())));
 			return entries;
-		}
-		catch (CharacterCodingException ex) {
-			throw new IllegalArgumentException("@KvData: " + file.getDescription() + " is not UTF-8", ex);
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException("@KvData: " + file.getDescription() + " cannot be read", ex);
 		}
-		catch (JsonParseException | IllegalStateException ex) {
-			throw new IllegalArgumentException("@KvData: " + file.getDescription() + " is not a JSON object", ex);
+		catch (JsonParseException ex) {
+			// Gson's message begins with advice for programmers.
+			String place = PLACE.matcher(String.valueOf(ex.getMessage()))
+				.results()
+				.map(MatchResult::group)
+				.findFirst()
+				.orElse("");
+			throw new IllegalArgumentException("@KvData: " + file.getDescription() + " is not a JSON object" + place
+					+ ". JSON needs straight double quotes, and allows no comments and no comma after the last item",
+					ex);
 		}
 	}
 

@@ -11,7 +11,8 @@ import java.lang.annotation.Target;
  * Loads keys from files into the server before each test method. Files declared on the
  * class are loaded before files declared on the method. A file contains a JSON object
  * with a member for each key, in the order in which they are put. Strings are stored as
- * they are, other values as JSON.
+ * they are, other values as JSON. The JSON must be strict, so without comments or a comma
+ * after the last item, and in UTF-8 unless it has the byte order mark of UTF-16.
  */
 @Target({ ElementType.TYPE, ElementType.METHOD })
 @Retention(RetentionPolicy.RUNTIME)

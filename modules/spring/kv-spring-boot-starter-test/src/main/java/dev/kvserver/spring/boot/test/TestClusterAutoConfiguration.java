@@ -10,6 +10,7 @@ import dev.kvserver.server.options.DeclaredUser;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
+import dev.kvserver.spring.boot.internal.support.KvBindHandler;
 import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
 import dev.kvserver.spring.boot.server.properties.AuthProperties;
 import org.springframework.beans.factory.BeanFactory;
@@ -42,8 +43,8 @@ public final class TestClusterAutoConfiguration {
 	@Bean
 	KvTestCluster kvTestCluster(@Value("${" + TestKvProperties.MEMBERS + "}") int members, Environment environment,
 			BeanFactory beans) {
-		AuthDeclaration declared = Binder.get(environment)
-			.bindOrCreate("kv.server.auth", AuthProperties.class)
+		AuthDeclaration declared = KvBindHandler
+			.bindOrCreate(Binder.get(environment), "kv.server.auth", AuthProperties.class)
 			.declaration();
 		DeclaredUser application = new DeclaredUser(this.password, null, Set.of(AuthDeclaration.ROOT));
 		KvTestCluster cluster = KvTestCluster.start(members,
@@ -60,8 +61,7 @@ public final class TestClusterAutoConfiguration {
 	/** The members share the memory that one server would have. */
 	private static long memoryBytes(Environment environment) {
 		KvServerOptions.Builder builder = KvServerOptions.builder();
-		Binder.get(environment)
-			.bind("kv.server.memory", DataSize.class)
+		KvBindHandler.bind(Binder.get(environment), "kv.server.memory", DataSize.class)
 			.ifBound((size) -> builder.memoryBytes(size.toBytes()));
 		KvServerOptions options = builder.build();
 		MemoryPlan.check(options, "'kv.server.memory'", "");

@@ -8,6 +8,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.spring.boot.connection.KvClientCustomizer;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
+import dev.kvserver.spring.boot.internal.support.KvBindHandler;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
@@ -65,7 +66,8 @@ public final class TestKvAutoConfiguration {
 	@Primary
 	@ConditionalOnProperty(name = TestKvProperties.REPLACE, havingValue = "ANY", matchIfMissing = true)
 	KvConnectionDetails testKvConnectionDetails(Environment environment) {
-		KvClientProperties client = Binder.get(environment).bindOrCreate("kv.client", KvClientProperties.class);
+		KvClientProperties client = KvBindHandler.bindOrCreate(Binder.get(environment), "kv.client",
+				KvClientProperties.class);
 		return new TestConnectionDetails(List.of(),
 				IsolationDefaults.declaresUsers(environment) ? client.getUsername() : null, client.getPassword());
 	}

@@ -28,7 +28,15 @@ class DataFilesTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "ISO-8859-1", "UTF-16" })
+	@ValueSource(strings = { "\"a\": [1,2,]}", "\u201ca\u201d: \u201cb\u201d}", "'a': 1}", "\"a\": b}", "\"a\": 1} {}",
+			"\"a\": NaN}" })
+	void invalidJsonIsRefusedWithItsPlace(String secondLine) {
+		assertThatIllegalArgumentException().isThrownBy(() -> read("{\n" + secondLine, "UTF-8"))
+			.withMessageContainingAll("cities.json", "at line 2 column", "straight double quotes");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "ISO-8859-1", "UTF-16LE" })
 	void otherEncodingIsNamedWithTheFile(String encoding) {
 		assertThatIllegalArgumentException().isThrownBy(() -> read("{\"city\": \"K\u00f6ln\"}", encoding))
 			.withMessageContainingAll("cities.json", "is not UTF-8");

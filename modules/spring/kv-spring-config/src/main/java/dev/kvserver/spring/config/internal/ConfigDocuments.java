@@ -1,8 +1,6 @@
 package dev.kvserver.spring.config.internal;
 
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,10 +31,6 @@ import org.springframework.core.io.support.SpringFactoriesLoader;
 final class ConfigDocuments {
 
 	private static final String DOCUMENT = "data";
-
-	private static final String NOT_UTF_8 = "it is not UTF-8";
-
-	private static final ByteString BYTE_ORDER_MARK = ByteString.copyFromUtf8("\uFEFF");
 
 	private static final Pattern POSITION = Pattern.compile("line:? \\d+, column:? \\d+");
 
@@ -101,17 +95,15 @@ final class ConfigDocuments {
 
 	private static List<PropertySource<?>> load(PropertySourceLoader loader, KvEntry entry,
 			DocumentActivation activation) {
-		// Spring Boot's default for properties files is ISO 8859-1.
-		Charset encoding = entry.value().isValidUtf8() ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1;
+		ByteString document = inUtf8(entry);
 		try {
 			if (loader instanceof YamlPropertySourceLoader) {
-				DocumentLimits.checkYaml(entry.keyText(), entry.value());
+				DocumentLimits.checkYaml(entry.keyText(), document);
 			}
 			else if (loader instanceof PropertiesPropertySourceLoader) {
-				requireSingleBytes(entry);
-				DocumentLimits.checkProperties(entry.keyText(), entry.value());
+				DocumentLimits.checkProperties(entry.keyText(), document);
 			}
-			return loader.load(entry.keyText(), new KeyResource(entry), encoding)
+			return loader.load(entry.keyText(), new KeyResource(entry.keyText(), document), StandardCharsets.UTF_8)
 				.stream()
 				.filter(activation::accepts)
 				.toList();
@@ -126,10 +118,14 @@ final class ConfigDocuments {
 		}
 	}
 
-	/** Unlike XML and YAML, properties in UTF-16 would be read as garbled names. */
-	private static void requireSingleBytes(KvEntry entry) {
-		if (!entry.keyText().endsWith(".xml") && !entry.value().isValidUtf8() && entry.text().indexOf(0) >= 0) {
-			throw KvConfigException.unreadable(entry.keyText(), NOT_UTF_8);
+	/** XML is left unchanged, since it declares its own encoding. */
+	private static ByteString inUtf8(KvEntry entry) {
+		try {
+			return entry.keyText().endsWith(".xml") ? entry.value()
+					: ByteString.copyFromUtf8(SavedText.decode(entry.value().toByteArray(), "it"));
+		}
+		catch (IllegalArgumentException ex) {
+			throw KvConfigException.unreadable(entry.keyText(), String.valueOf(ex.getMessage()));
 		}
 	}
 
@@ -138,9 +134,6 @@ final class ConfigDocuments {
 	 * document, which may contain secrets.
 	 */
 	private static String problem(Throwable failure) {
-		if (failure.getCause() instanceof CharacterCodingException) {
-			return NOT_UTF_8;
-		}
 		return POSITION.matcher(String.valueOf(failure.getMessage()))
 			.results()
 			.map(MatchResult::group)
@@ -175,16 +168,14 @@ final class ConfigDocuments {
 
 	}
 
-	/** A value that is read as a file, without the byte order mark of UTF-8. */
+	/** A value that is read as a file. */
 	private static final class KeyResource extends ByteArrayResource {
 
 		private final String key;
 
-		KeyResource(KvEntry entry) {
-			super(entry.value()
-				.substring(entry.value().startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.size() : 0)
-				.toByteArray());
-			this.key = entry.keyText();
+		KeyResource(String key, ByteString document) {
+			super(document.toByteArray());
+			this.key = key;
 		}
 
 		@Override

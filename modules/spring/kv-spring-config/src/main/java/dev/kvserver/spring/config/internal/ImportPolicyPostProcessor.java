@@ -1,6 +1,7 @@
 package dev.kvserver.spring.config.internal;
 
 import dev.kvserver.spring.boot.internal.config.StorePropertySource;
+import dev.kvserver.spring.boot.internal.support.KvBindHandler;
 import dev.kvserver.spring.config.KvConfigProperties;
 import org.apache.commons.logging.Log;
 
@@ -38,7 +39,8 @@ final class ImportPolicyPostProcessor implements EnvironmentPostProcessor {
 		// Exclude the store, so that it cannot influence the policy through a placeholder
 		// in a file.
 		Binder binder = StorePropertySource.binderWithoutStore(environment);
-		config.setFinalPolicy(new ImportPolicy(binder.bindOrCreate("kv.config", KvConfigProperties.class)),
+		config.setFinalPolicy(
+				new ImportPolicy(KvBindHandler.bindOrCreate(binder, "kv.config", KvConfigProperties.class)),
 				this.logger);
 	}
 

@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
+import dev.kvserver.spring.boot.internal.support.KvBindHandler;
 import dev.kvserver.spring.config.KvConfigProperties;
 
 import org.springframework.boot.bootstrap.BootstrapRegistry.InstanceSupplier;
@@ -47,7 +48,7 @@ final class KvConfigDataLocationResolver implements ConfigDataLocationResolver<K
 	public List<KvConfigDataResource> resolveProfileSpecific(ConfigDataLocationResolverContext context,
 			ConfigDataLocation location, Profiles profiles) {
 		Binder binder = context.getBinder();
-		KvConfigProperties properties = binder.bindOrCreate("kv.config", KvConfigProperties.class);
+		KvConfigProperties properties = KvBindHandler.bindOrCreate(binder, "kv.config", KvConfigProperties.class);
 		DocumentActivation activation = DocumentActivation.of(profiles.getAccepted(), binder);
 		if (!properties.isEnabled()) {
 			return List.of(new KvConfigDataResource(List.of(), activation, true));

@@ -57,6 +57,7 @@ class ConfigDocumentsTests {
 	void documentDoesNotDependOnLineEndsMarkOrSpacing() {
 		for (String text : SavedFiles.variants("city_=_K\u00f6ln\n_shop.size:_5".replace('_', SavedFiles.SPACING))) {
 			assertThat(read(Format.PROPERTIES, "data", text, StandardCharsets.UTF_8)).as(text).isEqualTo(CITY);
+			assertThat(read(Format.PROPERTIES, "data", text, StandardCharsets.UTF_16)).as(text).isEqualTo(CITY);
 		}
 		for (String text : SavedFiles.variants("city: K\u00f6ln\nshop:\n  size: 5")) {
 			assertThat(read(Format.YAML, "data", text, StandardCharsets.UTF_8)).as(text).isEqualTo(CITY);
@@ -67,11 +68,11 @@ class ConfigDocumentsTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "YAML, ISO-8859-1", "PROPERTIES, UTF-16" })
+	@CsvSource({ "YAML, ISO-8859-1", "PROPERTIES, UTF-16LE", "PROPERTIES, ISO-8859-1", "PROPERTIES, GBK" })
 	void otherEncodingIsNamedWithTheKey(Format format, String encoding) {
 		assertThatExceptionOfType(KvConfigException.class)
-			.isThrownBy(() -> read(format, "data", "city: K\u00f6ln", Charset.forName(encoding)))
-			.withMessageEndingWith("data' cannot be read: it is not UTF-8");
+			.isThrownBy(() -> read(format, "data", "\u00fc: \u5317\u4eac", Charset.forName(encoding)))
+			.withMessageEndingWith("data' cannot be read: it is not UTF-8 in line 1; save it as UTF-8");
 	}
 
 }

@@ -1,6 +1,7 @@
 package dev.kvserver.spring.config.internal;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -220,16 +221,17 @@ class KvConfigRefusalTests {
 	}
 
 	@Test
-	void propertiesAreReadAsUtf8AndTheirEscapesHideNothing() throws InterruptedException {
+	void propertiesAreReadAsUtf8AndTheirEscapesHideNothing() {
 		put("data", "text=Grüße 日本\nescaped=\\u0023{1}\njoined=$\\\n  {a}\n#---\nser\\ver.port=1");
 		try (ConfigurableApplicationContext context = run("kv.config.format=properties",
 				"kv.config.allow=text,escaped,joined")) {
 			assertThat(context.getEnvironment().getProperty("text")).isEqualTo("Grüße 日本");
 			assertThat(refusals(context)).extracting(KvConfigRefusal::property)
 				.containsExactly("escaped", "joined", "server.port");
-			put("data", ByteString.copyFrom("text=Grüße", StandardCharsets.ISO_8859_1));
-			assertThat(context.getBean(ImportingApplication.class).nextChange()).containsExactly("text");
-			assertThat(context.getEnvironment().getProperty("text")).isEqualTo("Grüße");
+			put("data", ByteString.copyFrom("\ntext=北京", Charset.forName("GBK")));
+			await().until(() -> refusals(context).stream()
+				.anyMatch((refusal) -> refusal.reason().contains("not UTF-8 in line 2")));
+			assertThat(context.getEnvironment().getProperty("text")).isEqualTo("Grüße 日本");
 		}
 	}
 

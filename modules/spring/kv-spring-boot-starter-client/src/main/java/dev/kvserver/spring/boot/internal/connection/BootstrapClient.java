@@ -6,6 +6,7 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
+import dev.kvserver.spring.boot.internal.support.KvBindHandler;
 import dev.kvserver.spring.boot.internal.support.ServerMode;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,7 @@ public final class BootstrapClient implements AutoCloseable {
 	 * @param binder binds the properties
 	 */
 	public BootstrapClient(Binder binder) {
-		KvClientProperties properties = binder.bindOrCreate("kv.client", KvClientProperties.class);
+		KvClientProperties properties = KvBindHandler.bindOrCreate(binder, "kv.client", KvClientProperties.class);
 		this.bundles = bundles(binder);
 		BootstrapServer.Provider provider = BootstrapServer.Provider.find();
 		boolean local = properties.getEndpoints().isEmpty() && (provider == null || ServerMode.of(binder).hasServer());

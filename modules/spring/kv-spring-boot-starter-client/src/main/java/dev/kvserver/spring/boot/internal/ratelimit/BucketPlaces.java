@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
@@ -17,6 +16,7 @@ import dev.kvserver.client.internal.read.StoreReader;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -34,8 +34,7 @@ final class BucketPlaces {
 
 	private final int slots;
 
-	/** The configured secret, and its form with a byte order mark if it has one. */
-	private final List<String> configured;
+	private final @Nullable String configured;
 
 	private final Supplier<List<String>> derived;
 
@@ -46,11 +45,10 @@ final class BucketPlaces {
 	private volatile boolean mayHavePlainSlots = true;
 
 	BucketPlaces(KvRateLimitProperties properties, ValueEncryption encryption, StoreReader reader) {
-		String secret = properties.getSecret();
 		this.prefix = properties.getPrefix();
 		this.slots = properties.getSlots();
-		this.configured = (secret != null)
-				? Stream.of(SavedText.withoutMark(secret), secret).map(String::strip).distinct().toList() : List.of();
+		String secret = properties.getSecret();
+		this.configured = (secret != null) ? SavedText.withoutMark(secret).strip() : null;
 		this.derived = SingletonSupplier.of(() -> derive(encryption));
 		this.reader = reader;
 	}
@@ -74,14 +72,14 @@ final class BucketPlaces {
 	 * @throws InvalidPropertiesException if there is no secret
 	 */
 	Place current(String name) {
-		return this.configured.isEmpty() ? place(DERIVED, this.derived.get().get(0), name)
-				: place("", this.configured.get(0), name);
+		return (this.configured == null) ? place(DERIVED, this.derived.get().get(0), name)
+				: place("", this.configured, name);
 	}
 
 	/** Returns the other places that the bucket may have, the latest first. */
 	List<Place> earlier(String name) {
-		if (!this.configured.isEmpty()) {
-			return (this.configured.size() > 1) ? List.of(place("", this.configured.get(1), name)) : List.of();
+		if (this.configured != null) {
+			return List.of();
 		}
 		List<Place> places = new ArrayList<>();
 		this.derived.get().stream().skip(1).forEach((secret) -> places.add(place(DERIVED, secret, name)));

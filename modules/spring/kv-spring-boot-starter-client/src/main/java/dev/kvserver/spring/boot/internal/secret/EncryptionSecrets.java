@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.spring.boot.internal.config.StorePropertySource;
 import dev.kvserver.spring.boot.internal.embedded.DefaultSecret;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.internal.support.KvBindHandler;
 import dev.kvserver.spring.boot.properties.KvEncryptionProperties;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -56,7 +56,7 @@ public final class EncryptionSecrets {
 		add(secrets, SECRET, properties.getSecret());
 		if (secrets.isEmpty()) {
 			for (String property : List.of("kv.cluster.secret", "kv.cluster.previous-secret")) {
-				add(secrets, property, binder.bind(property, String.class).orElseGet(() -> ""));
+				add(secrets, property, KvBindHandler.bind(binder, property, String.class).orElseGet(() -> ""));
 			}
 		}
 		if (secrets.isEmpty() && generated.hasBackups()) {
@@ -95,17 +95,10 @@ public final class EncryptionSecrets {
 				|| StringUtils.hasText(binder.bind("kv.cluster.previous-secret", String.class).orElseGet(() -> ""));
 	}
 
-	/** Returns the failure for a property whose secret comes from a garbled file. */
-	public static InvalidPropertiesException notUtf8(String property) {
-		return new InvalidPropertiesException("The secret in '" + property + "' is not UTF-8.",
-				"Save its file as UTF-8. That makes it another secret, so if values were encrypted with it, "
-						+ "provide an unchanged copy of the file as '" + PREVIOUS + "[0]'.");
-	}
-
 	/** Binds the encryption properties, ignoring properties from the store. */
 	static KvEncryptionProperties properties(ConfigurableEnvironment environment) {
-		return StorePropertySource.binderWithoutStore(environment)
-			.bindOrCreate("kv.encryption", KvEncryptionProperties.class);
+		return KvBindHandler.bindOrCreate(StorePropertySource.binderWithoutStore(environment), "kv.encryption",
+				KvEncryptionProperties.class);
 	}
 
 	private static InvalidPropertiesException missingForBackups(DefaultSecret generated) {
@@ -153,16 +146,6 @@ public final class EncryptionSecrets {
 	private static void add(List<String> secrets, String property, @Nullable String secret) {
 		if (secret == null || secret.isBlank()) {
 			return;
-		}
-		// Spring Boot binds an unresolved placeholder as literal text.
-		if (secret.contains("${")) {
-			throw new InvalidPropertiesException("'" + property + "' contains a placeholder that has no value.",
-					"Set the property or the environment variable that it names, outside of the store.");
-		}
-		// A previous secret is taken as it is, since values may have been encrypted with
-		// it.
-		if (secrets.isEmpty() && SavedText.isGarbled(secret)) {
-			throw notUtf8(property);
 		}
 		try {
 			secrets.add(ValueEncryption.requireStrong(secret));

@@ -1,7 +1,6 @@
 package dev.kvserver.spring.boot.internal.support;
 
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 
 import javax.lang.model.element.Modifier;
@@ -12,6 +11,7 @@ import org.springframework.beans.factory.aot.BeanFactoryInitializationAotContrib
 import org.springframework.beans.factory.aot.BeanFactoryInitializationAotProcessor;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 
@@ -83,7 +83,10 @@ public final class AotPropertiesCheck implements BeanFactoryInitializationAotPro
 	}
 
 	private static void read(Environment environment, String name, String defaultValue, Map<String, String> values) {
-		values.put(name, environment.getProperty(name, defaultValue).toLowerCase(Locale.ROOT));
+		values.put(name,
+				KvBindHandler.bind(Binder.get(environment), name, Boolean.class)
+					.map(String::valueOf)
+					.orElseGet(() -> defaultValue));
 	}
 
 }

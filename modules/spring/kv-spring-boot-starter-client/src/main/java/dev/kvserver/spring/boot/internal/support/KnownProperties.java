@@ -10,6 +10,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -98,6 +101,40 @@ public final class KnownProperties {
 	boolean isInGroup(String name) {
 		String dotted = name.toLowerCase(Locale.ROOT).replace('_', '.');
 		return this.groups.stream().anyMatch((group) -> dotted.startsWith(group + "."));
+	}
+
+	/** Whether a name has properties below it, as {@code kv.server.store} does. */
+	boolean isSection(ConfigurationPropertyName name) {
+		return names().stream().anyMatch(name::isAncestorOf);
+	}
+
+	/**
+	 * Returns the spelling that a property needs if Spring would drop characters from its
+	 * map key, such as the colon of {@code system:node}. Otherwise returns {@code null}.
+	 * @param written the name as it is in a file
+	 */
+	@Nullable String withKeyInBrackets(String written) {
+		ConfigurationPropertyName name = ConfigurationPropertyName.adapt(written, '.');
+		for (ConfigurationPropertyName map : Stream.concat(this.maps.stream(), this.containers.keySet().stream())
+			.filter((each) -> each.isAncestorOf(name))
+			.toList()) {
+			Matcher parts = Pattern
+				.compile("(?:[^.\\[]+\\.){" + map.getNumberOfElements() + "}(?<key>[^\\[].*?)(?<rest>"
+						+ (this.maps.contains(map) ? "" : "\\.[^.]+") + ")")
+				.matcher(written);
+			if (parts.matches() && !isKept(parts.group("key"))) {
+				return map + "[" + parts.group("key") + "]" + parts.group("rest");
+			}
+		}
+		return null;
+	}
+
+	private static boolean isKept(String key) {
+		ConfigurationPropertyName bound = ConfigurationPropertyName.adapt(key, '.');
+		return IntStream.range(0, bound.getNumberOfElements())
+			.mapToObj((index) -> bound.getElement(index, Form.ORIGINAL))
+			.collect(Collectors.joining("."))
+			.equals(key);
 	}
 
 	boolean contains(ConfigurationPropertyName name) {

@@ -1,9 +1,11 @@
 package dev.kvserver.spring.boot.internal.support;
 
+import dev.kvserver.api.internal.SavedText;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import org.springframework.util.Assert;
 import org.springframework.util.ObjectUtils;
@@ -25,18 +27,30 @@ public final class PathProperty {
 
 	/** Returns the path that a value names. */
 	public static Path parse(String value) {
-		String text = value.strip();
-		// Spring Boot binds an unresolved placeholder as literal text.
-		Assert.isTrue(!text.contains("${"), "It contains a placeholder that has no value");
+		String text = SavedText.withoutMark(value).strip();
 		if (!StringUtils.startsWithIgnoreCase(text, FILE)) {
 			Assert.isTrue(!SCHEME.matcher(text).lookingAt(),
 					"Expected a path or a 'file:' URL. If the colon is part of a name, put './' in front");
-			return Path.of(text);
+			return Path.of(requireExpanded(text));
 		}
 		String path = text.substring(FILE.length()).replaceFirst("^//(localhost)?/", "/");
 		Assert.isTrue(!path.isEmpty() && !path.startsWith("//"), "Expected a path after 'file:', such as file:/data");
 		// Unlike Path, File accepts the slash before the drive in file:///C:/data.
-		return new File(decode(path)).toPath();
+		return new File(decode(requireExpanded(path))).toPath();
+	}
+
+	/**
+	 * Refuses what only a shell understands. As a relative path, it would name a folder
+	 * in the working directory, which a container loses.
+	 */
+	private static String requireExpanded(String path) {
+		Assert.isTrue(!path.matches("(?s)[\"'\\p{Pi}].*"),
+				"It has quotes, which would be part of the name. Remove them, since Docker's --env-file "
+						+ "and properties files pass them on");
+		Assert.isTrue(!path.matches("(?s)[~$%].*"),
+				() -> "It starts with '" + path.charAt(0) + "', which only a shell expands. Use the full path, or a "
+						+ "placeholder such as ${user.home}. If the character is part of a name, put './' in front");
+		return path;
 	}
 
 	/** As in Spring, a path with invalid escapes is left unchanged. */
@@ -55,8 +69,13 @@ public final class PathProperty {
 	 * the server would start without that data.
 	 */
 	public static Path parseStoreDirectory(String value) {
-		File literal = new File(value).getAbsoluteFile();
-		if (ObjectUtils.isEmpty(literal.list())) {
+		String text = value.strip();
+		File literal = Stream.of(value, text, text.replaceFirst("(?i)^file:(?=[~$%\"'])", ""))
+			.map((name) -> new File(name).getAbsoluteFile())
+			.filter((folder) -> !ObjectUtils.isEmpty(folder.list()))
+			.findFirst()
+			.orElse(null);
+		if (literal == null) {
 			return parse(value);
 		}
 		String misplaced = "The data is in the folder '" + literal
@@ -71,7 +90,9 @@ public final class PathProperty {
 		}
 		Path target = meant.toAbsolutePath();
 		Assert.isTrue(target.toFile().equals(literal),
-				() -> misplaced + "into '" + target + "', which this value means");
+				() -> misplaced + "into '" + target + "', which this value means. Then set the property to that path"
+						+ (StringUtils.startsWithIgnoreCase(text, FILE) ? ", without 'file:'" : "")
+						+ ", or a rollback would start with an empty store");
 		return meant;
 	}
 

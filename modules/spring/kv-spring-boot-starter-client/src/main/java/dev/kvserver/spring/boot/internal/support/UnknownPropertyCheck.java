@@ -20,12 +20,14 @@ import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.boot.origin.Origin;
+import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
@@ -109,8 +111,9 @@ public final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 		for (ConfigurationPropertySource source : sources) {
 			if (source instanceof IterableConfigurationPropertySource properties
 					&& !(source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource)) {
+				requireUnchangedKeys(source, known);
 				properties.stream()
-					.filter((name) -> isUnknown(name, known))
+					.filter((name) -> isUnknown(name, known) && !isEmptySection(name, source, known))
 					.map((name) -> new UnknownPropertyException.Unknown(name.toString(), known.nearest(name),
 							Origin.from(source.getConfigurationProperty(name))))
 					.forEach(unknown::add);
@@ -122,6 +125,26 @@ public final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 		}
 		requireDistinct(objects);
 		return objects;
+	}
+
+	private static void requireUnchangedKeys(ConfigurationPropertySource source, KnownProperties known) {
+		if (source.getUnderlyingSource() instanceof EnumerablePropertySource<?> properties) {
+			for (String name : properties.getPropertyNames()) {
+				String right = known.isInGroup(name) ? known.withKeyInBrackets(name) : null;
+				if (right != null) {
+					throw new InvalidPropertiesException(
+							"Spring Boot would drop characters from the name in '" + name + "'.",
+							"Put the name in brackets: '" + right + "'. In YAML, the brackets need quotes around "
+									+ "them. In a properties file, put a backslash before a colon or a space.");
+				}
+			}
+		}
+	}
+
+	private static boolean isEmptySection(ConfigurationPropertyName name, ConfigurationPropertySource source,
+			KnownProperties known) {
+		ConfigurationProperty property = source.getConfigurationProperty(name);
+		return known.isSection(name) && property != null && property.getValue().toString().isBlank();
 	}
 
 	/**

@@ -79,14 +79,6 @@ class BucketSecretTests {
 		assertThat(bucket(configured("random")).getAvailableTokens()).isEqualTo(7);
 	}
 
-	/** A mark that follows a space is kept, as the first release kept each mark. */
-	@Test
-	void bucketThatWasStoredWithTheMarkIsMoved() {
-		assertThat(bucket(configured(" \uFEFFrandom")).tryConsume(3)).isTrue();
-		assertThat(bucket(configured("\uFEFFrandom\r\n")).tryConsume(3)).isTrue();
-		assertThat(bucket(configured("random")).getAvailableTokens()).isEqualTo(4);
-	}
-
 	@Test
 	void removalCoversTheEarlierPlaces() {
 		assertThat(bucket(plain()).tryConsume(3)).isTrue();

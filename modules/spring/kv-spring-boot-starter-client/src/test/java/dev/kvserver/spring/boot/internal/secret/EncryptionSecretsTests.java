@@ -82,7 +82,7 @@ class EncryptionSecretsTests {
 		String garbled = new String(SECRET.getBytes(StandardCharsets.UTF_16), StandardCharsets.UTF_8);
 		MockEnvironment environment = new MockEnvironment().withProperty("kv.encryption.secret", garbled);
 		assertThatException().isThrownBy(() -> resolve(environment))
-			.withMessageContaining("The secret in 'kv.encryption.secret' is not UTF-8");
+			.withMessageContaining("'kv.encryption.secret' is not UTF-8");
 		environment.setProperty("kv.encryption.secret", SECRET);
 		environment.setProperty("kv.encryption.previous-secrets[0]", garbled);
 		assertThat(resolve(environment)).containsExactly(SECRET, garbled);

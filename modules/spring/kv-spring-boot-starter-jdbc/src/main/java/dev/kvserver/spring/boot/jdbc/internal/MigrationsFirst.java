@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.jdbc.internal;
 
 import java.util.Set;
 
+import dev.kvserver.spring.boot.internal.support.KvBindHandler;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ManagedServer;
 import dev.kvserver.spring.boot.server.properties.StoreProperties.StoreType;
 
@@ -30,7 +31,7 @@ final class MigrationsFirst implements DependsOnDatabaseInitializationDetector {
 		// the server. Waiting for them would be a circular dependency.
 		boolean deferred = binder.bind("spring.jpa.defer-datasource-initialization", Boolean.class)
 			.orElseGet(() -> false);
-		boolean used = binder.bind("kv.server.store.type", StoreType.class)
+		boolean used = KvBindHandler.bind(binder, "kv.server.store.type", StoreType.class)
 			.orElseGet(() -> StoreType.JDBC) == StoreType.JDBC;
 		return (used && !deferred) ? Set.of(beans.getBeanNamesForType(ManagedServer.class, true, false)) : Set.of();
 	}

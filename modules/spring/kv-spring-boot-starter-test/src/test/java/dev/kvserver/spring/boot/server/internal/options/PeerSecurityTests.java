@@ -23,6 +23,7 @@ import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.internal.support.KvBindHandler;
 import dev.kvserver.spring.boot.server.autoconfigure.KvClientPortAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
@@ -216,9 +217,9 @@ class PeerSecurityTests {
 	/** The options of the port, which is not opened. */
 	private static PortOptions options(ApplicationContext context) {
 		Binder binder = Binder.get(context.getEnvironment());
-		KvServerProperties server = binder.bindOrCreate("kv.server", KvServerProperties.class);
+		KvServerProperties server = KvBindHandler.bindOrCreate(binder, "kv.server", KvServerProperties.class);
 		return ServerOptionsMapper
-			.builder(server, binder.bindOrCreate("kv.cluster", KvClusterProperties.class), "default",
+			.builder(server, KvBindHandler.bindOrCreate(binder, "kv.cluster", KvClusterProperties.class), "default",
 					context.getBean(SslBundles.class), server.getStore().options(), KeepaliveOptions.DEFAULTS)
 			.build()
 			.cluster()

@@ -1,0 +1,265 @@
+package dev.kvserver.spring.boot.internal.support;
+
+import static java.util.Objects.requireNonNullElse;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.BeanUtils;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.BindResult;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Bindable.BindRestriction;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.convert.ConverterNotFoundException;
+import org.springframework.format.annotation.DurationFormat;
+import org.springframework.format.datetime.standard.DurationFormatterUtils;
+import org.springframework.util.Assert;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * Applies the {@link ValueRules} while Spring binds our properties. Beans get it from the
+ * {@link Advisor}, and all other code reads a {@code kv} property with the static
+ * methods. An instance serves one binding.
+ */
+public final class KvBindHandler extends AbstractBindHandler {
+
+	/**
+	 * The property with which a test or a training run names, as a regular expression,
+	 * the properties that are unset if they have a placeholder without a value.
+	 */
+	public static final String OPTIONAL_VARIABLES = "kv.test.optional-variables";
+
+	private static final Set<String> DECLARATIONS = Set.of("kv.server.auth.users", "kv.server.auth.roles");
+
+	private final boolean withDeclarations;
+
+	/** Whether the object is ours. Properties of the application are left alone. */
+	private boolean applies;
+
+	/** All sources. Within a list, the context only has the source of that list. */
+	private Iterable<ConfigurationPropertySource> sources = List.of();
+
+	private KvBindHandler(BindHandler parent, boolean applies, boolean withDeclarations) {
+		super(parent);
+		this.applies = applies;
+		this.withDeclarations = withDeclarations;
+	}
+
+	/**
+	 * Binds a property, which is unbound if it is empty.
+	 * @throws InvalidPropertiesException if the value breaks a rule
+	 */
+	public static <T> BindResult<T> bind(Binder binder, String name, Class<T> type) {
+		return unwrapping(() -> binder.bind(name, Bindable.of(type), new KvBindHandler(DEFAULT, true, true)));
+	}
+
+	/** Like {@link #bind}, for a group of properties. */
+	public static <T> T bindOrCreate(Binder binder, String name, Class<T> type) {
+		return unwrapping(() -> binder.bindOrCreate(name, Bindable.of(type), new KvBindHandler(DEFAULT, true, true)));
+	}
+
+	/** Like {@link #bindOrCreate}, but ignores the declared users and roles. */
+	public static <T> T bindWithoutUsers(Binder binder, String name, Class<T> type) {
+		return unwrapping(() -> binder.bindOrCreate(name, Bindable.of(type), new KvBindHandler(DEFAULT, true, false)));
+	}
+
+	private static <T> T unwrapping(Supplier<T> binding) {
+		try {
+			return binding.get();
+		}
+		catch (BindException ex) {
+			throw (ex.getCause() instanceof InvalidPropertiesException invalid) ? invalid : ex;
+		}
+	}
+
+	@Override
+	public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
+		Class<?> type = target.getType().toClass();
+		if (context.getDepth() == 0) {
+			this.applies |= KvPropertyGroup.class.isAssignableFrom(type);
+			this.sources = context.getSources();
+		}
+		if (!this.applies) {
+			return super.onStart(name, target, context);
+		}
+		// Without authentication, the variables of the passwords do not have to be set.
+		if (DECLARATIONS.contains(name.toString()) && !(this.withDeclarations
+				&& bind(context.getBinder(), "kv.server.auth.enabled", Boolean.class).orElseGet(() -> true))) {
+			return null;
+		}
+		if (type == List.class) {
+			// Hide the default, which the binder would clear for an empty value.
+			return super.onStart(name, Bindable.<T>of(target.getType()).withAnnotations(target.getAnnotations()),
+					context);
+		}
+		boolean emptySection = !BeanUtils.isSimpleValueType(type) && type != DataSize.class && isBlank(name, context);
+		return super.onStart(name,
+				emptySection ? target.withBindRestrictions(BindRestriction.NO_DIRECT_PROPERTY) : target, context);
+	}
+
+	private static boolean isBlank(ConfigurationPropertyName name, BindContext context) {
+		return context.getBinder().bind(name, Bindable.of(String.class)).map(String::isBlank).orElseGet(() -> false);
+	}
+
+	@Override
+	public @Nullable Object onSuccess(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
+			Object result) {
+		Object value = this.applies ? clean(name, context, result) : result;
+		return (value != null) ? super.onSuccess(name, target, context, value) : null;
+	}
+
+	private @Nullable Object clean(ConfigurationPropertyName name, BindContext context, Object result) {
+		ConfigurationProperty property = context.getConfigurationProperty();
+		ValueRules rules = (property != null && property.getName().equals(name))
+				? new ValueRules(property, this.sources) : null;
+		return switch (result) {
+			case String text when rules != null -> {
+				String clean = rules.clean(text);
+				// The binder would take a missing item for the end of its list.
+				yield (clean.isEmpty() && !isItem(name) && !ValueRules.keepsEmpty(name.toString())) ? null : clean;
+			}
+			case List<?> items -> items(name, items, rules);
+			case Map<?, ?> entries -> withVariables(name, entries, context.getBinder());
+			default -> result;
+		};
+	}
+
+	/**
+	 * Skips empty items. A list that only has such items is refused, since it would
+	 * otherwise be unset, which can lift a restriction or turn encryption off.
+	 * @param rules null if each item is a property of its own, and is thus clean already
+	 */
+	private static @Nullable List<?> items(ConfigurationPropertyName name, List<?> items, @Nullable ValueRules rules) {
+		List<Object> clean = new ArrayList<>();
+		for (Object item : items) {
+			clean
+				.add((rules != null && item instanceof String text) ? rules.clean(text) : requireNonNullElse(item, ""));
+		}
+		if (rules != null && clean.equals(List.of(""))) {
+			clean.clear();
+		}
+		if (ValueRules.keepsEmpty(name.toString())) {
+			return clean;
+		}
+		if (clean.removeIf(""::equals) && clean.isEmpty()) {
+			throw new InvalidPropertiesException("The list '" + name + "' only has empty items.",
+					"Give them a value, or remove the list.");
+		}
+		return clean.isEmpty() ? null : clean;
+	}
+
+	/**
+	 * Applies each entry that comes from environment variables to the entry that it is
+	 * meant for. Spring binds {@code ..._MYAPP_PASSWORD} to {@code myapp}, and not to
+	 * {@code my-app}. The keys of files cannot be that similar, as
+	 * {@link UnknownPropertyCheck} ensures.
+	 */
+	private static Map<?, ?> withVariables(ConfigurationPropertyName name, Map<?, ?> entries, Binder binder) {
+		for (Object key : List.copyOf(entries.keySet())) {
+			String plain = KnownProperties.plain(key.toString());
+			Object entry = entries.get(key);
+			if (entry != null && !(entry instanceof String) && !plain.equals(key) && entries.remove(plain) != null) {
+				binder.bind(name.append("[" + plain + "]"), Bindable.ofInstance(entry),
+						new KvBindHandler(DEFAULT, true, true));
+			}
+		}
+		return entries;
+	}
+
+	@Override
+	public @Nullable Object onFailure(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
+			Exception error) throws Exception {
+		if (!this.applies) {
+			return super.onFailure(name, target, context, error);
+		}
+		try {
+			return convertible(name, target, context, error);
+		}
+		catch (ValueRules.UnresolvedException | BindException ex) {
+			if (NestedExceptionUtils.getMostSpecificCause(ex) instanceof ValueRules.UnresolvedException && !isItem(name)
+					&& name.toString()
+						.matches(context.getBinder().bind(OPTIONAL_VARIABLES, String.class).orElseGet(() -> ""))) {
+				return null;
+			}
+			throw ex;
+		}
+	}
+
+	private static boolean isItem(ConfigurationPropertyName name) {
+		return name.isNumericIndex(name.getNumberOfElements() - 1);
+	}
+
+	/** Returns a clean text for the binder, which could not convert the original one. */
+	private @Nullable Object convertible(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
+			Exception error) throws Exception {
+		String text = (error instanceof BindException || error instanceof InvalidPropertiesException) ? null
+				: context.getBinder().bind(name, Bindable.of(String.class)).orElse(null);
+		if (text != null && text.isBlank()) {
+			return null;
+		}
+		ConfigurationProperty property = context.getConfigurationProperty();
+		if (text == null || property == null || error instanceof ConverterNotFoundException) {
+			return super.onFailure(name, target, context, error);
+		}
+		String clean = new ValueRules(property, this.sources).clean(text);
+		Class<?> type = target.getType().toClass();
+		if (type == DataSize.class) {
+			return converted(name, clean, KvBindHandler::size);
+		}
+		return (type == Duration.class && !clean.matches("[+-]?\\d+")) ? converted(name, clean, KvBindHandler::duration)
+				: clean;
+	}
+
+	private static Object converted(ConfigurationPropertyName name, String text, Function<String, Object> conversion) {
+		return OptionsMapper.convert(name.toString(), text, () -> conversion.apply(text));
+	}
+
+	/** Spring's units are powers of 1024, like those of Kubernetes that end in an i. */
+	private static String size(String text) {
+		String size = text.replaceFirst("([KMGT])iB?$", "$1B");
+		Assert.isTrue(size.matches("[+-]?\\d+\\s*([KMGT]?B)?"),
+				"Use a whole number with the unit B, KB, MB or GB, such as 1536KB or 100MB");
+		return size;
+	}
+
+	/**
+	 * Parses a duration such as {@code 1h30m}, or any other that Spring can parse.
+	 * @throws IllegalArgumentException with the spelling to use
+	 */
+	public static Duration duration(String text) {
+		try {
+			return DurationFormatterUtils.detectAndParse(text, DurationFormat.Unit.SECONDS);
+		}
+		catch (IllegalArgumentException ex) {
+			throw new IllegalArgumentException(
+					"Use whole numbers with the units ms, s, m, h or d, such as 500ms or 1h30m", ex);
+		}
+	}
+
+	/** Adds the handler to the binding of each {@link KvPropertyGroup} bean. */
+	public static final class Advisor implements ConfigurationPropertiesBindHandlerAdvisor {
+
+		@Override
+		public BindHandler apply(BindHandler handler) {
+			return new KvBindHandler(handler, false, true);
+		}
+
+	}
+
+}

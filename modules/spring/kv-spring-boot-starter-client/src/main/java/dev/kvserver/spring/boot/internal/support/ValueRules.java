@@ -1,0 +1,178 @@
+package dev.kvserver.spring.boot.internal.support;
+
+import java.util.regex.Pattern;
+
+import dev.kvserver.api.internal.SavedText;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.util.PlaceholderResolutionException;
+import org.springframework.util.PropertyPlaceholderHelper;
+
+/**
+ * What the text of a property means. Whitespace around a value and a byte order mark are
+ * not part of it, an empty value is unset, and a placeholder must have a value. The
+ * constants list the properties that differ.
+ */
+final class ValueRules {
+
+	/** Properties whose description gives an empty value a meaning, or that refuse it. */
+	private static final Pattern KEEPS_EMPTY = names("server.store.data-dir", "cluster.service", "rate-limit.secret",
+			"config.prefix", "metadata.prefix", "registration.http-prefix", "registration.metadata*",
+			"encryption.previous-secrets", "server.auth.users*.password", "server.auth.users*.password-hash",
+			"server.auth.roles*");
+
+	/**
+	 * Stored data can depend on each character of these values, so their readers get them
+	 * unchanged.
+	 */
+	private static final Pattern VERBATIM = names("server.store.data-dir", "server.store.wal-dir", "encryption.secret",
+			"encryption.previous-secrets", "cluster.secret", "cluster.previous-secret");
+
+	/** These values say where the data is, so a changed text would find no data. */
+	private static final Pattern PLACES = names("client.namespace", "server.store.name", "*.prefix", "*.http-prefix");
+
+	/** Spaces can be part of a password. */
+	private static final Pattern PASSWORDS = names("*.password");
+
+	private static final Pattern SECRETS = names("*.password", "*.password-hash", "*.secret", "*.previous-secret",
+			"*.previous-secrets", "backup.encryption-keys", "backup.s3.*");
+
+	/** Values may have been encrypted with these secrets. */
+	private static final Pattern ENCRYPTING = names("encryption.*", "cluster.*secret");
+
+	/** Secrets that can be the content of any file. */
+	private static final Pattern ANY_BYTES = names("encryption.previous-secrets", "rate-limit.secret");
+
+	private static final PropertyPlaceholderHelper STRICT = new PropertyPlaceholderHelper("${", "}", ":", '\\', false);
+
+	private final ConfigurationProperty property;
+
+	private final Iterable<ConfigurationPropertySource> sources;
+
+	/** Creates the rules for a property, whose placeholders refer to the sources. */
+	ValueRules(ConfigurationProperty property, Iterable<ConfigurationPropertySource> sources) {
+		this.property = property;
+		this.sources = sources;
+	}
+
+	/** Matches names below {@code kv} and their list items. A * stands for any text. */
+	private static Pattern names(String... names) {
+		return Pattern
+			.compile("kv\\.(" + String.join("|", names).replace(".", "\\.").replace("*", ".*") + ")(\\[\\d+])?");
+	}
+
+	/** Whether an empty value of a property differs from no value. */
+	static boolean keepsEmpty(String name) {
+		return KEEPS_EMPTY.matcher(name).matches();
+	}
+
+	/**
+	 * Returns the value without the traces of the file or the variable that it came from.
+	 * @param text the value or one of its items, after Spring has replaced placeholders
+	 * @throws InvalidPropertiesException if the text cannot be what the user means
+	 */
+	String clean(String text) {
+		requireResolved(text);
+		if (is(SECRETS)) {
+			requireText(this.property.getValue(), this.property.getName().toString());
+			requireUtf8(text);
+		}
+		String unmarked = SavedText.withoutMark(text);
+		String clean = unmarked.strip();
+		if (clean.isEmpty()) {
+			return clean;
+		}
+		if (is(PLACES) && !clean.equals(text)) {
+			throw invalid("has a space, a line end or a byte order mark at its start or its end",
+					"Remove it. Data that was stored with it stays under the previous name.");
+		}
+		return is(VERBATIM) ? text : is(PASSWORDS) ? unmarked.replaceFirst("\r?\n$|\r$", "") : clean;
+	}
+
+	/**
+	 * Spring's binder leaves a placeholder without a value in the text, where it looks
+	 * like one that was escaped. Resolving the original value again tells them apart.
+	 */
+	private void requireResolved(String text) {
+		try {
+			if (this.property.getValue() instanceof String original) {
+				STRICT.replacePlaceholders(original, this::find);
+			}
+		}
+		catch (PlaceholderResolutionException ex) {
+			String placeholder = "${" + ex.getPlaceholder() + "}";
+			if (text.contains("${")) {
+				// In a longer secret, the name could be a part of the secret.
+				String name = (!is(SECRETS) || text.equals(placeholder)) ? "'" + ex.getPlaceholder() + "'"
+						: "that it names";
+				throw new UnresolvedException(describe("has a placeholder without a value"),
+						"Set the environment variable or the property " + name
+								+ (is(ENCRYPTING) ? ", outside of the store" : "")
+								+ ". If the text is meant literally, or data was already stored with it, "
+								+ "write '\\${' instead of '${', or '\\\\${' in a properties file.");
+			}
+		}
+	}
+
+	private @Nullable String find(String name) {
+		for (ConfigurationPropertySource source : this.sources) {
+			Object value = (source.getUnderlyingSource() instanceof PropertySource<?> values) ? values.getProperty(name)
+					: null;
+			if (value != null) {
+				if (is(SECRETS) && source.getUnderlyingSource() instanceof OriginTrackedMapPropertySource) {
+					requireText(value, name);
+				}
+				return value.toString();
+			}
+		}
+		return null;
+	}
+
+	/** YAML reads 012345 as 5349, and 'on' as true. The original text is lost. */
+	private void requireText(Object value, String name) {
+		if (value instanceof Number || value instanceof Boolean) {
+			throw invalid(
+					"was read as a " + ((value instanceof Number) ? "number" : "boolean") + ", which can change it",
+					"Put the value of '" + name + "' in quotes.");
+		}
+	}
+
+	/** Spring decodes files as UTF-8, which replaces other bytes or leaves zeros. */
+	private void requireUtf8(String text) {
+		if (!is(ANY_BYTES) && (text.indexOf('\uFFFD') >= 0 || text.indexOf(0) >= 0)) {
+			throw invalid("is not UTF-8",
+					"Save its file as UTF-8." + (is(ENCRYPTING)
+							? " That makes it another secret, so if values were encrypted with it, "
+									+ "provide an unchanged copy of the file as 'kv.encryption.previous-secrets[0]'."
+							: ""));
+		}
+	}
+
+	private boolean is(Pattern names) {
+		return names.matcher(this.property.getName().toString()).matches();
+	}
+
+	private InvalidPropertiesException invalid(String problem, String action) {
+		return new InvalidPropertiesException(describe(problem), action);
+	}
+
+	private String describe(String problem) {
+		return "The property '" + this.property.getName() + "' " + problem + ".";
+	}
+
+	/** Thrown for a placeholder without a value. */
+	static final class UnresolvedException extends InvalidPropertiesException {
+
+		private static final long serialVersionUID = 1L;
+
+		UnresolvedException(String problem, String action) {
+			super(problem, action);
+		}
+
+	}
+
+}
