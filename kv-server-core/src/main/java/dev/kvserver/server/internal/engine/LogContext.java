@@ -9,7 +9,7 @@ import dev.kvserver.server.internal.engine.startup.DirectoryOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
-import dev.kvserver.server.internal.replication.apply.CompactionThrottle;
+import dev.kvserver.server.internal.replication.apply.CompactionPacer;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.backup.BackupJournal;
@@ -104,8 +104,8 @@ public final class LogContext {
 		BackupJournal journal = MemberBackup.openJournal(this.options, data, state.store());
 		closer().add(this.resources.lastReaders());
 		HeapQuota heap = this.resources.heap();
-		ApplyLoop apply = new ApplyLoop(state, data.clusterId(), data.memberId(), journal,
-				new CompactionThrottle(this.options.compactionPause(), this.options.clock()), () -> isOverfull(heap));
+		ApplyLoop apply = new ApplyLoop(state, data.clusterId(), data.memberId(), journal, new CompactionPacer(
+				state.store(), this.options.compactionPause(), this.options.clock(), journal, () -> isOverfull(heap)));
 		return new ConsensusParts(this.options, data, state, apply, heap, this.resources.scheduler(),
 				loadTimes(this.options, data, state.store()), journal);
 	}

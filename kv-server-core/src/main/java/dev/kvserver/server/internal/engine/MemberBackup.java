@@ -111,8 +111,13 @@ final class MemberBackup implements BackupSource {
 	}
 
 	@Override
-	public boolean postponeRelease(StorePosition uploaded) {
-		return this.journal.postponeRelease(uploaded);
+	public boolean postponeRelease() {
+		return this.journal.postponeRelease();
+	}
+
+	@Override
+	public boolean isAwaited() {
+		return this.engine.replication().log().parts().apply().pacer().awaitsArchive();
 	}
 
 	@Override

@@ -5,6 +5,9 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 import com.google.protobuf.Message;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.engine.membership.FormatMonitor;
 import dev.kvserver.server.internal.engine.membership.LeaderAgent;
@@ -13,9 +16,9 @@ import dev.kvserver.server.internal.engine.membership.MemberTasks;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DataStart;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
+import dev.kvserver.server.internal.replication.apply.CompactionPacer;
 import dev.kvserver.server.internal.replication.apply.EventSink;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
-import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.compact.AutoCompactor;
 import dev.kvserver.server.internal.replication.compact.EarlyCompactor;
 import dev.kvserver.server.internal.replication.compact.RevisionTimes;
@@ -32,13 +35,10 @@ import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.loop.CompositeAgent;
-import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.metrics.ApplyMetrics;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
-import io.grpc.ServerInterceptor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * How writes reach the state of an engine: the consensus orders them, and the apply loop
@@ -141,7 +141,8 @@ public final class Replication {
 		this.state.auth().tokens().invalidateAll();
 		this.resources.failure().onBroken(this.barrier::close);
 		this.apply.metrics().slow().limit(this.options.slowApply());
-		AgentRunner spaceRunner = connectApplyLoop(events, sentRevision, space);
+		this.apply.connect(new ApplyLoop.Running(events, space.quota()::stored));
+		AgentRunner spaceRunner = connectPacer(sentRevision, space);
 		LeaderAgent.wake(this.leaderRunner::wakeUp, this.consensus, this.state);
 		if (this.declaredRunner != null) {
 			this.declared.onWork(this.declaredRunner::wakeUp);
@@ -163,51 +164,31 @@ public final class Replication {
 			this.declared.complete();
 		}
 		startCompactor(times);
-		if (spaceRunner != null) {
+		if (this.options.earlyCompaction()) {
 			this.gate.awaitWithoutTimeout(ReadBarrier.Reader.of(space.alarm()::adopt, (stopped) -> {
 			}));
-			spaceRunner.start();
 		}
+		spaceRunner.start();
 	}
 
-	/**
-	 * Connects the apply loop, and sets up early compaction if it is enabled.
-	 * @return the runner of the early compaction, which is woken up when a write makes a
-	 * compaction necessary; {@code null} if there is none
-	 */
-	private @Nullable AgentRunner connectApplyLoop(EventSink events, LongSupplier sentRevision, SpaceLimits space) {
+	/** Returns the runner of the pacer, and of the early compaction if it is enabled. */
+	private AgentRunner connectPacer(LongSupplier sentRevision, SpaceLimits space) {
+		CompactionPacer pacer = this.apply.pacer();
 		MvccStore store = this.state.store();
-		SpaceQuota quota = space.quota();
-		if (!this.options.earlyCompaction()) {
-			quota.expectRoomWhile(() -> store.historySize().removing());
-			quota.onWait(store::wakeCompaction);
-			this.apply.connect(new ApplyLoop.Running(events, quota::stored, quota::isShort));
-			return null;
+		EarlyCompactor compactor = null;
+		List<Agent> agents = new ArrayList<>();
+		if (this.options.earlyCompaction()) {
+			compactor = new EarlyCompactor(store::historySize,
+					new EarlyCompactor.Limits(space.quota().maxBytes(), this.resources.heap()),
+					this.consensus.proposer(), this.consensus.leadership()::isLeading, this.options.clock());
+			compactor.waitFor(sentRevision);
+			agents.add(compactor);
+			agents.add(new SpaceRecovery(store, this.log.parts().data().storage(), space,
+					this.resources.workers().maintenance()));
 		}
-		HeapQuota heap = this.resources.heap();
-		EarlyCompactor compactor = new EarlyCompactor(store::historySize,
-				new EarlyCompactor.Limits(quota.maxBytes(), heap), this.consensus.proposer(),
-				this.consensus.leadership()::isLeading, this.options.clock());
-		AgentRunner runner = this.resources.scheduler()
-			.shared(new CompositeAgent(compactor, new SpaceRecovery(store, this.log.parts().data().storage(), space,
-					this.resources.workers().maintenance())));
-		compactor.waitFor(sentRevision);
-		Runnable wake = () -> {
-			if (compactor.hasWork()) {
-				runner.wakeUp();
-			}
-		};
-		EventSink waking = (view, batches) -> {
-			events.published(view, batches);
-			wake.run();
-		};
-		quota.expectRoomWhile(compactor::isMakingRoom);
-		// Writes that wait publish nothing that would wake the compactor.
-		quota.onWait(() -> {
-			wake.run();
-			store.wakeCompaction();
-		});
-		this.apply.connect(new ApplyLoop.Running(waking, quota::stored, () -> compactor.isUrgent() || quota.isShort()));
+		agents.add(pacer);
+		AgentRunner runner = this.resources.scheduler().shared(CompositeAgent.of(agents));
+		pacer.connect(space.quota(), compactor, runner::wakeUp);
 		return runner;
 	}
 

@@ -3,16 +3,17 @@ package dev.kvserver.server.internal.engine;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.internal.engine.startup.ConsensusParts;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
-import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.options.KvServerOptions;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The limits on the data of an engine: storage quota, heap and disk space.
@@ -29,11 +30,16 @@ record SpaceLimits(SpaceQuota quota, QuotaAlarm alarm, @Nullable DiskAlarm diskA
 	 * in charge of the alarm. With early compaction, history does not count toward the
 	 * quota, since it is compacted to make room for writes.
 	 */
-	static SpaceLimits of(KvServerOptions options, OpenedData data, long segmentBytes, ReplicatedState state,
-			Consensus consensus, HeapQuota heap, SpaceAuthority authority) {
+	static SpaceLimits of(OpenedLog log, long segmentBytes) {
+		ConsensusParts parts = log.parts();
+		KvServerOptions options = parts.options();
+		OpenedData data = parts.data();
+		ReplicatedState state = parts.state();
+		HeapQuota heap = parts.heap();
+		SpaceAuthority authority = log.spaceAuthority();
 		boolean early = options.earlyCompaction();
 		AlarmStore alarms = state.alarms();
-		QuotaAlarm alarm = new QuotaAlarm(alarms, consensus.proposer(), data.memberId(), early);
+		QuotaAlarm alarm = new QuotaAlarm(alarms, log.consensus().proposer(), data.memberId(), early);
 		LongSupplier size = early ? () -> state.store().historySize().liveBytes()
 				: () -> withoutRemovedRevisions(state.store(), data.storage());
 		boolean byLeader = authority == SpaceAuthority.LEADER;
@@ -41,7 +47,7 @@ record SpaceLimits(SpaceQuota quota, QuotaAlarm alarm, @Nullable DiskAlarm diskA
 		};
 		// For a store in a database, the quota is enforced as a heap limit.
 		SpaceQuota quota = new SpaceQuota((heap.quota() != null) ? -1 : options.store().quotaBytes(), size,
-				byLeader ? noAlarm : alarm, heap);
+				byLeader ? noAlarm : alarm, heap, parts.apply().pacer()::isMakingRoom);
 		BooleanSupplier reported = switch (authority) {
 			case SERVER -> quota::isOutOfSpace;
 			case EACH_MEMBER -> () -> false;

@@ -5,7 +5,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 import com.google.protobuf.Message;
@@ -34,8 +33,8 @@ import dev.kvserver.server.internal.support.metrics.Histogram;
  * So a client that has a response can read its write, and only durable writes can be
  * read.
  * <p>
- * Between batches it removes compacted revisions, in small steps. Writes that would
- * outrun the removal have to wait for further steps.
+ * Between batches it removes compacted revisions, in the small steps that the
+ * {@link CompactionPacer} asks for.
  */
 public final class ApplyLoop implements Agent, CommitSink {
 
@@ -52,15 +51,6 @@ public final class ApplyLoop implements Agent, CommitSink {
 
 	/** The maximum storage overhead per entry, in addition to its key and value. */
 	private static final long ENTRY_BYTES = 128;
-
-	/**
-	 * How many compacted revisions are removed at least for each change that is applied
-	 * meanwhile. It is above 1, so that the removal catches up at any rate of writes.
-	 */
-	private static final int REMOVALS_PER_CHANGE = 2;
-
-	/** The same number while space is short. */
-	private static final int URGENT_REMOVALS_PER_CHANGE = 32;
 
 	/** Entries that the log has committed in this turn of the thread. */
 	private final Queue<List<LogEntry>> committed = new ArrayDeque<>();
@@ -83,9 +73,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 
 	private final @Nullable CommitListener commits;
 
-	private final CompactionThrottle throttle;
-
-	private final BooleanSupplier memoryIsShort;
+	private final CompactionPacer pacer;
 
 	/** These components do not exist yet during the replay. */
 	private Running running = Running.publishingTo((view, batches) -> {
@@ -96,9 +84,6 @@ public final class ApplyLoop implements Agent, CommitSink {
 	 */
 	private long unreportedBytes;
 
-	/** The number of removals that the applied changes have made necessary. */
-	private long dueRemovals;
-
 	/** The callers that wait for a physical compaction to remove its revisions. */
 	private final Set<Completion> awaitingRemoval = new HashSet<>();
 
@@ -107,7 +92,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 
 	/** Creates a loop without a journal, which compacts without pauses. */
 	public ApplyLoop(ReplicatedState state, long clusterId, long memberId) {
-		this(state, clusterId, memberId, null, CompactionThrottle.UNPAUSED, () -> false);
+		this(state, clusterId, memberId, null, CompactionPacer.unpaused(state.store()));
 	}
 
 	/**
@@ -116,12 +101,10 @@ public final class ApplyLoop implements Agent, CommitSink {
 	 * @param clusterId the cluster id in response headers
 	 * @param memberId the member id in response headers
 	 * @param commits is notified of all writes, {@code null} for no listener
-	 * @param throttle determines how fast compacted revisions are removed
-	 * @param memoryIsShort while it holds, compacted revisions are removed before further
-	 * entries are applied
+	 * @param pacer determines when compacted revisions are removed
 	 */
 	public ApplyLoop(ReplicatedState state, long clusterId, long memberId, @Nullable CommitListener commits,
-			CompactionThrottle throttle, BooleanSupplier memoryIsShort) {
+			CompactionPacer pacer) {
 		this.store = state.store();
 		this.lessor = state.lessor();
 		this.auth = state.auth();
@@ -132,8 +115,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 				new AuthApplier(this.auth, this.lessor, new BackendApplier(state, authRequests)));
 		this.headers = new AppliedHeaders(clusterId, memberId);
 		this.commits = commits;
-		this.throttle = throttle;
-		this.memoryIsShort = memoryIsShort;
+		this.pacer = pacer;
 		if (commits != null) {
 			this.store.observeBatch(commits::observe);
 		}
@@ -163,17 +145,20 @@ public final class ApplyLoop implements Agent, CommitSink {
 		if (batch != null) {
 			apply(batch);
 		}
-		if (expedite() || (this.store.isCompacting() && this.throttle.remainingNanos() == 0)) {
+		if (this.pacer.isStepDue()) {
 			compactSome();
-			this.throttle.startPause();
+			this.pacer.pause();
 			return 1;
+		}
+		if (!this.awaitingRemoval.isEmpty() && this.pacer.isOverdue()) {
+			this.store.takeCompactionCallbacks().forEach(Runnable::run);
 		}
 		return (batch != null) ? batch.size() : 0;
 	}
 
 	@Override
 	public long idleNanos() {
-		return this.store.isCompacting() ? Math.max(1, this.throttle.remainingNanos()) : Long.MAX_VALUE;
+		return this.pacer.nanosUntilStep();
 	}
 
 	/**
@@ -208,34 +193,21 @@ public final class ApplyLoop implements Agent, CommitSink {
 		}
 	}
 
-	/** Returns whether space is short, and there are revisions to remove at once. */
-	private boolean expedite() {
-		return this.store.historySize().removing() && this.running.spaceIsShort().getAsBoolean()
-				&& this.store.expediteCompaction();
-	}
-
 	/** Removes compacted revisions in proportion to the changes, without pauses. */
 	private void keepUpWith(int changes) {
-		boolean urgent = expedite();
-		if (!this.store.isCompacting()) {
-			this.dueRemovals = 0;
-			return;
-		}
-		this.dueRemovals += (long) changes * (urgent ? URGENT_REMOVALS_PER_CHANGE : REMOVALS_PER_CHANGE);
-		while (this.dueRemovals >= this.store.removalsPerStep() && this.store.isCompacting()) {
-			this.dueRemovals -= this.store.removalsPerStep();
+		this.pacer.applied(changes);
+		while (this.pacer.takeDueStep()) {
 			compactSome();
 		}
 	}
 
 	/**
 	 * Reports the bytes stored by replicated and replayed entries. If this member is
-	 * short of memory, it first removes its compacted revisions, since the entries may
-	 * have been admitted only because a compaction had freed memory.
+	 * short of memory, it first removes its compacted revisions.
 	 */
 	private void reportStored() {
 		if (this.unreportedBytes > 0) {
-			while (this.memoryIsShort.getAsBoolean() && this.store.expediteCompaction()) {
+			while (this.pacer.needsMemory()) {
 				compactSome();
 			}
 			this.running.spaceUsed().accept(this.unreportedBytes);
@@ -295,6 +267,10 @@ public final class ApplyLoop implements Agent, CommitSink {
 		}
 	}
 
+	public CompactionPacer pacer() {
+		return this.pacer;
+	}
+
 	public ApplyMetrics metrics() {
 		return this.metrics;
 	}
@@ -323,6 +299,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 		this.lessor.publish();
 		this.auth.publish();
 		this.running.events().published(view, this.store.takeEvents());
+		this.pacer.published();
 	}
 
 	private void respond(LogEntry entry, @Nullable Object outcome) {
@@ -364,6 +341,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 
 	private void compactSome() {
 		StoreView view = this.store.view();
+		this.pacer.removing();
 		List<Runnable> finished = this.store.compactSome();
 		publish(view.appliedIndex(), view.appliedTerm());
 		for (int i = 0; i < finished.size(); i++) {
@@ -386,16 +364,13 @@ public final class ApplyLoop implements Agent, CommitSink {
 	 * @param events receives the changes of keys
 	 * @param spaceUsed receives the number of bytes that requests from other members have
 	 * stored. Requests that only delete do not count
-	 * @param spaceIsShort while it holds, the loop waits neither for the throttle nor for
-	 * the hash of a compaction, and removes more revisions for each change. This slows
-	 * down the writers
 	 */
-	public record Running(EventSink events, LongConsumer spaceUsed, BooleanSupplier spaceIsShort) {
+	public record Running(EventSink events, LongConsumer spaceUsed) {
 
 		/** Returns the components of a server that does not limit its space. */
 		public static Running publishingTo(EventSink events) {
 			return new Running(events, (bytes) -> {
-			}, () -> false);
+			});
 		}
 
 	}

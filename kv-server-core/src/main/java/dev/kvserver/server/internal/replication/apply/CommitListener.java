@@ -20,9 +20,7 @@ public interface CommitListener {
 	 */
 	void committing(long index);
 
-	/**
-	 * Called after the changes are stored, and before a new compaction removes anything.
-	 */
+	/** Called after the changes are stored. */
 	void committed(StoreView view);
 
 }

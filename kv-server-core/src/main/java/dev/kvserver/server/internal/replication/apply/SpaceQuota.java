@@ -16,7 +16,7 @@ import dev.kvserver.server.options.StoreOptions;
  * The size is read again only when this estimate reaches the limit.
  * <p>
  * While a compaction is making room, the store does not count as full. Writes that do not
- * fit {@linkplain #mustWait wait} instead.
+ * fit {@linkplain CompactionPacer#mustWait wait} instead.
  * <p>
  * Each limit has an additional reserve for locks and elections that use this project's
  * client, so that an application can still elect a leader when the store is full.
@@ -41,6 +41,8 @@ public final class SpaceQuota {
 
 	private final HeapQuota memory;
 
+	private final BooleanSupplier makingRoom;
+
 	private final AtomicLong estimate;
 
 	/**
@@ -52,14 +54,6 @@ public final class SpaceQuota {
 	private volatile boolean diskHasReserve = true;
 
 	private volatile Runnable onShortage = () -> {
-	};
-
-	private volatile BooleanSupplier makingRoom = () -> false;
-
-	/** The last result of {@link #mustWait}. */
-	private volatile boolean awaited;
-
-	private volatile Runnable onWait = () -> {
 	};
 
 	/**
@@ -75,13 +69,17 @@ public final class SpaceQuota {
 	 * @param exceeded called each time a request reaches the limit, by any thread; must
 	 * not block
 	 * @param memory the heap limit, which applies in addition
+	 * @param makingRoom whether a compaction is freeing space, or is about to; called by
+	 * any thread when a limit is reached; must not block
 	 */
-	public SpaceQuota(long maxBytes, LongSupplier sizeBytes, Runnable exceeded, HeapQuota memory) {
+	public SpaceQuota(long maxBytes, LongSupplier sizeBytes, Runnable exceeded, HeapQuota memory,
+			BooleanSupplier makingRoom) {
 		long configured = (maxBytes == 0) ? StoreOptions.QUOTA_BYTES_DEFAULT : maxBytes;
 		this.maxBytes = (configured < 0) ? Long.MAX_VALUE : configured;
 		this.sizeBytes = sizeBytes;
 		this.exceeded = exceeded;
 		this.memory = memory;
+		this.makingRoom = makingRoom;
 		this.estimate = new AtomicLong(sizeBytes.getAsLong());
 	}
 
@@ -170,35 +168,15 @@ public final class SpaceQuota {
 		this.onShortage = listener;
 	}
 
-	/**
-	 * Sets the condition that a compaction is freeing space, or is about to. Any thread
-	 * evaluates it, but only when a limit is reached. It must not block.
-	 */
-	public void expectRoomWhile(BooleanSupplier condition) {
-		this.makingRoom = condition;
+	/** Whether a request that stores this many bytes fits without a compaction. */
+	boolean admits(long bytes) {
+		return hasHeap() && fits(bytes);
 	}
 
-	/** Whether a request that stores this many bytes has to wait for a compaction. */
-	public boolean mustWait(long bytes) {
-		boolean waits = bytes > 0 && !(hasHeap() && fits(bytes)) && this.makingRoom.getAsBoolean();
-		if (waits != this.awaited) {
-			this.awaited = waits;
-		}
-		if (waits) {
-			this.onWait.run();
-		}
-		return waits;
-	}
-
-	/** Sets the listener for each request that has to wait. It must not block. */
-	public void onWait(Runnable listener) {
-		this.onWait = listener;
-	}
-
-	/** Whether a request waits, or less than an eighth of a limit is free. */
-	public boolean isShort() {
+	/** Whether less than an eighth of a limit is free. */
+	boolean isShort() {
 		HeapQuota.Limit limit = this.memory.fullest();
-		return this.awaited || this.memory.free(limit) < limit.maxBytes() / 8 || !fits(this.maxBytes / 8);
+		return this.memory.free(limit) < limit.maxBytes() / 8 || !fits(this.maxBytes / 8);
 	}
 
 	/** Whether the heap has room. Never makes the heap count as full. */
@@ -261,7 +239,7 @@ public final class SpaceQuota {
 	 * space
 	 */
 	public void require(long bytes) {
-		if (bytes == 0 || (this.diskRoomBytes >= 0 && ((hasHeap() && fits(bytes)) || this.makingRoom.getAsBoolean()))) {
+		if (bytes == 0 || (this.diskRoomBytes >= 0 && (admits(bytes) || this.makingRoom.getAsBoolean()))) {
 			return;
 		}
 		if (isOutOfSpace() || exceeds(bytes)) {

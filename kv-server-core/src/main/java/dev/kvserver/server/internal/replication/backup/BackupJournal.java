@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.server.internal.replication.apply.CommitListener;
+import dev.kvserver.server.internal.replication.apply.CompactionPacer;
 import dev.kvserver.server.internal.shared.backup.BackupSource;
 import dev.kvserver.server.internal.shared.backup.StorePosition;
 import dev.kvserver.server.internal.shared.backup.StoredChange;
@@ -12,21 +15,22 @@ import dev.kvserver.server.internal.shared.backup.TimedPosition;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.mvcc.index.Revision;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.store.snapshot.StoredTables;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.options.KvServerOptions;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a member's changes until they are archived.
  * <p>
- * The store already has the history of the keys. But leases, users and roles have no
- * history, and the log is truncated early or does not exist at all. So each change to
- * them is also written as a journal entry, in the same write batch. Every member keeps a
- * journal, so that a new or restarted leader can continue where the archive ends.
+ * The store already has the history of the keys, and the {@link CompactionPacer} delays
+ * its removal. But leases, users and roles have no history, and the log is truncated
+ * early or does not exist at all. So each change to them is also written as a journal
+ * entry, in the same write batch. Every member keeps a journal, so that a new or
+ * restarted leader can continue where the archive ends.
  * <p>
  * Writes never wait for the archive. If the journal exceeds its size limit, it discards
  * its changes, and the backups have to begin again with a snapshot.
@@ -34,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * Only the apply thread may call the {@link CommitListener} methods. Any thread can call
  * the others.
  */
-public final class BackupJournal implements CommitListener {
+public final class BackupJournal implements CommitListener, CompactionPacer.Archive {
 
 	/** The maximum total size of the journal entries in the storage. */
 	private static final long MAX_BYTES = 32 << 20;
@@ -53,9 +57,6 @@ public final class BackupJournal implements CommitListener {
 
 	private final long maxBytes;
 
-	/** The maximum total size of the copies in {@link CompactedChanges}. */
-	private final long maxCopiesBytes;
-
 	private final PositionTimes timedPositions;
 
 	/** The journal has all changes after this position. */
@@ -63,16 +64,14 @@ public final class BackupJournal implements CommitListener {
 
 	private volatile StorePosition released;
 
-	/** Changes up to this revision need no copies, even if they are not released. */
-	private volatile long uploadedRevision;
+	/** The store has all changes of keys after this revision. */
+	private volatile long removedRevision;
 
 	/** Whether the entries take more than their share of {@link #maxBytes}. */
 	private volatile boolean crowded;
 
 	/** The index of the last entry that was published. */
 	private volatile long lastIndex;
-
-	private volatile CompactedChanges compacted;
 
 	private volatile StoreView view;
 
@@ -101,9 +100,9 @@ public final class BackupJournal implements CommitListener {
 		long quotaBytes = options.store().quotaBytes();
 		long storedBytes = Math.min(MAX_BYTES, plan.bytes(MemoryShare.DATA) / 4);
 		this.maxBytes = (quotaBytes > 0) ? Math.min(storedBytes, quotaBytes / 16) : storedBytes;
-		this.maxCopiesBytes = plan.bytes(MemoryShare.BACKUP);
 		this.timedPositions = new PositionTimes(options.clock(), positionOf(view));
-		this.compacted = CompactedChanges.none(view.compactRevision());
+		// It is unknown whether the removal of an unfinished compaction has begun.
+		this.removedRevision = view.compactRevision();
 		try (Storage.Scan scan = JournalEntries.scan(storage, 0, Long.MAX_VALUE)) {
 			while (scan.next()) {
 				this.stagedIndex = JournalEntries.index(scan.key());
@@ -179,11 +178,11 @@ public final class BackupJournal implements CommitListener {
 		List<TimedPosition> times = this.timedPositions.take(after, maxSize);
 		StorePosition end = times.get(times.size() - 1).position();
 		Storage.Scan entries = JournalEntries.scan(this.storage, after.index() + 1, end.index());
-		Storage.Scan keys = CompactedChanges.scan(this.storage, after.revision() + 1, end.revision());
+		Storage.Scan keys = this.storage.scan(Bucket.KEY, Revision.encode(after.revision() + 1, 0, false),
+				Revision.encode(Math.max(after.revision(), end.revision()) + 1, 0, false));
 		// Open the scans first, then read the lower bounds. The bounds advance before
 		// anything is deleted, so they reveal whether the scans are missing changes.
-		CompactedChanges copies = this.compacted;
-		boolean complete = after.index() >= this.floor.index() && after.revision() >= copies.from();
+		boolean complete = after.index() >= this.floor.index() && after.revision() >= this.removedRevision;
 		BackupSource.Changes changes = new BackupSource.Changes() {
 
 			@Override
@@ -196,7 +195,11 @@ public final class BackupJournal implements CommitListener {
 				while (entries.next()) {
 					consumer.accept(JournalEntries.read(entries));
 				}
-				copies.forEach(keys, after.revision() + 1, end.revision(), consumer);
+				while (keys.next()) {
+					byte[] key = keys.key();
+					consumer.accept(new StoredChange(StoredChange.Table.KEY, 0, Revision.decode(key).main(), key,
+							keys.value()));
+				}
 			}
 
 			@Override
@@ -219,14 +222,26 @@ public final class BackupJournal implements CommitListener {
 	public void release(StorePosition archived) {
 		this.released = archived;
 		this.timedPositions.release(archived);
+		this.store.wakeCompaction();
+	}
+
+	@Override
+	public boolean needs(long compactRevision) {
+		long archived = Math.max(this.floor.revision(), this.released.revision());
+		// If there is a gap already, the backups begin again with a snapshot.
+		return archived < compactRevision && archived >= this.removedRevision;
+	}
+
+	@Override
+	public void removing(long compactRevision) {
+		this.removedRevision = Math.max(this.removedRevision, compactRevision);
 	}
 
 	/**
 	 * See {@link BackupSource#postponeRelease}. An early compaction keeps about half of
 	 * the history, so it does not reach the newest share.
 	 */
-	public boolean postponeRelease(StorePosition uploaded) {
-		this.uploadedRevision = uploaded.revision();
+	public boolean postponeRelease() {
 		StoreView now = this.view;
 		return !this.crowded
 				&& now.revision() - this.released.revision() <= (now.revision() - now.compactRevision()) / SHARES;
@@ -278,15 +293,7 @@ public final class BackupJournal implements CommitListener {
 
 	@Override
 	public void committed(StoreView view) {
-		CompactedChanges copies = this.compacted;
-		long archived = Math.max(this.floor.revision(), Math.max(this.released.revision(), this.uploadedRevision));
 		this.crowded = this.bytes > this.maxBytes / SHARES;
-		if (view.compactRevision() > copies.last()) {
-			this.compacted = copies.compacting(this.storage, view.compactRevision(), archived, this.maxCopiesBytes);
-		}
-		else if (archived >= copies.last() && !copies.changes().isEmpty()) {
-			this.compacted = CompactedChanges.none(copies.last());
-		}
 		if (view.revision() > this.view.revision() || this.stagedIndex > this.lastIndex) {
 			this.timedPositions.add(positionOf(view), this.store.writtenBytes(), this.live.getAsBoolean());
 			this.lastIndex = this.stagedIndex;

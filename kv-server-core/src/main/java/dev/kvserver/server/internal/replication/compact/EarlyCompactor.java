@@ -5,18 +5,20 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.server.internal.replication.apply.CompactionPacer;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.store.mvcc.index.HistorySize;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compacts when the history fills the quota or the heap, even if the retention period has
@@ -33,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * Each member of a cluster checks its own limits and proposes compactions, since the
  * leader may have more room.
  */
-public final class EarlyCompactor implements Agent {
+public final class EarlyCompactor implements Agent, CompactionPacer.Compactor {
 
 	private static final Logger logger = LoggerFactory.getLogger(EarlyCompactor.class);
 
@@ -114,7 +116,8 @@ public final class EarlyCompactor implements Agent {
 		this.sentRevision = sentRevision;
 	}
 
-	/** Whether a revision has to be marked or compacted. Any thread; does not block. */
+	/** Whether a revision has to be marked or compacted. */
+	@Override
 	public boolean hasWork() {
 		return hasWork(this.size.get());
 	}
@@ -123,10 +126,7 @@ public final class EarlyCompactor implements Agent {
 		return !this.proposing && !now.removing() && isDue(now);
 	}
 
-	/**
-	 * Whether the history is being removed, or is so large that this agent is about to
-	 * compact it. Any thread; does not block.
-	 */
+	@Override
 	public boolean isMakingRoom() {
 		HistorySize now = this.size.get();
 		return now.removing() || isDue(now);
@@ -140,7 +140,7 @@ public final class EarlyCompactor implements Agent {
 		return pressure(now) >= ((this.mark > now.compactRevision()) ? due : 0.5);
 	}
 
-	/** Whether history grows faster than it is removed. Any thread; does not block. */
+	@Override
 	public boolean isUrgent() {
 		return pressure(this.size.get()) >= URGENT_PRESSURE;
 	}

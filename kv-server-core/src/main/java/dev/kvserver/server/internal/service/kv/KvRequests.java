@@ -18,6 +18,7 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.replication.apply.CompactionPacer;
 import dev.kvserver.server.internal.replication.apply.Effect;
 import dev.kvserver.server.internal.replication.apply.Receipts;
 import dev.kvserver.server.internal.replication.apply.RequestCost;
@@ -97,14 +98,15 @@ public final class KvRequests {
 	 * @param headers creates response headers
 	 * @param options the limits for requests
 	 * @param quota the limit for the size of the store
+	 * @param pacer lets writes wait for a compaction
 	 * @param readers executes large reads and disk reads
 	 * @param memory the limit for the size of responses
 	 * @param authorizer checks permissions
 	 * @param receipts knows the outcomes of recent transactions
 	 */
 	public KvRequests(MvccStore store, Proposer proposer, ReadBarrier barrier, ResponseHeaders headers,
-			KvServerOptions options, SpaceQuota quota, Executor readers, MemoryBudget memory, Authorizer authorizer,
-			Receipts receipts) {
+			KvServerOptions options, SpaceQuota quota, CompactionPacer pacer, Executor readers, MemoryBudget memory,
+			Authorizer authorizer, Receipts receipts) {
 		this.store = store;
 		this.requestedCompactRevision = new AtomicLong();
 		this.receipts = receipts;
@@ -114,7 +116,7 @@ public final class KvRequests {
 		this.checks = new RequestChecks(options.maxTxnOps());
 		this.readers = readers;
 		this.large = new LargeResponses(memory, readers);
-		this.writes = new KvWrites(store, proposer, barrier, options, quota, readers, memory, authorizer);
+		this.writes = new KvWrites(store, proposer, barrier, options, quota, pacer, readers, memory, authorizer);
 		this.space = new SpaceReporter(store, quota, options, readers);
 		quota.onShortage(this.space::warn);
 		this.authorizer = authorizer;

@@ -7,6 +7,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.server.internal.replication.apply.CompactionPacer;
 import dev.kvserver.server.internal.replication.apply.Effect;
 import dev.kvserver.server.internal.replication.apply.RequestCost;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
@@ -74,7 +75,7 @@ final class KvWrites {
 	private final long copyMemoryBytes;
 
 	KvWrites(MvccStore store, Proposer proposer, ReadBarrier barrier, KvServerOptions options, SpaceQuota quota,
-			Executor readers, MemoryBudget memory, Authorizer authorizer) {
+			CompactionPacer pacer, Executor readers, MemoryBudget memory, Authorizer authorizer) {
 		this.store = store;
 		this.proposer = proposer;
 		this.barrier = barrier;
@@ -84,7 +85,7 @@ final class KvWrites {
 		this.checks = new RequestChecks(options.maxTxnOps());
 		this.large = new LargeResponses(memory, readers);
 		this.expensive = new ExpensiveTxns(readers, options.maxTxnOps());
-		this.window = new WriteWindow(quota, MemoryPlan.of(options).bytes(MemoryShare.PROPOSALS));
+		this.window = new WriteWindow(quota, pacer, MemoryPlan.of(options).bytes(MemoryShare.PROPOSALS));
 		this.maxValueBytes = options.port().maxRequestBytes();
 		this.copyMemoryBytes = memory.maxBytes() / MEMORY_PER_COPIED_BYTE;
 	}

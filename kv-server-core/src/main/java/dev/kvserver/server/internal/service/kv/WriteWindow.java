@@ -1,11 +1,9 @@
 package dev.kvserver.server.internal.service.kv;
 
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -15,7 +13,7 @@ import com.google.protobuf.Message;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvTimeoutException;
-import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.server.internal.replication.apply.CompactionPacer;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.service.rpc.RequestStep;
@@ -48,13 +46,12 @@ final class WriteWindow {
 	/** Extra queue capacity that is reserved for deletions, since they free space. */
 	private static final long DELETIONS_BYTES = 256 << 10;
 
-	private static final Executor AFTER_PAUSE = CompletableFuture.delayedExecutor(2, TimeUnit.MILLISECONDS,
-			DaemonThreads.ASYNC);
-
 	/** As long as etcd lets a write wait. */
 	private static final long MAX_COMPACTION_WAIT_NANOS = TimeUnit.SECONDS.toNanos(7);
 
 	private final SpaceQuota quota;
+
+	private final CompactionPacer pacer;
 
 	private final long maxWaitingBytes;
 
@@ -78,11 +75,9 @@ final class WriteWindow {
 	 */
 	private final Executor starts = MoreExecutors.newSequentialExecutor(Runnable::run);
 
-	/** Whether another attempt to start the waiting writes is scheduled. */
-	private final AtomicBoolean retrying = new AtomicBoolean();
-
-	WriteWindow(SpaceQuota quota, long maxWaitingBytes) {
+	WriteWindow(SpaceQuota quota, CompactionPacer pacer, long maxWaitingBytes) {
 		this.quota = quota;
+		this.pacer = pacer;
 		this.maxWaitingBytes = maxWaitingBytes;
 	}
 
@@ -96,7 +91,7 @@ final class WriteWindow {
 	 */
 	void add(Message request, long maxStoredBytes, Completion completion, Consumer<Completion> propose) {
 		Write write = new Write(request, maxStoredBytes, completion, propose);
-		if (this.waiting.isEmpty() && !this.quota.mustWait(maxStoredBytes) && reserve(maxStoredBytes)) {
+		if (this.waiting.isEmpty() && !this.pacer.mustWait(maxStoredBytes) && reserve(maxStoredBytes)) {
 			write.start();
 		}
 		else if (this.waitingBytes.get() >= this.maxWaitingBytes + ((maxStoredBytes == 0) ? DELETIONS_BYTES : 0)) {
@@ -128,15 +123,15 @@ final class WriteWindow {
 	 */
 	private void startWaiting() {
 		for (Write next = this.waiting.peek(); next != null; next = this.waiting.peek()) {
-			if (this.quota.mustWait(next.bytes)) {
+			if (this.pacer.mustWait(next.bytes)) {
 				if (System.nanoTime() - next.queuedNanos < MAX_COMPACTION_WAIT_NANOS) {
-					retryLater();
+					this.pacer.beginWait(() -> this.starts.execute(this::startWaiting));
 					return;
 				}
 				next.completion.failed(EtcdError.TOO_MANY_REQUESTS.exception());
 			}
 			else if (!reserve(next.bytes)) {
-				return;
+				break;
 			}
 			else if (next.completion.isAbandoned() || next.timeoutsBefore != this.timeouts.get()) {
 				next.end().failed(EtcdError.TIMEOUT.exception());
@@ -146,15 +141,7 @@ final class WriteWindow {
 			}
 			this.waitingBytes.addAndGet(-this.waiting.remove().memoryBytes());
 		}
-	}
-
-	private void retryLater() {
-		if (this.retrying.compareAndSet(false, true)) {
-			AFTER_PAUSE.execute(() -> {
-				this.retrying.set(false);
-				this.starts.execute(this::startWaiting);
-			});
-		}
+		this.pacer.endWait();
 	}
 
 	private void release(long bytes) {

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the backups access to the data of a running member. The member keeps its changes
- * until they are {@linkplain #release released}, but only within limits: it never waits
- * for a backup.
+ * until they are {@linkplain #release released}, but only within limits: a write never
+ * waits for a backup.
  * <p>
  * Thread-safe. Methods do not block unless they say so. Methods that read from disk fail
  * once the member is closed.
@@ -84,11 +84,19 @@ public interface BackupSource {
 	void release(StorePosition archived);
 
 	/**
-	 * Notes that changes are uploaded, although the manifest does not cover them yet.
-	 * @return whether their {@linkplain #release release} can wait. It cannot if a member
-	 * would soon lose changes that it needs to continue from the manifest
+	 * Whether the {@linkplain #release release} of uploaded changes can wait for a later
+	 * manifest. It cannot if a compaction may soon reach them.
+	 * @return {@code true} if it can wait
 	 */
-	default boolean postponeRelease(StorePosition uploaded) {
+	default boolean postponeRelease() {
+		return false;
+	}
+
+	/**
+	 * Whether a compaction has just begun to wait for a {@linkplain #release release}.
+	 * @return {@code true} for a few seconds at most
+	 */
+	default boolean isAwaited() {
 		return false;
 	}
 

@@ -43,8 +43,6 @@ public final class MemoryPlan {
 	/** Whether the peer port also serves the clients of other instances. */
 	private final boolean forwarding;
 
-	private final boolean backups;
-
 	private MemoryPlan(KvServerOptions options, long totalBytes) {
 		ClusterOptions cluster = options.cluster();
 		this.totalBytes = totalBytes;
@@ -52,7 +50,6 @@ public final class MemoryPlan {
 		this.responseBytes = options.port().maxBufferedBytes();
 		this.peers = cluster.hasPeers();
 		this.forwarding = cluster.autopilot() != null;
-		this.backups = options.store().backup() != null;
 	}
 
 	/** Returns the plan of a server. The options are not {@linkplain #check checked}. */
@@ -156,7 +153,6 @@ public final class MemoryPlan {
 			case BATCH -> 5L * batchBytes() + 3 * request;
 			case EVENTS -> percent(4, 0, 96);
 			case TOKENS -> percent(0.5, 0, 32);
-			case BACKUP -> this.backups ? percent(3, 0, 32) : 0;
 			case PEER_RESPONSES -> this.peers ? peerResponseBytes() : 0;
 			case PEER_REQUESTS -> this.peers ? percent(1.5, request, 64) : 0;
 			case PEER_OPEN -> this.peers ? peerOpenBytes() : 0;

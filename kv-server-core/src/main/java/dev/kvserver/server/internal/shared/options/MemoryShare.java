@@ -42,9 +42,6 @@ public enum MemoryShare {
 	/** Simple tokens. The oldest ones become invalid. */
 	TOKENS,
 
-	/** Compacted changes that are not archived yet; only with backups. */
-	BACKUP,
-
 	/** Like {@link #RESPONSES}, for the peer port. */
 	PEER_RESPONSES,
 

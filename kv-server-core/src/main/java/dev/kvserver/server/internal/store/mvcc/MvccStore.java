@@ -538,6 +538,18 @@ public final class MvccStore implements AutoCloseable {
 		return isCompacting();
 	}
 
+	/** The compaction that is removed next, or -1 for none. Apply thread. */
+	public long removingRevision() {
+		return this.compaction.activeRevision();
+	}
+
+	/**
+	 * Returns the callbacks that wait for a removal, and forgets them. Apply thread.
+	 */
+	public List<Runnable> takeCompactionCallbacks() {
+		return this.compaction.takeCallbacks();
+	}
+
 	/** The most revisions that one call of {@link #compactSome} removes. */
 	public int removalsPerStep() {
 		return this.options.compactionBatchLimit();

@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.replication.apply;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -8,6 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 
 import com.google.protobuf.ByteString;
+
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
@@ -48,7 +50,7 @@ final class AppliedState {
 						Membership.load(storage, 2, List.of(), "3.7.0"),
 						new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)),
 				1, 2, BackupJournal.open(storage, this.store, KvServerOptions.builder().build()),
-				CompactionThrottle.UNPAUSED, () -> this.memoryIsShort.getAsBoolean());
+				new CompactionPacer(this.store, Duration.ZERO, () -> 0, null, () -> this.memoryIsShort.getAsBoolean()));
 	}
 
 	MvccStore store() {

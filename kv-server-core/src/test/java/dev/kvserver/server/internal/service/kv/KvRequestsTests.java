@@ -27,6 +27,7 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.server.Fixtures;
+import dev.kvserver.server.internal.replication.apply.CompactionPacer;
 import dev.kvserver.server.internal.replication.apply.Receipts;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.log.Completion;
@@ -220,7 +221,8 @@ class KvRequestsTests {
 				new ReadBarrier(ReadBarrier.Reader::ready),
 				new ResponseHeaders(1, 2, () -> store.view().revision(), () -> 3), KvServerOptions.builder().build(),
 				new SpaceQuota(-1, () -> 0, () -> {
-				}, new HeapQuota(1 << 30)), readers, new MemoryBudget(1 << 30),
+				}, new HeapQuota(1 << 30), () -> false), CompactionPacer.unpaused(store), readers,
+				new MemoryBudget(1 << 30),
 				new Authorizer(new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)),
 				Receipts.create());
 	}

@@ -87,8 +87,8 @@ class LeaseServiceTests {
 	private final LeaseService service = new LeaseService(this.lessor, this.proposer,
 			new ResponseHeaders(CLUSTER_ID, MEMBER_ID, this::revision, () -> TERM),
 			new LeaseTimes(this.lessor, this.clock, null), new SpaceQuota(-1, () -> 0, () -> {
-			}, new HeapQuota(1 << 30)), (task) -> this.readers.execute(task), new MemoryBudget(1 << 20), 4 << 20,
-			new Authorizer(new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)));
+			}, new HeapQuota(1 << 30), () -> false), (task) -> this.readers.execute(task), new MemoryBudget(1 << 20),
+			4 << 20, new Authorizer(new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)));
 
 	private LocalServer server;
 

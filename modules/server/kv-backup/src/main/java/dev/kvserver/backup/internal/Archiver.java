@@ -439,7 +439,7 @@ final class Archiver {
 				this.repository.upload(segment);
 				Manifest next = manifest.with(new Manifest.Head(segment.object().end(), segment.object().end().time(),
 						manifest.head().bytesUntilSnapshot() - segment.sizeBytes()));
-				if (early && this.source.postponeRelease(next.head().position())) {
+				if (early && this.source.postponeRelease()) {
 					this.unwritten = next;
 					adopt(next);
 				}

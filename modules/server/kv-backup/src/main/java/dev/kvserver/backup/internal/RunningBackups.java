@@ -29,7 +29,7 @@ final class RunningBackups implements BackupDriver.Running {
 
 	private static final Logger logger = LoggerFactory.getLogger(RunningBackups.class);
 
-	/** A backlog of this size is archived at once, before compaction can remove it. */
+	/** A backlog of this size is archived at once, before a compaction reaches it. */
 	private static final long URGENT_BYTES = 8 << 20;
 
 	private static final Duration MAX_TICK = Duration.ofMillis(250);
@@ -108,7 +108,7 @@ final class RunningBackups implements BackupDriver.Running {
 			return;
 		}
 		BackupSource.Backlog backlog = backlog(open.archiver().current());
-		if (retry || term != this.roundTerm || isDue(backlog != null)) {
+		if (retry || term != this.roundTerm || isDue(backlog != null) || this.source.isAwaited()) {
 			this.roundNanos = System.nanoTime();
 			open.archiver().run(term != 0);
 			this.roundTerm = term;

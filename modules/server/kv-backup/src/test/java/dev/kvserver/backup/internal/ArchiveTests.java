@@ -137,13 +137,15 @@ class ArchiveTests extends BackupFixture {
 
 	@Test
 	@Tag("integration")
-	void compactedChangesAboveTheLimitBeginANewTimeline() {
-		KvServer server = startVerified("data");
+	void compactionThatNeedsTheSpaceDuringAnOutageBeginsANewTimeline() {
+		KvServer server = start(server(null, this.options)
+			.store(StoreOptions.builder().backup(this.options).quotaBytes(8 << 20).build())
+			.earlyCompaction(true));
+		awaitStatus(server, (each) -> each.lastVerified() != null);
 		long revision = archive(server, "a", "1");
 		String timeline = status(server).timeline();
 		this.location.failAll();
 		IntStream.range(0, 40).forEach((i) -> put(server, "large", "x".repeat(1 << 20)));
-		server.admin().compact();
 		this.location.recover();
 		awaitStatus(server, (each) -> !each.timeline().equals(timeline) && each.lastVerified() != null);
 		assertThat(backups().list()).extracting(TimelineSummary::parent).containsExactly("", timeline);

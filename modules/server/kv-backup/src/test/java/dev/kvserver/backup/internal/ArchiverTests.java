@@ -555,7 +555,7 @@ class ArchiverTests {
 		}
 
 		@Override
-		public boolean postponeRelease(StorePosition uploaded) {
+		public boolean postponeRelease() {
 			return true;
 		}
 

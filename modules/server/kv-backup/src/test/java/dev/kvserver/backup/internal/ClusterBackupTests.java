@@ -17,8 +17,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
 import ch.qos.logback.classic.Level;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import dev.kvserver.api.KvException;
 import dev.kvserver.backup.BackupOptions;
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.internal.shared.failure.MembershipException;
@@ -27,13 +36,6 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.report.KvBackupStatus;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -117,6 +119,26 @@ class ClusterBackupTests extends BackupFixture {
 		assertThat(verifyAfter(leader, Duration.ofHours(6)).problems()).isEmpty();
 		this.cluster.connected()
 			.forEach((member) -> awaitStatus(member, (status) -> status.archivedRevision() == model.revision()));
+	}
+
+	@Test
+	void newLeaderArchivesWhatWasCompactedBeforeTheFailover() {
+		startMembers(0, 1, 2);
+		int leader = awaitLeader();
+		awaitStatus(member(leader), (status) -> status.lastVerified() != null);
+		location(leader).failAll();
+		long early = put(member(leader), "key", "early");
+		StoreContent expected = StoreContent.of(member(leader));
+		long last = put(member(leader), "key", "last");
+		member(leader).store().compact(CompactionRequest.newBuilder().setRevision(last).build()).join();
+		await("the compaction")
+			.until(() -> this.cluster.connected().stream().allMatch((each) -> each.status().compactRevision() == last));
+
+		kill(leader);
+
+		awaitStatus(member(awaitLeader()), (status) -> status.archivedRevision() >= last);
+		assertThat(backups().list()).hasSize(1);
+		assertThat(restored(RestorePoints.at(early))).isEqualTo(expected);
 	}
 
 	@ParameterizedTest

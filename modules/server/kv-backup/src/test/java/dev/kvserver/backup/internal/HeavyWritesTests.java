@@ -1,12 +1,17 @@
 package dev.kvserver.backup.internal;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import dev.kvserver.server.KvServer;
+import com.google.common.util.concurrent.Uninterruptibles;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.server.KvServer;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -45,6 +50,44 @@ class HeavyWritesTests extends BackupFixture {
 		assertThat(this.manifests).hasPositiveValue();
 		assertThat(backups().list()).hasSize(1);
 		assertThat(restored(RestorePoint.LATEST)).isEqualTo(StoreContent.of(server));
+	}
+
+	/** The upload only begins after the compaction, which reaches all of the backlog. */
+	@Test
+	void compactionRemovesNothingBeforeItIsArchived() {
+		this.options = this.options.toBuilder().interval(Duration.ofHours(1)).build();
+		KvServer server = startVerified("data");
+		CountDownLatch compacted = new CountDownLatch(1);
+		this.location.before = (operation, name) -> Uninterruptibles.awaitUninterruptibly(compacted);
+		long early = put(server, "large", "early");
+		StoreContent expected = StoreContent.of(server);
+		for (int i = 0; i < 40; i++) {
+			put(server, "large", LARGE);
+		}
+		long last = server.status().revision();
+		CompletableFuture<?> removed = server.store()
+			.compact(CompactionRequest.newBuilder().setRevision(last).setPhysical(true).build());
+		await("the compaction").until(() -> server.status().compactRevision() == last);
+		compacted.countDown();
+
+		removed.join();
+		awaitArchived(server);
+		assertThat(backups().list()).hasSize(1);
+		assertThat(restored(RestorePoints.at(early))).isEqualTo(expected);
+		await("the removal").until(() -> server.status().space().inUse() < 4L * LARGE.length());
+	}
+
+	/** The backlog is too small to be urgent, and the next round is half an hour away. */
+	@Test
+	void compactionDoesNotWaitForTheNextRound() {
+		this.options = this.options.toBuilder().interval(Duration.ofHours(1)).build();
+		KvServer server = startVerified("data");
+		put(server, "small", "first");
+		long last = put(server, "small", "last");
+
+		server.admin().compact();
+
+		awaitStatus(server, (status) -> status.archivedRevision() == last);
 	}
 
 	private static void writeUntilUploaded(KvServer server) {

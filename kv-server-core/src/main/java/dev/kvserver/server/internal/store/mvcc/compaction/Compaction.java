@@ -122,6 +122,20 @@ public final class Compaction {
 		return this.active >= 0;
 	}
 
+	/** The revision of the active compaction, or -1. */
+	public long activeRevision() {
+		return this.active;
+	}
+
+	/** Returns the callbacks of all compactions, and forgets them. */
+	public List<Runnable> takeCallbacks() {
+		List<Runnable> all = new ArrayList<>(this.waiting);
+		all.addAll(this.waitingForNext);
+		this.waiting.clear();
+		this.waitingForNext.clear();
+		return all;
+	}
+
 	/** Whether {@link #step} may be called. */
 	public boolean isReady() {
 		return isActive() && this.published && this.hashed.get();
