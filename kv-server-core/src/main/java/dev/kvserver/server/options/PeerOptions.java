@@ -98,6 +98,7 @@ public final class PeerOptions extends KvOptions<PeerOptions.Builder> {
 
 	/**
 	 * The number of log entries after which a snapshot is taken and the log is truncated.
+	 * That also happens after 32 MiB of entries.
 	 */
 	public int snapshotEntries() {
 		return this.values.snapshotEntries;
@@ -105,7 +106,8 @@ public final class PeerOptions extends KvOptions<PeerOptions.Builder> {
 
 	/**
 	 * How many log entries the leader keeps for a member that is behind. A member that
-	 * needs older entries receives the whole state, which takes longer.
+	 * needs older entries receives the whole state, which takes longer. The leader keeps
+	 * no more than 256 MiB, and less if its disk is short.
 	 */
 	public int catchUpEntries() {
 		return this.values.catchUpEntries;

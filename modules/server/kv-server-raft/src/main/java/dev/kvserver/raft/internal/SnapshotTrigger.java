@@ -9,14 +9,13 @@ import java.util.function.LongUnaryOperator;
 import com.alipay.sofa.jraft.Node;
 import org.slf4j.Logger;
 
-import dev.kvserver.proto.etcdserverpb.AlarmRequest.AlarmAction;
-import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.proto.etcdserverpb.AlarmRequest;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.raft.internal.log.RaftLog;
 import dev.kvserver.raft.internal.peer.ClusterMember;
 import dev.kvserver.raft.internal.snapshot.SnapshotStore;
 import dev.kvserver.raft.internal.snapshot.SnapshotUpload;
 import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
@@ -53,7 +52,7 @@ final class SnapshotTrigger implements Agent {
 	private static final long SNAPSHOT_BYTES = SegmentLog.SEGMENT_BYTES_DEFAULT / 2;
 
 	/** The maximum number of log files that are kept for lagging members. */
-	private static final int MAX_FILES = 5;
+	private static final int MAX_FILES = 4;
 
 	/**
 	 * The free space below which nothing is kept for other members. It leaves room for a
@@ -63,6 +62,11 @@ final class SnapshotTrigger implements Agent {
 
 	/** The time between two steps of a cut, in which readers of old files finish. */
 	private static final long CUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+	/** Lists the alarms, which adds an entry to the log and changes nothing. */
+	private static final InternalRaftRequest NO_CHANGE = InternalRaftRequest.newBuilder()
+		.setAlarm(AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.GET))
+		.build();
 
 	private final Node node;
 
@@ -93,6 +97,8 @@ final class SnapshotTrigger implements Agent {
 	private volatile long nextNanos = System.nanoTime();
 
 	private volatile long nextCutNanos = System.nanoTime();
+
+	private volatile boolean diskIsShort;
 
 	/** The size of all appended entries when the last snapshot began. */
 	private volatile long snapshotBytes;
@@ -130,7 +136,7 @@ final class SnapshotTrigger implements Agent {
 		boolean receiving = this.upload.isWanted(this::neededAfter, recent);
 		boolean due = (recent >= this.store.index() && now - this.nextNanos >= 0)
 				|| this.log.appendedBytes() - this.snapshotBytes >= SNAPSHOT_BYTES;
-		if (due && !receiving && hasNewEntry() && !isLogWanted()) {
+		if (due && hasNewEntry() && (this.diskIsShort || !(receiving || isLogWanted()))) {
 			snapshot();
 		}
 		if (this.log.fileCount() > 1 && now - this.nextCutNanos >= 0 && this.cutting.compareAndSet(false, true)) {
@@ -169,7 +175,8 @@ final class SnapshotTrigger implements Agent {
 	/** Blocks on the disk. */
 	private void cutIfNeeded(boolean receiving) {
 		try {
-			if ((this.log.fileCount() > MAX_FILES && !receiving) || this.freeBytes.getAsLong() < SHORT_BYTES) {
+			this.diskIsShort = this.freeBytes.getAsLong() < SHORT_BYTES;
+			if (this.diskIsShort || (this.log.fileCount() > MAX_FILES && !receiving)) {
 				cut();
 			}
 		}
@@ -185,8 +192,8 @@ final class SnapshotTrigger implements Agent {
 	private void cut() {
 		this.store.saveMoved();
 		if (endsWithConfiguration()) {
-			// This request changes nothing. If it fails, the next step repeats it.
-			this.proposer.propose(AlarmStore.request(AlarmAction.GET, AlarmType.NONE, 0), Completion.of((alarms) -> {
+			// If this fails, the next step repeats it.
+			this.proposer.propose(NO_CHANGE, Completion.of((alarms) -> {
 			}, (failure) -> logger.debug("No entry could be added for a snapshot", failure)));
 		}
 		else {
