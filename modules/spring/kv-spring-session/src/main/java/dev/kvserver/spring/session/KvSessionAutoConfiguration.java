@@ -31,6 +31,7 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
 import org.springframework.boot.session.autoconfigure.SessionTimeout;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -146,6 +147,11 @@ public final class KvSessionAutoConfiguration {
 		@Bean
 		KvSessionRepository sessionRepository(SessionStore store, KvSessionProperties properties) {
 			return new KvSessionRepository(store, properties.getFlushMode());
+		}
+
+		@Bean
+		RegisteredListeners kvSessionRegisteredListeners(ConfigurableApplicationContext context) {
+			return new RegisteredListeners(context);
 		}
 
 		@Bean

@@ -29,6 +29,7 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.session.autoconfigure.SessionTimeout;
 import org.springframework.boot.tomcat.autoconfigure.servlet.TomcatServletWebServerAutoConfiguration;
+import org.springframework.boot.web.servlet.ServletListenerRegistrationBean;
 import org.springframework.boot.webmvc.autoconfigure.DispatcherServletAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -65,12 +66,13 @@ class TomcatControlTests {
 	@ValueSource(strings = { TOMCAT, STORE })
 	void listenerCountsVisitors(String property) {
 		try (ConfigurableApplicationContext application = start(property)) {
-			Shop shop = application.getBean(Shop.class);
+			Visitors bean = application.getBean(Visitors.class);
+			Visitors registered = application.getBean(Application.class).registered;
 			List<Browser> browsers = Stream.generate(() -> new Browser(application)).limit(3).toList();
 			browsers.forEach((browser) -> browser.get("/add?item=tea").join());
-			await("three visitors").until(() -> shop.visitors.get() == 3);
+			await("three visitors").until(() -> bean.count.get() == 3 && registered.count.get() == 3);
 			browsers.forEach((browser) -> browser.get("/leave").join());
-			await("no visitor").until(() -> shop.visitors.get() == 0);
+			await("no visitor").until(() -> bean.count.get() == 0 && registered.count.get() == 0);
 			browsers.forEach(Browser::close);
 		}
 	}
@@ -113,8 +115,20 @@ class TomcatControlTests {
 
 	@ImportAutoConfiguration({ TomcatServletWebServerAutoConfiguration.class, DispatcherServletAutoConfiguration.class,
 			KvSessionAutoConfiguration.class })
-	@Import({ Shop.class, Cart.class })
+	@Import({ Shop.class, Cart.class, Visitors.class })
 	static class Application {
+
+		final Visitors registered = new Visitors();
+
+		@Bean
+		ServletListenerRegistrationBean<Visitors> registration() {
+			return new ServletListenerRegistrationBean<>(this.registered);
+		}
+
+		@Bean
+		ServletListenerRegistrationBean<Visitors> registrationOfABean(Visitors bean) {
+			return new ServletListenerRegistrationBean<>(bean);
+		}
 
 		@Bean(destroyMethod = "")
 		KvClient client() {
@@ -124,6 +138,22 @@ class TomcatControlTests {
 		@Bean
 		SessionTimeout timeout() {
 			return () -> null;
+		}
+
+	}
+
+	static class Visitors implements HttpSessionListener {
+
+		final AtomicInteger count = new AtomicInteger();
+
+		@Override
+		public void sessionCreated(HttpSessionEvent event) {
+			this.count.incrementAndGet();
+		}
+
+		@Override
+		public void sessionDestroyed(HttpSessionEvent event) {
+			this.count.decrementAndGet();
 		}
 
 	}
@@ -147,9 +177,7 @@ class TomcatControlTests {
 	 * body lets the response wait for that.
 	 */
 	@RestController
-	static class Shop implements HttpSessionListener {
-
-		final AtomicInteger visitors = new AtomicInteger();
+	static class Shop {
 
 		final Semaphore proceed = new Semaphore(0);
 
@@ -157,16 +185,6 @@ class TomcatControlTests {
 
 		Shop(Cart cart) {
 			this.cart = cart;
-		}
-
-		@Override
-		public void sessionCreated(HttpSessionEvent event) {
-			this.visitors.incrementAndGet();
-		}
-
-		@Override
-		public void sessionDestroyed(HttpSessionEvent event) {
-			this.visitors.decrementAndGet();
 		}
 
 		@GetMapping("/add")
