@@ -95,6 +95,13 @@ class FailureAnalysisTests {
 	}
 
 	@Test
+	void refusedSecretIsNotLogged(CapturedOutput output) {
+		assertThatItDoesNotStart("kv.cluster.secret=hunter${two}");
+		assertThat(output).contains("'kv.cluster.secret' has a placeholder without a value")
+			.doesNotContain("hunter", "'two'", "\tat ");
+	}
+
+	@Test
 	void unknownPropertyIsReportedWithTheNearestOne(CapturedOutput output) {
 		assertThatItDoesNotStart("kv.server.store.data-dri=secret", "kv.client.request-time=1s");
 		assertThat(output).contains("APPLICATION FAILED TO START")
