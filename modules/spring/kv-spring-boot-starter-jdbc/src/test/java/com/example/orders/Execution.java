@@ -46,11 +46,13 @@ final class Execution {
 
 	void run() {
 		try {
+			Runnable work = this.request.lockedFirst()
+					? () -> this.instance.locked().allPlain(this.items, this::runCaller) : this::runCaller;
 			if (this.request.view()) {
-				this.instance.request(this::runCaller);
+				this.instance.request(work);
 			}
 			else {
-				runCaller();
+				work.run();
 			}
 		}
 		catch (Rollback ex) {
@@ -89,8 +91,7 @@ final class Execution {
 			}
 			boolean fails = this.request.rollback() && !joins && i == calls.size() - 1;
 			lock(call, reserved, () -> this.instance.transaction(() -> reserve(call, reserved, fails)));
-			((joins && (!call.way().suspends() || call.way().passesEntity())) ? this.pending : this.acknowledged)
-				.addAll(reserved);
+			((joins && !call.way().suspends()) ? this.pending : this.acknowledged).addAll(reserved);
 		}
 		read(this.request.after(), this.items.get(calls.get(0).item()));
 		if (this.request.rollback()) {
@@ -112,14 +113,8 @@ final class Execution {
 			case NEVER -> locked.never(item, work);
 			case NESTED -> locked.nested(item, work);
 			case COLLECTION -> locked.all(reserved, work);
-			case ENTITY, ENTITY_IN_NEW -> {
-				Stock stock = this.instance.stocks().findById(item).orElseThrow();
-				if (call.way() == Way.ENTITY) {
-					locked.reserve(item, stock);
-				}
-				else {
-					locked.reserveSeparately(item, stock);
-				}
+			case ENTITY -> {
+				locked.reserve(item, this.instance.stocks().findById(item).orElseThrow());
 				this.instance.bean(Counts.class).evict(item);
 			}
 			case ACQUIRE -> holding(() -> this.instance.locks().acquire(name), work);

@@ -13,4 +13,14 @@ class H2TransactionsTests extends TransactionsContract {
 		return 4;
 	}
 
+	@Override
+	int patterns() {
+		return 40;
+	}
+
+	@Override
+	int orders() {
+		return 20;
+	}
+
 }

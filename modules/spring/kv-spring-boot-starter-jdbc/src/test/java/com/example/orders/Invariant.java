@@ -4,22 +4,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-import com.example.orders.Request.Call;
-import com.example.orders.Request.Caller;
 import com.example.orders.Shop.Instance;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.cache.CacheManager;
-import org.springframework.dao.OptimisticLockingFailureException;
-import org.springframework.transaction.IllegalTransactionStateException;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Runs rounds of concurrent random {@link Request requests} on two instances. After each
  * round, every acknowledged reservation counts exactly once, and every cache agrees with
- * the database. A request may only fail for the two reasons that the manual gives.
+ * the database. A request may only fail because it asks for a lock too late.
  */
 final class Invariant {
 
@@ -40,17 +33,10 @@ final class Invariant {
 
 	private final Shop shop;
 
-	private final boolean snapshots;
+	private int refusals;
 
-	private final Map<String, Integer> failures = new TreeMap<>();
-
-	/**
-	 * Creates the check.
-	 * @param snapshots whether the database is one that refuses locks in old snapshots
-	 */
-	Invariant(Shop shop, boolean snapshots) {
+	Invariant(Shop shop) {
 		this.shop = shop;
-		this.snapshots = snapshots;
 	}
 
 	void check(long seed, int rounds) throws InterruptedException {
@@ -64,8 +50,7 @@ final class Invariant {
 		finally {
 			threads.shutdownNow();
 		}
-		LoggerFactory.getLogger(Invariant.class)
-			.info("Of {} requests, these have failed: {}", rounds * REQUESTS_PER_ROUND, this.failures);
+		assertThat(this.refusals).as("the refused requests").isLessThan(rounds * REQUESTS_PER_ROUND * 2 / 3);
 	}
 
 	private void checkRound(SplittableRandom random, ExecutorService threads) throws InterruptedException {
@@ -100,15 +85,10 @@ final class Invariant {
 		}
 		catch (ExecutionException ex) {
 			Throwable failure = ex.getCause();
-			boolean conflict = failure instanceof OptimisticLockingFailureException
-					&& request.calls().stream().anyMatch(Call::unsaved);
-			boolean refusal = failure instanceof IllegalTransactionStateException
-					&& failure.getMessage().contains("READ_COMMITTED") && this.snapshots
-					&& request.caller() == Caller.TRANSACTION;
-			if (!conflict && !refusal) {
+			if (!Control.isRefusal(failure) || !request.mayLockLate()) {
 				throw new AssertionError("An unexpected failure of " + request, failure);
 			}
-			this.failures.merge(failure.getClass().getSimpleName(), 1, Integer::sum);
+			this.refusals++;
 		}
 	}
 

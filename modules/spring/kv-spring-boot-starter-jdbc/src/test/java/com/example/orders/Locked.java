@@ -72,10 +72,33 @@ class Locked {
 		stock.reserve();
 	}
 
+	@KvLocked("#items.!['stock/' + #this]")
+	void allPlain(List<String> items, Runnable work) {
+		work.run();
+	}
+
 	@KvLocked(NAME)
+	@Transactional
+	void passing(String item, Object argument, Runnable work) {
+		work.run();
+	}
+
+	@KvLocked(value = NAME, allowEarlierReads = true)
+	@Transactional
+	void declared(String item, Object argument, Runnable work) {
+		work.run();
+	}
+
+	@KvLocked(value = NAME, allowEarlierReads = true)
 	@Transactional(propagation = Propagation.REQUIRES_NEW)
-	void reserveSeparately(String item, Stock stock) {
-		stock.reserve();
+	void declaredNew(String item, Runnable work) {
+		work.run();
+	}
+
+	@KvLocked(value = NAME, allowEarlierReads = true)
+	@Transactional(propagation = Propagation.NOT_SUPPORTED)
+	void declaredNotSupported(String item, Runnable work) {
+		work.run();
 	}
 
 }

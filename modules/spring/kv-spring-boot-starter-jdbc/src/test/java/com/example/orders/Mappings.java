@@ -1,26 +1,18 @@
 package com.example.orders;
 
 import java.io.Serializable;
-import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
-import java.sql.Blob;
-import java.sql.Clob;
-import java.sql.SQLException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
 
 import jakarta.persistence.AttributeConverter;
 import jakarta.persistence.CascadeType;
-import jakarta.persistence.Column;
 import jakarta.persistence.Convert;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Embeddable;
-import jakarta.persistence.Embedded;
 import jakarta.persistence.EmbeddedId;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
@@ -31,79 +23,86 @@ import jakarta.persistence.IdClass;
 import jakarta.persistence.Inheritance;
 import jakarta.persistence.InheritanceType;
 import jakarta.persistence.Lob;
-import jakarta.persistence.ManyToMany;
 import jakarta.persistence.ManyToOne;
+import jakarta.persistence.MappedSuperclass;
 import jakarta.persistence.OneToMany;
-import jakarta.persistence.OneToOne;
-import jakarta.persistence.OrderColumn;
 import jakarta.persistence.PostLoad;
-import jakarta.persistence.Transient;
 import jakarta.persistence.Version;
-import org.hibernate.Hibernate;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
-import org.hibernate.annotations.Filter;
-import org.hibernate.annotations.FilterDef;
-import org.hibernate.annotations.Immutable;
 import org.hibernate.annotations.JdbcTypeCode;
-import org.hibernate.annotations.ParamDef;
+import org.hibernate.annotations.SQLRestriction;
 import org.hibernate.type.SqlTypes;
 
 /** Entities with the mappings that applications have. */
 final class Mappings {
 
-	static final Class<?>[] TYPES = { Customer.class, Company.class, Profile.class, Invoice.class, Line.class,
-			Price.class, Slot.class, Rate.class, Cached.class, Document.class };
+	static final List<Class<?>> TYPES = List.of(Seat.class, Customer.class, Company.class, Invoice.class, Line.class,
+			Price.class, Slot.class, Cached.class, Document.class, Coupon.class, Report.class);
+
+	static final List<Supplier<Counted>> COUNTED = List.of(Seat::new, Company::new, Invoice::new, Price::new, Slot::new,
+			Cached::new, Document::new, Coupon::new);
 
 	private Mappings() {
 	}
 
+	/** Counts the requests that have changed it. */
+	@MappedSuperclass
+	abstract static class Counted {
+
+		String tag = UUID.randomUUID().toString();
+
+		int hits;
+
+		void add() {
+			this.hits++;
+		}
+
+		/** Describes everything that {@link #add()} changes. */
+		String state() {
+			return "hits=" + this.hits;
+		}
+
+	}
+
+	@Entity(name = "Seat")
+	static class Seat extends Counted {
+
+		@Id
+		@GeneratedValue
+		long id;
+
+		@Version
+		int version;
+
+		@Override
+		String state() {
+			return super.state() + ", version=" + this.version;
+		}
+
+		@Override
+		public String toString() {
+			return "Seat " + this.id;
+		}
+
+	}
+
 	@Entity(name = "Customer")
 	@Inheritance(strategy = InheritanceType.JOINED)
-	static class Customer {
+	static class Customer extends Counted {
 
 		@Id
 		@GeneratedValue
 		Long id;
 
-		@Version
-		int version;
-
-		String name = "old";
-
-		Instant created = Instant.ofEpochSecond(1_000, 123_456_789);
-
-		@Column(precision = 10, scale = 2)
-		BigDecimal credit = new BigDecimal("1.006");
+		String country;
 
 		@Convert(converter = SettingsConverter.class)
-		Settings settings = new Settings("old");
-
-		byte[] logo = { 1 };
-
-		@Embedded
-		Address address = new Address();
-
-		@OneToOne(mappedBy = "customer")
-		Profile profile;
-
-		@ElementCollection
-		Map<String, Integer> points = new HashMap<>();
-
-		@ElementCollection(fetch = FetchType.EAGER)
-		@OrderColumn
-		List<Phone> phones = new ArrayList<>();
-
-		@Transient
-		String greeting;
+		Settings settings = new Settings("-");
 
 		@PostLoad
-		void greet() {
-			this.greeting = "Hello, " + this.name;
-		}
-
-		String name() {
-			return this.name;
+		void applyDefaults() {
+			this.country = (this.country != null) ? this.country : "unknown";
 		}
 
 	}
@@ -111,37 +110,21 @@ final class Mappings {
 	@Entity(name = "Company")
 	static class Company extends Customer {
 
-		int employees;
+		@ElementCollection(fetch = FetchType.EAGER)
+		Map<String, Integer> points = new HashMap<>();
 
-	}
+		@Override
+		void add() {
+			super.add();
+			this.points.merge("total", 1, Integer::sum);
+			this.settings.theme += "+";
+		}
 
-	@Entity(name = "Profile")
-	static class Profile {
+		@Override
+		String state() {
+			return super.state() + ", " + List.of(this.country, this.points, this.settings.theme);
+		}
 
-		@Id
-		@GeneratedValue
-		Long id;
-
-		@OneToOne
-		Customer customer;
-
-	}
-
-	@Embeddable
-	static class Address {
-
-		String city = "old";
-
-		@ManyToOne(fetch = FetchType.LAZY)
-		Customer landlord;
-
-		@ElementCollection
-		Set<String> doors = new HashSet<>();
-
-	}
-
-	@Embeddable
-	record Phone(String digits) {
 	}
 
 	/** Has no {@code equals} method. */
@@ -170,31 +153,27 @@ final class Mappings {
 	}
 
 	@Entity(name = "Invoice")
-	@FilterDef(name = "large", parameters = @ParamDef(name = "least", type = Integer.class))
-	static class Invoice {
+	static class Invoice extends Counted {
 
 		@Id
 		@GeneratedValue(strategy = GenerationType.IDENTITY)
 		Long id;
 
-		int total;
-
-		@ManyToOne
-		Customer customer;
-
 		@OneToMany(mappedBy = "invoice", cascade = CascadeType.ALL, orphanRemoval = true)
-		@Filter(name = "large", condition = "amount >= :least")
 		List<Line> lines = new ArrayList<>();
 
-		@ManyToMany
-		Set<Customer> readers = new HashSet<>();
-
-		Line addLine(int amount) {
+		@Override
+		void add() {
+			super.add();
 			Line line = new Line();
 			line.invoice = this;
-			line.amount = amount;
+			line.amount = this.lines.size();
 			this.lines.add(line);
-			return line;
+		}
+
+		@Override
+		String state() {
+			return super.state() + ", " + this.lines.stream().map((line) -> line.amount).sorted().toList();
 		}
 
 	}
@@ -208,7 +187,7 @@ final class Mappings {
 
 		int amount;
 
-		@ManyToOne(cascade = { CascadeType.DETACH, CascadeType.REFRESH })
+		@ManyToOne
 		Invoice invoice;
 
 	}
@@ -218,118 +197,84 @@ final class Mappings {
 	}
 
 	@Entity(name = "Price")
-	static class Price {
+	static class Price extends Counted {
 
 		@EmbeddedId
-		PriceId id;
-
-		int cents;
+		PriceId id = new PriceId(UUID.randomUUID().toString(), "de");
 
 	}
 
-	record SlotId(Long invoice, int place) implements Serializable {
+	record SlotId(String room, int place) implements Serializable {
 	}
 
 	@Entity(name = "Slot")
 	@IdClass(SlotId.class)
-	static class Slot {
+	static class Slot extends Counted {
 
 		@Id
-		@ManyToOne
-		Invoice invoice;
+		String room = UUID.randomUUID().toString();
 
 		@Id
-		int place;
-
-		int taken;
+		int place = 1;
 
 	}
 
-	/** Has the same text in columns of several kinds. */
-	@Entity(name = "Document")
-	static class Document {
+	/** Each instance has a second-level cache of its own. */
+	@Entity(name = "Cached")
+	@Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+	static class Cached extends Counted {
 
 		@Id
 		@GeneratedValue
 		Long id;
 
-		Blob scan = Hibernate.getLobHelper().createBlob(new byte[] { '-' });
+	}
 
-		Clob transcript = Hibernate.getLobHelper().createClob("-");
+	@Entity(name = "Document")
+	static class Document extends Counted {
+
+		@Id
+		@GeneratedValue
+		Long id;
 
 		@Lob
-		String text = "-";
+		String body = "-";
 
 		@JdbcTypeCode(SqlTypes.JSON)
 		Map<String, String> labels = new HashMap<>(Map.of("text", "-"));
 
-		@JdbcTypeCode(SqlTypes.JSON)
-		Summary summary = new Summary();
-
-		String[] words = { "-" };
-
-		List<String> parts = new ArrayList<>(List.of("-"));
-
-		List<String> contents() {
-			try {
-				return List.of(new String(this.scan.getBytes(1, (int) this.scan.length()), StandardCharsets.UTF_8),
-						this.transcript.getSubString(1, (int) this.transcript.length()), this.text,
-						this.labels.get("text"), this.summary.text, this.words[0], String.join("", this.parts));
-			}
-			catch (SQLException ex) {
-				throw new IllegalStateException(ex);
-			}
+		@Override
+		void add() {
+			super.add();
+			this.body += "+";
+			this.labels.merge("text", "+", String::concat);
 		}
 
-		void append(String suffix) {
-			List<String> contents = contents();
-			writeBlob(contents.get(0) + suffix);
-			writeClob(contents.get(1) + suffix);
-			this.text += suffix;
-			this.labels.merge("text", suffix, String::concat);
-			this.summary.text += suffix;
-			this.words[0] += suffix;
-			this.parts.add(suffix);
-		}
-
-		void writeBlob(String content) {
-			this.scan = Hibernate.getLobHelper().createBlob(content.getBytes(StandardCharsets.UTF_8));
-		}
-
-		void writeClob(String content) {
-			this.transcript = Hibernate.getLobHelper().createClob(content);
+		@Override
+		String state() {
+			return super.state() + ", " + List.of(this.body, this.labels);
 		}
 
 	}
 
-	/** Has no {@code equals} method. */
-	public static class Summary {
-
-		public String text = "-";
-
-	}
-
-	@Entity(name = "Rate")
-	@Immutable
-	static class Rate {
+	@Entity(name = "Coupon")
+	@SQLRestriction("deleted = 0")
+	static class Coupon extends Counted {
 
 		@Id
 		@GeneratedValue
 		Long id;
 
-		int points;
+		int deleted;
 
 	}
 
-	@Entity(name = "Cached")
-	@Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
-	static class Cached {
+	/** The result of a native query, which is not in this entity's table. */
+	@Entity(name = "Report")
+	static class Report {
 
 		@Id
-		@GeneratedValue
 		Long id;
-
-		int hits;
 
 	}
 

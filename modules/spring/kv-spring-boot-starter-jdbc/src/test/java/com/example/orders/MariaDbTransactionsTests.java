@@ -5,7 +5,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 
 @Tag("transactions")
-class MariaDbTransactionsTests extends SnapshotsContract {
+class MariaDbTransactionsTests extends TransactionsContract {
 
 	@AutoClose
 	private final MariaDb database = MariaDb.create();

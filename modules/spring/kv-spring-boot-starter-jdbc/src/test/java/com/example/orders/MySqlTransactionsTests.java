@@ -5,7 +5,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 
 @Tag("mysql")
-class MySqlTransactionsTests extends SnapshotsContract {
+class MySqlTransactionsTests extends TransactionsContract {
 
 	@AutoClose
 	private final MySql database = MySql.create();

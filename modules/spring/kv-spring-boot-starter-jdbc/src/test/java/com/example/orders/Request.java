@@ -8,13 +8,16 @@ import java.util.stream.Stream;
 /**
  * What a request does before, in and after its locks. A request only does what would be
  * right if it were alone. For example, it does not change one row in two transactions at
- * once, and it takes the locks that a transaction keeps in ascending order.
+ * once. It may well ask for a lock too late.
  *
+ * @param lockedFirst whether it takes all locks at its start, so that its calls only
+ * enter them again
  * @param view whether {@code open-in-view} applies
  * @param jdbc whether it writes with JDBC instead of JPA
  * @param rollback whether it ends by throwing an exception within its last transaction
  */
-record Request(boolean view, Caller caller, boolean jdbc, List<Call> calls, Read after, boolean rollback) {
+record Request(boolean lockedFirst, boolean view, Caller caller, boolean jdbc, List<Call> calls, Read after,
+		boolean rollback) {
 
 	static Request random(SplittableRandom random, int items) {
 		boolean view = random.nextInt(4) > 0;
@@ -22,24 +25,29 @@ record Request(boolean view, Caller caller, boolean jdbc, List<Call> calls, Read
 				Caller.TRANSACTION, Caller.READ_COMMITTED));
 		boolean jdbc = random.nextInt(3) == 0;
 		boolean managed = !jdbc && (caller.hasTransaction() || (view && caller == Caller.NONE));
+		boolean lockedFirst = random.nextInt(8) < (caller.hasTransaction() ? 7 : 3);
+		boolean suspending = random.nextInt(4) == 0;
+		List<Way> ways = Stream.of(Way.values())
+			.filter((way) -> way.suits(caller) && (managed || way != Way.ENTITY))
+			.filter((way) -> caller.hasTransaction() ? way.suspends() == suspending
+					: !(lockedFirst && way.needsTransactionToReenter()))
+			.toList();
 		List<Call> calls = new ArrayList<>();
-		int item = random.nextInt(items);
-		boolean kept = false;
 		do {
-			boolean again = kept;
-			Way way = pick(random,
-					Stream.of(Way.values())
-						.filter((each) -> each.suits(caller) && (managed || !each.passesEntity())
-								&& !(again && each.suspends()))
-						.toList());
+			Way way = pick(random, ways);
 			boolean unsaved = managed && !way.suspends() && random.nextInt(8) == 0;
-			calls.add(new Call(pick(random, List.of(Read.values())), unsaved, way, item, random.nextBoolean()));
-			int last = (way == Way.COLLECTION) ? items - 1 : item;
-			item = caller.hasTransaction() ? last + random.nextInt(items - last) : random.nextInt(items);
-			kept = caller.hasTransaction() && item == last && (kept || !way.suspends() || way.passesEntity());
+			calls.add(new Call(pick(random, List.of(Read.values())), unsaved, way, random.nextInt(items),
+					random.nextBoolean()));
 		}
 		while (calls.size() < 3 && random.nextInt(3) == 0);
-		return new Request(view, caller, jdbc, calls, pick(random, List.of(Read.values())), random.nextInt(8) == 0);
+		return new Request(lockedFirst, view, caller, jdbc, calls, pick(random, List.of(Read.values())),
+				random.nextInt(8) == 0);
+	}
+
+	/** Whether it may be in a transaction or have entities when it needs a new lock. */
+	boolean mayLockLate() {
+		return !this.lockedFirst && (this.view || this.caller != Caller.NONE
+				|| this.calls.stream().anyMatch((call) -> call.way() == Way.ACQUIRE_INSIDE));
 	}
 
 	private static <T> T pick(SplittableRandom random, List<T> values) {
@@ -66,20 +74,20 @@ record Request(boolean view, Caller caller, boolean jdbc, List<Call> calls, Read
 	/** How a call takes its lock. */
 	enum Way {
 
-		PLAIN, REQUIRED, REQUIRES_NEW, SUPPORTS, NOT_SUPPORTED, MANDATORY, NEVER, NESTED, COLLECTION, ENTITY,
-		ENTITY_IN_NEW, ACQUIRE, ACQUIRE_INSIDE, JAVA_LOCK, WRITE_LOCK;
+		PLAIN, REQUIRED, REQUIRES_NEW, SUPPORTS, NOT_SUPPORTED, MANDATORY, NEVER, NESTED, COLLECTION, ENTITY, ACQUIRE,
+		ACQUIRE_INSIDE, JAVA_LOCK, WRITE_LOCK;
 
 		/** JPA has no savepoints. */
 		boolean suits(Caller caller) {
 			return caller.hasTransaction() ? (this != NEVER && this != NESTED) : this != MANDATORY;
 		}
 
-		boolean passesEntity() {
-			return this == ENTITY || this == ENTITY_IN_NEW;
+		boolean needsTransactionToReenter() {
+			return this == ACQUIRE || this == WRITE_LOCK;
 		}
 
 		boolean suspends() {
-			return this == REQUIRES_NEW || this == NOT_SUPPORTED || this == ENTITY_IN_NEW;
+			return this == REQUIRES_NEW || this == NOT_SUPPORTED;
 		}
 
 	}

@@ -40,6 +40,7 @@ import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.context.request.ServletWebRequest;
 
@@ -153,14 +154,16 @@ final class Shop implements AutoCloseable {
 			transactions().executeWithoutResult((status) -> work.run());
 		}
 
-		/** Runs a web request with {@code open-in-view}. */
-		void request(Runnable work) {
-			inView(bean(EntityManagerFactory.class), work);
+		void transaction(Propagation propagation, Runnable work) {
+			TransactionTemplate transaction = transactions();
+			transaction.setPropagationBehavior(propagation.value());
+			transaction.executeWithoutResult((status) -> work.run());
 		}
 
-		static void inView(EntityManagerFactory factory, Runnable work) {
+		/** Runs a web request with {@code open-in-view}. */
+		void request(Runnable work) {
 			OpenEntityManagerInViewInterceptor view = new OpenEntityManagerInViewInterceptor();
-			view.setEntityManagerFactory(factory);
+			view.setEntityManagerFactory(bean(EntityManagerFactory.class));
 			ServletWebRequest request = new ServletWebRequest(new MockHttpServletRequest());
 			view.preHandle(request);
 			try {
@@ -206,18 +209,15 @@ final class Shop implements AutoCloseable {
 
 		@Bean
 		LocalContainerEntityManagerFactoryBean entityManagerFactory(DataSource pool, Environment environment) {
-			return unit(pool, Map.of("hibernate.hbm2ddl.auto", environment.getRequiredProperty("schema")), Stock.class,
-					Shelf.class);
-		}
-
-		static LocalContainerEntityManagerFactoryBean unit(DataSource pool, Map<String, ?> properties,
-				Class<?>... types) {
 			LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
 			factory.setDataSource(pool);
 			factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-			factory.setManagedTypes(
-					PersistenceManagedTypes.of(Stream.of(types).map(Class::getName).toArray(String[]::new)));
-			factory.setJpaPropertyMap(properties);
+			factory.setManagedTypes(PersistenceManagedTypes
+				.of(Stream.concat(Stream.of(Stock.class, Shelf.class), Mappings.TYPES.stream())
+					.map(Class::getName)
+					.toArray(String[]::new)));
+			factory.setJpaPropertyMap(Map.of("hibernate.hbm2ddl.auto", environment.getRequiredProperty("schema"),
+					"hibernate.cache.region.factory_class", new LocalRegions()));
 			return factory;
 		}
 

@@ -2,7 +2,7 @@ package com.example.orders;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -19,17 +19,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.dao.OptimisticLockingFailureException;
-import org.springframework.transaction.TransactionDefinition;
-import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionTemplate;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** What holds for locks and caches in the transactions of any database. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -46,13 +45,16 @@ abstract class TransactionsContract {
 
 	abstract Shop open();
 
-	/** Whether the database refuses a lock once a transaction has used it. */
-	boolean hasSnapshots() {
-		return false;
+	int rounds() {
+		return 30;
 	}
 
-	int rounds() {
-		return 40;
+	int patterns() {
+		return Integer.MAX_VALUE;
+	}
+
+	int orders() {
+		return 200;
 	}
 
 	@BeforeAll
@@ -73,12 +75,6 @@ abstract class TransactionsContract {
 		this.coffee = items.get(1);
 	}
 
-	/** Reserves an item in the other instance, and waits for that. */
-	void reserveElsewhere(String item) {
-		Instance other = this.shop.second;
-		CompletableFuture.runAsync(() -> other.locked().required(item, () -> other.reserveWithJpa(item))).join();
-	}
-
 	void reserve(String item) {
 		this.app.locked().required(item, () -> this.app.reserveWithJpa(item));
 	}
@@ -87,28 +83,60 @@ abstract class TransactionsContract {
 		return !this.app.locks().queue("stock/" + item).isEmpty();
 	}
 
-	void readCommitted(Runnable work) {
-		TransactionTemplate transaction = this.app.transactions();
-		transaction.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);
-		transaction.executeWithoutResult((status) -> work.run());
-	}
-
 	@Test
 	void acknowledgedRequestsCountOnceAndCachesEqualTheDatabase() throws InterruptedException {
-		new Invariant(this.shop, hasSnapshots()).check(Long.getLong("kv.seed", 1),
-				Integer.getInteger("kv.rounds", rounds()));
+		new Invariant(this.shop).check(Long.getLong("kv.seed", 1), Integer.getInteger("kv.rounds", rounds()));
 	}
 
 	@Test
-	void entityOfTheViewIsReloadedForEachLock() {
-		this.app.request(() -> {
-			assertThat(this.app.stocks().findById(this.tea)).isPresent();
-			reserveElsewhere(this.tea);
-			reserve(this.tea);
-			reserveElsewhere(this.tea);
-			reserve(this.tea);
-		});
-		assertThat(this.shop.reserved(this.tea)).isEqualTo(4);
+	void requestGivesTheResultOfItsControlOrIsRefused() {
+		new Control(this.shop).check(Long.getLong("kv.seed", 1), patterns());
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void orderServiceThatLocksFirstKeepsAllUpdates(boolean view) throws Exception {
+		List<Callable<Object>> requests = new ArrayList<>();
+		for (int i = 0; i < orders(); i++) {
+			Instance instance = (i % 2 == 0) ? this.shop.first : this.shop.second;
+			List<String> items = (i % 3 == 0) ? List.of(this.tea, this.coffee) : List.of(this.coffee, this.tea);
+			Runnable order = () -> {
+				assertThat(instance.stocks().existsById(this.tea)).isTrue();
+				assertThat(instance.stocks().reserved(this.coffee)).isLessThan(orders());
+				instance.locked()
+					.all(items, () -> items.forEach((item) -> instance.locked()
+						.required(item, () -> instance.stocks().findByItem(item).reserved++)));
+			};
+			requests.add(Executors.callable(view ? () -> instance.request(order) : order));
+		}
+		try (ExecutorService threads = Executors.newFixedThreadPool(3 * Shop.POOL_SIZE)) {
+			for (Future<Object> request : threads.invokeAll(requests)) {
+				request.get();
+			}
+		}
+		assertThat(List.of(this.shop.reserved(this.tea), this.shop.reserved(this.coffee))).containsOnly(orders());
+	}
+
+	@Test
+	void callersInTransactionsAreRefusedWhileTheLockIsTakenAndLeaveThePoolFree() throws Exception {
+		List<Future<?>> waiting = new ArrayList<>();
+		List<Future<?>> refused = new ArrayList<>();
+		KvOwnership taken = this.shop.second.locks().acquire("stock/" + this.tea);
+		try (ExecutorService threads = Executors.newCachedThreadPool(); taken) {
+			for (int i = 0; i < 15; i++) {
+				waiting.add(threads.submit(() -> reserve(this.tea)));
+				refused.add(threads.submit(() -> this.app.transaction(() -> reserve(this.tea))));
+			}
+			for (Future<?> call : refused) {
+				assertThatThrownBy(call::get).cause().matches(Control::isRefusal);
+			}
+			assertThat(this.app.bean(HikariDataSource.class).getHikariPoolMXBean().getActiveConnections()).isZero();
+			assertThat(this.app.stocks().reserved(this.tea)).isZero();
+		}
+		for (Future<?> call : waiting) {
+			call.get();
+		}
+		assertThat(this.shop.reserved(this.tea)).isEqualTo(15);
 	}
 
 	@Test
@@ -140,56 +168,32 @@ abstract class TransactionsContract {
 	@Test
 	void openResultKeepsItsConnection() {
 		this.app.request(() -> {
-			try (Stream<Stock> all = this.app.entities()
-				.createQuery("from Stock where item in (?1, ?2)", Stock.class)
+			try (Stream<String> all = this.app.entities()
+				.createQuery("select item from Stock where item in (?1, ?2)", String.class)
 				.setParameter(1, this.tea)
 				.setParameter(2, this.coffee)
 				.getResultStream()) {
-				assertThat(all.peek((stock) -> this.app.locked().plain(stock.item, stock::countTickets)).toList())
-					.hasSize(2);
+				assertThat(all.peek((item) -> this.app.locked().plain(item, () -> assertThat(isLocked(item)).isTrue()))
+					.toList()).hasSize(2);
 			}
 		});
-	}
-
-	@Test
-	void conflictRollsBackEvenIfTheCallerCatchesIt() {
-		assertThatExceptionOfType(UnexpectedRollbackException.class).isThrownBy(() -> readCommitted(() -> {
-			this.app.stocks().findByItem(this.tea).annotate("lost");
-			reserveElsewhere(this.tea);
-			assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(() -> reserve(this.tea))
-				.withMessageContainingAll(this.tea, "Change the entity within the lock");
-			assertThat(isLocked(this.tea)).isFalse();
-		}));
-		assertThat(this.shop.reserved(this.tea)).isEqualTo(1);
 	}
 
 	@Test
 	void separateTransactionReleasesItsLock() {
 		this.app.transaction(() -> {
 			this.app.stocks().findAll();
-			this.app.locked().requiresNew(this.tea, () -> this.app.reserveWithJpa(this.tea));
+			this.app.locked().declaredNew(this.tea, () -> this.app.reserveWithJpa(this.tea));
 			assertThat(isLocked(this.tea)).isFalse();
-			this.app.locked().notSupported(this.tea, () -> this.app.reserveWithJdbc(this.tea));
+			this.app.locked().declaredNotSupported(this.tea, () -> this.app.reserveWithJdbc(this.tea));
 			assertThat(isLocked(this.tea)).isFalse();
 		});
-		assertThat(this.shop.reserved(this.tea)).isEqualTo(2);
-	}
-
-	@Test
-	void separateMethodThatChangesAnEntityOfItsCallerLeavesTheLockToIt() {
-		readCommitted(() -> {
-			Stock stock = this.app.stocks().findByItem(this.tea);
-			reserveElsewhere(this.tea);
-			this.app.locked().reserveSeparately(this.tea, stock);
-			assertThat(isLocked(this.tea)).isTrue();
-		});
-		assertThat(isLocked(this.tea)).isFalse();
 		assertThat(this.shop.reserved(this.tea)).isEqualTo(2);
 	}
 
 	@Test
 	void lossInTheLastListenerBeforeTheCommitRollsBack() {
-		Runnable reserveAndLose = () -> this.app.locked().required(this.tea, () -> {
+		Runnable reserveAndLose = () -> this.app.locked().declared(this.tea, "", () -> {
 			this.app.reserveWithJdbc(this.tea);
 			TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
 
@@ -209,7 +213,7 @@ abstract class TransactionsContract {
 	void lockOfTheBeanLastsUntilTheTransactionEnds() {
 		this.app.transaction(() -> {
 			for (int i = 0; i < 2; i++) {
-				Execution.holding(() -> this.app.locks().acquire("stock/" + this.tea),
+				Execution.holding(() -> this.app.locks().allowingEarlierReads().acquire("stock/" + this.tea),
 						() -> this.app.reserveWithJpa(this.tea));
 				assertThat(isLocked(this.tea)).isTrue();
 			}

@@ -23,13 +23,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.security.access.AccessDeniedException;
+import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -95,16 +95,13 @@ class LockedTransactionsTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "jdbc, method", "jdbc, caller", "jpa, method", "jpa, caller" })
-	void noIncrementIsLost(String access, String begins) throws Exception {
+	@ValueSource(strings = { "jdbc", "jpa", "caller" })
+	void noIncrementIsLost(String way) throws Exception {
 		incrementInAllInstances((instance) -> {
-			Runnable reserve = access.equals("jdbc") ? () -> instance.warehouse().reserveWithJdbc(this.item)
-					: () -> instance.warehouse().reserveWithJpa(this.item, instance.bean(EntityManager.class));
-			if (begins.equals("caller")) {
-				instance.transaction(reserve);
-			}
-			else {
-				reserve.run();
+			switch (way) {
+				case "jdbc" -> instance.warehouse().reserveWithJdbc(this.item);
+				case "jpa" -> instance.warehouse().reserveWithJpa(this.item, instance.bean(EntityManager.class));
+				default -> instance.transaction(() -> instance.warehouse().reserveForCaller(this.item));
 			}
 		});
 		assertThat(reserved()).isEqualTo(INCREMENTS);
@@ -159,7 +156,7 @@ class LockedTransactionsTests {
 		this.first.transaction(() -> {
 			this.first.warehouse().reserveSeparately(this.item);
 			assertThat(queue()).isEmpty();
-			this.first.warehouse().reserveWithJdbc(this.item);
+			this.first.warehouse().reserveForCaller(this.item);
 			List<KvClaim> holder = queue();
 			this.first.warehouse().reserveWithJdbc(this.item);
 			assertThat(queue()).hasSize(1).isEqualTo(holder);
@@ -204,11 +201,20 @@ class LockedTransactionsTests {
 	@Test
 	void lossAfterTheMethodRollsTheTransactionOfTheCallerBack() {
 		assertThatExceptionOfType(KvLockLostException.class).isThrownBy(() -> this.first.transaction(() -> {
-			this.first.warehouse().reserveWithJdbc(this.item);
+			this.first.warehouse().reserveForCaller(this.item);
 			this.first.locks().releaseAll();
 		}));
 		assertThat(reserved()).isZero();
 		this.first.warehouse().reserveWithJdbc(this.item);
+	}
+
+	@Test
+	void lockComesBeforeTheTransactionWhateverItsOrder() {
+		for (Instance instance : instances) {
+			assertThatExceptionOfType(IllegalTransactionStateException.class)
+				.isThrownBy(() -> instance.transaction(() -> instance.warehouse().reserveWithJdbc(this.item)));
+		}
+		assertThat(reserved()).isZero();
 	}
 
 	@Test

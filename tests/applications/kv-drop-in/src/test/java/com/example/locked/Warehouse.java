@@ -48,9 +48,15 @@ class Warehouse {
 		entities.find(Stock.class, item).reserved++;
 	}
 
+	@KvLocked(value = "'stock/' + #item", maxWait = "2m", allowEarlierReads = true)
+	@Transactional
+	void reserveForCaller(String item) {
+		increment(item);
+	}
+
 	@Transactional
 	void reserveWithTheLockInside(String item) throws InterruptedException {
-		KvOwnership lock = this.locks.acquire("stock/" + item);
+		KvOwnership lock = this.locks.allowingEarlierReads().acquire("stock/" + item);
 		try (lock) {
 			increment(item);
 		}
@@ -61,7 +67,7 @@ class Warehouse {
 		this.jdbc.sql("UPDATE stock SET reserved = ? WHERE item = ?").params(reserved + 1, item).update();
 	}
 
-	@KvLocked(value = "'stock/' + #item", maxWait = "2m")
+	@KvLocked(value = "'stock/' + #item", maxWait = "2m", allowEarlierReads = true)
 	@Transactional
 	void reserveAnd(String item, Runnable more) {
 		increment(item);
@@ -78,7 +84,7 @@ class Warehouse {
 		}
 	}
 
-	@KvLocked("'stock/' + #item")
+	@KvLocked(value = "'stock/' + #item", allowEarlierReads = true)
 	@Transactional(propagation = Propagation.REQUIRES_NEW)
 	void reserveSeparately(String item) {
 		increment(item);

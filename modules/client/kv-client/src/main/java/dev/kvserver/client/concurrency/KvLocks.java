@@ -78,17 +78,16 @@ import static java.util.Objects.requireNonNull;
  * the same name.
  * <p>
  * <b>If this object is a Spring bean</b>, the blocking methods follow the rules of
- * {@code @KvLocked}, except for semaphores with several permits. A thread that has
- * acquired a lock sees current rows, or the call fails. A lock that is acquired within a
- * transaction is not released before that transaction has ended, even if it is closed,
- * and the thread can acquire it again until then. If it is lost, the transaction is
- * rolled back. Within a transaction, a method without a wait time throws a
- * {@code KvLockTimeoutException} after 30 seconds.
+ * {@code @KvLocked}, except for semaphores with several permits. The lock comes first: a
+ * request for a new lock throws an {@code IllegalTransactionStateException} at once if
+ * the thread is in a transaction, or if its {@code EntityManager} holds an entity. Code
+ * that does not depend on what was read before can use {@link #allowingEarlierReads()}.
+ * Within a transaction, a thread can enter a lock that it holds through the annotation or
+ * through {@link #lock}.
  * <p>
- * Within a transaction, a request for a write lock first releases a read lock that was
- * closed. A call that waits without a limit delays a graceful shutdown, and then fails
- * with a {@code CancellationException}. Holders cannot tell from
- * {@link KvOwnership#isHeld()} that the application is shutting down.
+ * A call that waits without a limit delays a graceful shutdown, and then fails with a
+ * {@code CancellationException}. Holders cannot tell from {@link KvOwnership#isHeld()}
+ * that the application is shutting down.
  * <p>
  * This class is thread-safe. {@link #releaseAll()} and {@link #close()} release all locks
  * that were acquired through this object. Closing the client does the same.
@@ -132,15 +131,15 @@ public final class KvLocks implements AutoCloseable {
 
 	private final KvLockListener listener;
 
-	private final Supplier<CompletableFuture<?>> closeAction = this::stop;
+	private final Supplier<CompletableFuture<?>> closeAction;
 
-	private final Resettable reset = new Reset();
+	private final Resettable reset;
 
 	/**
 	 * This client's requests, by lock name and in order of arrival. At most one request
 	 * per lock waits in the server's queue. Guarded by itself.
 	 */
-	private final Map<String, Deque<Contender>> queues = new HashMap<>();
+	private final Map<String, Deque<Contender>> queues;
 
 	private final LockOwners owners;
 
@@ -204,8 +203,55 @@ public final class KvLocks implements AutoCloseable {
 		this.sessions = new SessionPool(this.writer, parts.leases(), parts.watcher(), this.scheduler, timeToLive,
 				MAX_IDLE_LEASES);
 		this.owners = new LockOwners(this.scheduler.timer());
+		this.queues = new HashMap<>();
+		this.closeAction = this::stop;
+		this.reset = new Reset();
 		this.lifecycle.closeActions().add(this.closeAction);
 		this.lifecycle.resettables().add(this.reset);
+	}
+
+	/** Creates a view that shares all state except for the scope. */
+	private KvLocks(KvLocks locks, LockScope scope) {
+		this.holder = locks.holder;
+		this.listener = locks.listener;
+		this.reader = locks.reader;
+		this.writer = locks.writer;
+		this.scheduler = locks.scheduler;
+		this.lifecycle = locks.lifecycle;
+		this.tracing = locks.tracing;
+		this.features = locks.features;
+		this.prefix = locks.prefix;
+		this.sessions = locks.sessions;
+		this.owners = locks.owners;
+		this.queues = locks.queues;
+		this.closeAction = locks.closeAction;
+		this.reset = locks.reset;
+		this.scope = scope;
+	}
+
+	/**
+	 * Returns a view of these locks for code that does not depend on anything that its
+	 * thread has read from a database before. It is the equivalent of
+	 * {@code @KvLocked(allowEarlierReads = true)}, and only differs from this object if
+	 * that is a Spring bean. Does not block.
+	 * <p>
+	 * <b>The caller takes on three risks.</b> Entities that were loaded earlier keep
+	 * their old state. With {@code REPEATABLE READ}, which is MySQL's default, a
+	 * transaction keeps reading its old snapshot. And a transaction holds its connection
+	 * during the wait, so enough waiters exhaust the pool.
+	 * <p>
+	 * A lock that is acquired within a transaction is not released before that
+	 * transaction has ended, even if it is closed, and the thread can acquire it again
+	 * until then. If it is lost, the transaction is rolled back. A request for a write
+	 * lock first releases a read lock that was closed. A method without a wait time
+	 * throws a {@code KvLockTimeoutException} after 30 seconds. Within transactions of
+	 * several transaction managers, a new lock is still refused.
+	 * @return the same locks; the view need not be closed, and closing it closes this
+	 * object
+	 */
+	public KvLocks allowingEarlierReads() {
+		LockScope scope = this.scope;
+		return (scope != null) ? new KvLocks(this, scope.allowingEarlierReads()) : this;
 	}
 
 	/**
@@ -326,17 +372,19 @@ public final class KvLocks implements AutoCloseable {
 	 */
 	private <E extends Exception> @Nullable KvOwnership inScope(LockSpec spec, LockRequest<E> request) throws E {
 		LockScope scope = scopeOf(spec);
-		LockRequest<E> scoped = request.in(scope, spec.name());
 		if (scope == null || !scope.isInTransaction()) {
-			return scoped.send();
+			return request.in(scope, spec.name()).send();
 		}
 		boolean shared = spec.kind() == LockSpec.Kind.READ && this.owners.get(spec.name()) == null;
-		if (spec.kind() != LockSpec.Kind.READ) {
-			this.owners.releaseUnusedReadLock(spec.name());
-		}
+		LockRequest<E> admitted = () -> {
+			if (spec.kind() != LockSpec.Kind.READ) {
+				this.owners.releaseUnusedReadLock(spec.name());
+			}
+			return request.send();
+		};
 		String entered = shared ? LockOwners.readLock(spec.name()) : spec.name();
 		ThreadBoundLock lock = new ThreadBoundLock(this, entered, this.owners, scope);
-		if (!lock.enter(scoped)) {
+		if (!lock.enter(admitted.in(scope, spec.name()))) {
 			return null;
 		}
 		Hold hold = this.owners.require(entered).ownership().another();

@@ -178,7 +178,7 @@ final class ThreadBoundLock implements ExpiringLock {
 
 	@Override
 	public boolean equals(@Nullable Object other) {
-		return other instanceof ThreadBoundLock lock && this.locks.equals(lock.locks) && this.name.equals(lock.name);
+		return other instanceof ThreadBoundLock lock && this.owners.equals(lock.owners) && this.name.equals(lock.name);
 	}
 
 	@Override

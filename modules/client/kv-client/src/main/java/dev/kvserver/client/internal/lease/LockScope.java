@@ -2,8 +2,6 @@ package dev.kvserver.client.internal.lease;
 
 import java.time.Duration;
 
-import dev.kvserver.client.internal.parts.Accessor;
-
 /**
  * Ties the locks that a thread waits for to that thread's database transactions, of which
  * this module knows nothing. That thread calls the methods that a scope implements.
@@ -30,9 +28,7 @@ public interface LockScope {
 	/** Keeps a lock that the thread holds until its current transaction ends, if any. */
 	void keep(ExpiringLock lock);
 
-	/** Applies this scope to the later requests of a {@code KvLocks}. */
-	default void applyTo(Object locks) {
-		Accessor.LOCK_SCOPE.of(locks).accept(this);
-	}
+	/** Returns the same scope, which does not refuse a lock for what was read before. */
+	LockScope allowingEarlierReads();
 
 }

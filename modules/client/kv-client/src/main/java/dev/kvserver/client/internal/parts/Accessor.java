@@ -7,7 +7,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.client.internal.call.KvTimer;
-import dev.kvserver.client.internal.lease.LockScope;
 
 /**
  * Reaches a private member of a public type from other packages, without adding to its

@@ -20,26 +20,26 @@ import org.springframework.aot.hint.annotation.Reflective;
  * </pre>
  *
  * The lock is acquired before the method's transaction begins, and is released after that
- * transaction has ended. If the method joins a transaction of its caller, the lock is
- * kept until that one ends. A thread can enter a lock that it already holds through this
+ * transaction has ended. A thread can enter a lock that it already holds through this
  * annotation or through {@link KvLocks#lock}.
  * <p>
- * A method with {@code REQUIRES_NEW} or {@code NOT_SUPPORTED} releases its lock when it
- * returns. A {@code REQUIRES_NEW} method has an entity manager of its own, so only the
- * entities that it gets as arguments are reloaded. If it changes one of them, the
- * caller's transaction saves that change, and keeps the lock until it ends.
+ * <b>The lock comes first.</b> It cannot protect what was read before it, so a call that
+ * needs a new lock fails at once with an {@code IllegalTransactionStateException} if
+ * <ul>
+ * <li>the thread is in a transaction, even if that is suspended or is calling its
+ * after-commit listeners;</li>
+ * <li>an {@code EntityManager} that is bound to the thread, as by {@code open-in-view},
+ * holds an entity, or is not Hibernate's; or</li>
+ * <li>an argument is a JPA entity with an id, or has one in an array, a collection, a map
+ * or an {@code Optional}.</li>
+ * </ul>
+ * Annotate the method that begins the work, and pass ids to it. The transaction of a
+ * {@code @Transactional} test and the entities in its {@code EntityManager} do not count.
+ * No lock can see values that the caller has copied out of the database earlier.
  * <p>
- * The method sees current rows. Entities that Hibernate has loaded before the lock are
- * reloaded in place. If one has unsaved changes and its row has changed too, the call
- * fails with an {@code OptimisticLockingFailureException}. It fails with an
- * {@code IllegalTransactionStateException} if the caller's transaction has already used
- * MySQL or MariaDB with {@code REPEATABLE READ}, or if another JPA provider has an open
- * entity manager. Detached entities and other values that the caller has read stay as
- * they are.
- * <p>
- * After a reload, the entity manager bypasses the second-level cache. An entity whose row
- * is gone is detached, and an entity whose collection or embedded object has changed gets
- * a new one. A thread that enters a lock again is not checked.
+ * A lock never opens a connection, sends SQL or changes an entity. While the call waits,
+ * Hibernate's idle connection returns to the pool. The transactions within the lock, and
+ * the {@code EntityManager} of {@code open-in-view}, bypass the second-level cache.
  * <p>
  * If the lock is lost, the method's thread is interrupted, its transaction is rolled
  * back, and the call ends with a {@link KvLockLostException}. <b>The annotation does not
@@ -80,9 +80,10 @@ public @interface KvLocked {
 	 * Placeholders are resolved. The application does not start if the expression is
 	 * malformed or refers to an unknown argument. The call fails with an
 	 * {@link IllegalArgumentException} before the method runs if a name is empty, or if a
-	 * name or an operand of its concatenation is {@code null} or of an unsupported type.
-	 * @return the expression; it can consist of simple values, such as strings, numbers,
-	 * enums, UUIDs and dates, and of records of those
+	 * name or an operand of its concatenation is {@code null}, an entity, or an object
+	 * that inherits {@code Object.toString()}, or if an operand is a collection. That
+	 * check evaluates the operands once more, so they must have no side effects.
+	 * @return the expression, whose parts must have the same text in all instances
 	 */
 	String value();
 
@@ -95,5 +96,26 @@ public @interface KvLocked {
 	 * no wait
 	 */
 	String maxWait() default "30s";
+
+	/**
+	 * Declares that the method does not depend on anything that its thread has read from
+	 * a database before, for example because it only calls another system. The lock is
+	 * then not refused within a transaction, or because of an entity.
+	 * <p>
+	 * <b>The caller takes on three risks.</b> Entities that were loaded earlier keep
+	 * their old state, and a query returns those same objects. With
+	 * {@code REPEATABLE READ}, which is MySQL's default, the caller's transaction keeps
+	 * reading its old snapshot. An update that is based on either of them overwrites the
+	 * previous holder's. And the caller's transaction holds its connection during the
+	 * wait, so enough waiters exhaust the pool.
+	 * <p>
+	 * The lock is kept until the caller's transaction ends, unless the method suspends
+	 * that transaction with {@code REQUIRES_NEW} or {@code NOT_SUPPORTED}, or it is the
+	 * transaction of a test. If the caller is in transactions of several transaction
+	 * managers, the call fails with an {@code IllegalTransactionStateException}.
+	 * @return whether the thread may have read before the lock
+	 * @see KvLocks#allowingEarlierReads()
+	 */
+	boolean allowEarlierReads() default false;
 
 }

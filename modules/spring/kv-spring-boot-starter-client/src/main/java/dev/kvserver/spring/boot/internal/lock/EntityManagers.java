@@ -3,14 +3,17 @@ package dev.kvserver.spring.boot.internal.lock;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
-import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.internal.lease.OwnedKey;
 import jakarta.persistence.CacheRetrieveMode;
 import jakarta.persistence.EntityManager;
+import org.hibernate.Hibernate;
+import org.hibernate.Session;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.orm.jpa.EntityManagerHolder;
-import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -19,7 +22,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 final class EntityManagers {
 
-	private static final boolean HIBERNATE = CurrentRows.isPresent("org.hibernate.Session");
+	private static final boolean HIBERNATE = Entities.isPresent("org.hibernate.Session");
 
 	/** The locks that the thread has acquired. Any thread may have released them. */
 	private static final ThreadLocal<List<WeakReference<OwnedKey>>> locks = ThreadLocal.withInitial(ArrayList::new);
@@ -27,33 +30,28 @@ final class EntityManagers {
 	private EntityManagers() {
 	}
 
-	static void beforeWait(String name) {
-		for (EntityManager manager : bound()) {
-			if (!isHibernate(manager)) {
-				throw new IllegalTransactionStateException("The lock " + Text.quote(name)
-						+ " cannot protect entities that were loaded before it, "
-						+ "since only Hibernate's can be reloaded. "
-						+ "Set spring.jpa.open-in-view=false, and take all locks before the transaction begins, "
-						+ "as @KvLocked does on the method that begins it");
-			}
-			new LoadedEntities(manager).disconnectIfIdle();
+	static boolean hasOtherProvider() {
+		return !bound().stream().allMatch(EntityManagers::isHibernate);
+	}
+
+	/** Returns the name of an entity that one of them holds. All must be Hibernate's. */
+	static @Nullable String loadedEntity() {
+		return bound().stream().map(Sessions::loadedEntity).filter(Objects::nonNull).findFirst().orElse(null);
+	}
+
+	/** Otherwise, the waiters for a lock could leave no connection for its holder. */
+	static void returnIdleConnections() {
+		if (!TransactionSynchronizationManager.isActualTransactionActive()) {
+			bound().stream().filter(EntityManagers::isHibernate).forEach(Sessions::disconnectIfIdle);
 		}
 	}
 
+	/** Bypasses the cache, also in the transactions that begin within the lock. */
 	static void afterWait(OwnedKey lock) {
-		register(lock);
-		for (EntityManager manager : bound()) {
-			bypassCache(manager);
-			LoadedEntities entities = new LoadedEntities(manager);
-			entities.reload(entities.all(), lock.name());
-		}
-	}
-
-	/** Makes the transactions that the thread begins within a lock bypass the cache. */
-	static void register(OwnedKey lock) {
 		List<WeakReference<OwnedKey>> acquired = locks.get();
 		acquired.removeIf((earlier) -> !isHeld(earlier));
 		acquired.add(new WeakReference<>(lock));
+		bound().forEach(EntityManagers::bypassCache);
 	}
 
 	static void afterBegin() {
@@ -70,15 +68,15 @@ final class EntityManagers {
 	}
 
 	/** The second-level cache does not know what other instances have written. */
-	static void bypassCache(EntityManager manager) {
+	private static void bypassCache(EntityManager manager) {
 		manager.setProperty("jakarta.persistence.cache.retrieveMode", CacheRetrieveMode.BYPASS);
 	}
 
-	static boolean isHibernate(EntityManager manager) {
-		return HIBERNATE && LoadedEntities.supports(manager);
+	private static boolean isHibernate(EntityManager manager) {
+		return HIBERNATE && manager.getDelegate() instanceof Session;
 	}
 
-	static List<EntityManager> bound() {
+	private static List<EntityManager> bound() {
 		List<EntityManager> managers = new ArrayList<>();
 		for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
 			EntityManager manager = (resource instanceof EntityManagerHolder holder) ? managerOf(holder) : null;
@@ -97,6 +95,35 @@ final class EntityManagers {
 			// It only has a stateless session, which keeps no entities.
 			return null;
 		}
+	}
+
+	/** Needs Hibernate, which is optional. */
+	private static final class Sessions {
+
+		/** A proxy that has not been loaded holds nothing, and does not count. */
+		static @Nullable String loadedEntity(EntityManager manager) {
+			Session session = manager.unwrap(Session.class);
+			if (session.getStatistics().getEntityCount() == 0) {
+				return null;
+			}
+			return session.getManagedEntities()
+				.stream()
+				.filter((entity) -> entity != null && Hibernate.isInitialized(entity))
+				.findFirst()
+				.map(session::getEntityName)
+				.orElse(Object.class.getName());
+		}
+
+		/** A transaction or an open result still needs the connection. */
+		static void disconnectIfIdle(EntityManager manager) {
+			SessionImplementor session = manager.unwrap(SessionImplementor.class);
+			LogicalConnectionImplementor connection = session.getJdbcCoordinator().getLogicalConnection();
+			if (connection.isPhysicallyConnected() && !session.isTransactionInProgress()
+					&& !connection.getResourceRegistry().hasRegisteredResources()) {
+				connection.manualDisconnect();
+			}
+		}
+
 	}
 
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -51,6 +52,8 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 
 	private final transient List<LaggingCopies> copies = new CopyOnWriteArrayList<>();
 
+	private final transient Entities entities = new Entities();
+
 	public KvLockedBeanPostProcessor(ConfigurableListableBeanFactory beans) {
 		// The post-processors of @KvLeaderOnly, @Retryable and @Async run later, so their
 		// advice runs first.
@@ -66,7 +69,12 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 			Method method = targetMethod(invocation);
 			Settings settings = settings(method);
 			Collection<String> names = settings.name().evaluate(invocation, factory);
-			return LockedCall.enter(invocation, locks.get(), names, settings.maxWait(), this::catchUp).proceed();
+			Consumer<String> check = (name) -> {
+				if (!settings.allowEarlierReads()) {
+					CurrentRows.refuseEarlierReads(name, this.entities.findWithId(invocation.getArguments()));
+				}
+			};
+			return LockedCall.enter(invocation, locks.get(), names, settings.maxWait(), check, this::catchUp).proceed();
 		};
 	}
 
@@ -91,7 +99,8 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 			KvLocked locked = requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, KvLocked.class));
 			Duration maxWait = DurationStyle.detectAndParse(resolve(locked.maxWait()));
 			Assert.isTrue(!maxWait.isNegative(), "its 'maxWait' must not be negative");
-			return new Settings(new LockName(resolve(locked.value()), method), maxWait);
+			return new Settings(new LockName(resolve(locked.value()), method, this.entities), maxWait,
+					locked.allowEarlierReads());
 		});
 	}
 
@@ -117,7 +126,7 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 		if (LockedCall.TRANSACTIONS) {
 			Transactions.observe(bean);
 			if (bean instanceof KvLocks locks) {
-				new TransactionScope(locks, TransactionScope.MAX_WAIT, this::catchUp).applyTo(locks);
+				new TransactionScope(locks, TransactionScope.MAX_WAIT, this::catchUp).apply();
 			}
 		}
 		return bean;
@@ -130,6 +139,8 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 	 */
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
+		// Unlike the method above, this one also sees the products of factory beans.
+		this.entities.observe(bean);
 		Object result = super.postProcessAfterInitialization(bean, beanName);
 		PointcutAdvisor lock = (PointcutAdvisor) requireNonNull(this.advisor);
 		if (result instanceof Advised proxy && proxy.indexOf(lock) == 0 && proxy.getAdvisorCount() > 1) {
@@ -148,7 +159,7 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 				&& !(LockedCall.TRANSACTIONS && Transactions.isTransactionAdvice(other));
 	}
 
-	private record Settings(LockName name, Duration maxWait) {
+	private record Settings(LockName name, Duration maxWait, boolean allowEarlierReads) {
 	}
 
 }

@@ -1,12 +1,14 @@
 package dev.kvserver.spring.boot.internal.lock;
 
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.NavigableSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -23,14 +25,11 @@ import org.springframework.context.expression.MethodBasedEvaluationContext;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.ParameterNameDiscoverer;
 import org.springframework.core.convert.TypeDescriptor;
-import org.springframework.expression.Operation;
-import org.springframework.expression.OperatorOverloader;
 import org.springframework.expression.ParseException;
 import org.springframework.expression.TypeConverter;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.CompoundExpression;
 import org.springframework.expression.spel.ast.InlineMap;
-import org.springframework.expression.spel.ast.OpPlus;
 import org.springframework.expression.spel.ast.PropertyOrFieldReference;
 import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
@@ -51,20 +50,20 @@ public final class LockName {
 	/** Each lock takes a lease and two requests. */
 	private static final int MAX_NAMES = 1_000;
 
-	/** The variable with the {@link OperandCheck}. No parameter has such a name. */
-	private static final String CHECK = "transient";
-
 	private final Method method;
 
 	private final String source;
 
 	private final SpelExpression expression;
 
+	private final Entities entities;
+
 	/** Throws an {@link IllegalArgumentException} if the expression is invalid. */
-	LockName(String text, Method method) {
+	LockName(String text, Method method, Entities entities) {
 		this.method = method;
 		this.source = text;
-		SpelNode tree = parse(text).getAST();
+		this.expression = parse(text);
+		this.entities = entities;
 		List<String> variables = new ArrayList<>(List.of("#root", "#this"));
 		@Nullable String[] names = PARAMETERS.getParameterNames(method);
 		for (int i = 0; i < method.getParameterCount(); i++) {
@@ -73,8 +72,7 @@ public final class LockName {
 				variables.add("#" + names[i]);
 			}
 		}
-		check(tree, variables, true);
-		this.expression = parse(withChecks(text, tree));
+		check(this.expression.getAST(), variables, true);
 	}
 
 	private static SpelExpression parse(String text) {
@@ -103,28 +101,6 @@ public final class LockName {
 		}
 	}
 
-	/**
-	 * SpEL turns any operand of a concatenation into text, even {@code null}, and has no
-	 * hook for that. It has one for a multiplication by an unknown object, which binds
-	 * tighter. So {@code a + b} becomes {@code a * check + check * b}.
-	 */
-	private static String withChecks(String text, SpelNode tree) {
-		NavigableSet<Integer> positions = new TreeSet<>();
-		findAdditions(tree, positions);
-		StringBuilder checked = new StringBuilder(text);
-		positions.descendingSet().forEach((at) -> checked.replace(at, at + 1, " * #%1$s + #%1$s * ".formatted(CHECK)));
-		return checked.toString();
-	}
-
-	private static void findAdditions(SpelNode node, Set<Integer> positions) {
-		if (node instanceof OpPlus && node.getChildCount() == 2) {
-			positions.add(node.getStartPosition());
-		}
-		for (int i = 0; i < node.getChildCount(); i++) {
-			findAdditions(node.getChild(i), positions);
-		}
-	}
-
 	/** Returns the names for a call, sorted, so that no two calls wait for each other. */
 	SortedSet<String> evaluate(MethodInvocation call, BeanFactory beans) {
 		Object target = requireNonNull(call.getThis());
@@ -133,15 +109,16 @@ public final class LockName {
 		MethodBasedEvaluationContext context = new MethodBasedEvaluationContext(root, this.method, call.getArguments(),
 				PARAMETERS);
 		context.setBeanResolver(new BeanFactoryResolver(beans));
-		OperandCheck check = new OperandCheck();
-		context.setVariable(CHECK, check);
-		context.setOperatorOverloader(check);
+		Operands.forEach(this.expression.getAST(), context, this::checkPart);
 		Object result = this.expression.getValue(context);
 		Collection<?> values = (result instanceof Collection<?> all) ? all : ObjectUtils.isArray(result)
 				? Arrays.asList(ObjectUtils.toObjectArray(result)) : Collections.singleton(result);
 		SortedSet<String> names = new TreeSet<>();
 		for (Object value : values) {
-			String name = (value != null) ? text(checkPart(value), context.getTypeConverter()) : "";
+			if (value != null) {
+				checkPart(value);
+			}
+			String name = (value != null) ? text(value, context.getTypeConverter()) : "";
 			Assert.hasLength(name, () -> problem("is null or empty"));
 			names.add(name);
 			Assert.isTrue(names.size() <= MAX_NAMES, () -> problem("yields more than " + MAX_NAMES
@@ -156,48 +133,34 @@ public final class LockName {
 		return String.valueOf(converter.canConvert(type, text) ? converter.convertValue(value, type, text) : value);
 	}
 
-	private Object checkPart(@Nullable Object value) {
+	private void checkPart(@Nullable Object part) {
+		Object value = ObjectUtils.unwrapOptional(part);
 		if (value == null) {
 			throw new IllegalArgumentException(problem("has a part that is null"));
 		}
-		Assert.isTrue(!(value instanceof Collection<?>) && !ObjectUtils.isArray(value),
+		if (BeanUtils.isSimpleValueType(value.getClass())) {
+			return;
+		}
+		Assert.isTrue(!(value instanceof Collection<?> || value instanceof Map<?, ?> || ObjectUtils.isArray(value)),
 				() -> problem("has a collection as a part. To lock each element, "
 						+ "use a projection such as #items.!['stock/' + #this]"));
-		Assert.isTrue(hasStableText(value),
+		Method toString = ClassUtils.getMethod(value.getClass(), "toString");
+		Assert.isTrue(toString.getDeclaringClass() != Object.class && !this.entities.isEntity(value),
 				() -> problem("has a part of the type " + value.getClass().getName()
-						+ ", whose text can differ between calls and instances. "
-						+ "Use its id, or call toString() if that identifies it"));
-		return value;
-	}
-
-	private static boolean hasStableText(@Nullable Object value) {
-		if (value == null || BeanUtils.isSimpleValueType(value.getClass())) {
-			return true;
+						+ ", whose text can differ between calls and instances. Use its id"));
+		// The generated toString() of a record is final, and prints all components.
+		if (value instanceof Record && Modifier.isFinal(toString.getModifiers())) {
+			DirectFieldAccessor fields = new DirectFieldAccessor(value);
+			Stream.of(value.getClass().getRecordComponents())
+				.map((component) -> ObjectUtils.unwrapOptional(fields.getPropertyValue(component.getName())))
+				.filter(Objects::nonNull)
+				.forEach(this::checkPart);
 		}
-		return value instanceof Record && Stream.of(value.getClass().getRecordComponents())
-			.allMatch((part) -> hasStableText(new DirectFieldAccessor(value).getPropertyValue(part.getName())));
 	}
 
 	private String problem(String problem) {
 		return "The name of the lock of " + ClassUtils.getQualifiedMethodName(this.method) + ", " + this.source + ", "
 				+ problem;
-	}
-
-	/**
-	 * Multiplied by a value, it checks that value and yields it. See {@link #withChecks}.
-	 */
-	private final class OperandCheck implements OperatorOverloader {
-
-		@Override
-		public boolean overridesOperation(Operation operation, @Nullable Object left, @Nullable Object right) {
-			return left instanceof OperandCheck || right instanceof OperandCheck;
-		}
-
-		@Override
-		public Object operate(Operation operation, @Nullable Object left, @Nullable Object right) {
-			return checkPart((left instanceof OperandCheck) ? right : left);
-		}
-
 	}
 
 	/**

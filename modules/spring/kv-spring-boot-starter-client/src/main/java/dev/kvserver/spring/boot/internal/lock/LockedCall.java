@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Text;
@@ -40,8 +41,11 @@ final class LockedCall {
 
 	private final List<OwnedKey> ownerships = new ArrayList<>();
 
-	/** Only set for a separate method. */
-	private @Nullable EntityArguments arguments;
+	/**
+	 * Whether a separate method has begun its transaction with another manager, which
+	 * leaves the caller's transaction open to it.
+	 */
+	private boolean otherManager;
 
 	/** The thread, until the method has ended. Guarded by this. */
 	private @Nullable Thread running = Thread.currentThread();
@@ -57,12 +61,13 @@ final class LockedCall {
 	/**
 	 * Waits for the locks in their order, or enters those again that the thread holds.
 	 * After a failure, the call has none of them.
+	 * @param check runs before the first new lock, which it can refuse
 	 */
 	static LockedCall enter(MethodInvocation invocation, KvLocks locks, Collection<String> names, Duration maxWait,
-			LaggingCopies copies) {
+			Consumer<String> check, LaggingCopies copies) {
 		LockedCall call = new LockedCall(invocation);
 		try {
-			call.enterAll(locks, names, maxWait, copies);
+			call.enterAll(locks, names, maxWait, check, copies);
 			return call;
 		}
 		catch (RuntimeException | Error ex) {
@@ -71,13 +76,15 @@ final class LockedCall {
 		}
 	}
 
-	private void enterAll(KvLocks locks, Collection<String> names, Duration maxWait, LaggingCopies copies) {
+	private void enterAll(KvLocks locks, Collection<String> names, Duration maxWait, Consumer<String> check,
+			LaggingCopies copies) {
 		long begin = System.nanoTime();
 		OwnedKey acquired = null;
 		for (String name : names) {
 			ExpiringLock lock = ((ExpiringLock) locks.lock(name)).withoutScope();
 			boolean first = acquired == null && !lock.isEntered();
-			if (first && TRANSACTIONS && !this.separate) {
+			if (first && TRANSACTIONS) {
+				check.accept(name);
 				CurrentRows.beforeWait(name);
 			}
 			// A time above 0 gives the server a moment to grant a lock that is free.
@@ -93,7 +100,7 @@ final class LockedCall {
 		if (acquired != null) {
 			copies.catchUp();
 			if (TRANSACTIONS) {
-				afterWait(acquired);
+				CurrentRows.afterWait(acquired);
 			}
 		}
 	}
@@ -107,16 +114,6 @@ final class LockedCall {
 		}
 		catch (ConcurrentModificationException ex) {
 			throw new KvLockLostException(name, null);
-		}
-	}
-
-	private void afterWait(OwnedKey acquired) {
-		if (!this.separate) {
-			CurrentRows.afterWait(acquired);
-		}
-		else if (CurrentRows.JPA) {
-			this.arguments = new EntityArguments(this.invocation.getArguments());
-			this.arguments.reload(acquired);
 		}
 	}
 
@@ -159,14 +156,10 @@ final class LockedCall {
 		finally {
 			this.ownerships.forEach((ownership) -> ownership.removeOnLost(interrupt));
 			endInterruption();
-			try {
-				if (this.arguments != null && this.arguments.areChanged()) {
-					keepUntilCompletion();
-				}
+			if (this.otherManager) {
+				keepUntilCompletion();
 			}
-			finally {
-				lost = leave();
-			}
+			lost = leave();
 		}
 		if (lost != null) {
 			throw new KvLockLostException(lost, failure);
@@ -186,11 +179,8 @@ final class LockedCall {
 		LockedCall call = (LockedCall) requireNonNull(
 				((ProxyMethodInvocation) invocation).getUserAttribute(LockedCall.class.getName()));
 		call.keepUntilCompletion();
-		Object result = invocation.proceed();
-		if (call.arguments != null) {
-			call.arguments.requireCurrentIfChanged(call.ownerships.get(0).name());
-		}
-		return result;
+		call.otherManager = call.separate && Transactions.hasSeveralManagers();
+		return invocation.proceed();
 	}
 
 	private void keepUntilCompletion() {

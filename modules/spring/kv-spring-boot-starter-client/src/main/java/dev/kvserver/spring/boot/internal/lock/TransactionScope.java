@@ -6,6 +6,7 @@ import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.lease.ExpiringLock;
 import dev.kvserver.client.internal.lease.LockScope;
 import dev.kvserver.client.internal.lease.OwnedKey;
+import dev.kvserver.client.internal.parts.Accessor;
 import dev.kvserver.spring.boot.internal.support.LaggingCopies;
 
 /** Applies the rules of {@code @KvLocked} to the methods of a {@link KvLocks} bean. */
@@ -20,15 +21,32 @@ final class TransactionScope implements LockScope {
 
 	private final LaggingCopies copies;
 
+	private final boolean allowEarlierReads;
+
 	TransactionScope(KvLocks locks, Duration maxWait, LaggingCopies copies) {
+		this(locks, maxWait, copies, false);
+	}
+
+	private TransactionScope(KvLocks locks, Duration maxWait, LaggingCopies copies, boolean allowEarlierReads) {
 		this.locks = locks;
 		this.maxWait = maxWait;
 		this.copies = copies;
+		this.allowEarlierReads = allowEarlierReads;
+	}
+
+	/** Applies this scope to the later requests of its locks. */
+	void apply() {
+		Accessor.LOCK_SCOPE.of(this.locks).accept(this);
+	}
+
+	@Override
+	public LockScope allowingEarlierReads() {
+		return new TransactionScope(this.locks, this.maxWait, this.copies, true);
 	}
 
 	@Override
 	public boolean isInTransaction() {
-		return Transactions.isActive() || Transactions.keepsLocks();
+		return Transactions.name() != null || Transactions.keepsLocks();
 	}
 
 	@Override
@@ -43,6 +61,9 @@ final class TransactionScope implements LockScope {
 
 	@Override
 	public void beforeWait(String name) {
+		if (!this.allowEarlierReads) {
+			CurrentRows.refuseEarlierReads(name, null);
+		}
 		CurrentRows.beforeWait(name);
 	}
 

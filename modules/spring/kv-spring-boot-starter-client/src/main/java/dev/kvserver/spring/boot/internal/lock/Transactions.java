@@ -18,6 +18,7 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
@@ -25,6 +26,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 /** Ties locks to Spring's transactions. Needs {@code spring-tx}, which is optional. */
 final class Transactions {
@@ -34,7 +36,11 @@ final class Transactions {
 	/** How many locks the thread's transactions keep, including suspended ones. */
 	private static final ThreadLocal<@Nullable Integer> kept = new ThreadLocal<>();
 
-	private static final TransactionExecutionListener LISTENER = new Listener();
+	/**
+	 * The thread's transactions, the outermost first. Spring only tells about the
+	 * innermost one, and not even about that one while it is suspended.
+	 */
+	private static final ThreadLocal<List<Begun>> begun = ThreadLocal.withInitial(ArrayList::new);
 
 	private Transactions() {
 	}
@@ -44,7 +50,7 @@ final class Transactions {
 		if (bean instanceof AbstractPlatformTransactionManager manager) {
 			// The application may have set a collection that cannot be changed.
 			List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
-			listeners.add(LISTENER);
+			listeners.add(new Listener(manager));
 			manager.setTransactionExecutionListeners(listeners);
 		}
 	}
@@ -56,6 +62,39 @@ final class Transactions {
 	static boolean isActive() {
 		return TransactionSynchronizationManager.isActualTransactionActive()
 				&& TransactionSynchronizationManager.isSynchronizationActive();
+	}
+
+	/**
+	 * Returns the name of the thread's outermost transaction, even if it is suspended.
+	 * That of a test does not count.
+	 * @return empty if it has no name, or {@code null} without a transaction
+	 */
+	static @Nullable String name() {
+		if (begun().isEmpty()) {
+			// Its manager may not be a bean.
+			return TransactionSynchronizationManager.isActualTransactionActive()
+					? requireNonNullElse(TransactionSynchronizationManager.getCurrentTransactionName(), "") : null;
+		}
+		List<Begun> own = ofApplication();
+		if (own.isEmpty()) {
+			return isActive() ? TestTransactions.joined() : null;
+		}
+		return own.getFirst().transaction().getTransactionName();
+	}
+
+	static boolean hasSeveralManagers() {
+		return ofApplication().stream().map(Begun::manager).distinct().count() > 1;
+	}
+
+	private static List<Begun> ofApplication() {
+		return begun().stream().filter((each) -> !each.isOfTest()).toList();
+	}
+
+	private static List<Begun> begun() {
+		List<Begun> all = begun.get();
+		// Some failures of a commit are not reported to the listeners.
+		all.removeIf((each) -> each.transaction().isCompleted());
+		return all;
 	}
 
 	static boolean keepsLocks() {
@@ -83,15 +122,24 @@ final class Transactions {
 
 	/**
 	 * Keeps a lock until the thread's transaction has ended, and prevents its commit if
-	 * the lock is lost. Does nothing without a transaction.
+	 * the lock is lost. Does nothing without a transaction, or in that of a test.
 	 */
 	static void keepUntilCompletion(ExpiringLock lock) {
-		if (isActive()) {
+		List<Begun> all = begun();
+		if (isActive() && (all.isEmpty() || !all.getLast().isOfTest())) {
 			TransactionSynchronizationManager
 				.registerSynchronization(new KeptLock(lock.ownership().name(), lock.enterAgain()));
 			Integer count = kept.get();
 			kept.set((count != null) ? count + 1 : 1);
 		}
+	}
+
+	private record Begun(TransactionManager manager, TransactionExecution transaction, boolean withinTest) {
+
+		boolean isOfTest() {
+			return !this.withinTest && TestTransactions.isActive();
+		}
+
 	}
 
 	private record KeptLock(String name, ExpiringLock.Entry entry) implements TransactionSynchronization {
@@ -117,11 +165,39 @@ final class Transactions {
 
 	private static final class Listener implements TransactionExecutionListener {
 
+		private final TransactionManager manager;
+
+		Listener(TransactionManager manager) {
+			this.manager = manager;
+		}
+
 		@Override
 		public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
-			if (failure == null) {
-				CurrentRows.afterBegin();
+			if (failure != null) {
+				return;
 			}
+			// A transaction without synchronization, such as Kafka's, only matters if it
+			// hides another one.
+			if (isActive() || !ofApplication().isEmpty()) {
+				begun().add(new Begun(this.manager, transaction, TestTransactions.isActive()));
+			}
+			if (Entities.JPA) {
+				EntityManagers.afterBegin();
+			}
+		}
+
+		@Override
+		public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+			forget(transaction);
+		}
+
+		@Override
+		public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
+			forget(transaction);
+		}
+
+		private static void forget(TransactionExecution transaction) {
+			begun().removeIf((each) -> each.transaction().equals(transaction));
 		}
 
 		/**

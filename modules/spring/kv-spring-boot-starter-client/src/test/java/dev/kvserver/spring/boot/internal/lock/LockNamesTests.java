@@ -1,8 +1,10 @@
 package dev.kvserver.spring.boot.internal.lock;
 
+import java.time.Duration;
 import java.time.LocalDate;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -46,6 +48,11 @@ class LockNamesTests {
 			assertThat(orders.invoice(Thread.State.NEW)).containsExactly("invoices/NEW");
 			assertThat(orders.invoice(LocalDate.of(2020, 1, 2))).containsExactly("invoices/2020-01-02");
 			assertThat(orders.invoice(new Line("tea"))).containsExactly("invoices/Line[item=tea]");
+			assertThat(orders.invoice(new OrderId(7))).containsExactly("invoices/order-7");
+			assertThat(orders.named(new OrderId(7))).containsExactly("order-7");
+			assertThat(orders.invoice(new Line(new OrderId(7)))).containsExactly("invoices/Line[item=order-7]");
+			assertThat(orders.invoice(new Account(new Customer("ada")))).containsExactly("invoices/account");
+			assertThat(orders.invoice(Duration.ofMinutes(5))).containsExactly("invoices/PT5M");
 			assertThat(orders.computed(3)).containsExactly("a+b/7/-2");
 			assertThat(orders.regional(null)).containsExactly("north/none");
 		});
@@ -58,11 +65,31 @@ class LockNamesTests {
 			assertRejected(() -> orders.invoice(null), "a part that is null");
 			assertRejected(() -> orders.invoice(new Customer("ada")), "Use its id");
 			assertRejected(() -> orders.invoice(new Line(new Customer("ada"))), "Use its id");
-			assertRejected(() -> orders.invoice(Optional.of("a")), "Use its id");
+			assertRejected(() -> orders.invoice(Optional.of(new Customer("ada"))), "Use its id");
+			assertRejected(() -> orders.invoice(Optional.empty()), "a part that is null");
+			assertRejected(() -> orders.invoice(Map.of("a", "b")), "projection");
 			assertRejected(() -> orders.invoice(List.of("a")), "projection");
 			assertRejected(() -> orders.named(new Customer("ada")), "Use its id");
 			assertRejected(() -> orders.named(List.of("a", "")), "null or empty");
 			assertRejected(() -> orders.place(List.of(new Line(null))), "a part that is null");
+		});
+	}
+
+	@Test
+	void onlyTheOperandsThatAreUsedAreChecked() {
+		this.runner.run((context) -> {
+			Orders orders = context.getBean(Orders.class);
+			assertThat(orders.either(null, "b")).containsExactly("second/b");
+			assertThat(orders.either("a", null)).containsExactly("first/a");
+			assertRejected(() -> orders.either(null, null), "a part that is null");
+			assertThat(orders.fallback("a", null)).containsExactly("a");
+			assertRejected(() -> orders.fallback("", null), "a part that is null");
+			assertThat(orders.pair("A", "b")).containsExactly("from/a", "to/b");
+			assertRejected(() -> orders.pair(null, "b"), "a part that is null");
+			assertRejected(() -> orders.pair("a", null), "a part that is null");
+			assertThat(orders.present(new Line[] { new Line(null), new Line("a") })).containsExactly("stock/a");
+			assertThat(orders.entries(Map.of("a", 1))).containsExactly("a/1");
+			assertRejected(() -> orders.entries(Map.of("a", new Customer("ada"))), "Use its id");
 		});
 	}
 
@@ -101,6 +128,30 @@ class LockNamesTests {
 	}
 
 	public record Line(@Nullable Object item) {
+	}
+
+	public record Account(Customer customer) {
+
+		@Override
+		public String toString() {
+			return "account";
+		}
+
+	}
+
+	public static final class OrderId {
+
+		private final int number;
+
+		OrderId(int number) {
+			this.number = number;
+		}
+
+		@Override
+		public String toString() {
+			return "order-" + this.number;
+		}
+
 	}
 
 	/** Spring's conversion service takes its constructor as a sign of a value type. */
@@ -150,6 +201,31 @@ class LockNamesTests {
 
 		@KvLocked("'a+b/'+(1 + #number * 2) + '/' + (-#number + +1)")
 		List<String> computed(int number) {
+			return held();
+		}
+
+		@KvLocked("#a != null ? 'first/' + #a : 'second/' + #b")
+		List<String> either(@Nullable String a, @Nullable String b) {
+			return held();
+		}
+
+		@KvLocked("#a ?: 'second/' + #b")
+		List<String> fallback(@Nullable String a, @Nullable String b) {
+			return held();
+		}
+
+		@KvLocked("{('from/' + #a).toLowerCase(), 'to'.concat('/' + #b)}")
+		List<String> pair(@Nullable String a, @Nullable String b) {
+			return held();
+		}
+
+		@KvLocked("#lines.?[item != null].!['stock/' + item]")
+		List<String> present(Line[] lines) {
+			return held();
+		}
+
+		@KvLocked("#entries.![key + '/' + value]")
+		List<String> entries(Map<String, Object> entries) {
 			return held();
 		}
 

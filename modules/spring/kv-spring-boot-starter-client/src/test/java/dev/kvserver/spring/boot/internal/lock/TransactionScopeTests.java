@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
@@ -46,6 +47,10 @@ class TransactionScopeTests {
 	}
 
 	private void inTransaction(ThrowingConsumer<KvLocks> work, ThrowingConsumer<KvLocks> afterwards) {
+		beanInTransaction((locks) -> work.accept(locks.allowingEarlierReads()), afterwards);
+	}
+
+	private void beanInTransaction(ThrowingConsumer<KvLocks> work, ThrowingConsumer<KvLocks> afterwards) {
 		this.runner.run((context) -> {
 			KvLocks locks = context.getBean(KvLocks.class);
 			TransactionStatus transaction = begin();
@@ -61,6 +66,42 @@ class TransactionScopeTests {
 
 	private static void assertAllReleased(KvLocks locks) {
 		assertThat(locks.held()).isEmpty();
+	}
+
+	@Test
+	void allKindsOfNewLocksAreRefused() {
+		beanInTransaction((locks) -> {
+			for (ThrowingCallable call : List.<ThrowingCallable>of(() -> locks.acquire("a"),
+					() -> locks.tryAcquire("a"), () -> locks.tryAcquire("a", Duration.ofMinutes(1)),
+					locks.lock("a")::lock, locks.lock("a")::lockInterruptibly, locks.lock("a")::tryLock,
+					locks.readWriteLock("a")::acquireRead, locks.readWriteLock("a")::acquireWrite,
+					locks.semaphore("a", 1)::acquire)) {
+				assertThatExceptionOfType(IllegalTransactionStateException.class).isThrownBy(call)
+					.withMessageContainingAll("'a'", "in a transaction", "allowingEarlierReads()");
+			}
+			assertAllReleased(locks);
+		}, TransactionScopeTests::assertAllReleased);
+	}
+
+	@Test
+	void viewSharesItsLocksWithTheBean() {
+		beanInTransaction((locks) -> {
+			KvLocks view = locks.allowingEarlierReads();
+			assertThat(view.lock("a")).isEqualTo(locks.lock("a"));
+			view.acquire("a").close();
+			locks.acquire("a").close();
+			assertThat(locks.held()).extracting(KvOwnership::name).containsExactly("a");
+		}, TransactionScopeTests::assertAllReleased);
+	}
+
+	@Test
+	void refusedWriteLockLeavesTheReadLockToTheTransaction() {
+		beanInTransaction((locks) -> {
+			locks.allowingEarlierReads().readWriteLock("a").acquireRead().close();
+			assertThatExceptionOfType(IllegalTransactionStateException.class)
+				.isThrownBy(locks.readWriteLock("a")::acquireWrite);
+			assertThat(locks.held()).hasSize(1);
+		}, TransactionScopeTests::assertAllReleased);
 	}
 
 	@Test
@@ -108,7 +149,7 @@ class TransactionScopeTests {
 
 	@Test
 	void registryAndPermitsAndFuturesKeepTheirOwnContracts() {
-		inTransaction((locks) -> {
+		beanInTransaction((locks) -> {
 			Lock lock = new KvLockRegistry(locks).obtain("a");
 			assertThat(lock.tryLock()).isTrue();
 			lock.unlock();
@@ -120,9 +161,10 @@ class TransactionScopeTests {
 
 	@Test
 	void waitIsLimited() {
-		inTransaction((locks) -> {
-			new TransactionScope(locks, Duration.ofMillis(10), () -> {
-			}).applyTo(locks);
+		beanInTransaction((bean) -> {
+			new TransactionScope(bean, Duration.ofMillis(10), () -> {
+			}).apply();
+			KvLocks locks = bean.allowingEarlierReads();
 			KvOwnership taken = locks.acquireAsync("a").join();
 			for (ThrowingCallable call : List.<ThrowingCallable>of(() -> locks.acquire("a"), locks.lock("a")::lock,
 					locks.lock("a")::lockInterruptibly, locks.readWriteLock("a")::acquireWrite)) {
@@ -136,7 +178,7 @@ class TransactionScopeTests {
 	@Test
 	void lossPreventsTheCommit() {
 		this.runner.run((context) -> {
-			KvLocks locks = context.getBean(KvLocks.class);
+			KvLocks locks = context.getBean(KvLocks.class).allowingEarlierReads();
 			TransactionStatus transaction = begin();
 			locks.acquire("a").close();
 			locks.releaseAll();
