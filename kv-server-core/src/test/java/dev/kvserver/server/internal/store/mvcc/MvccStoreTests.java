@@ -19,6 +19,7 @@ import dev.kvserver.server.internal.store.mvcc.view.StoreEvent;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.store.storage.WriteBatch;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -102,6 +103,32 @@ class MvccStoreTests {
 		commit();
 		finishCompaction();
 		assertThat(Fixtures.getAt(before, bytes("k"), 2)).isNull();
+	}
+
+	@Test
+	void historyBeforeASkipIsKeptUnlessAReleaseWithoutSkipsHasBegunATerm() {
+		put("k", "1");
+		this.store.skipTo(100, true);
+		commit();
+		this.store.commit(2, 2);
+		assertThat(open(0).view().compactRevision()).isEqualTo(-1);
+		assertThat(open(0).revision()).isEqualTo(100);
+		try (WriteBatch other = this.storage.newBatch()) {
+			AppliedIndex.put(other, 3, 3);
+			this.storage.write(other);
+		}
+		assertThat(open(0).view().compactRevision()).isEqualTo(100);
+	}
+
+	@Test
+	void theOldestOfTooManySkipsIsCompacted() {
+		put("k", "1");
+		for (int i = 1; i <= 1_001; i++) {
+			this.store.skipTo(10L * i, true);
+		}
+		commit();
+		assertThat(this.store.view().compactRevision()).isEqualTo(20);
+		assertThat(this.store.view().skipped().skips()).hasSize(1_000);
 	}
 
 	@Test
