@@ -44,9 +44,9 @@ public class JdbcStoreProperties {
 
 	/**
 	 * Minimum revision of the store. If the store's revision is lower, it is raised to
-	 * this value at startup. Set this property if you restored a physical backup of the
-	 * database while no instance was running. This prevents a revision from being issued
-	 * twice. Has no effect on a store that has already reached this revision.
+	 * this value at startup, which compacts the history. Only needed after a restore of
+	 * the database if 'continue-revisions' is disabled. Has no effect on a store that has
+	 * already reached this revision.
 	 */
 	private long minRevision;
 

@@ -77,9 +77,9 @@ public class StoreProperties {
 	private long restoreBumpRevision;
 
 	/**
-	 * Whether a new or restored store continues above the revisions of the stores that it
-	 * may replace, so that fencing tokens never repeat and watchers notice the change. If
-	 * disabled, a new store begins at revision 1, as in etcd. Disabled in tests.
+	 * Whether the store takes its revision from the clock, so that fencing tokens never
+	 * repeat and watchers notice if it was replaced or restored. If disabled, revisions
+	 * begin at 1 and have no gaps, as in etcd. Disabled in tests unless it is set.
 	 */
 	private boolean continueRevisions = true;
 

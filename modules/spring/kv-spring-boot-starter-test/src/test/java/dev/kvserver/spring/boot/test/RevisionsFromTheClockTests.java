@@ -10,8 +10,8 @@ import org.springframework.boot.test.context.SpringBootTest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A test can ask for the revisions that a deployment has. */
-@SpringBootTest(properties = "kv.server.store.continue-revisions=true")
+/** A test or a configuration file can ask for the revisions that a deployment has. */
+@SpringBootTest(properties = "spring.config.import=classpath:revisions.properties")
 @AutoConfigureTestKv
 class RevisionsFromTheClockTests {
 
