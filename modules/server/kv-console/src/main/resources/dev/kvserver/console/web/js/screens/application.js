@@ -45,7 +45,7 @@ class Application extends Screen {
 		const [{ prefix }] = data.locations('caches', caches);
 		const other = data.mayClear({ prefix, name: '' }) ? button('Clear by name', () => clearNamed(prefix)) : nothing;
 		return html`
-			${heading(name ? `Application ${printableName(name)}` : 'Application', 'Caches, sessions and scheduled jobs.')}
+			${heading(name ? `Application ${printableName(name)}` : 'Application', 'Caches, sessions and jobs.')}
 			${this.#card('Caches', 'caches', cacheTable, other)}
 			${this.#card('Sessions', 'sessions', sessionTable)}
 			${this.#card('Jobs', 'jobs', jobTable)}`;
