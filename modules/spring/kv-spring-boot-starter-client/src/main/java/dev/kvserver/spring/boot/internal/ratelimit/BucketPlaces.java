@@ -4,7 +4,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
@@ -17,7 +16,6 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Hashes the name of a bucket with a secret, which gives its id and its slot. Without
@@ -36,11 +34,14 @@ final class BucketPlaces {
 
 	private final @Nullable String configured;
 
-	private final Supplier<List<String>> derived;
+	private final ValueEncryption encryption;
 
 	private final StoreReader reader;
 
 	private final Throttle queries = new Throttle(Duration.ofMinutes(1));
+
+	/** Racing threads derive the same secrets. A lock could park an event loop. */
+	private volatile @Nullable List<String> derived;
 
 	private volatile boolean mayHavePlainSlots = true;
 
@@ -49,13 +50,22 @@ final class BucketPlaces {
 		this.slots = properties.getSlots();
 		String secret = properties.getSecret();
 		this.configured = (secret != null) ? SavedText.withoutMark(secret).strip() : null;
-		this.derived = SingletonSupplier.of(() -> derive(encryption));
+		this.encryption = encryption;
 		this.reader = reader;
 	}
 
-	private static List<String> derive(ValueEncryption encryption) {
+	private List<String> derived() {
+		List<String> secrets = this.derived;
+		if (secrets == null) {
+			secrets = derive();
+			this.derived = secrets;
+		}
+		return secrets;
+	}
+
+	private List<String> derive() {
 		try {
-			return encryption.rateLimitSecrets();
+			return this.encryption.rateLimitSecrets();
 		}
 		catch (InvalidPropertiesException | IllegalStateException ex) {
 			String cause = (ex instanceof InvalidPropertiesException invalid) ? invalid.problem() : ex.getMessage();
@@ -72,8 +82,7 @@ final class BucketPlaces {
 	 * @throws InvalidPropertiesException if there is no secret
 	 */
 	Place current(String name) {
-		return (this.configured == null) ? place(DERIVED, this.derived.get().get(0), name)
-				: place("", this.configured, name);
+		return (this.configured == null) ? place(DERIVED, derived().get(0), name) : place("", this.configured, name);
 	}
 
 	/** Returns the other places that the bucket may have, the latest first. */
@@ -82,7 +91,7 @@ final class BucketPlaces {
 			return List.of();
 		}
 		List<Place> places = new ArrayList<>();
-		this.derived.get().stream().skip(1).forEach((secret) -> places.add(place(DERIVED, secret, name)));
+		derived().stream().skip(1).forEach((secret) -> places.add(place(DERIVED, secret, name)));
 		if (this.mayHavePlainSlots) {
 			places.add(place("", "", name));
 			countPlainSlots();
