@@ -3,8 +3,11 @@ package dev.kvserver.spring.boot.internal.leader;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -102,8 +105,8 @@ class JobSimulationTests {
 
 		private int second;
 
-		/** The last second at which a leadership without a write was the current one. */
-		private int lastSilence;
+		/** The leaders that the instances have seen at each cron time. */
+		private final Map<Instant, Set<Long>> leadersAt = new HashMap<>();
 
 		private int late;
 
@@ -138,6 +141,12 @@ class JobSimulationTests {
 
 		long leader() {
 			return this.queue.isEmpty() ? 0 : this.queue.firstKey();
+		}
+
+		/** A leader that has never written looks like one that keeps no records. */
+		boolean mustCatchUp(Instant turn) {
+			return !this.begun.isEmpty()
+					&& Collections.disjoint(this.leadersAt.getOrDefault(turn, Set.of()), this.silentLeaders);
 		}
 
 		void store(String value) {
@@ -248,6 +257,7 @@ class JobSimulationTests {
 				this.lastTick = latestCronTime();
 				this.job.announce(this.lastTick, this.knownLeader);
 				this.owed = this.lastTick;
+				this.world.leadersAt.computeIfAbsent(this.owed, (_) -> new HashSet<>()).add(this.knownLeader);
 				this.wakeUp = now();
 			}
 			if (this.wakeUp != null && !this.wakeUp.isAfter(now())) {
@@ -277,9 +287,6 @@ class JobSimulationTests {
 			}
 			this.renewed = this.world.second;
 			this.knownLeader = this.world.leader();
-			if (this.world.silentLeaders.contains(this.knownLeader)) {
-				this.world.lastSilence = this.world.second;
-			}
 			if (this.world.entry != null && this.world.entry.modRevision() > this.watched) {
 				this.watched = this.world.entry.modRevision();
 				this.job.remember(this.world.entry.text());
@@ -303,7 +310,7 @@ class JobSimulationTests {
 			if (!this.world.cron) {
 				assertThat(record.turn().plusSeconds(PERIOD + 1)).as("seed %d", this.world.seed).isAfter(now());
 			}
-			else if (this.owed.isAfter(START.plusSeconds(this.world.lastSilence + MAX_SKEW + 1))) {
+			else if (this.world.mustCatchUp(this.owed)) {
 				assertThat(record.turn()).as("seed %d", this.world.seed).isAfterOrEqualTo(this.owed);
 			}
 		}
