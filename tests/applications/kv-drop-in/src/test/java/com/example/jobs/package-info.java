@@ -1,0 +1,4 @@
+/**
+ * Scheduled jobs in several processes, beside ShedLock.
+ */
+package com.example.jobs;
