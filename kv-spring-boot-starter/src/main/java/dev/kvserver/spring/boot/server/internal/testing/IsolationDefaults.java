@@ -71,7 +71,7 @@ public final class IsolationDefaults {
 	public static final Map<String, Object> PROPERTIES = properties();
 
 	/** A test needs neither the identity nor the logins of a deployed instance. */
-	private static final String OF_THE_DEPLOYMENT = "kv\\.(encryption|backup|cluster|registration|rate-limit\\.secret"
+	private static final String OF_THE_DEPLOYMENT = "kv\\.(backup|cluster|registration|rate-limit\\.secret"
 			+ "|client\\.password|leader\\.identity|server\\.(name|store\\.jdbc))\\b.*";
 
 	private static final String NAME = "kvTestDefaults";
