@@ -172,8 +172,9 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 	/**
 	 * Fails if a guard, an interceptor or an authenticator was missed. Until a bean is
 	 * created, Spring only knows its declared type. A lazy bean or a prototype is
-	 * therefore checked when it is created, which happens at once if its declared type is
-	 * {@code Object}.
+	 * therefore checked when it is created. A lazy singleton that is declared as
+	 * {@code Object} is created at once, but a prototype is not, since it can need
+	 * arguments.
 	 */
 	@Override
 	public void afterSingletonsInstantiated() {
@@ -181,9 +182,8 @@ public final class InterceptorBeans implements SmartInitializingSingleton {
 		requireFound(KvServerInterceptor.class, "an interceptor", this.all::containsValue);
 		requireFound(KvAuthenticator.class, "an authenticator", (bean) -> hasOwnAuthenticator());
 		ConfigurableListableBeanFactory factory = factory();
-		for (String name : factory.getBeanNamesForType(Object.class, true, false)) {
-			if (factory.getType(name, false) == Object.class && !factory.isFactoryBean(name)
-					&& (factory.isSingleton(name) || factory.isPrototype(name))) {
+		for (String name : factory.getBeanNamesForType(Object.class, false, false)) {
+			if (factory.getType(name, false) == Object.class && !factory.isFactoryBean(name)) {
 				factory.getBean(name);
 			}
 		}

@@ -159,12 +159,20 @@ class InterceptorChainTests {
 				.hasMessageContainingAll("'policy' would not protect", "Declare " + KvGuard.class.getName()));
 	}
 
-	@ParameterizedTest
-	@ValueSource(strings = { BeanDefinition.SCOPE_SINGLETON, BeanDefinition.SCOPE_PROTOTYPE })
-	void lazyGuardThatIsDeclaredAsAnObjectFailsTheStart(String scope) {
+	@Test
+	void lazyGuardThatIsDeclaredAsAnObjectFailsTheStart() {
 		KvGuard guard = (effect) -> false;
-		this.contextRunner.withBean("policy", Object.class, () -> guard, LAZY, (bean) -> bean.setScope(scope))
+		this.contextRunner.withBean("policy", Object.class, () -> guard, LAZY)
 			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("'policy' would not protect"));
+	}
+
+	@Test
+	void prototypeThatIsDeclaredAsAnObjectIsOnlyCreatedOnRequest() {
+		this.contextRunner.withUserConfiguration(Prototypes.class).run((context) -> {
+			assertThat(context.getBean("part", 7L)).isEqualTo(7L);
+			assertThatException().isThrownBy(() -> context.getBean("part", 0L))
+				.withStackTraceContaining("'part' would not protect");
+		});
 	}
 
 	@Test
@@ -436,6 +444,16 @@ class InterceptorChainTests {
 		@Override
 		public boolean allows(KvEffect effect) {
 			return false;
+		}
+
+	}
+
+	static class Prototypes {
+
+		@Bean
+		@Scope(BeanDefinition.SCOPE_PROTOTYPE)
+		Object part(Long number) {
+			return (number != 0) ? number : new GuardingPolicy();
 		}
 
 	}
