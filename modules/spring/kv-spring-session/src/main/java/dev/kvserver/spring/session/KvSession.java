@@ -153,14 +153,10 @@ public final class KvSession implements Session {
 
 	private @Nullable Object read(String name, ByteString bytes) {
 		Object value = this.store.decodeAttribute(name, bytes);
-		if (value != null && this.wasRead && savesReadAttributes()) {
+		if (value != null && this.wasRead) {
 			this.unchanged.put(name, encode(name, value));
 		}
 		return value;
-	}
-
-	private boolean savesReadAttributes() {
-		return this.store.settings().saveMode() != SaveMode.ON_SET_ATTRIBUTE;
 	}
 
 	@Override
@@ -284,8 +280,9 @@ public final class KvSession implements Session {
 	 * @throws IllegalArgumentException if an attribute cannot be encoded
 	 */
 	synchronized CompletableFuture<@Nullable Void> save() {
+		boolean savesRead = this.store.settings().saveMode() != SaveMode.ON_SET_ATTRIBUTE;
 		this.values.forEach((name, value) -> {
-			if (savesReadAttributes() || this.assigned.contains(name) || this.setAgain.contains(name)) {
+			if (savesRead || this.assigned.contains(name) || this.setAgain.contains(name)) {
 				ByteString bytes = encode(name, value);
 				if (!bytes.equals(this.unchanged.get(name))) {
 					this.unchanged.remove(name);
@@ -316,6 +313,11 @@ public final class KvSession implements Session {
 		}
 		Object copy = this.store.decodeAttribute(name, before);
 		return copy != null && encode(name, copy).equals(now);
+	}
+
+	/** Whether an attribute or the timeout was set since the last save. */
+	synchronized boolean hasAssignments() {
+		return !this.assigned.isEmpty() || this.timeoutAssigned;
 	}
 
 	synchronized void markAsReadByActuator() {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
@@ -48,6 +49,8 @@ final class SessionEvents implements RevisionPartListener {
 	private final SessionStore store;
 
 	private final ApplicationEventPublisher publisher;
+
+	private final AtomicBoolean reportedChange = new AtomicBoolean();
 
 	/** The last revision in which an access key was deleted. */
 	private volatile long expiryRevision;
@@ -125,7 +128,13 @@ final class SessionEvents implements RevisionPartListener {
 				StoredSession stored = this.store.decode(data,
 						accessBefore(deletion.revision(), key, accesses.get(key)), data.modRevision());
 				if (stored != null) {
-					this.publisher.publishEvent(event.apply(this, new KvSession(this.store, stored, null)));
+					KvSession session = new KvSession(this.store, stored, null);
+					this.publisher.publishEvent(event.apply(this, session));
+					if (prefix.equals(this.store.keys().announcementPrefix()) && session.hasAssignments()
+							&& !this.reportedChange.getAndSet(true)) {
+						logger.error("A listener has changed a new session, but only gets a copy, which is not stored. "
+								+ "Set the timeout in 'server.servlet.session.timeout', and attributes in a filter");
+					}
 				}
 			}
 			catch (UnsupportedFormatException ex) {

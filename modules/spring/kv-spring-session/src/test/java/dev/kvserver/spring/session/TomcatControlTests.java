@@ -9,10 +9,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import dev.kvserver.client.KvClient;
@@ -21,6 +23,7 @@ import dev.kvserver.spring.boot.test.TestKvExtension;
 import jakarta.servlet.http.HttpSession;
 import jakarta.servlet.http.HttpSessionEvent;
 import jakarta.servlet.http.HttpSessionListener;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.session.autoconfigure.SessionTimeout;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.tomcat.autoconfigure.servlet.TomcatServletWebServerAutoConfiguration;
 import org.springframework.boot.web.servlet.ServletListenerRegistrationBean;
 import org.springframework.boot.webmvc.autoconfigure.DispatcherServletAutoConfiguration;
@@ -64,7 +69,8 @@ class TomcatControlTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { TOMCAT, STORE })
-	void listenerCountsVisitors(String property) {
+	@ExtendWith(OutputCaptureExtension.class)
+	void listenerCountsVisitors(String property, CapturedOutput output) {
 		try (ConfigurableApplicationContext application = start(property)) {
 			Visitors bean = application.getBean(Visitors.class);
 			Visitors registered = application.getBean(Application.class).registered;
@@ -74,6 +80,8 @@ class TomcatControlTests {
 			browsers.forEach((browser) -> browser.get("/leave").join());
 			await("no visitor").until(() -> bean.count.get() == 0 && registered.count.get() == 0);
 			browsers.forEach(Browser::close);
+			assertThat(output.getAll().lines().filter((line) -> line.contains("A listener has changed a new session")))
+				.hasSize(property.equals(STORE) ? 1 : 0);
 		}
 	}
 
@@ -148,6 +156,7 @@ class TomcatControlTests {
 
 		@Override
 		public void sessionCreated(HttpSessionEvent event) {
+			event.getSession().setMaxInactiveInterval(300);
 			this.count.incrementAndGet();
 		}
 
@@ -165,6 +174,12 @@ class TomcatControlTests {
 		private static final long serialVersionUID = 1L;
 
 		private final ArrayList<String> items = new ArrayList<>();
+
+		/**
+		 * Has another order in each decoded copy, since its elements have no hashCode.
+		 */
+		final HashSet<AtomicInteger> lines = new HashSet<>(
+				IntStream.range(0, 20).mapToObj(AtomicInteger::new).toList());
 
 		List<String> items() {
 			return this.items;
