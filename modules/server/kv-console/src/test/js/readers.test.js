@@ -7,7 +7,7 @@ import { load } from './page.js';
 
 const { fromHex, fromText, toHex } = await load('core/bytes');
 const { readExport, writeExport } = await load('data/export-file');
-const { LineEnds, withLineFeeds } = await load('data/line-ends');
+const { LineEnds, withLineEndsOf, withLineFeeds } = await load('data/line-ends');
 const { formatOf, indentJson, syntaxError } = await load('data/values');
 const { readYaml } = await load('data/yaml');
 
@@ -94,9 +94,13 @@ test('an edit keeps the ends of all other lines', () => {
 	const lines = fc.array(fc.tuple(fc.constantFrom('', 'a', 'a\rb'), lineEnd).map((parts) => parts.join('')));
 	fc.assert(fc.property(lines, lines, lines, fc.nat(3), (head, removed, tail, added) => {
 		const [before, after] = [head.join(''), tail.join('')];
-		const ends = new LineEnds(before + removed.join('') + after);
-		ends.replace(head.length, removed.length, added);
+		const ends = LineEnds.of(before + removed.join('') + after).replace(head.length, removed.length, added);
 		const result = ends.restore(withLineFeeds(before) + 'x\n'.repeat(added) + withLineFeeds(after));
 		assert.ok(['x\n', 'x\r\n'].some((line) => result === before + line.repeat(added) + after));
 	}));
+});
+
+test('a reformatted text gets the line ends of its original', () => {
+	assert.deepEqual(['a', 'a\n', 'a\r\n', 'a\r\n ', '\r\na'].map((original) => withLineEndsOf(original, 'b\nc')),
+		['b\nc', 'b\nc\n', 'b\r\nc\r\n', 'b\r\nc\r\n', 'b\r\nc']);
 });

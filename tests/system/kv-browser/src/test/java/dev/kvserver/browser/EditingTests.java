@@ -118,11 +118,58 @@ class EditingTests {
 	void pastedLinesGetTheLineEndsOfTheValue() {
 		this.kv.client.put("file", "a\r\n");
 		this.tab.show("keys?key=file").editor().press("Control+End");
-		this.tab.editor().evaluate("""
-				(editor, text) => editor.dispatchEvent(Object.assign(new Event('paste', { bubbles: true }),
-					{ clipboardData: { getData: () => text } }))""", "b\nc\r\n");
+		paste("b\nc\r\n");
 		save(this.tab);
 		assertThat(this.kv.get("file")).isEqualTo("a\r\nb\r\nc\r\n");
+	}
+
+	@Test
+	void aNewValueKeepsTheLineEndsThatArePasted() {
+		this.tab.show("keys?key=file").editor().focus();
+		paste("a\r\nb\nc\r\n");
+		this.tab.page.keyboard().press("Enter");
+		save(this.tab);
+		assertThat(this.kv.get("file")).isEqualTo("a\r\nb\nc\r\n\r\n");
+	}
+
+	@Test
+	void undoAndRedoBringBackEachLineEnd() {
+		String mixed = "a\r\nb\nc\r\nd\ne\n";
+		this.kv.client.put("file", mixed);
+		this.tab.show("keys?key=file").editor().press("Control+End");
+		IntStream.range(0, 6).forEach((i) -> this.tab.page.keyboard().press("Backspace"));
+		expect(this.tab.find("kv-editor")).hasJSProperty("text", "a\r\nb\n");
+		List.of("Control+a", "Delete", "Control+z").forEach(this.tab.page.keyboard()::press);
+		expect(this.tab.find("kv-editor")).hasJSProperty("text", "a\r\nb\n");
+		IntStream.range(0, 6).forEach((i) -> this.tab.page.keyboard().press("Control+z"));
+		expect(this.tab.find("kv-editor")).hasJSProperty("text", mixed);
+		IntStream.range(0, 7).forEach((i) -> this.tab.page.keyboard().press("Control+y"));
+		expect(this.tab.find("kv-editor")).hasJSProperty("text", "");
+		IntStream.range(0, 7).forEach((i) -> this.tab.page.keyboard().press("Control+z"));
+		List.of("Control+End", "f").forEach(this.tab.page.keyboard()::press);
+		save(this.tab);
+		assertThat(this.kv.get("file")).isEqualTo(mixed + "f");
+	}
+
+	@Test
+	void indentedJsonKeepsItsLineEnd() {
+		this.kv.client.put("json", "{\"a\":1}\r\n");
+		this.tab.show("keys?key=json").press("Indent");
+		this.tab.editor().getByText("\"a\": 1").click();
+		List.of("End", "0").forEach(this.tab.page.keyboard()::press);
+		save(this.tab);
+		assertThat(this.kv.get("json")).isEqualTo("{\r\n  \"a\": 10\r\n}\r\n");
+	}
+
+	@Test
+	void theDifferenceMarksTheWordsThatHaveChanged() {
+		this.kv.client.put("json", "{\"size\": 25, \"on\": true,\n\"name\": \"größer\"}");
+		this.kv.client.put("json", "{\"size\": 250, \"on\": true,\n\"name\": \"<b>\",\n\"x\": 1}");
+		this.tab.show("keys?key=json&view=versions");
+		expect(this.tab.find("del mark")).hasText(new String[] { "25", "größer" });
+		expect(this.tab.find("ins mark")).containsText(new String[] { "250", "<b>", "x" });
+		expect(this.tab.find("ins"))
+			.hasText(new String[] { "{\"size\": 250, \"on\": true,", "\"name\": \"<b>\",", "\"x\": 1}" });
 	}
 
 	@Test
@@ -146,6 +193,7 @@ class EditingTests {
 		this.tab.show("keys?key=json").edit("{\"a\":1,\"b\":3}");
 		this.tab.press("Review and save");
 		expect(this.tab.dialog().locator("ins")).hasText("{\"a\":1,\"b\":3}");
+		expect(this.tab.dialog().locator("mark")).hasText(new String[] { "2", "3" });
 		this.tab.agree("Save");
 		expect(this.tab.show("keys?key=json&view=versions").find("ins")).hasText("\"b\": 3");
 	}
@@ -216,6 +264,12 @@ class EditingTests {
 		assertThat(next).isNotDone();
 		this.tab.agree("Release");
 		assertThat(next).succeedsWithin(Duration.ofSeconds(30));
+	}
+
+	private void paste(String text) {
+		this.tab.editor().evaluate("""
+				(editor, text) => editor.dispatchEvent(Object.assign(new Event('paste', { bubbles: true }),
+					{ clipboardData: { getData: () => text } }))""", text);
 	}
 
 	static void save(Tab tab) {

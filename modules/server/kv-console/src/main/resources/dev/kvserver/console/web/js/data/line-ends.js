@@ -1,32 +1,54 @@
+const LINE_END = /\r?\n/g;
+
 /** Returns a text whose lines all end with a line feed. A carriage return by itself is no line end, and stays. */
 export function withLineFeeds(text = '') {
 	return text.replaceAll('\r\n', '\n');
 }
 
-/** Remembers how each line of a text ends, while an editor works on the result of withLineFeeds(). */
+/**
+ * Gives a reformatted text, which has line feeds and no final one, the usual and the final line end of the original.
+ * @param {string} original
+ * @param {string} reformatted
+ */
+export function withLineEndsOf(original, reformatted) {
+	const end = usualOf(original.match(LINE_END) ?? []) ?? '\n';
+	return reformatted.replaceAll('\n', end) + (original.slice(original.trimEnd().length).includes('\n') ? end : '');
+}
+
+/** Remembers how each line of a text ends, while an editor works on the result of withLineFeeds(). Immutable. */
 export class LineEnds {
-	/** @type {string[]} */
 	#ends;
 	#usual;
 
+	/**
+	 * @param {string[]} ends
+	 * @param {string} [usual] the end of new lines
+	 */
+	constructor(ends, usual = usualOf(ends)) {
+		this.#ends = ends;
+		this.#usual = usual;
+	}
+
 	/** @param {string} text */
-	constructor(text) {
-		this.#ends = text.match(/\r?\n/g) ?? [];
-		this.#usual = 2 * this.#ends.filter((end) => end === '\r\n').length > this.#ends.length ? '\r\n' : '\n';
+	static of(text) {
+		return new LineEnds(text.match(LINE_END) ?? []);
 	}
 
 	/**
-	 * Follows an edit that begins in the line with this index, and removes and adds these numbers of line ends. New
-	 * ones are of the kind that most lines had.
+	 * Returns the line ends after an edit that begins in the line with this index, and removes and adds these numbers
+	 * of them. New ones are of the kind that most lines had. If the text never had any, pasted ones stay as they are.
 	 * @param {number} index
 	 * @param {number} removed
 	 * @param {number} added
 	 */
-	replace(index, removed, added) {
-		if (removed + added > 0) {
-			const inserted = Array(added).fill(this.#usual);
-			this.#ends = this.#ends.slice(0, index).concat(inserted, this.#ends.slice(index + removed));
+	replace(index, removed, added, pasted = '') {
+		if (removed + added === 0) {
+			return this;
 		}
+		const own = pasted.match(LINE_END) ?? [];
+		const inserted = Array.from({ length: added }, (unused, i) => this.#usual ?? own[i] ?? '\n');
+		const ends = this.#ends.slice(0, index).concat(inserted, this.#ends.slice(index + removed));
+		return new LineEnds(ends, this.#usual);
 	}
 
 	/**
@@ -37,4 +59,12 @@ export class LineEnds {
 		let index = 0;
 		return edited.replace(/\n/g, () => this.#ends[index++]);
 	}
+}
+
+/** @param {string[]} ends */
+function usualOf(ends) {
+	if (ends.length === 0) {
+		return undefined;
+	}
+	return 2 * ends.filter((end) => end === '\r\n').length > ends.length ? '\r\n' : '\n';
 }

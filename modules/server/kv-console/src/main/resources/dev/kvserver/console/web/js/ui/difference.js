@@ -19,6 +19,9 @@ const MAX_EDITS = 1000;
 const MAX_MISMATCHES = MAX_EDITS ** 2 / 2;
 const MAX_MATCHES = 10_000_000;
 
+/** A word or a number, a run of blanks, or any other character. */
+const TOKEN = /[\p{L}\p{M}\p{N}_]+|[ \t]+|./gsu;
+
 /**
  * Shows the changed lines between the values "before" and "after" of a key. Either can be undefined. Compact JSON is
  * indented, unless "exact" is set.
@@ -72,12 +75,13 @@ export function masked(onReveal) {
 	</div>`;
 }
 
-function row({ kind, text }) {
+function row({ kind, text, pieces }) {
+	const content = pieces?.map((piece) => (piece.changed ? html`<mark>${piece.text}</mark>` : piece.text)) ?? text;
 	switch (kind) {
 		case 'added':
-			return html`<div class="added"><ins>${text}</ins></div>`;
+			return html`<div class="added"><ins>${content}</ins></div>`;
 		case 'removed':
-			return html`<div class="removed"><del>${text}</del></div>`;
+			return html`<div class="removed"><del>${content}</del></div>`;
 		default:
 			return html`<div class=${kind}>${text}</div>`;
 	}
@@ -89,9 +93,9 @@ async function compare(key, before, after, exact) {
 	}
 	const [{ diffArrays }, [removed, added]] = await Promise
 		.all([import('diff'), linesOf(key, [before, after], exact)]);
-	const parts = shortestDifference(diffArrays, removed, added)
+	const parts = limited(diffArrays)(removed, added)
 		?? [{ removed: true, value: removed }, { added: true, value: added }];
-	return parts.flatMap((part, i) => {
+	const runs = parts.map((part, i) => {
 		if (part.removed) {
 			return changedLines('removed', part.value, parts[i + 1]?.added ? parts[i + 1].value : []);
 		}
@@ -100,14 +104,35 @@ async function compare(key, before, after, exact) {
 		}
 		return sameLines(part.value, i === 0, i === parts.length - 1);
 	});
+	const diffTokens = limited(diffArrays);
+	parts.forEach((part, i) => part.removed && parts[i + 1]?.added && markChanges(diffTokens, runs[i], runs[i + 1]));
+	return runs.flat();
 }
 
-/** Returns undefined if the search takes too long. The library has no limit, so its comparisons are counted. */
-function shortestDifference(diffArrays, removed, added) {
-	// Beyond the end of the shorter text, the search goes on without any comparison.
-	if (Math.abs(removed.length - added.length) > MAX_EDITS) {
-		return undefined;
+/** Divides removed lines, and the added ones that replace them, into "pieces" that have changed or not. */
+function markChanges(diffTokens, ...runs) {
+	const [removed, added] = runs.map((run) => run.filter(({ kind }) => kind !== 'gap'));
+	const tokensOf = (lines) => lines.map(({ text }) => text).join('\n').match(TOKEN) ?? [];
+	const parts = diffTokens(tokensOf(removed), tokensOf(added)) ?? [];
+	divide(removed, parts.filter((part) => !part.added));
+	divide(added, parts.filter((part) => !part.removed));
+}
+
+function divide(lines, parts) {
+	let index = 0;
+	for (const { value, added, removed } of parts) {
+		value.join('').split('\n').forEach((text, i) => {
+			const line = lines[i > 0 ? ++index : index];
+			(line.pieces ??= []).push({ text, changed: Boolean(text && (added || removed)) });
+		});
 	}
+}
+
+/**
+ * Returns a search for the shortest difference, which returns undefined once all its calls together have taken too
+ * long. The library has no limit, so its comparisons are counted.
+ */
+function limited(diffArrays) {
 	let matches = 0;
 	let mismatches = 0;
 	const comparator = (a, b) => {
@@ -117,11 +142,15 @@ function shortestDifference(diffArrays, removed, added) {
 		}
 		return same;
 	};
-	try {
-		return diffArrays(removed, added, { comparator });
-	} catch {
-		return undefined;
-	}
+	return (removed, added) => {
+		// Beyond the end of the shorter text, the search goes on without any comparison.
+		const extra = Math.abs(removed.length - added.length);
+		try {
+			return extra > MAX_EDITS ? undefined : diffArrays(removed, added, { comparator });
+		} catch {
+			return undefined;
+		}
+	};
 }
 
 /** Uses the most readable form in which the values differ. */

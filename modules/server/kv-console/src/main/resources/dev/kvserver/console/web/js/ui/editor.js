@@ -1,9 +1,9 @@
 /* The element <kv-editor>. It is large, so only screens that show a value import it. */
-import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
+import { defaultKeymap, history, historyKeymap, invertedEffects } from '@codemirror/commands';
 import { json } from '@codemirror/lang-json';
 import { yaml } from '@codemirror/lang-yaml';
 import { bracketMatching, HighlightStyle, indentOnInput, syntaxHighlighting } from '@codemirror/language';
-import { EditorState } from '@codemirror/state';
+import { Annotation, EditorState, StateEffect, StateField } from '@codemirror/state';
 import { EditorView, highlightSpecialChars, keymap, lineNumbers } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import { ReactiveElement } from 'lit';
@@ -34,6 +34,21 @@ const THEME = EditorView.theme({
 	'.cm-specialChar': { color: 'var(--bad)' },
 });
 
+/** The text of a paste or a drop, with its own line ends. */
+const PASTED = Annotation.define();
+
+/** Undo and redo bring back the line ends that belong to their text. */
+const RETURN_TO = StateEffect.define();
+
+/** The LineEnds of the document, whose own lines all end with a line feed. */
+const LINE_ENDS = StateField.define({
+	create: () => LineEnds.of(''),
+	update: (ends, transaction) => transaction.effects.findLast((effect) => effect.is(RETURN_TO))?.value
+		?? follow(ends, transaction),
+	provide: (field) => invertedEffects
+		.of(({ docChanged, startState }) => (docChanged ? [RETURN_TO.of(startState.field(field))] : [])),
+});
+
 /**
  * Edits the property "text", and sends the event "edit" when the user has changed it. It has a shadow root, since
  * CodeMirror would otherwise add a style element, which the security policy forbids.
@@ -43,16 +58,14 @@ class Editor extends ReactiveElement {
 
 	#view;
 
-	/** The text that the view shows, and its line ends, which the view does not know. */
+	/** The text that the view shows. */
 	#shown;
-	#lineEnds;
 
 	update(changed) {
 		super.update(changed);
 		this.#view ??= new EditorView({ parent: this.renderRoot, root: this.renderRoot });
 		if (changed.has('format') || changed.has('readOnly') || this.text !== this.#shown) {
 			this.#shown = this.text;
-			this.#lineEnds = new LineEnds(this.text);
 			this.#view.setState(EditorState.create({ doc: withLineFeeds(this.text), extensions: this.#extensions() }));
 		}
 	}
@@ -66,9 +79,7 @@ class Editor extends ReactiveElement {
 
 	#extensions() {
 		return [
-			// Otherwise a carriage return within a line would be lost.
-			EditorState.lineSeparator.of('\n'),
-			EditorView.clipboardInputFilter.of(withLineFeeds),
+			keepLineEnds(this.text),
 			EditorState.readOnly.of(this.readOnly),
 			EditorView.contentAttributes.of({ 'aria-label': 'Value', tabindex: '0' }),
 			EditorView.domEventHandlers({ beforeinput: typeOverSelection }),
@@ -81,15 +92,39 @@ class Editor extends ReactiveElement {
 		];
 	}
 
-	#edited({ changes, startState: { doc: before }, state: { doc: after } }) {
-		changes.iterChanges((from, to, begin, end, inserted) => {
-			const removed = before.lineAt(to).number - before.lineAt(from).number;
-			this.#lineEnds.replace(after.lineAt(begin).number - 1, removed, inserted.lines - 1);
-		});
-		this.#shown = this.#lineEnds.restore(after.toString());
+	#edited({ state }) {
+		this.#shown = state.field(LINE_ENDS).restore(state.doc.toString());
 		this.text = this.#shown;
 		this.dispatchEvent(new Event('edit'));
 	}
+}
+
+function keepLineEnds(text) {
+	let pasted;
+	return [
+		LINE_ENDS.init(() => LineEnds.of(text)),
+		// Otherwise a carriage return within a line would be lost.
+		EditorState.lineSeparator.of('\n'),
+		EditorView.clipboardInputFilter.of((input) => {
+			pasted = input;
+			return withLineFeeds(input);
+		}),
+		EditorState.transactionExtender.of((transaction) => {
+			const pastes = transaction.isUserEvent('input.paste') || transaction.isUserEvent('input.drop');
+			return pastes ? { annotations: PASTED.of(pasted) } : null;
+		}),
+	];
+}
+
+function follow(ends, transaction) {
+	const { changes, startState: { doc: before }, newDoc: after } = transaction;
+	const pasted = transaction.annotation(PASTED);
+	let result = ends;
+	changes.iterChanges((from, to, begin, end, inserted) => {
+		const removed = before.lineAt(to).number - before.lineAt(from).number;
+		result = result.replace(after.lineAt(begin).number - 1, removed, inserted.lines - 1, pasted);
+	});
+	return result;
 }
 
 /** In a shadow root, Firefox would keep a selection that spans several elements, and insert the text before it. */

@@ -1,8 +1,8 @@
 import { html, nothing } from 'lit';
 import { toText } from '../../core/bytes.js';
-import { integer } from '../../core/format.js';
 import { session } from '../../core/session.js';
 import { isSameState, write } from '../../data/keys.js';
+import { withLineEndsOf } from '../../data/line-ends.js';
 import {
 	describeBinary, display, formatOf, FORMATS, indentJson, looksSecret, parse, syntaxError,
 } from '../../data/values.js';
@@ -92,7 +92,7 @@ class Value extends Component {
 
 	#conflict(draft) {
 		const { key, stored } = this;
-		const deed = stored ? `changed this key, in revision ${integer(stored.mod_revision)}` : 'deleted this key';
+		const deed = stored ? `changed this key, in revision ${stored.mod_revision}` : 'deleted this key';
 		const message = html`<strong>Someone else has ${deed}.</strong>
 			<span>Your text is not saved. Take over from their change what you need, then continue.</span>
 			${button('Continue with my text', () => this.#keep({ ...draft, base: stored }))}`;
@@ -121,7 +121,7 @@ class Value extends Component {
 		const shown = this.#draft ?? this.#shown.value;
 		const mistake = await syntaxError(shown.text, 'json');
 		this.error = mistake && new Error(mistake);
-		shown.text = mistake ? shown.text : indentJson(shown.text);
+		shown.text = mistake ? shown.text : withLineEndsOf(shown.text, indentJson(shown.text));
 		this.requestUpdate();
 	}
 
@@ -197,7 +197,7 @@ function confirmSave(change, reviewed, mistake) {
 			if (session.drafts.get(change.key) === reviewed) {
 				session.drafts.delete(change.key);
 			}
-			return `Saved in revision ${integer(revision)}.`;
+			return `Saved in revision ${revision}.`;
 		},
 	});
 }
