@@ -11,13 +11,18 @@ test('an export keeps text, a byte order mark and binary data', () => {
 		.map((value) => ({ key: `a${value}`, value, lease: '7' }));
 	const text = writeExport('a', entries);
 	assert.match(text, /"value": "ä"/);
-	assert.deepEqual(read(text), { prefix: 'a', entries, partial: false });
+	assert.deepEqual(read(text), { prefix: 'a', entries, partial: false, valueless: false });
 });
 
 test('the output of etcdctl is read', () => {
 	const { entries } = read('{"kvs": [{"key": "YQ==", "value": "Yg=="}, {"key": "Yg=="}]}');
 	assert.deepEqual(entries.map(({ key, value }) => [key, value]), [['a', 'b'], ['b', '']]);
 	assert.deepEqual(read('{"header": {}}').entries, []);
+});
+
+test('only the output of etcdctl can lack its values', () => {
+	const files = ['{"kvs": [{"key": "YQ=="}]}', '{"header": {}}', writeExport('', [{ key: 'a', value: '' }])];
+	assert.deepEqual(files.map((file) => read(file).valueless), [true, false, false]);
 });
 
 for (const [keys, prefix] of [
@@ -40,7 +45,6 @@ test('a prefix is only replaced if all keys have it', () => {
 
 for (const [text, message] of [
 	['null', /neither an export/],
-	['{"kvs": [{"key": "YQ=="}]}', /--keys-only/],
 	['{"kvs": [{"key": "YQ==", "value": null}]}', /not a string/],
 	['{"kvs": [{"key": 1234, "value": "YQ=="}]}', /not a string/],
 	['{"prefix": "", "entries": [{"key": "a", "value": 1}]}', /not a string/],

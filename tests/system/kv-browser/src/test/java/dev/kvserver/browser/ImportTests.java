@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import com.microsoft.playwright.options.FilePayload;
@@ -60,11 +61,26 @@ class ImportTests {
 	}
 
 	@Test
-	void aListOfKeysWithoutValuesIsNotImported() {
+	void aFileWithoutValuesOnlyEmptiesKeysOnRequest() {
+		byte[] empty = "{\"kvs\":[{\"key\":\"YQ==\"},{\"key\":\"Yg==\"}]}".getBytes(StandardCharsets.UTF_8);
 		this.kv.client.put("a", "1");
 		this.tab.show("keys").press("Import");
-		preview("{\"header\":{},\"kvs\":[{\"key\":\"YQ==\"}]}".getBytes(StandardCharsets.UTF_8));
+		preview(empty);
 		expect(this.tab.dialog().last()).containsText("--keys-only");
+		this.tab.agree("Import");
+		assertThat(Stream.of("a", "b").map(this.kv::get)).containsExactly("1", "");
+		this.tab.press("Import");
+		preview(empty);
+		this.tab.field("Also empty").check();
+		expect(this.tab.dialog().last()).containsText("This changes 1 key");
+		this.tab.agree("Import");
+		assertThat(this.kv.get("a")).isEmpty();
+	}
+
+	@Test
+	void anEmptyValueAmongOthersIsImported() {
+		this.kv.client.put("a", "1");
+		this.tab.show("keys").press("Import");
 		preview("{\"kvs\":[{\"key\":\"YQ==\"},{\"key\":\"Yg==\",\"value\":\"Mg==\"}]}"
 			.getBytes(StandardCharsets.UTF_8));
 		expect(this.tab.dialog().last()).containsText("This changes 1 key and creates 1 key");

@@ -21,16 +21,14 @@ export function writeExport(prefix, kvs) {
 
 /**
  * Reads such a file, or the output of "etcdctl get -w json". That output does not name a prefix, so its prefix is the
- * folder that has all its keys. It is "partial" if a limit has cut it short. Throws an error with a message for the
- * user.
+ * folder that has all its keys. It is "partial" if a limit has cut it short. It is "valueless" if all its values are
+ * empty, as they also are with --keys-only. Throws an error with a message for the user.
  * @param {Uint8Array} file
  */
 export function readExport(file) {
 	const { ofEtcdctl, ...content } = parse(decode(file));
-	if (ofEtcdctl && content.entries.length > 0 && content.entries.every(({ value }) => !value)) {
-		throw new Error('This file has no values, so it would empty the keys. Write it without --keys-only.');
-	}
-	return content;
+	const valueless = ofEtcdctl && content.entries.length > 0 && content.entries.every(({ value }) => !value);
+	return { ...content, valueless };
 }
 
 /**

@@ -12,6 +12,8 @@ import { confirmPlan } from '../../ui/plan-dialog.js';
 
 const SHOWN = 10;
 const PARTIAL = 'This file is partial: a limit has cut it short. To get all keys, write it without --limit.';
+const VALUELESS = 'All values in this file are empty. If it was written with --keys-only, cancel, and write it again '
+	+ 'without that option.';
 
 export function confirmExport(prefix, revision) {
 	confirm({
@@ -50,18 +52,31 @@ export function confirmImport() {
 				spellcheck="false"></label>`,
 		run: async (fields) => {
 			requireFit(fields.file.size);
-			const { prefix, entries, partial } = readExport(new Uint8Array(await fields.file.arrayBuffer()));
+			const file = new Uint8Array(await fields.file.arrayBuffer());
+			const { prefix, entries, partial, valueless } = readExport(file);
 			const from = fromPrintable(fields.from) || prefix;
 			const to = fromPrintable(fields.to) || from;
 			const moved = replacePrefix(entries, from, to);
 			confirmPlan({
 				title: to ? `Import into ${printable(to)}` : 'Import',
 				action: 'Import',
-				remarks: [partial ? notice('warn', PARTIAL) : nothing, from === to ? nothing : replacement(from, to)],
-				load: (signal) => planImport(moved, signal),
+				remarks: [
+					partial ? notice('warn', PARTIAL) : nothing,
+					valueless ? notice('warn', VALUELESS) : nothing,
+					from === to ? nothing : replacement(from, to),
+				],
+				choice: valueless ? 'Also empty the keys that have a value' : undefined,
+				load: async (signal, chosen) => {
+					const plan = await planImport(moved, signal);
+					return valueless && !chosen ? plan.map(keepValue) : plan;
+				},
 			});
 		},
 	});
+}
+
+function keepValue(change) {
+	return change.before ? { ...change, skipped: change.skipped ?? 'has a value' } : change;
 }
 
 function replacement(from, to) {
