@@ -70,7 +70,7 @@ class ApplicationTests {
 					"spring.application.name=shop", "kv.client.namespace=eu/", "kv.cache.prefix=cached/",
 					"kv.cache.caches.prices.shared=true", "kv.session.prefix=logins", "kv.config.prefix=settings",
 					"kv.server.auth.enabled=false", "kv.leader.prefix=elected/", "kv.leader.identity=shop-0",
-					"kv.server.mode=standalone")
+					"kv.server.mode=standalone", "kv.server.store.continue-revisions=true")
 			.properties(properties)
 			.run();
 	}

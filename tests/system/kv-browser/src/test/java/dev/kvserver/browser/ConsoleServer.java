@@ -30,7 +30,7 @@ final class ConsoleServer implements AutoCloseable {
 	final KvClient client;
 
 	ConsoleServer() {
-		this(KvServerOptions.builder(), false);
+		this(options(), false);
 	}
 
 	ConsoleServer(KvServerOptions.Builder options, boolean readOnly) {
@@ -46,6 +46,11 @@ final class ConsoleServer implements AutoCloseable {
 		this.client = KvClient.builder(this.server.store()).build();
 	}
 
+	/** Options with revisions from the clock, as the store of an application has them. */
+	static KvServerOptions.Builder options() {
+		return KvServerOptions.builder().continueRevisions(true);
+	}
+
 	/**
 	 * Options with the users root and editor, whose passwords are their names. The editor
 	 * may write flags/, and read config/orders/.
@@ -54,7 +59,7 @@ final class ConsoleServer implements AutoCloseable {
 		AuthDeclaration users = AuthDeclaration.ENABLED.withUser("root", new DeclaredUser("root", null, Set.of()))
 			.withRole("flags", new DeclaredRole(Set.of("flags/", "config/orders/"), Set.of("flags/")))
 			.withUser("editor", new DeclaredUser("editor", null, Set.of("flags")));
-		return KvServerOptions.builder().auth(AuthOptions.builder().bcryptCost(4).declaration(users).build());
+		return options().auth(AuthOptions.builder().bcryptCost(4).declaration(users).build());
 	}
 
 	/** Adds the console to a server that is listening, and returns its URL. */
@@ -71,6 +76,10 @@ final class ConsoleServer implements AutoCloseable {
 
 	String url() {
 		return url(this.server);
+	}
+
+	long revision() {
+		return this.server.status().revision();
 	}
 
 	/** The value of a key as text, {@code null} if there is no such key. */

@@ -1,5 +1,6 @@
 package dev.kvserver.browser;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -31,13 +32,12 @@ class InterruptionTests {
 
 	@Test
 	void aDraftDoesNotOverwriteTheSameRevisionOfAnotherStore() {
+		replaceTheStoreWithOneThatCountsFromOne();
 		long revision = this.kv.client.put("motto", "first");
 		this.tab.show("keys?key=motto").editor().fill("mine");
 		// The page must not notice the new store before it saves.
 		this.tab.page.route("**/api/kv/range", (route) -> route.abort());
-		int port = this.kv.server.port();
-		this.kv.close();
-		this.kv = new ConsoleServer(KvServerOptions.builder(), false, port);
+		replaceTheStoreWithOneThatCountsFromOne();
 		assertThat(this.kv.client.put("motto", "theirs")).isEqualTo(revision);
 		EditingTests.save(this.tab);
 		assertThat(this.kv.get("motto")).isEqualTo("theirs");
@@ -52,9 +52,10 @@ class InterruptionTests {
 	@Test
 	void aSaveIsRepeatedAfterItsResponseWasLost() {
 		saveAndLoseTheResponse();
+		long revision = this.kv.revision();
 		this.tab.agree("Save");
-		expect(this.tab.find(".toasts")).hasText("Saved in revision 3.");
-		assertThat(this.kv.server.status().revision()).isEqualTo(3);
+		expect(this.tab.find(".toasts")).hasText("Saved in revision " + revision + ".");
+		assertThat(this.kv.revision()).isEqualTo(revision);
 	}
 
 	@Test
@@ -80,6 +81,51 @@ class InterruptionTests {
 		this.tab.agree("Undo");
 		expect(this.tab.find(".toasts")).hasText("300 keys written.");
 		assertThat(this.kv.all("orders/")).isEqualTo(before);
+	}
+
+	@Test
+	void aDeletionOfAPrefixIsRepeatedAfterItsResponseWasLost() {
+		this.kv.client.put("orders/1", "");
+		this.kv.client.put("orders/2", "");
+		this.tab.show("keys?prefix=orders/").loaded("keys").press("Delete");
+		this.tab.field("to confirm").fill("orders/");
+		pressAndLoseTheResponse("Delete", "kv/deleterange");
+		assertThat(this.kv.all("orders/")).isEmpty();
+		this.kv.client.put("orders/3", "");
+		this.tab.agree("Delete");
+		expect(this.tab.find(".toasts")).hasText("The keys are deleted.");
+		assertThat(this.kv.all("orders/")).isEmpty();
+	}
+
+	@Test
+	void aRevocationAndACompactionAreRepeatedAfterTheirResponsesWereLost() {
+		this.kv.client.put("leased", ByteString.EMPTY, this.kv.client.lease(Duration.ofHours(1), (lost) -> {
+		}));
+		this.tab.show("leases").press("Revoke");
+		pressAndLoseTheResponse("Revoke", "lease/revoke");
+		this.tab.agree("Revoke");
+		assertThat(this.kv.get("leased")).isNull();
+		expect(this.tab.find(".revision b")).hasText(Long.toString(this.kv.revision()));
+		this.tab.show("maintenance").press("Compact");
+		pressAndLoseTheResponse("Compact", "kv/compaction");
+		this.tab.agree("Compact");
+		assertThat(this.kv.server.status().compactRevision()).isEqualTo(this.kv.revision());
+	}
+
+	private void replaceTheStoreWithOneThatCountsFromOne() {
+		int port = this.kv.server.port();
+		this.kv.close();
+		this.kv = new ConsoleServer(KvServerOptions.builder(), false, port);
+	}
+
+	private void pressAndLoseTheResponse(String button, String call) {
+		this.tab.page.route("**/api/" + call, (route) -> {
+			route.fetch();
+			route.abort();
+		});
+		this.tab.press(button);
+		expect(this.tab.dialog()).containsText(LOST);
+		this.tab.page.unrouteAll();
 	}
 
 	private void saveAndLoseTheResponse() {

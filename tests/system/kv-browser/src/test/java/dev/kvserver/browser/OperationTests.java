@@ -10,6 +10,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
@@ -23,6 +24,7 @@ import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
@@ -30,6 +32,8 @@ import dev.kvserver.spring.boot.test.KvTestCluster;
 import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static dev.kvserver.browser.Tab.expect;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -69,9 +73,10 @@ class OperationTests {
 		}
 	}
 
-	@Test
-	void liveFollowsAServerInMemoryThatHasRestarted() {
-		ConsoleServer first = new ConsoleServer();
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void liveFollowsAServerInMemoryThatHasRestarted(boolean fromTheClock) {
+		ConsoleServer first = new ConsoleServer(ConsoleServer.options().continueRevisions(fromTheClock), false);
 		int port = first.server.port();
 		try (Tab tab = new Tab(first.url()).mayFail("")) {
 			try (first) {
@@ -79,10 +84,38 @@ class OperationTests {
 				first.client.put("before", "1");
 				expect(tab.find(".change a")).hasText("before");
 			}
-			try (ConsoleServer second = new ConsoleServer(KvServerOptions.builder(), false, port)) {
+			try (ConsoleServer second = new ConsoleServer(ConsoleServer.options().continueRevisions(fromTheClock),
+					false, port)) {
 				expect(tab.main()).containsText("Waiting for changes");
 				second.client.put("after", "1");
 				expect(tab.find(".change a")).hasText("after");
+				expect(tab.find(".heading p")).hasText("2 changes since you began to watch; "
+						+ "the list has begun again, since the store was compacted or replaced");
+			}
+		}
+	}
+
+	@Test
+	void liveMissesNothingWhileAStoreOnDiskRestarts(@TempDir Path directory) {
+		KvServerOptions.Builder options = ConsoleServer.options().dataDirectory(directory);
+		ConsoleServer first = new ConsoleServer(options, false);
+		int port = first.server.port();
+		try (Tab tab = new Tab(first.url()).mayFail("")) {
+			try (first) {
+				expect(tab.show("live").main()).containsText("Waiting for changes");
+				tab.press("Pause");
+				first.client.put("before", "1");
+				Waiting.await("a large gap in the revisions")
+					.until(() -> EpochHistory.revisionAt(Instant.now()) > first.revision() + 100_000);
+			}
+			try (ConsoleServer second = new ConsoleServer(options, false, port)) {
+				expect(tab.find(".revision b")).hasText(Long.toString(second.revision()));
+				tab.press("Continue");
+				expect(tab.find(".change a")).hasText("before");
+				second.client.put("after", "1");
+				expect(tab.find(".change a")).hasText(new String[] { "after", "before" });
+				expect(tab.find(".heading p")).hasText("2 changes since you began to watch");
+				expect(tab.show("history").main()).containsText("The history is complete");
 			}
 		}
 	}
@@ -148,9 +181,10 @@ class OperationTests {
 				ConsoleServer.withUsers().store(StoreOptions.builder().backup(backup).build()), false);
 				Tab tab = new Tab(kv.url()).mayFail("inspect/backup")) {
 			expect(tab.logIn("root").find("dt:text('Last verified') + dd")).containsText("ago");
-			kv.client.put("a", "1");
-			expect(tab.row("this one").locator(".number").first()).hasText("2");
-			expect(tab.row("Backup").locator(".number").first()).hasText("1");
+			String archived = Long.toString(kv.revision());
+			String revision = Long.toString(kv.client.put("a", "1"));
+			expect(tab.row("this one").locator(".number").first()).hasText(revision);
+			expect(tab.row("Backup").locator(".number").first()).hasText(archived);
 
 			Path away = Files.move(vault, directory.resolve("away"));
 			tab.press("Back up now");
@@ -158,8 +192,8 @@ class OperationTests {
 			expect(tab.dialog()).containsText("backup has failed");
 			Files.move(away, vault);
 			tab.agree("Back up");
-			expect(tab.find(".toasts")).hasText("The backup reaches to revision 2.");
-			expect(tab.row("Backup").locator(".number").first()).hasText("2");
+			expect(tab.find(".toasts")).hasText("The backup reaches to revision " + revision + ".");
+			expect(tab.row("Backup").locator(".number").first()).hasText(revision);
 		}
 	}
 
@@ -180,7 +214,7 @@ class OperationTests {
 			tab.press("Download");
 			Path snapshot = tab.page.waitForDownload(() -> tab.agree("Download")).path();
 			try (ConsoleServer restored = new ConsoleServer(
-					KvServerOptions.builder().dataDirectory(directory).restore(RestoreOptions.of(snapshot)), false)) {
+					ConsoleServer.options().dataDirectory(directory).restore(RestoreOptions.of(snapshot)), false)) {
 				assertThat(restored.get("a")).isEqualTo("2");
 			}
 		}
@@ -188,7 +222,7 @@ class OperationTests {
 
 	@Test
 	void loadShowsSlowRequestsAndLeadsIntoALargePrefix() {
-		KvServerOptions.Builder allAreSlow = KvServerOptions.builder()
+		KvServerOptions.Builder allAreSlow = ConsoleServer.options()
 			.slowApply(Duration.ofNanos(1))
 			.slowCall(Duration.ofNanos(1));
 		try (ConsoleServer kv = new ConsoleServer(allAreSlow, false); Tab tab = new Tab(kv.url())) {

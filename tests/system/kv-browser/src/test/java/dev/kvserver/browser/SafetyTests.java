@@ -15,7 +15,6 @@ import dev.kvserver.client.naming.KvServices;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.extension.KvServerExtensions;
-import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -201,7 +200,7 @@ class SafetyTests {
 
 	@Test
 	void aReadOnlyConsoleOffersNoChange() {
-		try (ConsoleServer readOnly = new ConsoleServer(KvServerOptions.builder(), true);
+		try (ConsoleServer readOnly = new ConsoleServer(ConsoleServer.options(), true);
 				Tab viewer = new Tab(readOnly.url())) {
 			Shop.open(readOnly.client);
 			for (String screen : Tab.SCREENS) {
@@ -235,7 +234,7 @@ class SafetyTests {
 	void markupAndInvalidBytesAreShownAsText() {
 		ByteString key = ByteString.copyFromUtf8(MARKUP + "/../%2F&#+\u202e\\").concat(ByteString.fromHex("ff00"));
 		String shown = MARKUP + "/../%2F&#+\\xe2\\x80\\xae\\\\\\xff\\x00";
-		try (ConsoleServer hostile = new ConsoleServer(KvServerOptions.builder().name(MARKUP), false);
+		try (ConsoleServer hostile = new ConsoleServer(ConsoleServer.options().name(MARKUP), false);
 				Tab viewer = new Tab(hostile.url())) {
 			expect(viewer.show("live").main()).containsText("Waiting for changes");
 			hostile.client.txn(TxnRequest.newBuilder().addSuccess(Requests.putOp(key, key, 0)).build());

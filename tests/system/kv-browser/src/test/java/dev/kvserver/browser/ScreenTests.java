@@ -15,7 +15,6 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.console.internal.KvConsole;
-import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -66,7 +65,7 @@ class ScreenTests {
 
 	@Test
 	void theMarkOfThisMemberStaysOnOneLine() {
-		try (ConsoleServer named = new ConsoleServer(KvServerOptions.builder().name("sample-app"), false);
+		try (ConsoleServer named = new ConsoleServer(ConsoleServer.options().name("sample-app"), false);
 				Tab other = new Tab(named.url())) {
 			Locator mark = other.show("overview").page.getByText("this one");
 			for (int width : List.of(1360, 1100, 350)) {
@@ -130,7 +129,7 @@ class ScreenTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "sample-app", "checkout-service-7d9f8b6c5d-x2x9k.eu-west-1.compute.internal" })
 	void tilesCutOffNoText(String name) {
-		try (ConsoleServer named = new ConsoleServer(KvServerOptions.builder().name(name), false);
+		try (ConsoleServer named = new ConsoleServer(ConsoleServer.options().name(name), false);
 				Tab other = new Tab(named.url())) {
 			expect(other.show("overview").find(".tiles")).containsText(name);
 			for (int width : List.of(1360, 1220, 350)) {
@@ -221,6 +220,33 @@ class ScreenTests {
 				.extracting((rule) -> rule.getId() + ": " + rule.getNodes().get(0).getHtml())
 				.isEmpty();
 			assertThat(this.tab.page.evaluate("document.documentElement.scrollWidth")).as(screen).isEqualTo(width);
+		}
+	}
+
+	@Test
+	void revisionsAreShownWholeAndCanBeCopied() {
+		try (ConsoleServer own = new ConsoleServer(); Tab other = new Tab(own.url())) {
+			own.client.put("flags/checkout", "off");
+			expect(other.show("live").main()).containsText("Waiting for changes");
+			String revision = Long.toString(own.client.put("flags/checkout", "on"));
+			assertThat(revision).hasSize(14);
+			for (String route : List.of("live", "history", "overview", "keys?prefix=flags/",
+					"keys?key=flags/checkout&view=versions", "keys?key=flags/checkout&revision=" + revision)) {
+				expect(other.show(route).loaded(route.split("\\?", -1)[0]).main()).containsText(revision);
+				for (int width : List.of(1360, 1000, 350)) {
+					other.page.setViewportSize(width, 800);
+					assertThat(other.find("html, .when, .version summary, .transaction, .tile b, .heading input")
+						.evaluateAll("(all) => all.filter((each) => each.scrollWidth > each.clientWidth).length"))
+						.as("%s at %d", route, width)
+						.isEqualTo(0);
+					assertThat(other.page.getByText(Pattern.compile("^\\d{14}$")).evaluateAll("""
+							(all) => all.filter((each) => {
+								const range = document.createRange();
+								range.selectNodeContents(each);
+								return new Set([...range.getClientRects()].map(({ top }) => top)).size > 1;
+							}).length""")).as("wrapped in %s at %d", route, width).isEqualTo(0);
+				}
+			}
 		}
 	}
 

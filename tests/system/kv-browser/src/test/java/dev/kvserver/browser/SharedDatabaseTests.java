@@ -10,7 +10,6 @@ import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.jdbc.internal.pool.StorePool;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.internal.access.ServerInternals;
-import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.Postgres;
@@ -107,7 +106,7 @@ class SharedDatabaseTests {
 		this.pools.add(pool);
 		JdbcDatabase location = JdbcDatabase.builder(pool).build();
 		return new ConsoleServer(
-				KvServerOptions.builder().name(name).store(StoreOptions.builder().database(location).build()), false);
+				ConsoleServer.options().name(name).store(StoreOptions.builder().database(location).build()), false);
 	}
 
 }

@@ -82,7 +82,7 @@ class UndoTests {
 		expect(this.tab.dialog().locator("summary small"))
 			.containsText(new String[] { "expired", "lock or election", "lock or election" });
 		this.kv.client.revokeAsync(ending).join();
-		this.tab.agree("Undo");
+		this.tab.agree("Return");
 		expect(this.tab.find(".toasts")).containsText("3 keys written. 1 key expired meanwhile.");
 		assertThat(returning.stream().map(this::lease)).isEqualTo(leases);
 		assertThat(this.kv.server.store().leaseKeepAlive(lease("orders/revoked")).join().getTTL()).isBetween(7_000L,
@@ -106,7 +106,7 @@ class UndoTests {
 		this.tab.field("Only missing keys").press("Enter");
 		this.tab.field("Only missing keys").check();
 		expect(this.tab.dialog()).containsText("It skips 2 keys");
-		this.tab.agree("Undo");
+		this.tab.agree("Return");
 		assertThat(Stream.of("a", "b", "c").map(this.kv::get)).containsExactly("old", "new", "new");
 	}
 
@@ -136,12 +136,12 @@ class UndoTests {
 		this.kv.client.txn(TxnRequest.newBuilder()
 			.addAllSuccess(Stream.of("a", "b", "c").map((key) -> Shop.put(key, "new")).toList())
 			.build());
-		this.kv.client.put("b", "later");
-		this.tab.show("history").press(this.tab.find("[aria-label='Revision 4']"), "Undo");
+		long later = this.kv.client.put("b", "later");
+		this.tab.show("history").press(this.tab.row(Long.toString(later - 1)), "Undo");
 		expect(this.tab.dialog()).containsText("changed again later");
 		this.tab.agree("Undo");
 		assertThat(Stream.of("a", "b", "c").map(this.kv::get)).containsExactly("old", "later", null);
-		assertThat(this.kv.server.status().revision()).isEqualTo(6);
+		assertThat(this.kv.revision()).isEqualTo(later + 1);
 	}
 
 	@Test
@@ -157,19 +157,19 @@ class UndoTests {
 
 	@Test
 	void versionsAndDeletedKeysCanBeRestored() {
-		this.kv.client.put("a", "one");
-		this.kv.client.put("a", "two");
+		String one = "Revision " + this.kv.client.put("a", "one");
+		String two = "Revision " + this.kv.client.put("a", "two");
 		this.kv.client.delete("a");
 		this.tab.show("history?view=deleted").press("Restore");
-		this.tab.agree("Undo");
+		this.tab.agree("Restore");
 		expect(this.tab.main()).containsText("No deleted keys");
 		this.tab.show("keys?key=a&view=versions");
 		expect(this.tab.find(".version .badge")).hasText(new String[] { "created", "deleted", "changed", "created" });
-		expect(this.tab.row("Revision 3")).containsText(Pattern.compile("\\d\\d:\\d\\d"));
-		this.tab.row("Revision 3").locator("summary").click();
-		expect(this.tab.row("Revision 3").locator("del, ins")).hasText(new String[] { "one", "two" });
-		this.tab.press(this.tab.row("Revision 2"), "Restore");
-		this.tab.agree("Undo");
+		expect(this.tab.row(two)).containsText(Pattern.compile("\\d\\d:\\d\\d"));
+		this.tab.row(two).locator("summary").click();
+		expect(this.tab.row(two).locator("del, ins")).hasText(new String[] { "one", "two" });
+		this.tab.press(this.tab.row(one), "Restore");
+		this.tab.agree("Restore");
 		assertThat(this.kv.get("a")).isEqualTo("one");
 	}
 
@@ -180,11 +180,12 @@ class UndoTests {
 		List.of("app/new", "other").forEach((key) -> this.kv.client.put(key, "2"));
 		expect(this.tab.show("keys?revision=2e0").main()).containsText("A revision is a number");
 		expect(this.tab.mayFail("inspect/children").show("keys?revision=1,000").main())
-			.containsText("at revision 1,000");
-		this.tab.show("keys?prefix=app/&revision=" + revision);
+			.containsText("at revision 1000");
+		expect(this.tab.main()).containsText("This revision is not in the history");
+		this.tab.show("keys?prefix=app/").enter("Revision", " " + revision);
 		expect(this.tab.find(".tree .name")).hasText(new String[] { "All keys", "app/", "old" });
 		this.tab.press("Return to this state");
-		this.tab.agree("Undo");
+		this.tab.agree("Return");
 		assertThat(Stream.of("app/old", "app/new", "other").map(this.kv::get)).containsExactly("1", null, "2");
 	}
 
@@ -207,19 +208,22 @@ class UndoTests {
 
 	@Test
 	void historyIsCompactedWhileItIsShown() {
-		IntStream.range(0, 5).forEach((i) -> this.kv.client.put("a", "value " + i));
+		long[] revisions = IntStream.range(0, 5).mapToLong((i) -> this.kv.client.put("a", "value " + i)).toArray();
+		long kept = revisions[3];
+		expect(this.tab.show("overview").find(".tiles")).containsText("never compacted");
 		try (Tab tree = new Tab(this.kv.url()).mayFail("inspect/children")) {
-			expect(tree.show("keys?revision=2").main()).containsText("value 0");
+			expect(tree.show("keys?revision=" + revisions[0]).main()).containsText("value 0");
 			expect(this.tab.show("history").find(".transaction")).hasCount(5);
-			this.kv.server.admin().compact(5);
-			expect(tree.main()).containsText("This revision was compacted. The history now begins at revision 5");
+			expect(this.tab.main()).containsText("The history is complete");
+			this.kv.server.admin().compact(kept);
+			expect(tree.main()).containsText("This revision is not in the history, which begins at revision " + kept);
 			tree.find("a:has-text('Show the present')").click();
 			expect(tree.main()).containsText("value 4");
 		}
 		expect(this.tab.find(".transaction")).hasCount(1);
-		expect(this.tab.main()).containsText("The history begins at revision 5");
-		this.tab.show("keys?key=a&view=versions").row("Revision 5").locator("summary").click();
-		expect(this.tab.row("Revision 5")).containsText("value 3");
+		expect(this.tab.main()).containsText("The history begins at revision " + kept);
+		this.tab.show("keys?key=a&view=versions").row("Revision " + kept).locator("summary").click();
+		expect(this.tab.row("Revision " + kept)).containsText("value 3");
 	}
 
 	@Test
@@ -243,8 +247,8 @@ class UndoTests {
 		this.kv.client.put("app/compacted", "1");
 		this.kv.server.admin().compact(this.kv.client.put("app/kept", "1"));
 		this.tab.press("Continue");
-		expect(this.tab.find(".change a").first()).hasText("app/kept");
-		expect(this.tab.main()).containsText("1 revision skipped");
+		expect(this.tab.find(".change a")).hasText(new String[] { "app/kept" });
+		expect(this.tab.main()).containsText("the list has begun again");
 		this.kv.client.put("app/now", "1");
 		expect(this.tab.row("app/now").locator(".when small")).not().isEmpty();
 		this.tab.show("keys").loaded("keys");

@@ -138,9 +138,11 @@ final class MemberInspection {
 	private void describeKeys(CallerRanges caller, OverviewResponse.Builder response) {
 		StoreView view = this.engine.store().view();
 		long oldest = Math.max(1, view.compactRevision());
+		if (view.skipped().firstToWatch(1) < oldest) {
+			response.setOldest(this.engine.revisionTimes().period(oldest));
+		}
 		response.setRevision(view.revision())
 			.setOldestRevision(oldest)
-			.setOldest(this.engine.revisionTimes().period(oldest))
 			.setKeyCount(caller.readable().stream().mapToLong(view::count).sum())
 			.setDataBytes(caller.readable().stream().mapToLong(view::dataBytes).sum());
 	}

@@ -9,7 +9,7 @@
 import { html, nothing } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import { printableName } from './core/bytes.js';
-import { count, integer } from './core/format.js';
+import { count } from './core/format.js';
 import { currentRoute, link, TOO_LONG } from './core/route.js';
 import { session } from './core/session.js';
 import { clusterState, serverTitle } from './data/cluster.js';
@@ -106,7 +106,7 @@ class Console extends Component {
 			<header class="top">
 				<a class="state ${state.tone}" href=${link('overview')}><i></i>${state.label}</a>
 				<span class="muted">${serverTitle(overview)} <b>${printableName(overview.name)}</b></span>
-				<span class="muted revision">Revision <b>${integer(overview.revision)}</b></span>
+				<span class="muted revision">Revision <b>${overview.revision}</b></span>
 				<span class="spacer"></span>
 				${session.readOnly ? badge('', 'read-only') : nothing}
 				${user ? html`<span>${printableName(user)}</span><button @click=${logOut}>Log out</button>` : nothing}

@@ -1,4 +1,7 @@
-/* Numbers and times for people. A missing number is 0, as in the responses of the server. */
+/*
+ * Numbers and times for people. A missing number is 0, as in the responses of the server. Revisions are not formatted,
+ * since people copy them into commands.
+ */
 
 const INTEGER = new Intl.NumberFormat('en');
 const SHORT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });

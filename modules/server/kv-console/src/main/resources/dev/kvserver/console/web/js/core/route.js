@@ -30,9 +30,9 @@ export function link(screen, parameters = {}) {
 	return `#/${screen}${query.length > 0 ? '?' : ''}${query.join('&')}`;
 }
 
-/** Reads a revision, also with the commas that the page shows. Returns undefined for anything else. */
+/** Reads a revision, also with commas or spaces. Returns undefined for anything else. */
 export function revisionOf(text = '') {
-	const digits = text.replace(/[, ]/g, '');
+	const digits = text.replace(/[,\s]/g, '');
 	return /^[1-9]\d{0,14}$/.test(digits) ? Number(digits) : undefined;
 }
 

@@ -11,14 +11,20 @@ import { excerpt } from './values.js';
 const MAX_TRANSACTIONS = 100;
 const MAX_CHANGES = 10;
 
-/** A feed that is further behind the server continues with the present. */
+/** A feed that is more changes behind the server continues with the present. */
 const MAX_LAG = 50_000;
 
 /** Watches a prefix, and keeps the latest transactions. Its memory does not depend on the rate of changes. */
 export class Feed {
-	/** The changes that have arrived, and the revisions that were compacted or left out to keep up. */
+	/** The changes that have arrived. */
 	changeCount = 0;
-	skippedRevisions = 0;
+
+	/**
+	 * Why changes are missing, if any are: the feed was too slow, or the store does not have the history that it has
+	 * followed. Their number is unknown, since revisions have gaps.
+	 * @type {'lag' | 'history' | undefined}
+	 */
+	gap;
 
 	/**
 	 * Why the watch has ended.
@@ -32,6 +38,8 @@ export class Feed {
 	#transactions = new Map();
 	/** The revision of the store when the watch has started. Changes up to it have an unknown time. */
 	#replayedRevision = Infinity;
+	/** A revision that the store had when the feed had this number of changes. */
+	#goal = { revision: 0, changeCount: 0 };
 	/** @type {AbortController | undefined} */
 	#watch;
 
@@ -86,34 +94,40 @@ export class Feed {
 	 */
 	#receive({ header, events, created, canceled, cancel_reason: reason, compact_revision: compacted }) {
 		if (compacted) {
-			this.#skipTo(compacted);
+			this.#beginAgain(compacted);
 			return false;
 		}
 		if (canceled) {
 			throw new ApiError(2, reason?.replace(/^.*desc = /, '') ?? 'The server has ended the watch.');
 		}
 		if (created && header.revision + 1 < this.#nextRevision) {
-			// The store has begun again, as one in memory does after a restart.
-			this.#nextRevision = header.revision + 1;
-			this.#transactions.clear();
+			this.#beginAgain(header.revision + 1);
 			return false;
 		}
 		if (created) {
 			this.#replayedRevision = header.revision;
 		}
 		events?.forEach((event) => this.#add(event));
-		// Only events show a lag. Without them, the prefix is just quiet.
-		if (events && session.revision - this.#nextRevision > MAX_LAG) {
-			this.#skipTo(session.revision + 1);
+		if (this.#nextRevision > this.#goal.revision) {
+			this.#goal = { revision: session.revision, changeCount: this.changeCount };
+		} else if (this.changeCount - this.#goal.changeCount > MAX_LAG) {
+			this.gap = 'lag';
+			this.#nextRevision = session.revision + 1;
 			return false;
 		}
 		return true;
 	}
 
-	/** @param {number} revision */
-	#skipTo(revision) {
-		this.skippedRevisions += revision - this.#nextRevision;
+	/**
+	 * The store was compacted or replaced, as one in memory is by a restart. A watch does not tell which, so the
+	 * transactions so far may be those of another store.
+	 * @param {number} revision
+	 */
+	#beginAgain(revision) {
+		this.gap = 'history';
 		this.#nextRevision = revision;
+		this.#goal.revision = 0;
+		this.#transactions.clear();
 	}
 
 	/** @param {WatchEvent} event */

@@ -2,7 +2,7 @@
 import { html, nothing } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
 import { call } from '../core/api.js';
-import { integer, period, size } from '../core/format.js';
+import { period, size } from '../core/format.js';
 import { go, link, revisionOf } from '../core/route.js';
 import { session } from '../core/session.js';
 import { mayWrite, ofKey } from '../data/ranges.js';
@@ -69,12 +69,13 @@ class History extends Screen {
 	#transaction({ revision, applied, change_count: number, changes }) {
 		const prefix = this.#prefix;
 		const scope = prefix ? ` in ${keyText(prefix)}` : '';
-		const title = `Undo revision ${integer(revision)}`;
-		const undo = () => confirmUndo(`${title}${scope}`, { prefix, from: revision - 1, to: revision });
-		const undoAll = () => confirmUndo(`${title} and all later ones${scope}`, { prefix, from: revision - 1 });
+		const title = `Undo revision ${revision}`;
+		const undo = () => confirmUndo('Undo', `${title}${scope}`, { prefix, from: revision - 1, to: revision });
+		const undoAll = () => confirmUndo('Undo', `${title} and all later ones${scope}`,
+			{ prefix, from: revision - 1 });
 		const writable = !session.readOnly && session.viewer.writable;
 		return html`<article class="transaction" aria-label="Revision ${revision}">
-			<div class="when"><b>${integer(revision)}</b><small>${period(applied)}</small></div>
+			<div class="when"><b>${revision}</b><small>${period(applied)}</small></div>
 			<div class="changes">
 				${changes.map((change) => changeRow(change, revision))}
 				${moreKeys(number - changes.length)}
@@ -88,10 +89,11 @@ class History extends Screen {
 
 	#deleted({ matches, next }) {
 		const { prefix, view, start } = this.parameters;
-		const restore = (key, from) => confirmUndo(`Restore ${keyText(key)}`, { prefix: key, exact: true, from });
+		const restore = (key, from) => confirmUndo('Restore', `Restore ${keyText(key)}`,
+			{ prefix: key, exact: true, from });
 		const row = ({ key, mod_revision: revision }) => [
 			keyLink(key, { view: 'versions' }),
-			html`<a href=${link('history', { prefix, before: revision + 1 })}>${integer(revision)}</a>`,
+			html`<a href=${link('history', { prefix, before: revision + 1 })}>${revision}</a>`,
 			mayWrite(ofKey(key)) ? button('Restore', () => restore(key, revision - 1)) : '',
 		];
 		return html`<section class="card">

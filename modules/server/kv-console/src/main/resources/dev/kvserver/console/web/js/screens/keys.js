@@ -4,7 +4,6 @@
  */
 import { html, nothing } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
-import { integer } from '../core/format.js';
 import { go, link, revisionOf } from '../core/route.js';
 import { session } from '../core/session.js';
 import { Screen } from '../ui/component.js';
@@ -40,8 +39,8 @@ class Keys extends Screen {
 
 	#past(revision) {
 		return notice('info', html`
-			<span>This is the store at revision ${integer(revision)}. The current one is
-				${integer(session.revision)}.</span>
+			<span>This is the store at revision ${revision}. The current one is
+				${session.revision}.</span>
 			<a href=${link('keys', { ...this.parameters, revision: undefined })}>Show the present</a>`);
 	}
 

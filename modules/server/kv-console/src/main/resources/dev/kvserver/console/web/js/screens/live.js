@@ -1,6 +1,6 @@
 /* The changes under the parameter "prefix" as they happen. */
 import { html, nothing } from 'lit';
-import { count, integer, time } from '../core/format.js';
+import { count, time } from '../core/format.js';
 import { go, link } from '../core/route.js';
 import { session } from '../core/session.js';
 import { Feed } from '../data/feed.js';
@@ -9,6 +9,11 @@ import { bytesField, changeBadge, empty, heading, keyLink, moreKeys, problem } f
 
 /** The page is drawn at this interval, however many changes there are. */
 const FRAME_MILLIS = 250;
+
+const GAPS = {
+	lag: '; others were skipped to keep up',
+	history: '; the list has begun again, since the store was compacted or replaced',
+};
 
 class Live extends Screen {
 	static properties = { paused: { state: true } };
@@ -48,10 +53,9 @@ class Live extends Screen {
 	}
 
 	render() {
-		const { transactions, changeCount, skippedRevisions: skipped, error } = this.#feed;
+		const { transactions, changeCount, gap, error } = this.#feed;
 		this.#drawnCount = changeCount;
-		const summary = `${count(changeCount, 'change')} since you began to watch`
-			+ (skipped > 0 ? `; ${count(skipped, 'revision')} skipped to keep up` : '');
+		const summary = `${count(changeCount, 'change')} since you began to watch${GAPS[gap] ?? ''}`;
 		return html`
 			${heading('Live', summary, html`
 				${bytesField('Prefix', this.#prefix, 'all keys', (prefix) => go('live', { prefix }))}
@@ -78,7 +82,7 @@ class Live extends Screen {
 function transaction({ revision, millis, count: number, changes }) {
 	return html`<article class="transaction" aria-label="Revision ${revision}">
 		<div class="when">
-			<a href=${link('history', { before: revision + 1 })}>${integer(revision)}</a>
+			<a href=${link('history', { before: revision + 1 })}>${revision}</a>
 			<small>${millis ? time(millis) : nothing}</small>
 		</div>
 		<div class="changes">

@@ -1,6 +1,6 @@
 /* Who holds each lock or leads each election, and who waits. The parameters are "prefix" and "start". */
 import { html } from 'lit';
-import { count, hex, integer } from '../core/format.js';
+import { count, hex } from '../core/format.js';
 import { go, link } from '../core/route.js';
 import { readQueues } from '../data/queues.js';
 import { mayWrite, ofKey } from '../data/ranges.js';
@@ -65,7 +65,7 @@ function cells(queue, { key, identity, mode, holds, lease, create_revision: toke
 		badge(holds ? 'good' : '', mode ? `${state}, ${mode}` : state),
 		html`<span class="key">${excerpt('', identity)}</span>`,
 		html`<a class="id" href=${link('leases', { first: lease })}>${hex(lease)}</a>`,
-		integer(token),
+		token,
 		holds ? html`<kv-time-left .lease=${lease}></kv-time-left>` : '',
 		holds && mayWrite(ofKey(key)) ? button('Release', release, 'risky') : '',
 	];

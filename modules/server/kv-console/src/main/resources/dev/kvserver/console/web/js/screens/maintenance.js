@@ -1,7 +1,7 @@
 /* Snapshots, space, alarms and members. */
 import { html, nothing } from 'lit';
 import { printableName } from '../core/bytes.js';
-import { hex, integer, size } from '../core/format.js';
+import { hex, size } from '../core/format.js';
 import { session } from '../core/session.js';
 import { alarmOwner, alarmRemedy, membersByName, serverTitle } from '../data/cluster.js';
 import { backupCard, backupProblems } from '../ui/backup.js';
@@ -43,7 +43,7 @@ function tasks({ resources, revision, oldest_revision: oldest, name, database })
 			'All keys, their history, leases and users, in the format of etcd.',
 			html`<button @click=${dialogs.snapshot}>Download</button>`),
 		task('Compaction', `${size(resources.history_bytes)} of history`,
-			`Discards earlier versions of keys. The history begins at revision ${integer(oldest)}.`,
+			`Discards earlier versions of keys. The history begins at revision ${oldest}.`,
 			button('Compact', dialogs.compact, revision > oldest)),
 		database ? nothing : task('Defragmentation', `${size(free)} to release`,
 			`Returns the space of compacted history on the member ${printableName(name)}.`,

@@ -72,7 +72,7 @@ function databaseFacts({ database, leader_id: leader, revision }) {
 	return facts({
 		'State': html`<span class="state ${tone}"><i></i>${state}</span>`,
 		'Location': html`<span class="key">${database}</span>`,
-		'Read up to revision': integer(revision),
+		'Read up to revision': revision,
 	});
 }
 
@@ -94,8 +94,8 @@ function tiles(overview) {
 	return [
 		...serverTiles(overview),
 		keysTile(overview),
-		tile('Oldest revision', integer(overview.oldest_revision),
-			overview.oldest_revision > 1 ? `since ${period(overview.oldest)}` : 'never compacted', 'history'),
+		tile('Oldest revision', String(overview.oldest_revision),
+			overview.oldest ? `since ${period(overview.oldest)}` : 'never compacted', 'history'),
 		resources ? tile('Leases', integer(resources.lease_count), 'in the store', 'leases') : nothing,
 		resources ? tile('Watchers', integer(resources.watcher_count), here, 'load') : nothing,
 	];
@@ -143,7 +143,7 @@ function positions(overview) {
 
 function backupRow({ archived_revision: revision, problems }) {
 	const state = html`<span class="state bad"><i></i>failing</span>`;
-	return [html`<b>Backup</b>`, '', problems ? state : '', revision ? integer(revision) : '–', '', '', '', ''];
+	return [html`<b>Backup</b>`, '', problems ? state : '', revision || '–', '', '', '', ''];
 }
 
 function memberRow({ revision, lag, healthy, ...rest }) {
@@ -153,7 +153,7 @@ function memberRow({ revision, lag, healthy, ...rest }) {
 		name,
 		role,
 		healthy === undefined ? '–' : state,
-		revision ? integer(revision) : '–',
+		revision || '–',
 		lag === undefined ? '–' : integer(lag),
 		...details,
 	];

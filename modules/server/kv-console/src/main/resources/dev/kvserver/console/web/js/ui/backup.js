@@ -1,7 +1,7 @@
 /* The state of the backups, which an overview only has for the role root. */
 import { html, nothing } from 'lit';
 import { call } from '../core/api.js';
-import { duration, integer } from '../core/format.js';
+import { duration } from '../core/format.js';
 import { session } from '../core/session.js';
 import { confirm } from './dialog.js';
 import { card, facts, notice } from './parts.js';
@@ -22,7 +22,7 @@ export function backupCard({ backup, database, now_millis: now }) {
 	const ago = (millis) => (millis ? `${duration((now - millis) / 1000)} ago` : 'never');
 	const unarchivedSeconds = Math.ceil((backup.unarchived_millis ?? 0) / 1000);
 	return card('Backups', facts({
-		'Archived revision': backup.archived_revision ? integer(backup.archived_revision) : 'none',
+		'Archived revision': backup.archived_revision || 'none',
 		'Not archived': unarchivedSeconds ? `the last ${duration(unarchivedSeconds)}` : 'nothing',
 		'Last verified': ago(backup.verified_millis),
 		'Last snapshot': ago(backup.snapshot_millis),
@@ -38,7 +38,7 @@ function backUp() {
 			keeps serving, and continues if you close this dialog.</p>`,
 		run: async () => {
 			const { archived_revision: revision } = await call('inspect/backup');
-			return `The backup reaches to revision ${integer(revision)}.`;
+			return `The backup reaches to revision ${revision}.`;
 		},
 	});
 }

@@ -13,8 +13,10 @@ const TOAST_MILLIS = 6000;
  *   choice          optional: the label of a checkbox, each change of which loads again
  *   body(loaded)    the content; its inputs have names
  *   ready(loaded)   optional: whether there is anything to do
- *   run(fields, loaded, { signal, report })
- *                   does it, and returns a message. If it throws an error, the dialog stays open and shows it
+ *   run(fields, loaded, { signal, report, repeated })
+ *                   does it, and returns a message. If it throws an error, the dialog stays open and shows it.
+ *                   "repeated" is true if an earlier attempt may have taken effect
+ *   alreadyDone     optional: the pattern of the error that a repetition gets if the first attempt has taken effect
  *   danger, wide    the looks
  *   typed           optional: a text that the user has to type, for what is hard to undo
  */
@@ -30,6 +32,18 @@ export function confirm(options) {
 		options.load?.(closed.signal, chosen)
 			.then((loaded) => show({ loaded, loading: false }), (error) => show({ error }));
 	};
+	let repeated = false;
+	const run = async (fields, report) => {
+		try {
+			return await options.run(fields, state.loaded, { signal: closed.signal, report, repeated });
+		} catch (error) {
+			if (repeated && options.alreadyDone?.test(error.message)) {
+				return 'Done.';
+			}
+			repeated ||= Boolean(error.isTransient);
+			throw error;
+		}
+	};
 	const handlers = {
 		cancel: () => dialog.close(),
 		type: (event) => update({ typed: event.target.value }),
@@ -43,7 +57,7 @@ export function confirm(options) {
 			const report = (progress) => update({ progress });
 			update({ running: true, error: undefined });
 			try {
-				const message = await options.run(fields, state.loaded, { signal: closed.signal, report });
+				const message = await run(fields, report);
 				dialog.close();
 				toast(message);
 			} catch (error) {

@@ -57,6 +57,7 @@ export function confirmRevoke(ID, { title = `Revoke the lease ${hex(ID)}`, actio
 			<p>This revokes the lease ${hex(ID)} and deletes its ${count(keys.length, 'key')}. It cannot be undone.
 				${warning}</p>
 			${keyList(keys, MAX_KEYS)}`,
+		alreadyDone: /lease not found/,
 		run: async () => {
 			await call('lease/revoke', { ID });
 			return 'The lease is revoked.';

@@ -2,7 +2,7 @@
 import { html, nothing } from 'lit';
 import { live } from 'lit/directives/live.js';
 import { fromPrintable, printable } from '../core/bytes.js';
-import { count, integer } from '../core/format.js';
+import { count } from '../core/format.js';
 import { link } from '../core/route.js';
 import { session } from '../core/session.js';
 import { folders } from '../data/ranges.js';
@@ -11,9 +11,9 @@ const MAX_KEY_BYTES = 300;
 
 /** What to tell the user besides the message of the server. */
 const EXPLANATIONS = [
-	[/has been compacted/, () => 'This revision was compacted. '
-		+ `The history now begins at revision ${integer(session.overview.oldest_revision)}.`],
-	[/future revision/, () => `This revision does not exist yet. The current one is ${integer(session.revision)}.`],
+	[/has been compacted/, () => 'This revision is not in the history, '
+		+ `which begins at revision ${session.overview.oldest_revision}.`],
+	[/future revision/, () => `This revision does not exist yet. The current one is ${session.revision}.`],
 	[/permission denied|^Access denied/i, () => 'Your roles or the settings of the server do not allow this.'],
 	[/no leader|timed out|leader changed/, () => 'The store has not responded. A change may still take effect.'],
 	[/space exceeded/, () => 'The store is full. Delete keys, then free their space under Maintenance.'],

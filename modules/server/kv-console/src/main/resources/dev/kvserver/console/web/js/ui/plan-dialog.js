@@ -19,10 +19,10 @@ const CREATE = { verb: 'create', tone: 'good', rank: 2 };
 /** Plans with fewer changes show their differences at once. */
 const MAX_OPEN = 3;
 
-/** Offers to undo changes; see planUndo(). */
-export function confirmUndo(title, changes) {
+/** Offers to undo changes; see planUndo(). The action is the label of the button that confirms it. */
+export function confirmUndo(action, title, changes) {
 	const load = (signal, onlyMissing) => planUndo({ ...changes, onlyMissing }, signal);
-	confirmPlan({ title, action: 'Undo', load, choice: changes.exact ? undefined : 'Only missing keys' });
+	confirmPlan({ title, action, load, choice: changes.exact ? undefined : 'Only missing keys' });
 }
 
 /** Offers to write the plan that "load" returns. The "remarks" are shown above it. */

@@ -102,5 +102,6 @@ function change(title, action, body, path, request) {
 
 function remove(title, action, effect, path, request) {
 	const run = () => call(path, request).then(() => 'Done.');
-	confirm({ title, action, danger: true, body: () => html`<p>${effect}</p>`, run });
+	const body = () => html`<p>${effect}</p>`;
+	confirm({ title, action, danger: true, body, run, alreadyDone: /not (found|granted)/ });
 }

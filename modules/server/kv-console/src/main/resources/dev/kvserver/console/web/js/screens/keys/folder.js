@@ -1,7 +1,7 @@
 import { html, nothing } from 'lit';
 import { call } from '../../core/api.js';
 import { fromPrintable, printable } from '../../core/bytes.js';
-import { count, integer, size } from '../../core/format.js';
+import { count, size } from '../../core/format.js';
 import { link } from '../../core/route.js';
 import { session } from '../../core/session.js';
 import { readKeys } from '../../data/keys.js';
@@ -66,8 +66,8 @@ class Folder extends Component {
 	#writingActions() {
 		const { path: prefix, place } = this;
 		if (place.revision) {
-			const title = `Return ${keyText(prefix) || 'all keys'} to revision ${integer(place.revision)}`;
-			const undo = () => confirmUndo(title, { prefix, from: place.revision });
+			const title = `Return ${keyText(prefix) || 'all keys'} to revision ${place.revision}`;
+			const undo = () => confirmUndo('Return', title, { prefix, from: place.revision });
 			return this.#page.error ? nothing : button('Return to this state', undo, 'primary');
 		}
 		return [button('New key', () => askForKey(prefix, place), 'primary'), button('Import', confirmImport)];
@@ -92,7 +92,7 @@ class Folder extends Component {
 				? html`<span class="muted">${count(keys, 'key')}</span>`
 				: html`<span class="excerpt">${leased} ${excerpt(key, value)}</span>`,
 			size(bytes),
-			folder ? '' : integer(revision),
+			folder ? '' : revision,
 		];
 	}
 
@@ -141,9 +141,10 @@ function confirmDeletion(prefix) {
 				${children.map(({ key }) => html`<li class="key">${keyText(key)}</li>`)}
 				${next ? html`<li>…</li>` : nothing}
 			</ul>`,
-		run: async () => {
+		run: async (fields, loaded, { repeated }) => {
 			const { deleted } = await call('kv/deleterange', toRequest(ofPrefix(prefix)));
-			return `${count(deleted, 'key')} deleted.`;
+			// The number lacks the keys that an earlier attempt has deleted.
+			return repeated || !deleted ? 'The keys are deleted.' : `${count(deleted, 'key')} deleted.`;
 		},
 	});
 }

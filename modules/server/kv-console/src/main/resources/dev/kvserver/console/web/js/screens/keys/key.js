@@ -53,8 +53,8 @@ function summary(kv) {
 	return facts({
 		'Size of the value': size(kv.value.length),
 		Version: integer(kv.version),
-		'Changed in revision': integer(kv.mod_revision),
-		'Created in revision': integer(kv.create_revision),
+		'Changed in revision': kv.mod_revision,
+		'Created in revision': kv.create_revision,
 		Lease: kv.lease && html`<a class="id" href=${link('leases', { first: kv.lease })}>${hex(kv.lease)}</a>`,
 		'Time left': kv.lease && html`<kv-time-left .lease=${kv.lease}></kv-time-left>`,
 	});

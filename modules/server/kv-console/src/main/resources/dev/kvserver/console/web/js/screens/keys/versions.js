@@ -1,7 +1,7 @@
 import { html, nothing } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
 import { call } from '../../core/api.js';
-import { integer, period, size } from '../../core/format.js';
+import { period, size } from '../../core/format.js';
 import { mayWrite, ofKey } from '../../data/ranges.js';
 import { Component } from '../../ui/component.js';
 import '../../ui/difference.js';
@@ -34,7 +34,7 @@ class Versions extends Component {
 		const row = (each, i) => this.#row(each, i === 0 && !this.beforeRevision, oldest);
 		const turn = (label, revision) => button(label, () => (this.beforeRevision = revision));
 		return html`
-			${none ? empty('No versions', 'The key has not existed since the last compaction.') : nothing}
+			${none ? empty('No versions', 'The history does not contain this key.') : nothing}
 			<div class="changes">${repeat(transactions, ({ revision }) => revision, row)}</div>
 			<footer class="pager">
 				${more ? nothing : historyBegin()}
@@ -46,9 +46,9 @@ class Versions extends Component {
 	#row({ revision, applied, changes: [change] }, current, oldest) {
 		const { key } = this;
 		const readable = Math.max(revision, oldest);
-		const restore = () => confirmUndo(`Return ${keyText(key)} to revision ${integer(revision)}`,
+		const restore = () => confirmUndo('Restore', `Return ${keyText(key)} to revision ${revision}`,
 			{ prefix: key, exact: true, from: readable });
-		const summary = html`${changeBadge(change)}<b>Revision ${integer(revision)}</b>
+		const summary = html`${changeBadge(change)}<b>Revision ${revision}</b>
 			<span class="muted">${period(applied)}</span>
 			<small>${change.deleted ? nothing : size(change.value_bytes)}</small>`;
 		const content = html`<kv-change .key=${key} .revision=${readable} .first=${revision <= oldest}></kv-change>`;

@@ -41,12 +41,13 @@ export function compact() {
 		body: () => html`
 			<p>This discards the history before a revision, everywhere. Changes before it can no longer be seen or
 				undone, and watchers that are behind it are canceled. Current values stay.</p>
-			<label class="field">Oldest revision to keep, from ${integer(oldest + 1)} to ${integer(revision)}
+			<label class="field">Oldest revision to keep, from ${oldest + 1} to ${revision}
 				<input name="revision" type="number" required min=${oldest + 1} max=${revision} value=${revision}>
 			</label>`,
+		alreadyDone: /has been compacted/,
 		run: async (fields) => {
 			await call('kv/compaction', { revision: Number(fields.revision), physical: true });
-			return `The history begins at revision ${integer(Number(fields.revision))}.`;
+			return `The history begins at revision ${Number(fields.revision)}.`;
 		},
 	});
 }
@@ -64,7 +65,8 @@ export function disarm({ alarm, memberID }) {
 
 export function promote({ ID }) {
 	ask(`Promote ${nameOf(ID)}`, 'Promote', 'cluster/member/promote', { ID },
-		'It will vote, and count for the majority. This is refused until it has caught up with the leader.');
+		'It will vote, and count for the majority. This is refused until it has caught up with the leader.',
+		{ alreadyDone: /can only promote a learner member$/ });
 }
 
 export function moveLeader({ ID }) {
@@ -81,7 +83,8 @@ export function remove({ ID }) {
 	const tolerated = Math.floor((left - 1) / 2);
 	const effect = `This leaves ${count(left, 'voting member')}, of which ${integer(tolerated)} can fail. The member `
 		+ 'cannot return with its data. With the autopilot, an instance that should vote joins again as a new member.';
-	ask(`Remove ${nameOf(ID)}`, 'Remove', 'cluster/member/remove', { ID }, effect, { danger: true, typed: nameOf(ID) });
+	ask(`Remove ${nameOf(ID)}`, 'Remove', 'cluster/member/remove', { ID }, effect,
+		{ danger: true, typed: nameOf(ID), alreadyDone: /member not found/ });
 }
 
 function nameOf(id) {
