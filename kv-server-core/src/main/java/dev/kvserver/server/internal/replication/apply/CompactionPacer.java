@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.mvcc.index.HistorySize;
 import dev.kvserver.server.internal.support.loop.Agent;
 
 /**
@@ -252,17 +253,25 @@ public final class CompactionPacer implements Agent {
 	/** Returns whether space is short, and there are revisions to remove at once. */
 	private boolean expedite() {
 		Connected server = this.connected;
-		return this.store.historySize().removing() && server != null && (isUrgent(server) || server.quota().isShort())
+		return this.store.historySize().removing() && server != null && isShort(server)
 				&& this.store.expediteCompaction();
+	}
+
+	private boolean isShort(Connected server) {
+		return this.waitingWrites != null || (server.compactor() != null && server.compactor().isUrgent())
+				|| server.quota().isShort();
 	}
 
 	private boolean isExhausted() {
 		Connected server = this.connected;
-		return server != null && (isUrgent(server) || !server.quota().hasRoom(1) || server.quota().diskRoomBytes() < 0);
+		return server != null && (this.waitingWrites != null || !server.quota().hasRoom(1)
+				|| server.quota().diskRoomBytes() < 0 || historyFillsQuota(server));
 	}
 
-	private boolean isUrgent(Connected server) {
-		return this.waitingWrites != null || (server.compactor() != null && server.compactor().isUrgent());
+	/** With a compactor, the quota itself only counts the current keys. */
+	private boolean historyFillsQuota(Connected server) {
+		HistorySize size = this.store.historySize();
+		return server.compactor() != null && size.liveBytes() + size.obsoleteBytes() >= server.quota().maxBytes();
 	}
 
 	private record Connected(SpaceQuota quota, @Nullable Compactor compactor, Runnable wakeUp) {

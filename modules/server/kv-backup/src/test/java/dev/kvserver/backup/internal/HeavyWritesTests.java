@@ -7,11 +7,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.StoreOptions;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -88,6 +91,33 @@ class HeavyWritesTests extends BackupFixture {
 		server.admin().compact();
 
 		awaitStatus(server, (status) -> status.archivedRevision() == last);
+	}
+
+	/** The deleted values are most of the quota, but no write needs their space. */
+	@Test
+	void earlyCompactionAfterALargeDeletionLeavesNoGap() {
+		this.options = this.options.toBuilder().interval(Duration.ofHours(1)).build();
+		KvServer server = start(server(null, this.options)
+			.store(StoreOptions.builder().backup(this.options).quotaBytes(10 << 20).build())
+			.earlyCompaction(true));
+		awaitStatus(server, (status) -> status.lastVerified() != null);
+		for (int i = 0; i < 7; i++) {
+			put(server, "large" + i, LARGE);
+		}
+		long before = server.status().revision();
+		StoreContent expected = StoreContent.of(server);
+
+		server.store()
+			.deleteRange(DeleteRangeRequest.newBuilder()
+				.setKey(ByteString.copyFromUtf8("l"))
+				.setRangeEnd(ByteString.copyFromUtf8("m"))
+				.build())
+			.join();
+
+		await("the removal").until(() -> server.status().space().inUse() < LARGE.length());
+		server.admin().backUp();
+		assertThat(backups().list()).hasSize(1);
+		assertThat(restored(RestorePoints.at(before))).isEqualTo(expected);
 	}
 
 	private static void writeUntilUploaded(KvServer server) {
