@@ -49,6 +49,7 @@ public interface Disk {
 	 * Whether there is a file or a directory.
 	 * @param path its absolute path
 	 * @return {@code false} if it is missing
+	 * @throws StorageException if that cannot be determined
 	 */
 	boolean exists(Path path);
 

@@ -15,6 +15,7 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.Lock;
@@ -90,7 +91,16 @@ public final class FileDisk implements Disk {
 
 	@Override
 	public boolean exists(Path path) {
-		return Files.exists(path);
+		try {
+			Files.readAttributes(path, BasicFileAttributes.class);
+			return true;
+		}
+		catch (NoSuchFileException ex) {
+			return false;
+		}
+		catch (IOException ex) {
+			throw failed("looking for " + path, ex);
+		}
 	}
 
 	@Override

@@ -80,7 +80,7 @@ final class RocksCorruption {
 	}
 
 	boolean isMarked() {
-		return Files.exists(this.directory.resolve(MARK));
+		return new FileDisk().exists(this.directory.resolve(MARK));
 	}
 
 	/** Called when all files are verified. */

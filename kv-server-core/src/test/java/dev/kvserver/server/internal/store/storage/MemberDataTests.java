@@ -7,17 +7,21 @@ import java.time.Instant;
 import java.util.List;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.server.KvDataDirectory;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 class MemberDataTests {
@@ -60,6 +64,16 @@ class MemberDataTests {
 		use(this.directory, this.directory.resolve("log"));
 		Files.createDirectory(this.directory.resolve("log").resolve("raft"));
 		assertThat(new KvDataDirectory(this.directory, null).belongsToSingleServer()).isTrue();
+	}
+
+	/** A link to itself cannot be read, even by root. */
+	@Test
+	@DisabledOnOs(OS.WINDOWS)
+	void directoryThatCannotBeReadIsNotTakenForAnEmptyOne() throws IOException {
+		Path data = this.directory.resolve("data");
+		Files.createSymbolicLink(data, data);
+		assertThatExceptionOfType(StorageException.class).isThrownBy(() -> files(data, data.resolve("log")).kind())
+			.withMessageContaining(data.toString());
 	}
 
 	private static MemberData files(Path data, Path wal) {

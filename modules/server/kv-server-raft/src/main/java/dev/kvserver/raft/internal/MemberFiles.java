@@ -1,6 +1,5 @@
 package dev.kvserver.raft.internal;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -67,7 +66,8 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 			member.progress().requireComplete(vote(directory));
 		}
 		MemberProgress progress = member.progress().read();
-		boolean fresh = !Files.exists(vote(directory));
+		Disk disk = new FileDisk();
+		boolean fresh = !disk.exists(vote(directory));
 		long memberId = member.identity().memberId();
 		if (progress != null) {
 			// Recreate the progress file that a received store lacks. The missing file is
@@ -77,7 +77,6 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 		else if (fresh && state.appliedIndex() > 0 && others(state, memberId).stream().anyMatch(MemberLists::hasRun)) {
 			throw CorruptionErrors.ofMember(vote(directory) + " is missing, although the store belongs to a cluster");
 		}
-		Disk disk = new FileDisk();
 		disk.createDirectories(log(directory));
 		disk.createDirectories(snapshots);
 		ReceivedSnapshot.discardImported(snapshots, state.appliedIndex());

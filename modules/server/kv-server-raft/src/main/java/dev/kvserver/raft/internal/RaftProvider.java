@@ -1,6 +1,5 @@
 package dev.kvserver.raft.internal;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -85,10 +84,11 @@ public final class RaftProvider implements MemberLogReader {
 	}
 
 	private static boolean neverVoted(Path directory) {
+		Disk disk = new FileDisk();
 		Path vote = MemberFiles.vote(directory);
 		// The log directory is only missing during the first startup. Once it exists, a
 		// missing vote file may have been lost.
-		return Files.exists(vote) ? VoteFile.open(vote).getTerm() == 0 : !Files.exists(MemberFiles.log(directory));
+		return disk.exists(vote) ? VoteFile.open(vote).getTerm() == 0 : !disk.exists(MemberFiles.log(directory));
 	}
 
 	@Override

@@ -1,7 +1,6 @@
 package dev.kvserver.raft.internal.files;
 
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +90,7 @@ public final class ProgressFiles implements AutoCloseable {
 	}
 
 	private static void requireFile(Path path) {
-		if (!Files.exists(path)) {
+		if (!DISK.exists(path)) {
 			throw CorruptionErrors.ofMember(path + " is missing, so this member has lost a part of its data");
 		}
 	}
@@ -157,7 +156,7 @@ public final class ProgressFiles implements AutoCloseable {
 	/** Creates the copies that are missing. */
 	public void create(MemberProgress progress) {
 		this.paths.stream()
-			.filter((path) -> !Files.exists(path))
+			.filter((path) -> !DISK.exists(path))
 			.forEach((path) -> DISK.replace(path, encode(this.identity, progress)));
 	}
 

@@ -1,6 +1,5 @@
 package dev.kvserver.raft.internal.snapshot;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
@@ -37,7 +36,7 @@ public final class ReceivedSnapshot {
 	 */
 	public static @Nullable SavedState find(Path directory) {
 		Path complete = directory.resolve(COMPLETE);
-		SnapshotMeta received = Files.isDirectory(complete) ? SnapshotMark.read(directory.resolve(MARK)) : null;
+		SnapshotMeta received = DISK.exists(complete) ? SnapshotMark.read(directory.resolve(MARK)) : null;
 		return (received != null) ? new SavedState(complete, received.getLastIncludedIndex()) : null;
 	}
 
@@ -50,7 +49,7 @@ public final class ReceivedSnapshot {
 	 */
 	public static void discardImported(Path directory, long appliedIndex) {
 		Path complete = directory.resolve(COMPLETE);
-		SnapshotMeta received = Files.isDirectory(complete) ? SnapshotMark.read(directory.resolve(MARK)) : null;
+		SnapshotMeta received = DISK.exists(complete) ? SnapshotMark.read(directory.resolve(MARK)) : null;
 		if (received != null) {
 			if (appliedIndex < received.getLastIncludedIndex()) {
 				throw new StorageException("the store ends at entry %d, but %s reaches to entry %d"

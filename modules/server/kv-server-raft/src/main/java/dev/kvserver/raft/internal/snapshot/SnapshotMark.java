@@ -39,7 +39,7 @@ final class SnapshotMark {
 
 	/** Reads the file; returns {@code null} if it does not exist. */
 	static @Nullable SnapshotMeta read(Path file) {
-		if (!Files.exists(file)) {
+		if (!new FileDisk().exists(file)) {
 			return null;
 		}
 		try {
