@@ -90,7 +90,6 @@ public final class JsonCodec<T> implements KvCodec<T> {
 	 */
 	private static Storage forStorage(JsonMapper application, List<Class<?>> unchecked) {
 		JsonMapper.Builder source = application.rebuild();
-		JsonMerge merge = new JsonMerge();
 		JsonMapper mapper = JsonMapper.builder()
 			// The application's modules come later, and so take precedence.
 			.addModule(jdkTypes())
@@ -98,8 +97,7 @@ public final class JsonCodec<T> implements KvCodec<T> {
 			.addModules(application.registeredModules())
 			.addModule(
 					new SimpleModule(JsonCodec.class.getName()).addAbstractTypeMapping(Set.class, LinkedHashSet.class)
-						.setSerializerModifier(new Proxies())
-						.setDeserializerModifier(merge))
+						.setSerializerModifier(new Proxies()))
 			.mixInHandler(source.mixInHandler())
 			.subtypeResolver(source.subtypeResolver())
 			.typeFactory(source.typeFactory())
@@ -117,7 +115,8 @@ public final class JsonCodec<T> implements KvCodec<T> {
 					DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
 			.build();
 		List<String> names = unchecked.stream().map(Class::getName).toList();
-		return new Storage(mapper, new ClassCheck(mapper, names), new ValueCheck(mapper, names), merge);
+		return new Storage(mapper, new ClassCheck(mapper, names), new ValueCheck(mapper, names),
+				new JsonMerge(mapper.deserializationConfig()));
 	}
 
 	/**
@@ -143,9 +142,15 @@ public final class JsonCodec<T> implements KvCodec<T> {
 	@Override
 	public Function<T, ByteString> encoderForUpdate(ByteString stored, T current) {
 		ByteString before = write(current);
-		return before.equals(stored) ? this::encode : (value) -> {
+		if (before.equals(stored)) {
+			return this::encode;
+		}
+		// The update may change the current value in place.
+		Object known = tree(current);
+		return (value) -> {
 			ByteString after = encode(value);
-			ByteString merged = this.storage.merge().apply(stored, before, after, (json) -> write(decode(json)));
+			ByteString merged = before.equals(after) ? stored
+					: this.storage.merge().apply(stored, known, tree(value), (json) -> write(decode(json)));
 			if (!merged.equals(after)) {
 				check(value, merged);
 			}
@@ -176,9 +181,16 @@ public final class JsonCodec<T> implements KvCodec<T> {
 	}
 
 	private ByteString write(T value) {
-		boolean generic = this.type.isContainerType() || this.type.hasGenericTypes();
-		return UnsafeByteOperations
-			.unsafeWrap(this.writer.writeValueAsBytes(generic ? new GenericValue(this.type, value) : value));
+		return UnsafeByteOperations.unsafeWrap(this.writer.writeValueAsBytes(withDeclaredType(value)));
+	}
+
+	private Object tree(T value) {
+		return JsonTree.of(withDeclaredType(value), this.writer);
+	}
+
+	private Object withDeclaredType(T value) {
+		return (this.type.isContainerType() || this.type.hasGenericTypes()) ? new GenericValue(this.type, value)
+				: value;
 	}
 
 	@Override

@@ -14,19 +14,17 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-import com.fasterxml.jackson.annotation.JsonAlias;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
+import tools.jackson.databind.AnnotationIntrospector;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
-import tools.jackson.databind.deser.ValueDeserializerModifier;
-import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.PropertyName;
+import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.util.RawValue;
+import tools.jackson.databind.introspect.ClassIntrospector;
+import tools.jackson.databind.util.NameTransformer;
 
 import org.springframework.util.ObjectUtils;
 
@@ -43,97 +41,58 @@ import org.springframework.util.ObjectUtils;
  *
  * Whatever the update has not changed stays as it is stored. In a changed list, the
  * {@link ListPairing} finds each element again, and if that leaves a doubt about unknown
- * properties, the update fails. As a modifier of the mapper, this class learns the
- * aliases and the type ids of the classes that are read. Thread-safe.
+ * properties, the update fails. Thread-safe.
  */
-@SuppressWarnings("serial")
-final class JsonMerge extends ValueDeserializerModifier {
+final class JsonMerge {
 
-	private static final Object NULL = new RawValue("null");
+	// These limit the surroundings with which a part of a value is read, and so the cost.
 
-	/** Limits the surroundings with which a part of a value is read, and so the cost. */
-	private static final int MAX_OUTLINE_ENTRIES = 50;
+	private static final int MAX_OUTLINE_ENTRIES = 2;
 
-	/** The names of the properties for which an alias stands. */
-	private final Map<String, Set<String>> aliases = new ConcurrentHashMap<>();
+	private static final int MAX_OUTLINE_CHARS = 256;
 
-	private final Set<String> typeIds = ConcurrentHashMap.newKeySet();
+	private final DeserializationConfig config;
 
-	@Override
-	public List<BeanPropertyDefinition> updateProperties(DeserializationConfig config, BeanDescription.Supplier bean,
-			List<BeanPropertyDefinition> properties) {
-		noteTypeId(bean.getClassInfo());
-		for (BeanPropertyDefinition property : properties) {
-			Annotated member = property.getPrimaryMember();
-			if (member != null) {
-				noteTypeId(member);
-				JsonAlias alias = member.getAnnotation(JsonAlias.class);
-				for (String name : (alias != null) ? alias.value() : new String[0]) {
-					this.aliases.computeIfAbsent(name, (absent) -> ConcurrentHashMap.newKeySet())
-						.add(property.getName());
-				}
-			}
-		}
-		return properties;
-	}
+	/** For each class, the property for which each name or alias stands. */
+	private final Map<Class<?>, Map<String, String>> declaredNames = new ConcurrentHashMap<>();
 
-	private void noteTypeId(Annotated annotated) {
-		JsonTypeInfo info = annotated.getAnnotation(JsonTypeInfo.class);
-		String name = (info == null) ? null
-				: info.property().isEmpty() ? info.use().getDefaultPropertyName() : info.property();
-		if (name != null) {
-			this.typeIds.add(name);
-		}
+	JsonMerge(DeserializationConfig config) {
+		this.config = config;
 	}
 
 	/**
-	 * Returns {@code stored} or {@code after} itself if the result has the same content.
+	 * Returns the JSON to store. Both versions come from {@link JsonTree#of}.
 	 * @param rewrite reads JSON with the class, and writes it again
 	 * @throws IllegalArgumentException if unknown properties cannot be placed
 	 */
-	ByteString apply(ByteString stored, ByteString before, ByteString after, UnaryOperator<ByteString> rewrite) {
-		if (before.equals(after)) {
-			return stored;
-		}
-		Object next = parse(after);
-		Object merged = merge(parse(stored), parse(before), next, (json) -> {
+	ByteString apply(ByteString stored, Object before, Object after, UnaryOperator<ByteString> rewrite) {
+		return JsonTree.write(merge(JsonTree.parse(stored), before, after, (json) -> {
 			try {
-				return parse(rewrite.apply(write(json)));
+				return JsonTree.parse(rewrite.apply(JsonTree.write(json)));
 			}
 			catch (RuntimeException ex) {
 				// A constructor can reject a part of a value.
 				return null;
 			}
-		});
-		return merged.equals(next) ? after : write(merged);
+		}));
 	}
 
 	private Object merge(@Nullable Object stored, @Nullable Object before, Object after, Place place) {
 		if (stored == null || before == null || stored.equals(before)) {
 			return after;
 		}
-		// Only the text shows the order of a map.
+		// Only the text shows the order of a map, and the class of an object.
 		if (before.equals(after) && before.toString().equals(after.toString())) {
 			return stored;
 		}
 		if (stored instanceof Map<?, ?> old && before instanceof Map<?, ?> known && after instanceof Map<?, ?> next) {
-			return hasSameType(known, next) ? mergeObjects(old, known, next, place) : after;
+			return JsonTree.classOf(known).equals(JsonTree.classOf(next)) ? mergeObjects(old, known, next, place)
+					: after;
 		}
 		if (stored instanceof List<?> old && before instanceof List<?> known && after instanceof List<?> next) {
 			return next.isEmpty() ? after : mergeLists(inKnownOrder(old, known, place), known, next, place);
 		}
 		return after;
-	}
-
-	private boolean hasSameType(Map<?, ?> before, Map<?, ?> after) {
-		return this.typeIds.stream()
-			.allMatch((name) -> Objects.equals(before.get(name), after.get(name))
-					|| (!name.startsWith("@") && !dropsProperties(before, after)));
-	}
-
-	/** Another class may have an ordinary property with the name of a custom type id. */
-	private static boolean dropsProperties(Map<?, ?> before, Map<?, ?> after) {
-		return !before.keySet().equals(after.keySet());
 	}
 
 	private Object mergeObjects(Map<?, ?> stored, Map<?, ?> before, Map<?, ?> after, Place place) {
@@ -145,12 +104,13 @@ final class JsonMerge extends ValueDeserializerModifier {
 			Object storedName = storedNames.getOrDefault(name, name);
 			Object old = stored.get(storedName);
 			boolean replaced = id(old) != null && !Objects.equals(id(before.get(name)), id(value));
-			merged.put(this.aliases.containsKey(storedName) ? name : storedName,
-					replaced ? value : merge(old, before.get(name), value, place.property(stored, storedName, name)));
+			merged.put(isMap(before) ? storedName : name,
+					replaced ? value : merge(old, before.get(name), value, place.property(before, name)));
 		});
 		stored.forEach((name, value) -> {
-			if (!knownNames.containsKey(name)) {
-				merged.putIfAbsent(name, value);
+			Object known = knownNames.getOrDefault(name, name);
+			if (!before.containsKey(known) && !after.containsKey(known)) {
+				merged.put(name, value);
 			}
 		});
 		return merged;
@@ -161,14 +121,48 @@ final class JsonMerge extends ValueDeserializerModifier {
 	 * for an alias, and for the key of a map that has another spelling.
 	 */
 	private Map<Object, Object> knownNames(Map<?, ?> stored, Map<?, ?> before, Place place) {
-		boolean otherKeys = !stored.keySet().containsAll(before.keySet())
-				&& !before.keySet().containsAll(stored.keySet()) && Map.of().equals(place.read(Map.of()));
 		Map<Object, Object> names = new LinkedHashMap<>();
 		stored.forEach((name, value) -> {
-			Set<?> candidates = before.containsKey(name) ? Set.of(name) : otherKeys
-					? properties(place.read(Map.of(name, value))).keySet() : this.aliases.getOrDefault(name, Set.of());
-			candidates.stream().filter(before::containsKey).forEach((known) -> names.put(name, known));
+			if (before.containsKey(name)) {
+				names.put(name, name);
+			}
+			else if (isMap(before)) {
+				properties(place.read(Map.of(name, value))).keySet().forEach((key) -> names.put(name, key));
+			}
+			else if (declaredNames(JsonTree.classOf(before)).get(name) instanceof String declared) {
+				names.put(name, declared);
+			}
 		});
+		return names;
+	}
+
+	private Map<String, String> declaredNames(Class<?> type) {
+		return this.declaredNames.computeIfAbsent(type, (_) -> findNames(this.config.constructType(type)));
+	}
+
+	private Map<String, String> findNames(JavaType type) {
+		ClassIntrospector classes = this.config.classIntrospectorInstance();
+		AnnotationIntrospector annotations = this.config.getAnnotationIntrospector();
+		BeanDescription bean = classes.introspectForDeserialization(type, classes.introspectClassAnnotations(type));
+		if (annotations.findPOJOBuilder(this.config, bean.getClassInfo()) instanceof Class<?> builder) {
+			bean = classes.introspectForDeserializationWithBuilder(this.config.constructType(builder), bean);
+		}
+		Map<String, String> names = new HashMap<>();
+		for (BeanPropertyDefinition property : bean.findProperties()) {
+			AnnotatedMember member = property.getPrimaryMember();
+			if (member == null) {
+				continue;
+			}
+			if (annotations.findUnwrappingNameTransformer(this.config, member) instanceof NameTransformer outer) {
+				findNames(property.getPrimaryType())
+					.forEach((alias, name) -> names.put(outer.transform(alias), outer.transform(name)));
+				continue;
+			}
+			names.put(property.getName(), property.getName());
+			if (annotations.findPropertyAliases(this.config, member) instanceof List<PropertyName> aliases) {
+				aliases.forEach((alias) -> names.putIfAbsent(alias.getSimpleName(), property.getName()));
+			}
+		}
 		return names;
 	}
 
@@ -236,15 +230,14 @@ final class JsonMerge extends ValueDeserializerModifier {
 		return known.equals(stored);
 	}
 
-	/** An empty property does not count, since a class can know it and leave it out. */
+	/** An empty property does not count, since it holds nothing that could be lost. */
 	private boolean hasUnknown(Object stored, @Nullable Object known, Place place) {
 		if (stored instanceof Map<?, ?> old && known instanceof Map<?, ?> object) {
 			Map<Object, Object> names = knownNames(old, object, place);
 			return old.entrySet().stream().anyMatch((entry) -> {
 				Object name = names.get(entry.getKey());
-				return (name != null)
-						? hasUnknown(entry.getValue(), object.get(name), place.property(old, entry.getKey(), name))
-						: !NULL.equals(entry.getValue()) && !ObjectUtils.isEmpty(entry.getValue());
+				return (name != null) ? hasUnknown(entry.getValue(), object.get(name), place.property(object, name))
+						: !JsonTree.NULL.equals(entry.getValue()) && !ObjectUtils.isEmpty(entry.getValue());
 			});
 		}
 		if (stored instanceof List<?> old && known instanceof List<?> list) {
@@ -266,56 +259,32 @@ final class JsonMerge extends ValueDeserializerModifier {
 
 	private static @Nullable Object id(@Nullable Object element) {
 		Object id = properties(element).get("id");
-		return NULL.equals(id) ? null : id;
+		return JsonTree.NULL.equals(id) ? null : id;
 	}
 
 	private static Map<?, ?> properties(@Nullable Object element) {
 		return (element instanceof Map<?, ?> map) ? map : Map.of();
 	}
 
-	/** Returns a copy in which long lists and maps are cut short. */
+	private static boolean isMap(Map<?, ?> object) {
+		return JsonTree.classOf(object).equals(Map.class);
+	}
+
+	/** Returns a copy in which long lists, maps and strings are cut short. */
 	private static Object outline(Object json) {
-		if (json instanceof Map<?, ?> object) {
-			Map<Object, Object> copy = new LinkedHashMap<>();
-			object.entrySet()
-				.stream()
-				.limit(MAX_OUTLINE_ENTRIES)
-				.forEach((entry) -> copy.put(entry.getKey(), outline(entry.getValue())));
-			return copy;
-		}
-		return (json instanceof List<?> list)
-				? list.stream().limit(MAX_OUTLINE_ENTRIES).map(JsonMerge::outline).toList() : json;
-	}
-
-	private static ByteString write(Object json) {
-		return ByteString.copyFrom(JsonMapper.shared().writeValueAsBytes(json));
-	}
-
-	private static Object parse(ByteString json) {
-		try (JsonParser parser = JsonMapper.shared().createParser(json.toByteArray())) {
-			parser.nextToken();
-			return parse(parser);
-		}
-	}
-
-	/** Keeps the text of each number, which Jackson's trees do not. */
-	private static Object parse(JsonParser parser) {
-		if (parser.isExpectedStartObjectToken()) {
-			Map<String, Object> object = new LinkedHashMap<>();
-			for (String name = parser.nextName(); name != null; name = parser.nextName()) {
-				parser.nextToken();
-				object.put(name, parse(parser));
+		return switch (json) {
+			case Map<?, ?> object -> {
+				Map<Object, Object> copy = new LinkedHashMap<>();
+				object.entrySet()
+					.stream()
+					.limit(isMap(object) ? MAX_OUTLINE_ENTRIES : object.size())
+					.forEach((entry) -> copy.put(entry.getKey(), outline(entry.getValue())));
+				yield copy;
 			}
-			return object;
-		}
-		if (parser.isExpectedStartArrayToken()) {
-			List<Object> list = new ArrayList<>();
-			while (parser.nextToken() != JsonToken.END_ARRAY) {
-				list.add(parse(parser));
-			}
-			return list;
-		}
-		return parser.hasToken(JsonToken.VALUE_STRING) ? parser.getString() : new RawValue(parser.getString());
+			case List<?> list -> list.stream().limit(MAX_OUTLINE_ENTRIES).map(JsonMerge::outline).toList();
+			case String text -> text.substring(0, Math.min(text.length(), MAX_OUTLINE_CHARS));
+			default -> json;
+		};
 	}
 
 	/** A place in the stored value, such as that of the elements of one list. */
@@ -331,11 +300,11 @@ final class JsonMerge extends ValueDeserializerModifier {
 			return (json) -> (read(List.of(json)) instanceof List<?> list && list.size() == 1) ? list.getFirst() : null;
 		}
 
-		default Place property(Map<?, ?> owner, Object storedName, Object knownName) {
+		default Place property(Map<?, ?> owner, Object name) {
 			return (json) -> {
 				Map<Object, Object> object = new LinkedHashMap<>(properties(outline(owner)));
-				object.put(storedName, json);
-				return properties(read(object)).get(knownName);
+				object.put(name, json);
+				return properties(read(object)).get(name);
 			};
 		}
 

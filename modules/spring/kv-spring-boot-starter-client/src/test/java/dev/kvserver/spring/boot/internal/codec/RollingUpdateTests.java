@@ -5,13 +5,17 @@ import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
@@ -22,10 +26,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import tools.jackson.databind.annotation.JsonDeserialize;
 
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.util.Assert;
+import org.springframework.util.StringUtils;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -189,6 +195,49 @@ class RollingUpdateTests {
 	}
 
 	@Test
+	void aliasesAndTypeIdsOfOtherClassesMeanNothing() {
+		assertThat(update("{'title':'a'}", Book.class, (_) -> new Book("b"))).isEqualTo("{'name':'b'}");
+		assertThat(update("{'id':1,'name':'a','title':'Dr'}", Person.class, (_) -> new Person(1, "b")))
+			.isEqualTo("{'id':1,'name':'b','title':'Dr'}");
+		String visa = "{'type':'Visa','number':'1','token':'t'}";
+		assertThat(update(visa, Payment.class, (_) -> new Iban("2"))).isEqualTo("{'type':'Iban','number':'2'}");
+		assertThat(update(visa, Payment.class, (_) -> new Visa("2"))).isEqualTo(visa.replace("1", "2"));
+		assertThat(update("{'type':'bug','x':1}", Ticket.class, (_) -> new Ticket("task", true)))
+			.isEqualTo("{'type':'task','done':true,'x':1}");
+	}
+
+	@Test
+	void propertyThatTheClassLeavesOutIsStillKnown() {
+		assertThat(update("{'all':[{'type':'bug','done':false}]}", Tickets.class,
+				(_) -> new Tickets(List.of(new Ticket("bug", true)))))
+			.isEqualTo("{'all':[{'type':'bug','done':true}]}");
+		assertThat(update("{'remark':null}", Stock.class, (_) -> new Stock(null, "m"))).isEqualTo("{'note':'m'}");
+	}
+
+	@Test
+	void aliasesOfBuildersAndUnwrappedObjectsAreKnown() {
+		assertThat(update("{'title':'a','x':1}", Shelf.class, (_) -> new Shelf(new Book("b"))))
+			.isEqualTo("{'name':'b','x':1}");
+		assertThat(update("{'title':'a','x':1}", Film.class, (_) -> new Film("b"))).isEqualTo("{'name':'b','x':1}");
+	}
+
+	@Test
+	void workGrowsWithTheNumberOfElements() {
+		int size = 30;
+		String readings = IntStream.range(0, size).mapToObj("{'value':%d,'x':1}"::formatted).toList().toString();
+		String days = IntStream.range(0, size)
+			.mapToObj((day) -> "'" + day + "':" + readings)
+			.collect(Collectors.joining(",", "{'days':{", "}}"));
+		Reading.created.set(0);
+		String updated = update(days, Readings.class, (all) -> {
+			all.days().values().forEach(List::removeFirst);
+			return all;
+		});
+		assertThat(StringUtils.countOccurrencesOf(updated, "'x'")).isEqualTo(size * (size - 1));
+		assertThat(Reading.created).hasValueLessThan(20 * size * size);
+	}
+
+	@Test
 	void changeInPlaceKeepsAnUnknownConstantAndAllDigits() {
 		assertThat(update("{'rate':0.12345678901234567891,'state':'NEWER','tags':[]}", Job.class, (job) -> {
 			job.tags.add("a");
@@ -273,6 +322,58 @@ class RollingUpdateTests {
 	}
 
 	record Square(int side) implements Shape {
+	}
+
+	record Book(@JsonAlias("title") String name) {
+	}
+
+	record Shelf(@JsonUnwrapped Book book) {
+	}
+
+	@JsonDeserialize(builder = FilmBuilder.class)
+	record Film(String name) {
+	}
+
+	static class FilmBuilder {
+
+		@JsonAlias("title")
+		public String name = "";
+
+		Film build() {
+			return new Film(this.name);
+		}
+
+	}
+
+	@JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "type")
+	sealed interface Payment {
+
+	}
+
+	record Visa(String number) implements Payment {
+	}
+
+	record Iban(String number) implements Payment {
+	}
+
+	@JsonInclude(JsonInclude.Include.NON_DEFAULT)
+	record Ticket(String type, boolean done) {
+	}
+
+	record Tickets(List<Ticket> all) {
+	}
+
+	record Reading(int value, @Nullable String unit) {
+
+		static final AtomicInteger created = new AtomicInteger();
+
+		Reading {
+			created.incrementAndGet();
+		}
+
+	}
+
+	record Readings(Map<String, List<Reading>> days) {
 	}
 
 	enum State {
