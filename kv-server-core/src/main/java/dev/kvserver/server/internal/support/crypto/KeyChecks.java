@@ -49,7 +49,7 @@ public final class KeyChecks {
 				.anyMatch((usage) -> usage != null && !usage[0])) {
 				throw new TlsException("The certificate lacks the key usage digitalSignature, and BoringSSL "
 						+ "refuses clients and members with such certificates. Set the 'provider' of "
-						+ "'kv.server.tls' or 'kv.cluster.tls' to 'jdk'");
+						+ "'kv.server.tls' or 'kv.cluster.tls' to 'jdk', or remove the flag --tls-provider");
 			}
 		}
 	}

@@ -121,7 +121,8 @@ public class KvMetadataStore implements ListenableMetadataStore, AutoCloseable {
 
 	/**
 	 * Adds a listener for the changes that any instance makes after this call. An expired
-	 * entry is reported as removed.
+	 * entry is reported as removed. If the listener has missed changes that the server
+	 * has compacted, it is told about all existing entries again, but about no removals.
 	 * @param listener called in the order of the changes, on one of the client's listener
 	 * threads; it may block, and its exceptions are logged
 	 */
