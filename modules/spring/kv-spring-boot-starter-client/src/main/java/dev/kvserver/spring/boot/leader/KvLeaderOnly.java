@@ -22,8 +22,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  * While the record cannot be written, the turn waits.</li>
  * <li>A new leader runs the latest cron turn that it has skipped and that nobody has
  * begun.</li>
- * <li>A rate or a delay counts from the recorded turn. An initial delay counts from the
- * start of each instance.</li>
+ * <li>A rate or a delay counts from the recorded turn. An initial delay postpones the
+ * job's first turn. After that, it applies to each start of an instance, but for no more
+ * than ten minutes.</li>
  * <li>A turn that does not end within its leadership is reported as unfinished, and is
  * only repeated if the job is {@link #repeatable}. A turn that throws an exception has
  * ended.</li>

@@ -40,6 +40,11 @@ final class Job {
 	/** A turn that begins this late keeps its time, so that a rate does not drift. */
 	private static final Duration MAX_PUNCTUAL_DELAY = Duration.ofSeconds(1);
 
+	/**
+	 * Frequent deployments must not keep a job with a long initial delay from running.
+	 */
+	private static final Duration MAX_WARM_UP = Duration.ofMinutes(10);
+
 	private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(1);
 
 	/** How long a record outlives its job, in addition to the job's period. */
@@ -63,8 +68,8 @@ final class Job {
 	/** The latest announced turn that this instance has not begun. */
 	private final AtomicReference<@Nullable Announced> announced = new AtomicReference<>();
 
-	/** Whether an initial delay has passed, or a schedule has none. */
-	private volatile boolean ready;
+	/** When the first of the job's schedules begins in this instance. */
+	private Instant ready = Instant.MAX;
 
 	private volatile boolean running;
 
@@ -80,21 +85,19 @@ final class Job {
 		this.host = host;
 	}
 
-	/**
-	 * Adds a rate, or a delay that counts from the end of a turn.
-	 * @return the action to run when the initial delay has passed
-	 */
-	Runnable addInterval(Duration period, boolean fromEnd) {
-		Interval interval = new Interval(period, fromEnd);
-		this.intervals.add(interval);
-		return () -> {
-			interval.started = true;
-			setReady();
-		};
+	/** Adds a rate, or a delay that counts from the end of a turn. */
+	void addInterval(Duration period, boolean fromEnd, Duration initialDelay) {
+		Duration warmUp = (initialDelay.compareTo(MAX_WARM_UP) < 0) ? initialDelay : MAX_WARM_UP;
+		Instant start = warmUp.isPositive() ? now().plus(warmUp) : JobRecord.NEVER;
+		this.intervals.add(new Interval(period, fromEnd, initialDelay, start));
+		startAt(start);
 	}
 
-	void setReady() {
-		this.ready = true;
+	/** Notes when a schedule begins in this instance. No turn is repeated before that. */
+	synchronized void startAt(Instant time) {
+		if (time.isBefore(this.ready)) {
+			this.ready = time;
+		}
 	}
 
 	/**
@@ -103,7 +106,6 @@ final class Job {
 	 * {@link #ANY_LEADER}
 	 */
 	void announce(Instant time, long leader) {
-		setReady();
 		this.announced
 			.updateAndGet((old) -> (old == null || time.isAfter(old.time())) ? new Announced(time, leader) : old);
 	}
@@ -131,7 +133,7 @@ final class Job {
 	 */
 	synchronized boolean isDue() {
 		try {
-			return findDueTurn() != null;
+			return findDueTurn(false) != null;
 		}
 		catch (RuntimeException ex) {
 			retry(ex);
@@ -139,10 +141,13 @@ final class Job {
 		}
 	}
 
-	/** Records and returns the turn that is due, if there is one. Blocks. */
-	synchronized @Nullable Turn begin() {
+	/**
+	 * Records and returns the turn that is due, if there is one. Blocks.
+	 * @param again whether a turn is due regardless of the schedule
+	 */
+	synchronized @Nullable Turn begin(boolean again) {
 		try {
-			Due due = findDueTurn();
+			Due due = findDueTurn(again);
 			if (due == null) {
 				return null;
 			}
@@ -177,7 +182,7 @@ final class Job {
 		});
 	}
 
-	private @Nullable Due findDueTurn() {
+	private @Nullable Due findDueTurn(boolean again) {
 		KvOwnership leadership = this.host.leadership();
 		if (leadership == null || this.running) {
 			return null;
@@ -204,7 +209,7 @@ final class Job {
 					Text.quote(this.name), last.turn(), Text.quote(last.instance()),
 					this.repeatable ? "repeated" : "not repeated, since the job is not declared repeatable"));
 		}
-		Instant time = dueTime(record, waiting, requested);
+		Instant time = dueTime(record, waiting, requested || again);
 		if (time == null) {
 			this.retryDelay = Duration.ZERO;
 			return null;
@@ -231,13 +236,12 @@ final class Job {
 					+ ", since the leader at that time kept no record of the job and may have run it");
 		}
 		Instant now = now();
-		if (requested || (this.repeatable && this.ready && record.outcome() == Outcome.UNFINISHED)) {
+		boolean repeat = this.repeatable && record.outcome() == Outcome.UNFINISHED;
+		if (requested || (repeat && !now.isBefore(this.ready))) {
 			return now.isAfter(record.turn()) ? now : record.turn().plusMillis(1);
 		}
-		Optional<Instant> next = this.intervals.stream()
-			.filter((interval) -> interval.started)
-			.map((interval) -> interval.after(record))
-			.min(Comparator.naturalOrder());
+		Optional<Instant> next = repeat ? Optional.of(this.ready)
+				: this.intervals.stream().map((interval) -> interval.after(record)).min(Comparator.naturalOrder());
 		if (next.isPresent() && !next.get().isAfter(now)) {
 			return next.get().plus(MAX_PUNCTUAL_DELAY).isBefore(now) ? now : next.get();
 		}
@@ -247,7 +251,7 @@ final class Job {
 
 	private CompletableFuture<Long> write(KvOwnership leadership, long revision, JobRecord record) {
 		Duration period = this.intervals.stream()
-			.map((interval) -> interval.period)
+			.map(Interval::period)
 			.max(Comparator.naturalOrder())
 			.orElse(Duration.ZERO);
 		return this.host.write(leadership, revision, record.format(), RETENTION.plus(period));
@@ -288,25 +292,19 @@ final class Job {
 
 	}
 
-	private static final class Interval {
-
-		private final Duration period;
-
-		private final boolean fromEnd;
-
-		private volatile boolean started;
-
-		Interval(Duration period, boolean fromEnd) {
-			this.period = period;
-			this.fromEnd = fromEnd;
-		}
+	/** The initial delay counts from the creation of the record. */
+	private record Interval(Duration period, boolean fromEnd, Duration initialDelay, Instant start) {
 
 		Instant after(JobRecord record) {
+			Instant due;
 			if (record.outcome() == Outcome.NONE) {
-				return JobRecord.NEVER;
+				due = this.initialDelay.isPositive() ? record.leaders().since().plus(this.initialDelay) : this.start;
 			}
-			boolean ended = this.fromEnd && record.ended().isAfter(record.turn());
-			return (ended ? record.ended() : record.turn()).plus(this.period);
+			else {
+				boolean ended = this.fromEnd && record.ended().isAfter(record.turn());
+				due = (ended ? record.ended() : record.turn()).plus(this.period);
+			}
+			return due.isAfter(this.start) ? due : this.start;
 		}
 
 	}

@@ -62,14 +62,17 @@ final class JobRunner implements Job.Host, SchedulingAwareRunnable {
 		return JobReport.of(this.role.name(), this.method.name(), this.job.record());
 	}
 
-	/** Adds a task, and starts to follow the record with the first one. */
+	/** Spring picks a scheduler for each task, and only a trigger learns its clock. */
 	@SuppressWarnings("FutureReturnValueIgnored") // nothing is scheduled
-	void add(JobTask task) {
-		// Spring picks a scheduler for each task, and only a trigger learns its clock.
+	void useClockOf(Runnable task) {
 		this.scheduler.schedule(task, (context) -> {
 			this.clock = context.getClock();
 			return null;
 		});
+	}
+
+	/** Adds a task, and starts to follow the record with the first one. */
+	void add(JobTask task) {
 		this.tasks.add(task);
 		if (this.tasks.size() == 1) {
 			this.key.watch();

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -51,7 +52,7 @@ final class JobScheduler implements TaskScheduler {
 			return this.scheduler.schedule(task, trigger);
 		}
 		CronTimes times = new CronTimes(trigger);
-		runners.forEach((runner) -> runner.job().setReady());
+		runners.forEach((runner) -> runner.job().startAt(JobRecord.NEVER));
 		return new JobTask(task, runners, () -> {
 			Instant time = times.take();
 			runners.forEach((runner) -> runner.announce(time));
@@ -64,6 +65,7 @@ final class JobScheduler implements TaskScheduler {
 		if (runners.isEmpty()) {
 			return this.scheduler.schedule(task, startTime);
 		}
+		runners.forEach((runner) -> runner.job().startAt(startTime));
 		return new JobTask(task, runners,
 				() -> runners.forEach((runner) -> runner.job().announce(startTime, Job.ANY_LEADER)))
 			.schedule((replacement) -> this.scheduler.schedule(replacement, startTime));
@@ -71,32 +73,39 @@ final class JobScheduler implements TaskScheduler {
 
 	@Override
 	public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Instant startTime, Duration period) {
-		return every(task, period, false, (each) -> this.scheduler.scheduleAtFixedRate(each, startTime, period));
+		return every(task, period, false, until(startTime),
+				(each) -> this.scheduler.scheduleAtFixedRate(each, startTime, period));
 	}
 
 	@Override
 	public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Duration period) {
-		return every(task, period, false, (each) -> this.scheduler.scheduleAtFixedRate(each, period));
+		return every(task, period, false, Duration.ZERO, (each) -> this.scheduler.scheduleAtFixedRate(each, period));
 	}
 
 	@Override
 	public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Instant startTime, Duration delay) {
-		return every(task, delay, true, (each) -> this.scheduler.scheduleWithFixedDelay(each, startTime, delay));
+		return every(task, delay, true, until(startTime),
+				(each) -> this.scheduler.scheduleWithFixedDelay(each, startTime, delay));
 	}
 
 	@Override
 	public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Duration delay) {
-		return every(task, delay, true, (each) -> this.scheduler.scheduleWithFixedDelay(each, delay));
+		return every(task, delay, true, Duration.ZERO, (each) -> this.scheduler.scheduleWithFixedDelay(each, delay));
 	}
 
-	private ScheduledFuture<?> every(Runnable task, Duration period, boolean fromEnd,
+	private Duration until(Instant time) {
+		return Duration.between(getClock().instant(), time).truncatedTo(ChronoUnit.MILLIS);
+	}
+
+	private ScheduledFuture<?> every(Runnable task, Duration period, boolean fromEnd, Duration initialDelay,
 			Function<Runnable, ScheduledFuture<?>> schedule) {
 		List<JobRunner> runners = this.jobs.runners(task, () -> period, this.scheduler);
 		if (runners.isEmpty()) {
 			return schedule.apply(task);
 		}
-		List<Runnable> starts = runners.stream().map((runner) -> runner.job().addInterval(period, fromEnd)).toList();
-		return new JobTask(task, runners, () -> starts.forEach(Runnable::run)).schedule(schedule);
+		runners.forEach((runner) -> runner.job().addInterval(period, fromEnd, initialDelay));
+		return new JobTask(task, runners, () -> {
+		}).schedule(schedule);
 	}
 
 	/** Begins at a fixed time, so that all instances get the same result. */

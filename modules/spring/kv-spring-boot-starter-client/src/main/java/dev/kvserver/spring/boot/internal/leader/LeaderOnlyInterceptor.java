@@ -53,7 +53,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 			return LeaderPublisher.defer(role, () -> ScheduledCall.gate(call).begin(), type,
 					() -> call.invocableClone().proceed());
 		}
-		Turn.Gate gate = ScheduledCall.gate(call);
+		Turn.Gate gate = ScheduledCall.keepGate(call);
 		if (!REACTIVE || !KotlinDetector.isSuspendingFunction(method)) {
 			return run(invocation, method, role, gate);
 		}

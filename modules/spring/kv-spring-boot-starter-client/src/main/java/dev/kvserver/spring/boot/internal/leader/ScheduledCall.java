@@ -3,14 +3,14 @@ package dev.kvserver.spring.boot.internal.leader;
 import java.util.stream.Stream;
 
 import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
 import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 
 /**
- * Tells the turn of a job from a call by the application, which has no record. Only used
- * by the thread that runs the task.
+ * Tells the turn of a job from a call by the application, which has no record.
  */
 final class ScheduledCall {
 
@@ -19,11 +19,10 @@ final class ScheduledCall {
 	private static final String GATE = Turn.Gate.class.getName();
 
 	private static final MethodInterceptor BEFORE_ASYNC = (invocation) -> {
-		ProxyMethodInvocation call = (ProxyMethodInvocation) invocation;
 		if (CURRENT.isBound()) {
-			call.setUserAttribute(GATE, gate(call));
+			keepGate((ProxyMethodInvocation) invocation);
 		}
-		return call.proceed();
+		return invocation.proceed();
 	};
 
 	private final Object bean;
@@ -33,6 +32,8 @@ final class ScheduledCall {
 	private boolean arrived;
 
 	private boolean matched;
+
+	private volatile boolean begun;
 
 	private ScheduledCall(Object bean, Job job) {
 		this.bean = bean;
@@ -57,6 +58,13 @@ final class ScheduledCall {
 		return call.matched;
 	}
 
+	/** Returns the gate of a call, which also applies when other advice repeats it. */
+	static Turn.Gate keepGate(ProxyMethodInvocation invocation) {
+		Turn.Gate gate = gate(invocation);
+		invocation.setUserAttribute(GATE, gate);
+		return gate;
+	}
+
 	/** The first call within a task is the scheduled one, and all others are nested. */
 	static Turn.Gate gate(ProxyMethodInvocation invocation) {
 		if (invocation.getUserAttribute(GATE) instanceof Turn.Gate passedOn) {
@@ -68,7 +76,14 @@ final class ScheduledCall {
 		ScheduledCall call = CURRENT.get();
 		call.arrived = true;
 		call.matched = invocation.getProxy() == call.bean;
-		return call.matched ? call.job::begin : Turn.Gate.CLOSED;
+		return call.matched ? call::begin : Turn.Gate.CLOSED;
+	}
+
+	/** Each further attempt, such as one by {@code @Retryable}, is a turn of its own. */
+	private @Nullable Turn begin() {
+		Turn turn = this.job.begin(this.begun);
+		this.begun = turn != null;
+		return turn;
 	}
 
 }

@@ -67,7 +67,9 @@ final class ScheduledJobs implements SchedulingConfigurer {
 		}
 		return matching.stream().map((method) -> this.runners.computeIfAbsent(method.name(), (_) -> {
 			ScheduledCall.prepare((Advised) method.bean());
-			return lifecycle.newRunner(method, scheduler);
+			JobRunner runner = lifecycle.newRunner(method, scheduler);
+			runner.useClockOf(task);
+			return runner;
 		})).toList();
 	}
 

@@ -101,6 +101,9 @@ class JobSimulationTests {
 
 		private JobRecord record = JobRecord.NONE;
 
+		/** When the record was first written, by the fastest clock. */
+		private Instant created = JobRecord.NEVER;
+
 		private long revision;
 
 		private int second;
@@ -145,11 +148,14 @@ class JobSimulationTests {
 
 		/** A leader that has never written looks like one that keeps no records. */
 		boolean mustCatchUp(Instant turn) {
-			return !this.begun.isEmpty()
+			return this.entry != null && !turn.isBefore(this.created)
 					&& Collections.disjoint(this.leadersAt.getOrDefault(turn, Set.of()), this.silentLeaders);
 		}
 
 		void store(String value) {
+			if (this.entry == null) {
+				this.created = START.plusSeconds(this.second + MAX_SKEW);
+			}
 			this.entry = KvEntry.of(ByteString.EMPTY, ByteString.copyFromUtf8(value), 1, ++this.revision, 1, 0);
 			this.record = requireNonNull(JobRecord.parse(value));
 			switch (this.record.outcome()) {
@@ -219,7 +225,7 @@ class JobSimulationTests {
 			this.lastTick = latestCronTime();
 			this.lastFault = world.second;
 			if (!world.cron) {
-				this.job.addInterval(Duration.ofSeconds(PERIOD), false).run();
+				this.job.addInterval(Duration.ofSeconds(PERIOD), false, Duration.ZERO);
 			}
 		}
 
@@ -262,7 +268,7 @@ class JobSimulationTests {
 			}
 			if (this.wakeUp != null && !this.wakeUp.isAfter(now())) {
 				this.wakeUp = null;
-				Turn next = this.job.isDue() ? this.job.begin() : null;
+				Turn next = this.job.isDue() ? this.job.begin(false) : null;
 				if (next != null) {
 					Instant time = this.job.record().turn();
 					this.world.begin(time);

@@ -41,11 +41,14 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.resilience.annotation.EnableResilientMethods;
+import org.springframework.resilience.annotation.Retryable;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
+import org.springframework.util.Assert;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -92,6 +95,15 @@ class ScheduledJobsTests {
 		assertThat(this.work.runs).containsExactly("blue", "green");
 		assertThat(red.report().turn()).isEqualTo(this.now.truncatedTo(ChronoUnit.HOURS));
 		KeyLayoutPage.assertDescribes("Jobs", this.client.getAll("leaders/%").stream().map(KvEntry::keyText).toList());
+	}
+
+	@Test
+	void firstCronTurnOfAJobIsCaughtUp() {
+		Instance blue = start("blue", Hourly.class).awaitLead();
+		Instance green = start("green", Hourly.class);
+		advance("1h", green);
+		blue.context.close();
+		green.awaitRuns("green");
 	}
 
 	@Test
@@ -198,12 +210,36 @@ class ScheduledJobsTests {
 	}
 
 	@Test
-	void initialDelayHoldsInEachInstance() {
-		Instance blue = start("blue", Daily.class, "delay=5h").awaitLead();
-		advance("3h", blue);
+	void shortInitialDelayHoldsInEachInstance() {
+		Instance blue = start("blue", Daily.class, "delay=5m").awaitLead();
+		advance("4m", blue);
 		assertThat(this.work.runs).isEmpty();
-		advance("2h", blue);
+		advance("1m", blue);
 		blue.awaitRuns("blue");
+		blue.context.close();
+		advance("2d");
+		Instance green = start("green", Daily.class, "delay=5m").awaitLead();
+		advance("4m", green);
+		assertThat(this.work.runs).containsExactly("blue");
+		advance("1m", green);
+		green.awaitRuns("blue", "green");
+	}
+
+	@Test
+	void longInitialDelayOutlastsDeployments() {
+		for (String name : List.of("first", "second", "third", "fourth")) {
+			Instance leader = start(name, Daily.class, "delay=24h").awaitLead();
+			advance("12h", leader);
+			leader.context.close();
+		}
+		assertThat(this.work.runs).containsExactly("second", "fourth");
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { Retried.class, RetriedAsynchronously.class })
+	void retryRunsAndIsRecorded(Class<?> jobs) {
+		this.work.action = () -> Assert.state(this.work.runs.size() > 1, "no paper");
+		start("blue", jobs).awaitRuns("blue", "blue");
 	}
 
 	@Test
@@ -483,6 +519,7 @@ class ScheduledJobsTests {
 	}
 
 	@EnableAsync
+	@EnableResilientMethods
 	@EnableScheduling
 	@ImportAutoConfiguration({ KvClientAutoConfiguration.class, KvCoordinationAutoConfiguration.class,
 			KvClientMetricsAutoConfiguration.class })
@@ -610,6 +647,30 @@ class ScheduledJobsTests {
 		@Scheduled(fixedRateString = "24h")
 		void run() {
 			this.step.run();
+		}
+
+	}
+
+	static class Retried extends Jobs {
+
+		Retried(Step step) {
+			super(step);
+		}
+
+		@KvLeaderOnly
+		@Retryable(delay = 1)
+		@Scheduled(fixedRateString = "24h")
+		void run() {
+			this.step.run();
+		}
+
+	}
+
+	@Async
+	static class RetriedAsynchronously extends Retried {
+
+		RetriedAsynchronously(Step step) {
+			super(step);
 		}
 
 	}
