@@ -80,14 +80,15 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 			return;
 		}
 		// Called without the lock, since this can create beans.
-		ClientParts parts = ClientInternals.of(client(found.getFirst()));
-		List<StoreWatch> opened = found.stream().flatMap((listener) -> watch(listener, parts).stream()).toList();
-		Duration timeout = parts.scheduler().requestTimeout();
+		KvClient client = client(found.getFirst());
+		List<StoreWatch> opened = found.stream().flatMap((listener) -> watch(listener, client).stream()).toList();
+		Duration timeout = ClientInternals.of(client).scheduler().requestTimeout();
 		long start = System.nanoTime();
 		opened.forEach((watch) -> watch.awaitBegin(timeout.minusNanos(System.nanoTime() - start)));
 	}
 
-	private Optional<StoreWatch> watch(KvListenerMethod listener, ClientParts parts) {
+	private Optional<StoreWatch> watch(KvListenerMethod listener, KvClient client) {
+		ClientParts parts = ClientInternals.of(client);
 		KvValueConverter converter = this.converters.getObject();
 		if (listener.isEncrypted()) {
 			parts.encryption().requireSecret();
