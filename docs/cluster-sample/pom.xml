@@ -163,6 +163,9 @@
 								<goals>
 									<goal>process-aot</goal>
 								</goals>
+								<configuration>
+									<jvmArguments>${jvm.permissions}</jvmArguments>
+								</configuration>
 							</execution>
 						</executions>
 					</plugin>
