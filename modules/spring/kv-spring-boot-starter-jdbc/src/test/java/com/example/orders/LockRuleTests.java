@@ -2,13 +2,16 @@ package com.example.orders;
 
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
@@ -19,6 +22,7 @@ import com.example.orders.Mappings.Coupon;
 import com.example.orders.Mappings.Invoice;
 import com.example.orders.Mappings.Seat;
 import com.example.orders.Shop.Instance;
+import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.spring.boot.lock.KvLocked;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
 import dev.kvserver.spring.boot.test.TestKv;
@@ -33,17 +37,23 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.data.domain.PageRequest;
+import org.springframework.data.domain.ScrollPosition;
+import org.springframework.data.domain.Window;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.transaction.TestTransaction;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -55,7 +65,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /** When a lock is refused, what the message says, and whether its remedies work. */
-@SpringBootTest(classes = { Shop.Application.class, LockRuleTests.Checkout.class },
+@SpringBootTest(classes = { Shop.Application.class, LockRuleTests.Checkout.class, LockRuleTests.Receipts.class },
 		webEnvironment = SpringBootTest.WebEnvironment.NONE,
 		properties = { "url=jdbc:h2:mem:lock-rule", "schema=create-only" })
 @AutoConfigureTestKv
@@ -138,8 +148,15 @@ class LockRuleTests {
 					}
 
 				}));
-		assertThat(failure.get()).matches(Control::isRefusal);
+		assertThat(failure.get()).matches(Control::isRefusal).hasMessageContaining("@Async");
 		reserve();
+	}
+
+	@Test
+	void asynchronousListenerGetsItsLock() throws Exception {
+		Ordered event = new Ordered(new CompletableFuture<>());
+		this.app.transaction(() -> this.app.context().publishEvent(event));
+		assertThat(event.locked().get(1, TimeUnit.MINUTES)).isTrue();
 	}
 
 	@Test
@@ -165,7 +182,8 @@ class LockRuleTests {
 		Stock stock = this.app.stocks().findByItem(this.tea);
 		Object proxy = this.app.stocks().getReferenceById(this.tea);
 		for (Object argument : List.of(stock, proxy, new Stock[] { null, stock }, Set.of(stock), Map.of(stock, 1),
-				Map.of(1, List.of(Optional.of(stock))))) {
+				Map.of(1, List.of(Optional.of(stock))), this.app.stocks().findAll(PageRequest.ofSize(1)),
+				Window.from(List.of(stock), ScrollPosition::offset))) {
 			assertRefused(() -> this.app.locked().passing(this.tea, argument, LockRuleTests::nothing))
 				.hasMessageContainingAll(Stock.class.getName(), "Pass its id");
 		}
@@ -179,11 +197,36 @@ class LockRuleTests {
 		List<Object> cycle = new ArrayList<>();
 		cycle.add(cycle);
 		Set<Integer> lazy = this.app.stocks().findByItem(this.tea).tickets;
-		List<Object> arguments = List.of(new Invoice(), new Seat(), cycle, lazy, new byte[1], Optional.empty());
+		Iterator<String> items = List.of(this.tea).iterator();
+		Iterable<String> once = () -> items;
+		List<Object> arguments = List.of(new Invoice(), new Seat(), cycle, lazy, new byte[1], Optional.empty(), once);
 		List<Object> passed = new ArrayList<>();
 		arguments.forEach((argument) -> this.app.locked().passing(this.tea, argument, () -> passed.add(argument)));
 		assertThat(passed.size()).isEqualTo(arguments.size());
 		assertThat(Hibernate.isInitialized(lazy)).isFalse();
+		assertThat(items).hasNext();
+	}
+
+	@Test
+	void collectionMayChangeWhileItIsChecked() {
+		List<Object> shared = new ArrayList<>();
+		// Reading this element changes the list, as the lock's holder could.
+		shared.add(new AbstractList<>() {
+
+			@Override
+			public Object get(int index) {
+				return shared.add("added");
+			}
+
+			@Override
+			public int size() {
+				return 1;
+			}
+
+		});
+		shared.add("last");
+		this.app.locked().passing(this.tea, shared, this::reserve);
+		assertThat(reserved()).isEqualTo(1);
 	}
 
 	@Test
@@ -339,6 +382,25 @@ class LockRuleTests {
 						LockRuleTests.this::reserve));
 			assertThat(reserved()).isEqualTo(1);
 			assertThat(isLocked()).isFalse();
+		}
+
+	}
+
+	record Ordered(CompletableFuture<Boolean> locked) {
+	}
+
+	@EnableAsync(proxyTargetClass = true)
+	static class Receipts {
+
+		@Autowired
+		private KvLocks locks;
+
+		@Async
+		@KvLocked("'receipts'")
+		@TransactionalEventListener
+		@Transactional(propagation = Propagation.REQUIRES_NEW)
+		void send(Ordered event) {
+			event.locked().complete(!this.locks.queue("receipts").isEmpty());
 		}
 
 	}

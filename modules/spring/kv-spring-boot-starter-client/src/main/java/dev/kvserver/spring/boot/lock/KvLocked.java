@@ -30,8 +30,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * after-commit listeners;</li>
  * <li>an {@code EntityManager} that is bound to the thread, as by {@code open-in-view},
  * holds an entity, or is not Hibernate's; or</li>
- * <li>an argument is a JPA entity with an id, or has one in an array, a collection, a map
- * or an {@code Optional}.</li>
+ * <li>an argument is a JPA entity with an id, or has one in an array, a collection, a
+ * page of Spring Data, a map or an {@code Optional}.</li>
  * </ul>
  * Annotate the method that begins the work, and pass ids to it. The transaction of a
  * {@code @Transactional} test and the entities in its {@code EntityManager} do not count.

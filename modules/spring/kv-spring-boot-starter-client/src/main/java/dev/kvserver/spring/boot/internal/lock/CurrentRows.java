@@ -31,7 +31,8 @@ final class CurrentRows {
 		if (transaction != null) {
 			throw refusal(name,
 					"the thread is in " + (transaction.isEmpty() ? "a transaction" : "the transaction " + transaction),
-					"Take the lock before the transaction begins: " + LOCK_FIRST);
+					"Take the lock before the transaction begins: " + LOCK_FIRST
+							+ ". For a listener that runs after the commit, use @Async");
 		}
 		if (argument != null) {
 			throw refusal(name, "an argument is or contains an entity of the type " + argument.getName(),

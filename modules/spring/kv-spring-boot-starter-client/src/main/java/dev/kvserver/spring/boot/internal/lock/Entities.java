@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.internal.lock;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Persistence;
@@ -31,6 +33,13 @@ final class Entities {
 
 	static final boolean JPA = isPresent("org.springframework.orm.jpa.EntityManagerHolder")
 			&& isPresent("jakarta.persistence.EntityManager");
+
+	/** Other iterables are left alone, since iterating may consume or load them. */
+	private static final List<Class<?>> PAGES = Stream
+		.of("org.springframework.data.domain.Slice", "org.springframework.data.domain.Window")
+		.filter(Entities::isPresent)
+		.<Class<?>>map((type) -> ClassUtils.resolveClassName(type, Entities.class.getClassLoader()))
+		.toList();
 
 	private final List<Unit> units = new CopyOnWriteArrayList<>();
 
@@ -51,14 +60,14 @@ final class Entities {
 
 	/**
 	 * Returns the type of an entity with an id that is one of the arguments, or that is
-	 * in their arrays, collections, maps and optionals.
+	 * in their arrays, collections, pages, maps and optionals.
 	 */
 	@Nullable Class<?> findWithId(@Nullable Object[] arguments) {
 		if (this.units.isEmpty()) {
 			return null;
 		}
 		Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-		Deque<Collection<?>> open = new ArrayDeque<>();
+		Deque<Iterable<?>> open = new ArrayDeque<>();
 		open.add(Arrays.asList(arguments));
 		while (!open.isEmpty()) {
 			for (Object value : open.remove()) {
@@ -77,14 +86,20 @@ final class Entities {
 		return null;
 	}
 
-	private static List<Collection<?>> contents(Object value) {
+	private static List<Iterable<?>> contents(Object value) {
 		return switch (value) {
 			case Object[] array -> List.of(Arrays.asList(array));
 			case Optional<?> optional -> List.of(optional.stream().toList());
-			case Collection<?> elements when isLoaded(elements) -> List.of(elements);
-			case Map<?, ?> map when isLoaded(map) -> List.of(map.keySet(), map.values());
+			case Collection<?> elements when isLoaded(elements) -> List.of(copy(elements));
+			case Map<?, ?> map when isLoaded(map) -> List.of(copy(map.keySet()), copy(map.values()));
+			case Iterable<?> page when PAGES.stream().anyMatch((type) -> type.isInstance(page)) -> List.of(page);
 			default -> List.of();
 		};
+	}
+
+	/** The lock's current holder may be changing it, which would fail an iterator. */
+	private static List<?> copy(Collection<?> elements) {
+		return new ArrayList<>(elements);
 	}
 
 	private static boolean isLoaded(Object collection) {
