@@ -10,7 +10,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
 import dev.kvserver.server.internal.engine.startup.BackupLocationView;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
@@ -177,18 +176,19 @@ final class StartCheck implements Agent {
 		EpochHistory own = position.history();
 		StartAdmission admission = StartAdmission.of(own, this.times.lastWrite(),
 				this.forced || position.state().getRecoveryDue(), this.options.store().discardedBranches(), view);
-		return (admission instanceof StartAdmission.Granted && skipsToClock(own)) ? StartAdmission.Recovery.SKIP
+		return (admission instanceof StartAdmission.Granted && skipsToClock(own, view)) ? StartAdmission.Recovery.SKIP
 				: admission;
 	}
 
 	/**
 	 * Whether clients may know revisions that this data does not, although nothing shows
 	 * it. A new store may replace any other one. Existing data may be an earlier copy,
-	 * which cannot be told from the latest one without other members or backups.
+	 * which cannot be told from the latest one without other members, or backups that
+	 * exist and could be read.
 	 */
-	private boolean skipsToClock(EpochHistory own) {
-		KvBackup backup = this.options.store().backup();
-		boolean compared = this.options.cluster().peers() != null || (backup != null && !backup.readOnly());
+	private boolean skipsToClock(EpochHistory own, BackupLocationView view) {
+		boolean compared = !view.owners().isEmpty()
+				|| (this.options.cluster().peers() != null && this.state.membership().members().size() > 1);
 		return this.options.continueRevisions() && (own.isEmpty() || !compared)
 				&& EpochHistory.revisionAt(this.options.clock().now()) > own.revision();
 	}
