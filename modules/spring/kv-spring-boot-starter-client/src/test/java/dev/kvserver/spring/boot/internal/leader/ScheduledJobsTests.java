@@ -22,7 +22,19 @@ import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.fixture.RemoteServer;
 import dev.kvserver.spring.boot.internal.actuator.CoordinationMeters;
 import dev.kvserver.spring.boot.internal.actuator.KvClientEndpoint;
-import dev.kvserver.spring.boot.leader.KvLeaderOnly;
+import dev.kvserver.spring.boot.internal.leader.SampleJobs.Asynchronous;
+import dev.kvserver.spring.boot.internal.leader.SampleJobs.AtStart;
+import dev.kvserver.spring.boot.internal.leader.SampleJobs.Berlin;
+import dev.kvserver.spring.boot.internal.leader.SampleJobs.Daily;
+import dev.kvserver.spring.boot.internal.leader.SampleJobs.DailyDelay;
+import dev.kvserver.spring.boot.internal.leader.SampleJobs.Frequent;
+import dev.kvserver.spring.boot.internal.leader.SampleJobs.Hourly;
+import dev.kvserver.spring.boot.internal.leader.SampleJobs.Reactive;
+import dev.kvserver.spring.boot.internal.leader.SampleJobs.Repeatable;
+import dev.kvserver.spring.boot.internal.leader.SampleJobs.Retried;
+import dev.kvserver.spring.boot.internal.leader.SampleJobs.RetriedAsynchronously;
+import dev.kvserver.spring.boot.internal.leader.SampleJobs.Step;
+import dev.kvserver.spring.boot.internal.leader.SampleJobs.Twice;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import dev.kvserver.testing.KeyLayoutPage;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -42,11 +54,8 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.resilience.annotation.EnableResilientMethods;
-import org.springframework.resilience.annotation.Retryable;
-import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
-import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.util.Assert;
 
@@ -510,202 +519,12 @@ class ScheduledJobsTests {
 
 	}
 
-	interface Step extends Runnable {
-
-		default Mono<Void> runLater() {
-			return Mono.fromRunnable(this);
-		}
-
-	}
-
 	@EnableAsync
 	@EnableResilientMethods
 	@EnableScheduling
 	@ImportAutoConfiguration({ KvClientAutoConfiguration.class, KvCoordinationAutoConfiguration.class,
 			KvClientMetricsAutoConfiguration.class })
 	static class Application {
-
-	}
-
-	abstract static class Jobs {
-
-		final Step step;
-
-		Jobs(Step step) {
-			this.step = step;
-		}
-
-	}
-
-	static class Hourly extends Jobs {
-
-		Hourly(Step step) {
-			super(step);
-		}
-
-		@KvLeaderOnly
-		@Scheduled(cron = "0 0 * * * *")
-		void run() {
-			this.step.run();
-		}
-
-	}
-
-	static class Berlin extends Jobs {
-
-		Berlin(Step step) {
-			super(step);
-		}
-
-		@KvLeaderOnly
-		@Scheduled(cron = "0 30 2 * * *", zone = "Europe/Berlin")
-		void run() {
-			this.step.run();
-		}
-
-	}
-
-	static class Daily extends Jobs {
-
-		Daily(Step step) {
-			super(step);
-		}
-
-		@KvLeaderOnly
-		@Scheduled(fixedRateString = "${rate:24h}", initialDelayString = "${delay:0}")
-		void run() {
-			this.step.run();
-		}
-
-	}
-
-	static class DailyDelay extends Jobs {
-
-		DailyDelay(Step step) {
-			super(step);
-		}
-
-		@KvLeaderOnly
-		@Scheduled(fixedDelayString = "24h")
-		void run() {
-			this.step.run();
-		}
-
-	}
-
-	static class Twice extends Jobs {
-
-		Twice(Step step) {
-			super(step);
-		}
-
-		@KvLeaderOnly
-		@Scheduled(fixedRateString = "24h")
-		@Scheduled(fixedDelayString = "30h")
-		void run() {
-			this.step.run();
-		}
-
-	}
-
-	static class AtStart extends Jobs {
-
-		AtStart(Step step) {
-			super(step);
-		}
-
-		@KvLeaderOnly
-		@Scheduled(initialDelay = 0)
-		void run() {
-			this.step.run();
-		}
-
-	}
-
-	static class Repeatable extends Jobs {
-
-		Repeatable(Step step) {
-			super(step);
-		}
-
-		@KvLeaderOnly(repeatable = true)
-		@Scheduled(fixedRateString = "24h")
-		void run() {
-			this.step.run();
-		}
-
-	}
-
-	static class Asynchronous extends Jobs {
-
-		Asynchronous(Step step) {
-			super(step);
-		}
-
-		@KvLeaderOnly
-		@Async
-		@Scheduled(fixedRateString = "24h")
-		void run() {
-			this.step.run();
-		}
-
-	}
-
-	static class Retried extends Jobs {
-
-		Retried(Step step) {
-			super(step);
-		}
-
-		@KvLeaderOnly
-		@Retryable(delay = 1)
-		@Scheduled(fixedRateString = "24h")
-		void run() {
-			this.step.run();
-		}
-
-	}
-
-	@Async
-	static class RetriedAsynchronously extends Retried {
-
-		RetriedAsynchronously(Step step) {
-			super(step);
-		}
-
-	}
-
-	static class Frequent extends Jobs {
-
-		Frequent(Step step) {
-			super(step);
-		}
-
-		@KvLeaderOnly
-		@Scheduled(fixedRateString = "10s")
-		@Scheduled(cron = "*/5 * * * * *")
-		void run() {
-			this.step.run();
-		}
-
-	}
-
-	static class Reactive extends Jobs {
-
-		Reactive(Step step) {
-			super(step);
-		}
-
-		@KvLeaderOnly
-		@Scheduled(fixedRateString = "24h")
-		Mono<Void> run() {
-			return this.step.runLater();
-		}
-
-		@KvLeaderOnly
-		Mono<String> tenant() {
-			return Mono.deferContextual((values) -> Mono.justOrEmpty(values.<String>getOrEmpty("tenant")));
-		}
 
 	}
 
