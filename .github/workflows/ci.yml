@@ -20,12 +20,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-24.04, ubuntu-24.04-arm, macos-15, windows-2025]
+        # actionlint, which checks this file, knows no later Ubuntu.
+        os: [ubuntu-24.04, ubuntu-24.04-arm, macos-26, windows-2025]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-java@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
@@ -35,7 +36,7 @@ jobs:
         if: runner.os == 'Windows'
         shell: bash
         run: .ci/windows-tests
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: reports-${{ matrix.os }}
@@ -48,7 +49,7 @@ jobs:
     outputs:
       stages: ${{ steps.select.outputs.stages }}
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - id: select
         run: |
           case $GITHUB_EVENT_NAME in
@@ -65,15 +66,15 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-java@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
           cache: maven
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: .ci/run containers
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: logs-containers
@@ -87,7 +88,7 @@ jobs:
         stage: ${{ fromJSON(needs.select.outputs.stages) }}
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    # The stages install Debian's packages, and create network namespaces.
+    # The stages are written for the packages of Debian 12, and create network namespaces.
     container:
       image: debian:12
       options: --privileged --init
@@ -101,22 +102,22 @@ jobs:
           # Maven's wrapper uses $HOME, and Java the home of the user.
           mkdir -p "$HOME/.m2"
           ln -s "$HOME/.m2" /root/.m2
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the stages "api" and "upgrade" build an earlier commit
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version-file: .ci/linters/package.json
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - name: Install Python # that of actions/setup-python only runs on Ubuntu
         run: |
           micromamba create -q -y -p /opt/python -c conda-forge "python=$(cat .python-version)"
           echo /opt/python/bin >>"$GITHUB_PATH"
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: |
             ~/.m2
@@ -126,12 +127,12 @@ jobs:
           restore-keys: ${{ matrix.stage }}-
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run ${{ matrix.stage }}
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: matrix.stage == 'site'
         with:
           name: site
           path: target/site/html
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: logs-${{ matrix.stage }}
