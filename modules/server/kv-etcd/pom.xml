@@ -193,7 +193,7 @@
 						<manifestEntries>
 							<!-- Users can add this file for MySQL or MariaDB. -->
 							<Class-Path>jdbc-driver.jar</Class-Path>
-							<!-- RocksDB and Netty load native libraries; newer JDKs warn without this. -->
+							<!-- RocksDB and Netty load native libraries, about which the JDK would warn. -->
 							<Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
 						</manifestEntries>
 					</archive>
