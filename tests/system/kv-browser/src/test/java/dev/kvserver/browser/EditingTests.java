@@ -133,6 +133,30 @@ class EditingTests {
 	}
 
 	@Test
+	void textThatIsPastedOverEverythingKeepsItsLineEnds() {
+		this.kv.client.put("file", "a\nb\n");
+		this.tab.show("keys?key=file").editor().press("Control+a");
+		paste("c\r\nd\r\n");
+		expect(this.tab.find("kv-editor")).hasJSProperty("text", "c\r\nd\r\n");
+		this.tab.page.keyboard().press("Control+z");
+		expect(this.tab.find("kv-editor")).hasJSProperty("text", "a\nb\n");
+		List.of("Control+y", "Control+End", "Enter").forEach(this.tab.page.keyboard()::press);
+		save(this.tab);
+		assertThat(this.kv.get("file")).isEqualTo("c\r\nd\r\n\r\n");
+	}
+
+	@Test
+	void copiedTextHasItsLineEnds() {
+		this.kv.client.put("file", "a\nb\r\nc\nd");
+		this.tab.show("keys?key=file").editor().press("Control+Home");
+		List.of("ArrowDown", "Control+Shift+End", "Control+c").forEach(this.tab.page.keyboard()::press);
+		expect(this.tab.show("keys?key=copy").main()).containsText("Saving creates it");
+		this.tab.editor().press("Control+v");
+		save(this.tab);
+		assertThat(this.kv.get("copy")).isEqualTo("b\r\nc\nd");
+	}
+
+	@Test
 	void undoAndRedoBringBackEachLineEnd() {
 		String mixed = "a\r\nb\nc\r\nd\ne\n";
 		this.kv.client.put("file", mixed);

@@ -11,7 +11,7 @@ export function withLineFeeds(text = '') {
  * @param {string} reformatted
  */
 export function withLineEndsOf(original, reformatted) {
-	const end = usualOf(original.match(LINE_END) ?? []) ?? '\n';
+	const end = usualOf(original.match(LINE_END) ?? []);
 	return reformatted.replaceAll('\n', end) + (original.slice(original.trimEnd().length).includes('\n') ? end : '');
 }
 
@@ -36,7 +36,7 @@ export class LineEnds {
 
 	/**
 	 * Returns the line ends after an edit that begins in the line with this index, and removes and adds these numbers
-	 * of them. New ones are of the kind that most lines had. If the text never had any, pasted ones stay as they are.
+	 * of them. New ones are of the kind that most lines had. If no others are left, pasted ones stay as they are.
 	 * @param {number} index
 	 * @param {number} removed
 	 * @param {number} added
@@ -46,25 +46,24 @@ export class LineEnds {
 			return this;
 		}
 		const own = pasted.match(LINE_END) ?? [];
-		const inserted = Array.from({ length: added }, (unused, i) => this.#usual ?? own[i] ?? '\n');
+		if (removed === this.#ends.length && added > 0 && added === own.length) {
+			return new LineEnds(own);
+		}
+		const inserted = Array(added).fill(this.#usual);
 		const ends = this.#ends.slice(0, index).concat(inserted, this.#ends.slice(index + removed));
 		return new LineEnds(ends, this.#usual);
 	}
 
 	/**
-	 * Returns the edited text with its own line ends.
+	 * Gives the edited text its line ends, or a part of it that begins in the line with this index.
 	 * @param {string} edited
 	 */
-	restore(edited) {
-		let index = 0;
+	restore(edited, index = 0) {
 		return edited.replace(/\n/g, () => this.#ends[index++]);
 	}
 }
 
 /** @param {string[]} ends */
 function usualOf(ends) {
-	if (ends.length === 0) {
-		return undefined;
-	}
 	return 2 * ends.filter((end) => end === '\r\n').length > ends.length ? '\r\n' : '\n';
 }

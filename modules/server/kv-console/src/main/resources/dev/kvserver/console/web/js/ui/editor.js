@@ -109,6 +109,8 @@ function keepLineEnds(text) {
 			pasted = input;
 			return withLineFeeds(input);
 		}),
+		EditorView.clipboardOutputFilter.of((output, state) => state.field(LINE_ENDS)
+			.restore(output, state.doc.lineAt(state.selection.main.from).number - 1)),
 		EditorState.transactionExtender.of((transaction) => {
 			const pastes = transaction.isUserEvent('input.paste') || transaction.isUserEvent('input.drop');
 			return pastes ? { annotations: PASTED.of(pasted) } : null;
