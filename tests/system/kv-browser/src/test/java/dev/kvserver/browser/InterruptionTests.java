@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import com.microsoft.playwright.Route;
 import dev.kvserver.server.options.KvServerOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -110,6 +111,24 @@ class InterruptionTests {
 		pressAndLoseTheResponse("Compact", "kv/compaction");
 		this.tab.agree("Compact");
 		assertThat(this.kv.server.status().compactRevision()).isEqualTo(this.kv.revision());
+	}
+
+	@Test
+	void onlyTheStoreCanSayThatAUserIsAlreadyDeleted() {
+		this.tab.show("access").press("Add user");
+		this.tab.field("Name").fill("alice");
+		this.tab.field("Password").fill("alice");
+		this.tab.agree("Add");
+		this.tab.press(this.tab.row("alice"), "Delete");
+		pressAndLoseTheResponse("Delete", "auth/user/delete");
+		// The response of a proxy that has lost its route to the server.
+		this.tab.page.route("**/api/auth/user/delete", (route) -> route.fulfill(
+				new Route.FulfillOptions().setStatus(404).setContentType("text/plain").setBody("404 page not found")));
+		this.tab.press("Delete");
+		expect(this.tab.dialog()).containsText("404 page not found");
+		this.tab.page.unrouteAll();
+		this.tab.agree("Delete");
+		expect(this.tab.main()).containsText("No users");
 	}
 
 	private void replaceTheStoreWithOneThatCountsFromOne() {

@@ -23,7 +23,7 @@ export function changePassword({ name }) {
 
 export function deleteUser({ name }) {
 	remove(`Delete the user ${printableName(name)}`, 'Delete', 'Its clients lose their access at once.',
-		'auth/user/delete', { name });
+		'auth/user/delete', { name }, /user name not found/);
 }
 
 export function grantRole({ name, roles: granted }, roles) {
@@ -36,7 +36,7 @@ export function grantRole({ name, roles: granted }, roles) {
 
 export function revokeRole({ name }, role) {
 	remove(`Revoke the role ${printableName(role)}`, 'Revoke', `${printableName(name)} loses its permissions at once.`,
-		'auth/user/revoke', { name, role });
+		'auth/user/revoke', { name, role }, /role is not granted/);
 }
 
 export function addRole() {
@@ -44,7 +44,8 @@ export function addRole() {
 }
 
 export function deleteRole({ name }, users) {
-	remove(`Delete the role ${printableName(name)}`, 'Delete', affected(users), 'auth/role/delete', { role: name });
+	remove(`Delete the role ${printableName(name)}`, 'Delete', affected(users),
+		'auth/role/delete', { role: name }, /role name not found/);
 }
 
 export function grantPermission({ name }) {
@@ -79,7 +80,8 @@ function typeOf(permission) {
 
 export function revokePermission({ name }, permission, users) {
 	remove(`Revoke "${permissionText(permission)}" from ${printableName(name)}`, 'Revoke', affected(users),
-		'auth/role/revoke', { role: name, key: permission.key, range_end: permission.range_end });
+		'auth/role/revoke', { role: name, key: permission.key, range_end: permission.range_end },
+		/permission is not granted/);
 }
 
 function affected(users) {
@@ -100,8 +102,8 @@ function change(title, action, body, path, request) {
 	confirm({ title, action, body: () => body, run: (fields) => call(path, request(fields)).then(() => 'Done.') });
 }
 
-function remove(title, action, effect, path, request) {
+function remove(title, action, effect, path, request, alreadyDone) {
 	const run = () => call(path, request).then(() => 'Done.');
 	const body = () => html`<p>${effect}</p>`;
-	confirm({ title, action, danger: true, body, run, alreadyDone: /not (found|granted)/ });
+	confirm({ title, action, danger: true, body, run, alreadyDone });
 }
