@@ -170,6 +170,44 @@ class KvServerStatusTests {
 	}
 
 	@Test
+	void skippedRevisionsAreNoLag() throws Exception {
+		// More than fits into all buffers of the connection.
+		int changes = 64;
+		for (int i = 0; i < changes; i++) {
+			this.server.store().put("k", ByteString.copyFrom(new byte[256 << 10]), TIMEOUT);
+		}
+		this.server.close();
+		this.server = KvServer.open(KvServerOptions.builder()
+			.name("m1")
+			.dataDirectory(this.directory.resolve("data"))
+			.port(Loopback.PORT)
+			.continueRevisions(true)
+			.build());
+		this.server.listen();
+		ManagedChannel channel = channel(1 << 16);
+		ClientCall<WatchRequest, WatchResponse> call = channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+		try {
+			call.start(new ClientCall.Listener<>() {
+			}, new Metadata());
+			call.sendMessage(WatchRequest.newBuilder()
+				.setCreateRequest(WatchCreateRequest.newBuilder().setKey(utf8("k")).setStartRevision(2))
+				.build());
+			List<SlowWatcher> slowest = List.of();
+			while (slowest.isEmpty()) {
+				slowest = ServerInternals.of(this.server).slowestWatchers(1).get(60, TimeUnit.SECONDS);
+			}
+			long received = slowest.getFirst().nextRevision() - 2;
+			assertThat(this.server.status().revision()).isGreaterThan(1L << 40);
+			// The revision after the skip counts as one.
+			assertThat(slowest.getFirst().revisionsBehind()).isEqualTo(changes - received + 1);
+		}
+		finally {
+			call.cancel("done", null);
+			channel.shutdownNow();
+		}
+	}
+
+	@Test
 	void savedSnapshotCanBeRestored() throws IOException {
 		this.server.store().put("a", utf8("1"), TIMEOUT);
 		Path file = this.directory.resolve("snapshot.db");

@@ -104,7 +104,8 @@ public final class StatusReader {
 	/** Returns the number of revisions that the watch thread has not processed yet. */
 	static long pendingRevisions(Engine engine) {
 		WatchStats now = engine.watches().stats();
-		return (now.watchers() == 0) ? 0 : Math.max(0, engine.store().view().revision() - now.position());
+		StoreView view = engine.store().view();
+		return (now.watchers() == 0) ? 0 : view.skipped().count(now.position(), view.revision());
 	}
 
 }

@@ -14,6 +14,7 @@ import dev.kvserver.proto.inspectpb.WatcherState;
 import dev.kvserver.server.internal.shared.report.SlowWatcher;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyRange;
+import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 
 /**
  * A query for the watchers that are furthest behind.
@@ -31,12 +32,12 @@ final class SlowWatcherQuery<T> {
 	/** Whether the result is padded with watchers that are not behind. */
 	private final boolean filled;
 
-	/** Describes a watcher, given the watcher and the current revision. */
-	private final BiFunction<Watcher, Long, T> describe;
+	/** Describes a watcher, given the watcher and the newest view. */
+	private final BiFunction<Watcher, StoreView, T> describe;
 
 	private final CompletableFuture<List<T>> result = new CompletableFuture<>();
 
-	private SlowWatcherQuery(int max, boolean filled, BiFunction<Watcher, Long, T> describe) {
+	private SlowWatcherQuery(int max, boolean filled, BiFunction<Watcher, StoreView, T> describe) {
 		Checks.require(max > 0, "max", max, "above 0");
 		this.max = max;
 		this.filled = filled;
@@ -59,20 +60,20 @@ final class SlowWatcherQuery<T> {
 	 * Completes the query; does nothing if it is already complete. Loop thread, or any
 	 * thread after the loop has ended.
 	 */
-	void complete(Collection<WatchStream> streams, long revision) {
-		List<Watcher> found = furthest(streams, revision);
+	void complete(Collection<WatchStream> streams, StoreView view) {
+		List<Watcher> found = furthest(streams, view);
 		if (this.filled) {
-			fill(found, streams, revision);
+			fill(found, streams, view);
 		}
-		this.result.complete(found.stream().map((watcher) -> this.describe.apply(watcher, revision)).toList());
+		this.result.complete(found.stream().map((watcher) -> this.describe.apply(watcher, view)).toList());
 	}
 
-	private List<Watcher> furthest(Collection<WatchStream> streams, long revision) {
+	private List<Watcher> furthest(Collection<WatchStream> streams, StoreView view) {
 		Comparator<Watcher> byCursor = Comparator.comparingLong(Watcher::cursor);
 		PriorityQueue<Watcher> furthest = new PriorityQueue<>(byCursor.reversed());
 		for (WatchStream stream : streams) {
 			for (Watcher watcher : stream.behind()) {
-				if (!watcher.isEnded() && lag(watcher, revision) > 0) {
+				if (!watcher.isEnded() && lag(watcher, view) > 0) {
 					furthest.add(watcher);
 					if (furthest.size() > this.max) {
 						furthest.remove();
@@ -85,36 +86,36 @@ final class SlowWatcherQuery<T> {
 		return sorted;
 	}
 
-	private void fill(List<Watcher> found, Collection<WatchStream> streams, long revision) {
+	private void fill(List<Watcher> found, Collection<WatchStream> streams, StoreView view) {
 		for (WatchStream stream : streams) {
 			for (Watcher watcher : stream.watchers()) {
 				if (found.size() == this.max) {
 					return;
 				}
-				if (!watcher.isEnded() && lag(watcher, revision) == 0) {
+				if (!watcher.isEnded() && lag(watcher, view) == 0) {
 					found.add(watcher);
 				}
 			}
 		}
 	}
 
-	private static long lag(Watcher watcher, long revision) {
-		return watcher.isSynced() ? 0 : Math.max(0, revision - watcher.cursor() + 1);
+	private static long lag(Watcher watcher, StoreView view) {
+		return watcher.isSynced() ? 0 : view.skipped().count(watcher.cursor() - 1, view.revision());
 	}
 
-	private static SlowWatcher slowWatcher(Watcher watcher, long revision) {
+	private static SlowWatcher slowWatcher(Watcher watcher, StoreView view) {
 		KeyRange range = watcher.range();
 		return new SlowWatcher(watcher.stream().number(), watcher.id(), Bytes.wrap(range.start()), rangeEnd(range),
-				watcher.cursor(), lag(watcher, revision));
+				watcher.cursor(), lag(watcher, view));
 	}
 
-	private static WatcherState state(Watcher watcher, long revision) {
+	private static WatcherState state(Watcher watcher, StoreView view) {
 		return WatcherState.newBuilder()
 			.setKey(cut(Bytes.wrap(watcher.range().start())))
 			.setRangeEnd(cut(rangeEnd(watcher.range())))
 			.setClient(watcher.stream().sink().client())
 			.setUser(watcher.stream().authorizer().user())
-			.setLag(lag(watcher, revision))
+			.setLag(lag(watcher, view))
 			.build();
 	}
 

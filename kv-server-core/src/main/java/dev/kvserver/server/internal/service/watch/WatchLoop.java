@@ -245,7 +245,7 @@ public final class WatchLoop implements Agent, EventSink {
 		this.queries.add(query);
 		this.wakeUp.run();
 		if (this.closed) {
-			query.complete(List.of(), 0);
+			query.complete(List.of(), newest());
 		}
 		return query.result();
 	}
@@ -253,7 +253,7 @@ public final class WatchLoop implements Agent, EventSink {
 	private int completeQueries() {
 		int completed = 0;
 		for (SlowWatcherQuery<?> query = this.queries.poll(); query != null; query = this.queries.poll()) {
-			query.complete(this.streams, newest().revision());
+			query.complete(this.streams, newest());
 			completed++;
 		}
 		return completed;

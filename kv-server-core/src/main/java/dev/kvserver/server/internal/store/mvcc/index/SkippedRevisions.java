@@ -71,6 +71,15 @@ public record SkippedRevisions(List<Skip> skips) {
 		return revision;
 	}
 
+	/** Counts the revisions after one, up to another, without those that were skipped. */
+	public long count(long after, long last) {
+		long count = Math.max(0, last - after);
+		for (Skip skip : this.skips) {
+			count -= Math.max(0, Math.min(last, skip.next() - 1) - Math.max(after, skip.last()));
+		}
+		return count;
+	}
+
 	/**
 	 * The revisions between two that the store has.
 	 *
