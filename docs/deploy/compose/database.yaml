@@ -35,7 +35,7 @@ services:
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
   database:
-    image: postgres:18
+    image: postgres:17 # another major version cannot open an existing volume
     environment:
       POSTGRES_DB: app
       POSTGRES_USER: app
@@ -46,7 +46,7 @@ services:
       interval: 2s
       start_period: 1m
     restart: unless-stopped
-    volumes: ["database:/var/lib/postgresql"]
+    volumes: ["database:/var/lib/postgresql/data"]
 
 volumes:
   database:
