@@ -23,6 +23,7 @@
 		<!--
 			JavaScript libraries. The files that the page needs become a part of the jar. Applications do not get the
 			libraries themselves, which Spring MVC would serve. Their own dependencies are ranges, so all are listed here.
+			These are the latest versions in Maven Central, which can lag behind npm.
 		-->
 		<dependency>
 			<groupId>org.mvnpm</groupId>
