@@ -160,6 +160,7 @@ class PropertyValuesTests {
 	void serverStartsWithEmptyValuesAndTheSpellingsOfOtherTools() throws IOException {
 		with("""
 				kv.client:
+				kv.cache.caches.prices:
 				kv.server:
 				  store:
 				  tls:
@@ -214,6 +215,8 @@ class PropertyValuesTests {
 			kv.server.tls.allowed-common-names: [ "${NOT_SET:}" ] | 'kv.server.tls.allowed-common-names' only has empty
 			kv.server.store.quota: 1G | such as 1536KB or 100MB
 			kv.client.request-timeout: 1.5h | such as 500ms or 1h30m
+			kv.client.request-timeout: ${NOT_SET:-} | such as 500ms or 1h30m
+			kv.server.auth.users: { john.doe: { roles: [ a ] } } | 'kv.server.auth.users[john.doe].roles'
 			kv.server.store: memory | There is no property 'kv.server.store'
 			""")
 	void mistakeFailsTheStartWithItsRemedy(String yaml, String message) throws IOException {

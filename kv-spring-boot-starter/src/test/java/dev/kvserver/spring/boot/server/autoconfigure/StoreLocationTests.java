@@ -78,7 +78,7 @@ class StoreLocationTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "s3://bucket/data", "classpath:data", "optional:file:/data", "file://host/data", "file:",
 			"${NO_SUCH_VARIABLE}", "\"/data\"", "'/data'", "\u201c/data\u201d", "~/kv", "file:~/kv", "$HOME/kv",
-			"%APPDATA%/kv" })
+			"%APPDATA%/kv", "./kv\\${user.name}" })
 	void otherSchemesAndTheSyntaxOfAShellAreRefused(String value) {
 		assertFails(this.runner.withPropertyValues(DATA_DIR + value), "kv.server.store.data-dir");
 	}

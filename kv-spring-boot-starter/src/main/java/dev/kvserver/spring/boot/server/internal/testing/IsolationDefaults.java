@@ -154,8 +154,6 @@ public final class IsolationDefaults {
 	static void addForTrainingRun(ConfigurableEnvironment environment) {
 		Map<String, Object> properties = new HashMap<>(PROPERTIES);
 		properties.keySet().removeIf((name) -> name.equals(ServerMode.PROPERTY) || name.startsWith("kv.client."));
-		// A training run serves nobody, and usually has no variables of the deployment.
-		properties.put(KvBindHandler.OPTIONAL_VARIABLES, "kv\\.(?!server\\.auth).*");
 		environment.getPropertySources().addFirst(new MapPropertySource(ISOLATION, properties));
 	}
 

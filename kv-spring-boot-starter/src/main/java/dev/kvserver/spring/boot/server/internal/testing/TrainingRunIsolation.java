@@ -1,14 +1,12 @@
 package dev.kvserver.spring.boot.server.internal.testing;
 
 import dev.kvserver.spring.boot.internal.support.ServerMode;
+import dev.kvserver.spring.boot.internal.support.TrainingRun;
 import org.springframework.boot.EnvironmentPostProcessor;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.aot.AbstractAotProcessor;
-import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.core.Ordered;
-import org.springframework.core.SpringProperties;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
@@ -21,9 +19,7 @@ final class TrainingRunIsolation implements EnvironmentPostProcessor, Ordered {
 
 	@Override
 	public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
-		String exit = SpringProperties.getProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME);
-		if (DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(exit)
-				|| SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING)) {
+		if (TrainingRun.isActive()) {
 			IsolationDefaults.addForTrainingRun(environment);
 			application.addInitializers(TrainingRunIsolation::initialize);
 		}

@@ -17,6 +17,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.SpringProperties;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 
 /** A training run leaves the application's data, ports, cluster and backups alone. */
 class TrainingRunTests {
@@ -67,13 +68,22 @@ class TrainingRunTests {
 	@Test
 	void applicationWithoutAServerKeepsItsSettings() {
 		try (ConfigurableApplicationContext context = this.application
-			.properties("kv.server.mode=external", "kv.client.endpoints=127.0.0.1:1",
+			.properties("kv.server.mode=external", "kv.client.endpoints=127.0.0.1:1", "kv.client.username=app",
+					"kv.client.password=${PASSWORD_OF_THE_DEPLOYMENT}",
 					"kv.cluster.secret=the-secret-of-the-cluster-with-enough-characters")
 			.run()) {
 			assertThat(context.getBeanNamesForType(KvServer.class)).isEmpty();
 			assertThat(context.getEnvironment().getProperty("kv.client.endpoints")).isEqualTo("127.0.0.1:1");
 			assertThat(context.getEnvironment().getProperty("kv.cluster.secret")).startsWith("the-secret");
 		}
+	}
+
+	@Test
+	void declaredPasswordNeedsItsVariable() {
+		assertThatException()
+			.isThrownBy(() -> this.application.run("--kv.server.auth.enabled=true",
+					"--kv.server.auth.users.root.password=${PASSWORD_OF_THE_DEPLOYMENT}"))
+			.withStackTraceContaining("'kv.server.auth.users.root.password' has a placeholder without a value");
 	}
 
 	@EnableAutoConfiguration

@@ -12,12 +12,11 @@ import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.internal.support.ServerMode;
+import dev.kvserver.spring.boot.internal.support.TrainingRun;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.context.support.DefaultLifecycleProcessor;
-import org.springframework.core.SpringProperties;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
@@ -95,8 +94,7 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 	}
 
 	private boolean isExempt() {
-		return ServerMode.of(this.environment) == ServerMode.STANDALONE || DefaultLifecycleProcessor.ON_REFRESH_VALUE
-			.equalsIgnoreCase(SpringProperties.getProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME));
+		return ServerMode.of(this.environment) == ServerMode.STANDALONE || TrainingRun.isActive();
 	}
 
 	private boolean usesConnectionDetails() {

@@ -105,7 +105,7 @@ public final class KnownProperties {
 
 	/** Whether a name has properties below it, as {@code kv.server.store} does. */
 	boolean isSection(ConfigurationPropertyName name) {
-		return names().stream().anyMatch(name::isAncestorOf);
+		return name.equals(object(name)) || names().stream().anyMatch(name::isAncestorOf);
 	}
 
 	/**
@@ -199,6 +199,9 @@ public final class KnownProperties {
 				.min(Comparator.comparingInt((each) -> each.toString().length()))
 				.orElseGet(() -> nearest(name.toString()))
 				.toString();
+		}
+		if (name.isNumericIndex(name.getNumberOfElements() - 1) && !name.equals(object)) {
+			return nearest(name.getParent());
 		}
 		String last = name.getLastElement(Form.UNIFORM);
 		String property = ofObject(name).map((each) -> each.getLastElement(Form.DASHED))

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.BeanUtils;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
@@ -25,6 +26,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.context.annotation.Role;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.convert.ConverterNotFoundException;
 import org.springframework.format.annotation.DurationFormat;
@@ -40,10 +42,16 @@ import org.springframework.util.unit.DataSize;
 public final class KvBindHandler extends AbstractBindHandler {
 
 	/**
-	 * The property with which a test or a training run names, as a regular expression,
-	 * the properties that are unset if they have a placeholder without a value.
+	 * The property with which a test names, as a regular expression, the properties that
+	 * are unset if they have a placeholder without a value.
 	 */
 	public static final String OPTIONAL_VARIABLES = "kv.test.optional-variables";
+
+	/**
+	 * A training run usually has no variables of the deployment. A failure within the
+	 * users is also one of {@code kv.server}, which must not be left unbound.
+	 */
+	private static final String OPTIONAL_IN_TRAINING = "kv\\.(?!server$|server\\.auth).*";
 
 	private static final Set<String> DECLARATIONS = Set.of("kv.server.auth.users", "kv.server.auth.roles");
 
@@ -193,12 +201,16 @@ public final class KvBindHandler extends AbstractBindHandler {
 		}
 		catch (ValueRules.UnresolvedException | BindException ex) {
 			if (NestedExceptionUtils.getMostSpecificCause(ex) instanceof ValueRules.UnresolvedException && !isItem(name)
-					&& name.toString()
-						.matches(context.getBinder().bind(OPTIONAL_VARIABLES, String.class).orElseGet(() -> ""))) {
+					&& name.toString().matches(optionalVariables(context.getBinder()))) {
 				return null;
 			}
 			throw ex;
 		}
+	}
+
+	private static String optionalVariables(Binder binder) {
+		return TrainingRun.isActive() ? OPTIONAL_IN_TRAINING
+				: binder.bind(OPTIONAL_VARIABLES, String.class).orElseGet(() -> "");
 	}
 
 	private static boolean isItem(ConfigurationPropertyName name) {
@@ -244,6 +256,8 @@ public final class KvBindHandler extends AbstractBindHandler {
 	 */
 	public static Duration duration(String text) {
 		try {
+			// Spring takes a sign alone for zero, which is what ${NAME:-} results in.
+			Assert.isTrue(text.chars().anyMatch(Character::isDigit), "It has no number");
 			return DurationFormatterUtils.detectAndParse(text, DurationFormat.Unit.SECONDS);
 		}
 		catch (IllegalArgumentException ex) {
@@ -253,6 +267,7 @@ public final class KvBindHandler extends AbstractBindHandler {
 	}
 
 	/** Adds the handler to the binding of each {@link KvPropertyGroup} bean. */
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 	public static final class Advisor implements ConfigurationPropertiesBindHandlerAdvisor {
 
 		@Override

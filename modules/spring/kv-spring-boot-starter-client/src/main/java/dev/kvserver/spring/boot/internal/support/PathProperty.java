@@ -28,6 +28,8 @@ public final class PathProperty {
 	/** Returns the path that a value names. */
 	public static Path parse(String value) {
 		String text = SavedText.withoutMark(value).strip();
+		Assert.isTrue(!text.contains("${"), "It contains a placeholder that was not replaced. "
+				+ "A backslash in front of a placeholder escapes it, so use '/' there, also on Windows");
 		if (!StringUtils.startsWithIgnoreCase(text, FILE)) {
 			Assert.isTrue(!SCHEME.matcher(text).lookingAt(),
 					"Expected a path or a 'file:' URL. If the colon is part of a name, put './' in front");
