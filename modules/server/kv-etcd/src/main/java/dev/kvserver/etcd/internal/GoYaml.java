@@ -37,6 +37,8 @@ final class GoYaml extends SafeConstructor {
 
 	private static final Pattern FLOAT = Pattern.compile("[-+]?(\\.[0-9]+|[0-9]+(\\.[0-9]*)?)([eE][-+]?[0-9]+)?");
 
+	private static final Pattern INDENTATION_OR_TAB = Pattern.compile("(?m)(^ *\t+)|\t");
+
 	private GoYaml(String text, LoaderOptions options) {
 		super(options);
 		this.yamlConstructors.put(PLAIN, new AbstractConstruct() {
@@ -66,9 +68,10 @@ final class GoYaml extends SafeConstructor {
 		return documents;
 	}
 
-	/** Replaces tabs with spaces, except at the start of a line and within a scalar. */
+	/** Replaces tabs with spaces, except in the indentation and within a scalar. */
 	private static String withSpacesBetweenScalars(String text, LoaderOptions options) {
-		String spaced = text.replaceAll("(?<=.)\t", " ");
+		String spaced = INDENTATION_OR_TAB.matcher(text)
+			.replaceAll((match) -> (match.group(1) != null) ? match.group() : " ");
 		int[] original = text.codePoints().toArray();
 		int[] result = spaced.codePoints().toArray();
 		Scanner tokens = new ScannerImpl(new StreamReader(spaced), options);

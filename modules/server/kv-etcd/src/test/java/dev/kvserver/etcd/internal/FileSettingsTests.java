@@ -66,7 +66,9 @@ class FileSettingsTests {
 				{
 				\t"<name>":_"K\u00f6ln\\t1",_"<data-dir>"_:_"My Data",_
 				\t"<max-txn-ops>":_7,_"<log-outputs>":_["a",_"B"],
-				\t"<client-transport-security>":_{_"<client-cert-auth>":_true_},
+				\t"<client-transport-security>":_{
+				\t\t"<client-cert-auth>":_true
+				\t},
 				\t"<peer-transport-security>":_{"<allowed-cn>":_["m1"]}
 				}
 				""".replace('_', SavedFiles.SPACING)));
