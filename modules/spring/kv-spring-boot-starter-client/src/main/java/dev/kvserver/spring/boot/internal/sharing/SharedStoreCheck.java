@@ -7,7 +7,6 @@ import java.util.stream.Collectors;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.access.ClientInternals;
-import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
@@ -87,7 +86,7 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 	@Override
 	public void afterSingletonsInstantiated() {
 		KvClient bean = isExempt() ? null : this.factory.getBeanProvider(KvClient.class).getIfUnique();
-		if (bean != null && usesPrivateStore(ClientInternals.of(bean))) {
+		if (bean != null && usesPrivateStore(bean)) {
 			reject(declaredFeatures());
 			ClientInternals.of(bean).features().checkWith(SharedStoreCheck::reject);
 		}
@@ -102,8 +101,8 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 	}
 
 	/** Endpoints on this host count as the way to the embedded server's own port. */
-	private boolean usesPrivateStore(ClientParts client) {
-		if (client.store().external() != null && !(usesConnectionDetails()
+	private boolean usesPrivateStore(KvClient client) {
+		if (ClientInternals.of(client).store().external() != null && !(usesConnectionDetails()
 				&& areLocal(this.factory.getBean(KvConnectionDetails.class).getEndpoints()))) {
 			return false;
 		}
