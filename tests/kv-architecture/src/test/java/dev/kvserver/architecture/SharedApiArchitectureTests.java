@@ -42,7 +42,7 @@ class SharedApiArchitectureTests {
 	private static final DescribedPredicate<JavaClass> API = resideInAPackage("dev.kvserver.api..");
 
 	private static final DescribedPredicate<JavaClass> SERVER = resideInAnyPackage("dev.kvserver..server..",
-			"dev.kvserver.backup..", "dev.kvserver.v2..");
+			"dev.kvserver.backup..", "dev.kvserver.v2..", "dev.kvserver.etcd..");
 
 	/**
 	 * Types that are shared as a whole, with what they call: protocols and formats, of
@@ -56,7 +56,7 @@ class SharedApiArchitectureTests {
 	private static final JavaClasses CLASSES = new ClassFileImporter()
 		.withImportOption(new ImportOption.DoNotIncludeTests())
 		.importPackages("dev.kvserver.api", "dev.kvserver.client", "dev.kvserver.spring", "dev.kvserver.server",
-				"dev.kvserver.backup", "dev.kvserver.v2");
+				"dev.kvserver.backup", "dev.kvserver.v2", "dev.kvserver.etcd");
 
 	@Test
 	void bothSidesUseEachType() {
