@@ -132,7 +132,7 @@ final class OtherServerInterceptor implements ServerInterceptor {
 	 * A call that counts its unread responses. It is synchronized, since an oversized
 	 * request can close the call while the service is sending.
 	 */
-	private final class LimitedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+	private static final class LimitedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
 		private final Attributes attributes;
 

@@ -129,8 +129,8 @@ final class JsonMerge {
 			else if (isMap(before)) {
 				properties(place.read(Map.of(name, value))).keySet().forEach((key) -> names.put(name, key));
 			}
-			else if (declaredNames(JsonTree.classOf(before)).get(name) instanceof String declared) {
-				names.put(name, declared);
+			else {
+				names.compute(name, (_, _) -> declaredNames(JsonTree.classOf(before)).get(name));
 			}
 		});
 		return names;
@@ -144,7 +144,8 @@ final class JsonMerge {
 		ClassIntrospector classes = this.config.classIntrospectorInstance();
 		AnnotationIntrospector annotations = this.config.getAnnotationIntrospector();
 		BeanDescription bean = classes.introspectForDeserialization(type, classes.introspectClassAnnotations(type));
-		if (annotations.findPOJOBuilder(this.config, bean.getClassInfo()) instanceof Class<?> builder) {
+		Class<?> builder = annotations.findPOJOBuilder(this.config, bean.getClassInfo());
+		if (builder != null) {
 			bean = classes.introspectForDeserializationWithBuilder(this.config.constructType(builder), bean);
 		}
 		Map<String, String> names = new HashMap<>();
@@ -153,13 +154,15 @@ final class JsonMerge {
 			if (member == null) {
 				continue;
 			}
-			if (annotations.findUnwrappingNameTransformer(this.config, member) instanceof NameTransformer outer) {
+			NameTransformer outer = annotations.findUnwrappingNameTransformer(this.config, member);
+			if (outer != null) {
 				findNames(property.getPrimaryType())
 					.forEach((alias, name) -> names.put(outer.transform(alias), outer.transform(name)));
 				continue;
 			}
 			names.put(property.getName(), property.getName());
-			if (annotations.findPropertyAliases(this.config, member) instanceof List<PropertyName> aliases) {
+			List<PropertyName> aliases = annotations.findPropertyAliases(this.config, member);
+			if (aliases != null) {
 				aliases.forEach((alias) -> names.putIfAbsent(alias.getSimpleName(), property.getName()));
 			}
 		}

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -105,7 +106,7 @@ public final class KnownProperties {
 
 	/** Whether a name has properties below it, as {@code kv.server.store} does. */
 	boolean isSection(ConfigurationPropertyName name) {
-		return name.equals(object(name)) || names().stream().anyMatch(name::isAncestorOf);
+		return Objects.equals(object(name), name) || names().stream().anyMatch(name::isAncestorOf);
 	}
 
 	/**
