@@ -43,11 +43,12 @@ class LeakCheckTests {
 
 	@Test
 	void bytesThatStayCountedAreNamed() {
-		MemoryBudget budget = new MemoryBudget(1_000);
+		MemoryBudget budget = new MemoryBudget(1L << 50);
 		ClientMemoryLimiter.Loop loop = new ClientMemoryLimiter(1 << 10, 0, () -> false).newLoop(Runnable::run,
 				() -> true);
 		LeakCheck check = LeakCheck.ofThisJvm();
-		budget.take(123);
+		// The last digits can change, since budgets of earlier tests may be collected.
+		budget.take(123_500_000_000_000L);
 		MemoryAccount connection = requireNonNull(loop.connect("host", () -> {
 		}));
 		connection.close();
@@ -56,7 +57,8 @@ class LeakCheckTests {
 		}).keep(456);
 		try {
 			assertThatExceptionOfType(AssertionError.class).isThrownBy(() -> check.assertNothingIsLeft(Duration.ZERO))
-				.withMessageContainingAll("bytes in budgets: 123", "counted without a connection: 456");
+				.withMessageMatching("(?s).*bytes in budgets: 123\\d{12}\\b.*")
+				.withMessageContaining("counted without a connection: 456");
 		}
 		finally {
 			Reference.reachabilityFence(List.of(budget, loop));
