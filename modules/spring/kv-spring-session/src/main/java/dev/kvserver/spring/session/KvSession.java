@@ -172,7 +172,6 @@ public final class KvSession implements Session {
 	 * used it.
 	 */
 	@Override
-	@SuppressWarnings("ReferenceEquality")
 	public void setAttribute(String name, @Nullable Object value) {
 		change(() -> {
 			if (value != null && value == this.values.get(name)) {
