@@ -107,7 +107,7 @@ class WithAndWithoutStarterTests {
 	@ValueSource(strings = { GRPC_STARTER, "spring-boot-.*grpc-server.*" })
 	void extensionsWorkWithoutTheGrpcStarter(String excluded) throws Exception {
 		assertThat(facts(excluded, sources(ObservedApplication.OwnServer.class, ObservedApplication.Extensions.class),
-				"--" + Applications.EXPOSE, "--kv.server.interceptors.audit=true",
+				"--" + Applications.EXPOSE, "--kv.server.auth.enabled=false", "--kv.server.interceptors.audit=true",
 				"--kv.server.interceptors.deny.methods=etcdserverpb.KV/Compact",
 				"--kv.server.interceptors.rate-limit.calls-per-second=10"))
 			.contains("serves etcdserverpb.KV", "intercepts Put", "anonymous put 403");
