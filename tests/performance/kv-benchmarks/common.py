@@ -21,7 +21,8 @@ TARGET = ROOT / 'tests' / 'performance' / 'kv-benchmarks' / 'target'
 
 def build_etcd():
     """Builds etcd, and the load generator."""
-    subprocess.run(['go', 'build', '-o', 'bin/', './...'], cwd=GO, check=True)
+    subprocess.run(['go', 'build', '-o', 'bin/', './...'], cwd=GO, check=True,
+                   env={**os.environ, 'GOEXPERIMENT': 'nojsonv2'})
     TARGET.mkdir(exist_ok=True)
 
 
