@@ -18,6 +18,7 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
@@ -300,8 +301,10 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 		boolean isFirst = this.first;
 		this.first = false;
 		this.upgrade = null;
+		// The bytes after a CONNECT may be meant for the tunnel, and are no request.
+		boolean keepAlive = HttpUtil.isKeepAlive(head) && !head.method().equals(HttpMethod.CONNECT);
 		Exchange current = new Exchange(context.channel(), head, requireNonNull(this.filter),
-				this.account.openRequest(), new Response(context, HttpUtil.isKeepAlive(head)));
+				this.account.openRequest(), new Response(context, keepAlive));
 		this.exchange = current;
 		if (this.inputEnded) {
 			current.abandon();

@@ -194,7 +194,7 @@ class HttpRequestTests {
 		if (status == 405) {
 			assertThat(response).contains("Allow: " + (path.equals("/path") ? "GET" : "POST") + "\r\n");
 		}
-		assertThat(this.connection.isOpen()).isTrue();
+		assertThat(this.connection.isOpen()).isEqualTo(!method.equals("CONNECT"));
 	}
 
 	@ParameterizedTest
