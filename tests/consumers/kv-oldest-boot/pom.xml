@@ -16,7 +16,8 @@
 	<description>The tests of the starter with the oldest supported Spring Boot</description>
 
 	<properties>
-		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+		<!-- Tests block in CompletableFuture.runAsync, which has only one thread on two cores. -->
+		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=16</argLine>
 		<maven.deploy.skip>true</maven.deploy.skip>
 		<maven.install.skip>true</maven.install.skip>
 		<archunit.version>1.5.1</archunit.version>

@@ -16,7 +16,8 @@
 	<description>The tests of kv-spring-cloud with the oldest supported versions of Spring Cloud and Spring Boot</description>
 
 	<properties>
-		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+		<!-- Tests block in CompletableFuture.runAsync, which has only one thread on two cores. -->
+		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=16</argLine>
 		<maven.deploy.skip>true</maven.deploy.skip>
 		<maven.install.skip>true</maven.install.skip>
 		<spring-cloud.version>5.0.5</spring-cloud.version>
