@@ -491,7 +491,7 @@ final class Contender {
 	private void entered(Session session, ByteString key, long token, boolean free) {
 		OwnedKey position = this.sessions.own(session, this.spec.name(), key, token, this::ended);
 		if (free) {
-			grant(position);
+			grant(position, token);
 		}
 		else {
 			await(position);
@@ -554,18 +554,19 @@ final class Contender {
 			retry(error, () -> await(position));
 		}
 		else if (turn.getSucceeded()) {
-			grant(position);
+			grant(position, turn.getHeader().getRevision());
 		}
 		else {
 			restart(position);
 		}
 	}
 
-	private void grant(OwnedKey position) {
+	private void grant(OwnedKey position, long revision) {
 		if (!position.isHeld()) {
 			restart(position);
 			return;
 		}
+		position.grantedAt(revision);
 		this.grantedNanos = this.scheduler.timer().nanoTime();
 		this.admitted.complete(null);
 		if (!this.outcome.complete(position)) {

@@ -2,6 +2,7 @@ package dev.kvserver.spring.cache;
 
 import java.util.List;
 
+import dev.kvserver.client.internal.lease.OwnedKey;
 import dev.kvserver.spring.boot.internal.support.LaggingCopies;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -24,8 +25,8 @@ final class CacheCatchUp implements LaggingCopies, SmartInitializingSingleton {
 	}
 
 	@Override
-	public void catchUp() {
-		this.managers.forEach(KvCacheManager::catchUp);
+	public void catchUp(OwnedKey lock) {
+		this.managers.forEach((manager) -> manager.catchUp(lock));
 	}
 
 }

@@ -166,15 +166,36 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 	CompletableFuture<Boolean> catchUp(@Nullable FeedEpoch epoch) {
 		return CompletableFuture.completedFuture(Requests.range(this.key))
 			.thenComposeAsync(this.reader::rangeAsync, this.threads)
-			.thenCompose((response) -> delivered(epoch,
-					(response.getKvsCount() > 0) ? response.getKvs(0).getModRevision() : 0))
+			.thenCompose((response) -> delivered(epoch, lastChange(response).getModRevision()))
 			.exceptionally((failure) -> false);
 	}
 
-	/** Waits for all earlier changes, and empties the copies if they do not arrive. */
-	void catchUpOrEmpty() {
+	/**
+	 * Like {@link #catchUp(FeedEpoch)}, but only for the changes up to a revision. Any
+	 * server that has reached it knows the last of them without asking the other members
+	 * or its database.
+	 */
+	private CompletableFuture<Boolean> catchUp(FeedEpoch epoch, long revision) {
+		return CompletableFuture.completedFuture(Requests.range(this.key).toBuilder().setSerializable(true).build())
+			.thenCompose(this.reader::rangeAsync)
+			.thenCompose((response) -> (response.getHeader().getRevision() >= revision)
+					? delivered(epoch, lastChange(response).getModRevision()) : catchUp(epoch))
+			.exceptionally((failure) -> false);
+	}
+
+	private static KeyValue lastChange(RangeResponse response) {
+		return (response.getKvsCount() > 0) ? response.getKvs(0) : KeyValue.getDefaultInstance();
+	}
+
+	/**
+	 * Waits for the changes up to a revision, and empties the copies if they do not
+	 * arrive.
+	 * @param revision {@link Long#MAX_VALUE} for all changes before this call
+	 */
+	void catchUpOrEmpty(long revision) {
 		FeedEpoch current = this.epoch;
-		if (current != null && !this.copies.isEmpty() && !catchUp(current).join()) {
+		if (current != null && !this.copies.isEmpty()
+				&& !((revision == Long.MAX_VALUE) ? catchUp(current) : catchUp(current, revision)).join()) {
 			synchronized (this) {
 				if (!current.hasEnded()) {
 					end("the watch is behind");
@@ -276,7 +297,7 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 	}
 
 	private synchronized void compare(Check check, RangeResponse response) {
-		KeyValue last = (response.getKvsCount() > 0) ? response.getKvs(0) : KeyValue.getDefaultInstance();
+		KeyValue last = lastChange(response);
 		long revision = response.getHeader().getRevision();
 		ChangeStream open = this.stream;
 		if (this.closed || check.outcome.isDone() || open != check.stream) {

@@ -21,6 +21,7 @@ import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
+import dev.kvserver.client.internal.lease.OwnedKey;
 import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.internal.read.StoreReader;
 import dev.kvserver.client.internal.runtime.ClientScheduler;
@@ -185,8 +186,9 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		return this.properties.isTransactionAware() ? this.transactions : null;
 	}
 
-	void catchUp() {
-		this.feed.catchUpOrEmpty();
+	void catchUp(OwnedKey lock) {
+		// Another client may use another store, whose revisions mean nothing here.
+		this.feed.catchUpOrEmpty(lock.belongsTo(this.scheduler) ? lock.grantRevision() : Long.MAX_VALUE);
 	}
 
 	@Override

@@ -61,6 +61,8 @@ public final class OwnedKey implements KvOwnership {
 	/** Written with the lock of this. */
 	private volatile State state = State.HELD;
 
+	private volatile long grantRevision = Long.MAX_VALUE;
+
 	OwnedKey(StoreWriter writer, StoreWatcher watcher, ClientScheduler scheduler, SessionPool sessions, Session session,
 			String name, ByteString key, long token, Runnable onEnd) {
 		this.writer = writer;
@@ -117,6 +119,26 @@ public final class OwnedKey implements KvOwnership {
 
 	public ByteString key() {
 		return this.key;
+	}
+
+	/**
+	 * The revision of the response that showed that it is this key's turn, or
+	 * {@link Long#MAX_VALUE} until then. It includes all that earlier holders have
+	 * written. The token does not, since they may have written while this key was
+	 * waiting.
+	 */
+	public long grantRevision() {
+		return this.grantRevision;
+	}
+
+	/** Sets the {@link #grantRevision()}, before the key is handed to its holder. */
+	public void grantedAt(long revision) {
+		this.grantRevision = revision;
+	}
+
+	/** Whether the client with the given scheduler has written this key. */
+	public boolean belongsTo(ClientScheduler client) {
+		return this.scheduler.equals(client);
 	}
 
 	@Override

@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.internal.lease.OwnedKey;
 import dev.kvserver.spring.boot.internal.support.LaggingCopies;
 import dev.kvserver.spring.boot.internal.support.MethodAdvisingPostProcessor;
 import dev.kvserver.spring.boot.lock.KvLocked;
@@ -78,8 +79,8 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 		};
 	}
 
-	private void catchUp() {
-		this.copies.forEach(LaggingCopies::catchUp);
+	private void catchUp(OwnedKey lock) {
+		this.copies.forEach((lagging) -> lagging.catchUp(lock));
 	}
 
 	@Override

@@ -3,6 +3,8 @@ package dev.kvserver.spring.boot.internal.lock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -98,7 +100,7 @@ final class LockedCall {
 			acquired = first ? lock.ownership() : acquired;
 		}
 		if (acquired != null) {
-			copies.catchUp();
+			copies.catchUp(Collections.max(this.ownerships, Comparator.comparingLong(OwnedKey::grantRevision)));
 			if (TRANSACTIONS) {
 				CurrentRows.afterWait(acquired);
 			}

@@ -69,7 +69,7 @@ final class TransactionScope implements LockScope {
 
 	@Override
 	public void afterWait(OwnedKey lock) {
-		this.copies.catchUp();
+		this.copies.catchUp(lock);
 		CurrentRows.afterWait(lock);
 	}
 

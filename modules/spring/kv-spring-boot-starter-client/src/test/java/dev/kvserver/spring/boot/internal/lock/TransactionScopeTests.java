@@ -162,7 +162,7 @@ class TransactionScopeTests {
 	@Test
 	void waitIsLimited() {
 		beanInTransaction((bean) -> {
-			new TransactionScope(bean, Duration.ofMillis(10), () -> {
+			new TransactionScope(bean, Duration.ofMillis(10), (lock) -> {
 			}).apply();
 			KvLocks locks = bean.allowingEarlierReads();
 			KvOwnership taken = locks.acquireAsync("a").join();
