@@ -82,17 +82,19 @@ final class HeapDump implements AutoCloseable {
 	}
 
 	/**
-	 * A class and its subclasses. The list is empty if the class is not loaded.
+	 * A class and its subclasses, in all class loaders that have loaded it. The list is
+	 * empty if none has.
 	 * @throws IllegalArgumentException if there is no such class, for example after a
 	 * rename
 	 */
 	List<JavaClass> classesOf(String name) {
-		JavaClass type = this.heap.getJavaClassByName(name);
-		if (type == null && HeapDump.class.getResource("/" + name.replace('.', '/') + ".class") == null) {
+		List<JavaClass> copies = classesIn(name).stream().filter((type) -> type.getName().equals(name)).toList();
+		if (copies.isEmpty() && HeapDump.class.getResource("/" + name.replace('.', '/') + ".class") == null) {
 			throw new IllegalArgumentException("There is no class " + name);
 		}
-		return (type == null) ? List.of()
-				: Stream.concat(Stream.of(type), list(JavaClass.class, type.getSubClasses()).stream()).toList();
+		return copies.stream()
+			.flatMap((type) -> Stream.concat(Stream.of(type), list(JavaClass.class, type.getSubClasses()).stream()))
+			.toList();
 	}
 
 	List<Instance> instancesOf(String name) {
