@@ -8,11 +8,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
@@ -45,26 +41,21 @@ import org.junit.jupiter.api.Test;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Compares docs/contribute/conformance.md with a running server. */
+/** Compares docs/reference/compatibility.md with a running server. */
 class CompatibilityTests {
 
-	private static final Path PAGE = Path.of("..", "docs", "contribute", "conformance.md");
+	private static final Path PAGE = Path.of("..", "docs", "reference", "compatibility.md");
 
-	private static final Pattern ROW = Pattern.compile("^\\| `([^`]+)` \\| (yes|no) \\|$");
+	private static final Pattern PATH = Pattern.compile("`(/[^`]+)`");
 
 	private static final List<ServiceDescriptor> SERVICES = List.of(KVGrpc.getServiceDescriptor(),
 			WatchGrpc.getServiceDescriptor(), LeaseGrpc.getServiceDescriptor(), ClusterGrpc.getServiceDescriptor(),
 			MaintenanceGrpc.getServiceDescriptor(), AuthGrpc.getServiceDescriptor(),
 			ElectionGrpc.getServiceDescriptor(), LockGrpc.getServiceDescriptor(), HealthGrpc.getServiceDescriptor());
 
-	private final List<String> lines = Files.readAllLines(PAGE);
-
 	private final RemoteServer remote = new RemoteServer();
 
 	private final ManagedChannel channel = NettyChannelBuilder.forTarget(this.remote.endpoint()).usePlaintext().build();
-
-	CompatibilityTests() throws IOException {
-	}
 
 	@AfterEach
 	void stop() {
@@ -73,38 +64,17 @@ class CompatibilityTests {
 	}
 
 	@Test
-	void everyRpcHasACorrectRow() throws Exception {
-		SortedMap<String, Boolean> claimed = claims((name) -> !name.contains(" "));
-		SortedMap<String, Boolean> actual = new TreeMap<>();
-		for (ServiceDescriptor service : SERVICES) {
-			for (MethodDescriptor<?, ?> method : service.getMethods()) {
-				actual.put(method.getFullMethodName(), isServed(method));
-			}
-		}
-		assertThat(actual).hasSizeGreaterThanOrEqualTo(49);
-		assertThat(claimed.entrySet()).containsExactlyInAnyOrderElementsOf(actual.entrySet());
+	void everyMethodOfTheServicesIsServed() {
+		assertThat(SERVICES.stream().flatMap((service) -> service.getMethods().stream()))
+			.hasSizeGreaterThanOrEqualTo(49)
+			.allSatisfy((method) -> assertThat(isServed(method)).as(method.getFullMethodName()).isTrue());
 	}
 
 	@Test
-	void everyEndpointHasACorrectRow() throws Exception {
-		SortedMap<String, Boolean> claimed = claims((name) -> name.contains(" "));
-		SortedMap<String, Boolean> actual = new TreeMap<>();
-		for (String endpoint : claimed.keySet()) {
-			actual.put(endpoint, statusOf(endpoint) != 404);
-		}
-		assertThat(claimed).hasSizeGreaterThanOrEqualTo(2);
-		assertThat(claimed.entrySet()).containsExactlyInAnyOrderElementsOf(actual.entrySet());
-	}
-
-	private SortedMap<String, Boolean> claims(Predicate<String> names) {
-		SortedMap<String, Boolean> claims = new TreeMap<>();
-		for (String line : this.lines) {
-			Matcher row = ROW.matcher(line);
-			if (row.matches() && names.test(row.group(1))) {
-				claims.put(row.group(1), row.group(2).equals("yes"));
-			}
-		}
-		return claims;
+	void everyListedEndpointIsServed() throws IOException {
+		String section = Files.readString(PAGE).split("## HTTP\n", 2)[1].split("JSON gateway", 2)[0];
+		assertThat(PATH.matcher(section).results().map((path) -> path.group(1))).hasSize(6)
+			.allSatisfy((path) -> assertThat(statusOf(path)).as(path).isEqualTo(200));
 	}
 
 	/** Calls a method, which is served unless the status is UNIMPLEMENTED. */
@@ -143,11 +113,8 @@ class CompatibilityTests {
 		return (Q) request;
 	}
 
-	private int statusOf(String endpoint) throws Exception {
-		String[] methodAndPath = endpoint.split(" ", 2);
-		HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + this.remote.endpoint() + methodAndPath[1]))
-			.method(methodAndPath[0], HttpRequest.BodyPublishers.noBody())
-			.build();
+	private int statusOf(String path) throws Exception {
+		HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + this.remote.endpoint() + path)).build();
 		HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 		return client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
 	}

@@ -6,8 +6,8 @@ import java.util.stream.Stream;
 import io.grpc.Status.Code;
 
 /**
- * The table of errors (etcd-contract section 3.1), in the same order. The codes are those
- * that clients receive, which sometimes differ from etcd's own table (section 3.2).
+ * The table of errors (etcd-contract section 3.1). The codes are those that clients
+ * receive, which sometimes differ from etcd's own table (section 3.2).
  */
 final class ErrorTable {
 
