@@ -108,7 +108,11 @@ final class CellWriter implements KeyQueues.Memory {
 		@Override
 		protected Step write(KeyQueues.Turn turn) {
 			List<Addition> batch = new ArrayList<>(List.of(this));
-			batch.addAll(turn.takeWaiting(Addition.class));
+			// Without a wait, a blocking caller processes the response, and must not run
+			// the dependent stages of others.
+			if (turn.hasWaited()) {
+				batch.addAll(turn.takeWaiting(Addition.class));
+			}
 			return turn.memory(CellWriter.class, this.writers).write(batch);
 		}
 

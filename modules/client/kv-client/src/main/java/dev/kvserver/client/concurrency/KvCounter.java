@@ -10,7 +10,6 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.DeadlineLeases;
-import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Marker;
 import dev.kvserver.api.internal.Requests;
@@ -96,7 +95,7 @@ public final class KvCounter {
 	 * the outcome is unknown, the number is added once or not at all
 	 */
 	public long addAndGet(long delta) {
-		return Futures.await(addAndGetAsync(delta));
+		return BlockingCall.run(() -> addAndGetAsync(delta));
 	}
 
 	/**

@@ -4,8 +4,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -14,6 +16,8 @@ import org.junit.jupiter.api.Test;
 
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvUnavailableException;
+import dev.kvserver.api.internal.BlockingCall;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
@@ -33,6 +37,7 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 
 import static dev.kvserver.client.TwoInstances.get;
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -57,6 +62,34 @@ class KvCounterTests {
 
 	private KvEntry stored() {
 		return requireNonNull(this.client.get("counters/a"));
+	}
+
+	@Test
+	void blockingAdditionProcessesItsOwnResponse() {
+		Thread caller = Thread.currentThread();
+		CompletableFuture<Thread> processor = new CompletableFuture<>();
+		KvCounter counter = new KvCounters(this.instances.client(new ForwardingStore(this.instances.store) {
+
+			@Override
+			public CompletableFuture<TxnResponse> txn(TxnRequest request) {
+				TxnResponse response = Futures.detached(() -> super.txn(request)).join();
+				if (Requests.isRead(request)) {
+					return CompletableFuture.completedFuture(response);
+				}
+				return CompletableFuture
+					.runAsync(
+							() -> await()
+								.until(() -> LockSupport.getBlocker(caller) instanceof ForkJoinPool.ManagedBlocker),
+							DaemonThreads.ASYNC)
+					.thenApplyAsync((waiting) -> {
+						processor.complete(Thread.currentThread());
+						return response;
+					}, BlockingCall.executor(DaemonThreads.ASYNC));
+			}
+
+		})).counter("a");
+		assertThat(counter.incrementAndGet()).isOne();
+		assertThat(processor).isCompletedWithValue(caller);
 	}
 
 	@Test

@@ -341,6 +341,11 @@ public final class KeyQueues {
 			return taken;
 		}
 
+		/** Whether this turn had to wait for another one. */
+		public boolean hasWaited() {
+			return this.waits;
+		}
+
 		/** Whether another write waits for the end of this turn. */
 		boolean isAwaited() {
 			synchronized (KeyQueues.this.lock) {

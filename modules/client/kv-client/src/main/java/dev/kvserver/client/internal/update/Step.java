@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.grpc.Context;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.BlockingCall;
@@ -60,7 +61,7 @@ public record Step(CompletableFuture<?> awaited, Supplier<Step> next) {
 	static void runAsync(Supplier<Step> first, Consumer<@Nullable Throwable> onEnd) {
 		Step step;
 		try {
-			step = Futures.detached(first);
+			step = Context.ROOT.call(first::get);
 		}
 		catch (Throwable ex) {
 			onEnd.accept(ex);
