@@ -3,7 +3,9 @@ package dev.kvserver.spring.boot.internal.codec;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.Instant;
 import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.Calendar;
@@ -20,6 +22,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -79,16 +82,14 @@ final class ValueCheck {
 
 	/** Returns the elements of what JSON stores as an array, and otherwise null. */
 	private static @Nullable List<@Nullable Object> elements(Object value) {
-		List<@Nullable Object> elements = new ArrayList<>();
 		if (value instanceof Collection<?> collection) {
-			elements.addAll(collection);
+			return new ArrayList<>(collection);
 		}
-		else if (value.getClass().isArray() && !(value instanceof byte[] || value instanceof char[])) {
-			IntStream.range(0, Array.getLength(value)).forEach((index) -> elements.add(Array.get(value, index)));
-		}
-		else {
+		if (!value.getClass().isArray() || value instanceof byte[] || value instanceof char[]) {
 			return null;
 		}
+		List<@Nullable Object> elements = new ArrayList<>();
+		IntStream.range(0, Array.getLength(value)).forEach((index) -> elements.add(Array.get(value, index)));
 		return elements;
 	}
 
@@ -114,7 +115,8 @@ final class ValueCheck {
 		private final IdentityHashMap<Object, Object> compared = new IdentityHashMap<>(4);
 
 		@Nullable String compare(@Nullable Object value, @Nullable Object copy) {
-			if (value == null || isUnchecked(value.getClass()) || (copy != null && isUnchecked(copy.getClass()))) {
+			if (value == null || (isScalar(value) && value.equals(copy)) || isUnchecked(value.getClass())
+					|| (copy != null && isUnchecked(copy.getClass()))) {
 				return null;
 			}
 			if (copy == null) {
@@ -238,8 +240,9 @@ final class ValueCheck {
 			if (!layout.byProperties() && value.equals(copy)) {
 				return null;
 			}
+			boolean proxy = isProxy(type);
 			for (StoredField field : layout.fields()) {
-				String loss = isProxy(type) ? compareGetters(field.getter(), value, copy)
+				String loss = proxy ? compareGetters(field.getter(), value, copy)
 						: compare(field.of(value), field.of(copy));
 				if (loss != null) {
 					return "." + field.field().getName() + loss;
@@ -278,6 +281,13 @@ final class ValueCheck {
 			}
 			return ((isInteger(value) && isInteger(copy)) || (value instanceof JsonNode && copy instanceof JsonNode))
 					&& value.toString().equals(copy.toString());
+		}
+
+		/** Most fields have one of these types, whose {@code equals} is exact. */
+		private static boolean isScalar(Object value) {
+			return value instanceof String || isInteger(value) || value instanceof Boolean || value instanceof Double
+					|| value instanceof BigDecimal || value instanceof Enum || value instanceof UUID
+					|| value instanceof Instant;
 		}
 
 		private static boolean isInteger(Object value) {
