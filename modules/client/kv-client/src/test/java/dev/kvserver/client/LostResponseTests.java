@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import com.google.protobuf.Message;
 import dev.kvserver.api.KvException;
@@ -197,6 +198,31 @@ class LostResponseTests {
 	}
 
 	@ParameterizedTest
+	@CsvSource({ "true, true, meanwhile", "false, true, meanwhile", "true, false, ", "false, false, meanwhile" })
+	void putOnAnEmbeddedStoreIsAppliedOnce(boolean applied, boolean receipts, @Nullable String meanwhile) {
+		if (!receipts) {
+			this.store.dropReceipts();
+		}
+		this.store.embedAt(this.far.put("v/a", "earlier"));
+		this.store.loseWrite(applied, () -> Stream.ofNullable(meanwhile).forEach((text) -> this.far.put("v/a", text)));
+		values(this.near).put("a", "mine");
+		this.store.deliverLostWrite();
+		assertThat(values(this.far).get("a")).isEqualTo((applied && meanwhile != null) ? meanwhile : "mine");
+		assertThat(requireNonNull(this.far.get("v/a")).version()).isEqualTo((meanwhile != null) ? 3 : 2);
+	}
+
+	@Test
+	void equalValueFromBeforeTheCallDoesNotConfirmAPutOnAnEmbeddedStore() {
+		this.store.dropReceipts();
+		this.store.embedAt(this.far.put("v/a", "first"));
+		this.far.put("v/a", "mine");
+		this.far.put("v/a", "earlier");
+		this.store.loseWrite(false);
+		assertThatExceptionOfType(KvUnavailableException.class).isThrownBy(() -> values(this.near).put("a", "mine"))
+			.matches(KvException::isOutcomeUnknown);
+	}
+
+	@ParameterizedTest
 	@CsvSource({ "true, true", "true, false", "false, true", "false, false" })
 	void putThatExpiresDoesNotReturnAfterADeletion(boolean applied, boolean receipts) {
 		if (!receipts) {
@@ -370,6 +396,8 @@ class LostResponseTests {
 
 		private volatile boolean receipts = true;
 
+		private volatile long localRevision;
+
 		LossyStore(KvStore target) {
 			super(target);
 			this.target = target;
@@ -408,8 +436,24 @@ class LostResponseTests {
 			this.receipts = false;
 		}
 
+		/** Behaves like an embedded store whose local copy stays at a revision. */
+		void embedAt(long revision) {
+			this.localRevision = revision;
+		}
+
+		@Override
+		public boolean isEmbedded() {
+			return this.localRevision > 0;
+		}
+
 		@Override
 		public CompletableFuture<RangeResponse> range(RangeRequest request) {
+			if (request.getSerializable() && isEmbedded()) {
+				return super.range(request.toBuilder().setRevision(this.localRevision).build())
+					.thenApply((found) -> found.toBuilder()
+						.setHeader(found.getHeader().toBuilder().setRevision(this.localRevision))
+						.build());
+			}
 			return this.receipts ? super.range(request).thenApply(LossyStore::fromOlderServer)
 					: super.range(request.toBuilder().clearReceiptOf().build());
 		}

@@ -37,6 +37,20 @@ public abstract class ForwardingKvStore implements KvStore {
 	protected abstract <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
 			Function<KvStore, CompletableFuture<T>> send);
 
+	/**
+	 * Whether the calls go to a server in this JVM, which has receipts and answers a
+	 * serializable read from its own copy. A wrapper that does not say so counts as
+	 * external, since it may hide an etcd.
+	 */
+	public boolean isEmbedded() {
+		return false;
+	}
+
+	/** Like {@link #isEmbedded()}, for any store. */
+	public static boolean isEmbedded(KvStore store) {
+		return store instanceof ForwardingKvStore forwarding && forwarding.isEmbedded();
+	}
+
 	@Override
 	public CompletableFuture<RangeResponse> range(RangeRequest request) {
 		return call(KVGrpc.getRangeMethod(), request, (store) -> store.range(request));

@@ -48,6 +48,11 @@ final class CountingStore extends ForwardingKvStore {
 	}
 
 	@Override
+	public boolean isEmbedded() {
+		return isEmbedded(this.store);
+	}
+
+	@Override
 	public Watch watch(WatchCreateRequest request, WatchListener listener) {
 		return this.store.watch(request, listener);
 	}

@@ -51,6 +51,11 @@ public final class CurrentKvStore extends ForwardingKvStore {
 	}
 
 	@Override
+	public boolean isEmbedded() {
+		return true;
+	}
+
+	@Override
 	public Watch watch(WatchCreateRequest request, WatchListener listener) {
 		KvStore current = this.target.get();
 		if (current != null) {

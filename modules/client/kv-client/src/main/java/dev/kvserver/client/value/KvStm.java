@@ -88,7 +88,8 @@ public final class KvStm {
 	private final NestedWrites nestedWrites;
 
 	/**
-	 * The values that the server returned when the previous attempt ended in a conflict.
+	 * The values that need not be read, such as those that the server returned when the
+	 * previous attempt ended in a conflict.
 	 */
 	private final Map<ByteString, RangeResponse> returned = new HashMap<>();
 
@@ -163,9 +164,29 @@ public final class KvStm {
 	 */
 	public static <R extends @Nullable Object> R atomically(KvClient client, Duration timeout,
 			Function<KvStm, R> function) {
+		return run(new KvStm(client), timeout, function);
+	}
+
+	/**
+	 * Runs a function that only reads one key, and always writes if that key is absent.
+	 * The write compares the key, so a local read is enough to find it absent.
+	 */
+	static boolean expectingAbsent(KvClient client, ByteString key, Function<KvStm, Boolean> function) {
+		KvStm first = new KvStm(client);
+		if (first.reader.isEmbedded()) {
+			RangeResponse local = first.reader
+				.range(RangeRequest.newBuilder().setKey(key).setCountOnly(true).setSerializable(true).build());
+			if (local.getCount() == 0) {
+				first.returned.put(key, local);
+			}
+		}
+		return run(first, DEFAULT_TIMEOUT, function);
+	}
+
+	private static <R extends @Nullable Object> R run(KvStm first, Duration timeout, Function<KvStm, R> function) {
 		long begin = System.nanoTime();
 		Backoff backoff = new Backoff(INITIAL_BACKOFF, MAX_BACKOFF, ThreadLocalRandom.current().nextLong());
-		KvStm attempt = new KvStm(client);
+		KvStm attempt = first;
 		for (int attempts = 1;; attempts++) {
 			try {
 				R result = attempt.call(function);

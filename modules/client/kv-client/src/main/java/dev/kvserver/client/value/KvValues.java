@@ -234,7 +234,7 @@ public final class KvValues<T> {
 	}
 
 	private boolean ifAbsent(String key, Consumer<KvStm> put) {
-		return KvStm.atomically(this.client, KvStm.DEFAULT_TIMEOUT, (stm) -> {
+		return KvStm.expectingAbsent(this.client, name(key), (stm) -> {
 			boolean absent = !stm.exists(this, key);
 			if (absent) {
 				put.accept(stm);
@@ -253,6 +253,10 @@ public final class KvValues<T> {
 	 * {@linkplain KvCodec#encoderForUpdate does not know}. If the result has the same
 	 * bytes as the stored value, nothing is written. Otherwise, each update creates its
 	 * own revision.
+	 * <p>
+	 * An embedded store is first read locally, so the function can receive a value that
+	 * another instance has already replaced, even under a lock. Its result or exception
+	 * is then discarded, and it is called again with the current value.
 	 * <p>
 	 * To avoid conflicts, updates to the same key take turns, both within a client and
 	 * between clients. If many callers update the same key, the function can receive a

@@ -3,6 +3,7 @@ package dev.kvserver.client.internal.read;
 import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.runtime.ClientStore;
@@ -49,6 +50,11 @@ public final class DirectReader implements StoreReader {
 		GrpcKvStore external = this.store.external();
 		return (external != null) ? external.status()
 				: CompletableFuture.completedFuture(StatusResponse.getDefaultInstance());
+	}
+
+	@Override
+	public boolean isEmbedded() {
+		return ForwardingKvStore.isEmbedded(this.store.target());
 	}
 
 	@Override

@@ -50,6 +50,12 @@ public interface StoreReader {
 	 */
 	CompletableFuture<StatusResponse> status();
 
+	/**
+	 * Whether the store is embedded. A serializable read then takes no round trip, so it
+	 * is worth trying first even if its result may be stale.
+	 */
+	boolean isEmbedded();
+
 	/** Returns a reader whose requests start no traces. */
 	StoreReader background();
 

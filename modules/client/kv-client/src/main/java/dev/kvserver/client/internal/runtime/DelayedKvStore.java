@@ -44,6 +44,11 @@ public final class DelayedKvStore extends ForwardingKvStore {
 	}
 
 	@Override
+	public boolean isEmbedded() {
+		return isEmbedded(this.store);
+	}
+
+	@Override
 	public Watch watch(WatchCreateRequest request, WatchListener listener) {
 		return this.store.watch(request, listener);
 	}

@@ -183,8 +183,16 @@ final class KeyWriter implements KeyQueues.Memory {
 				if (remembered != null && !waited) {
 					return attempt(remembered);
 				}
-				return read(this.combined && !waited, this::attempt);
+				return read(!waited && (this.combined || expectsCurrentCopy()), this::attempt);
 			});
+		}
+
+		/**
+		 * A stale value costs a write whose comparison fails, so it is only risked for a
+		 * free read, and not after conflicts.
+		 */
+		private boolean expectsCurrentCopy() {
+			return KeyWriter.this.reader.isEmbedded() && !KeyWriter.this.reservation.isContended();
 		}
 
 		/**
@@ -311,9 +319,9 @@ final class KeyWriter implements KeyQueues.Memory {
 			}
 			else {
 				txn.addCompare(Requests.modifiedAt(this.key, stored.modRevision()));
-			}
-			if (this.combined && stored.version() > 0 && stored.value().size() <= MAX_COMPARED_BYTES) {
-				txn.addCompare(Requests.hasValue(this.key, stored.value()));
+				if (stored.version() > 0 && stored.value().size() <= MAX_COMPARED_BYTES) {
+					txn.addCompare(Requests.hasValue(this.key, stored.value()));
+				}
 			}
 			return txn.addSuccess(write.toOp(() -> granted)).addFailure(Requests.getOp(this.key)).build();
 		}

@@ -129,7 +129,7 @@ final class Reservation {
 		if (this.turn.held || (!losing && this.writesLeft > 0)) {
 			return attempt.apply(false);
 		}
-		this.writesLeft = (this.contendedWritesLeft > 0) ? CONTENDED_WRITES_BETWEEN_CHECKS : WRITES_BETWEEN_CHECKS;
+		this.writesLeft = isContended() ? CONTENDED_WRITES_BETWEEN_CHECKS : WRITES_BETWEEN_CHECKS;
 		Wait wait = new Wait(waitNanos, () -> attempt.apply(true));
 		return losing ? wait.poll() : wait.unlessTaken(this.turn, () -> attempt.apply(false));
 	}
@@ -140,8 +140,13 @@ final class Reservation {
 	 * reserve a turn.
 	 */
 	boolean allowsPipelining(int ownConflicts, long ownFunctionNanos) {
-		return !this.external && this.contendedWritesLeft > 0 && ownConflicts < 3 * CONFLICTS_BEFORE_RESERVING
+		return !this.external && isContended() && ownConflicts < 3 * CONFLICTS_BEFORE_RESERVING
 				&& ownFunctionNanos < SLOW_FUNCTION_NANOS;
+	}
+
+	/** Whether one of the last writes had a conflict, or has waited for a turn. */
+	boolean isContended() {
+		return this.contendedWritesLeft > 0;
 	}
 
 	private boolean keepsConflicting() {

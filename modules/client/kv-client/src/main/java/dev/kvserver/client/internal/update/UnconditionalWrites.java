@@ -22,7 +22,7 @@ import io.grpc.Status;
 /**
  * Puts and deletions that survive a lost response. Simply sending one again could undo
  * what another client has written in between. Unlike updates, they never have a conflict.
- * Each blocks for a read and a write. Thread-safe.
+ * Each blocks for a read and a write, and an embedded store is read locally. Thread-safe.
  */
 public final class UnconditionalWrites {
 
@@ -49,14 +49,16 @@ public final class UnconditionalWrites {
 	}
 
 	/**
-	 * Reads the current revision, at which a search of the history can stop. If the key
-	 * has the value at any time during the call, it does not matter who wrote it, so the
-	 * write counts as unique.
+	 * Reads a revision at which a search of the history can stop. If the key has the
+	 * value at any time during the call, it does not matter who wrote it, so the write
+	 * counts as unique. The revision of a local read can be older than the call, so only
+	 * the key's present value is then such a proof.
 	 */
 	private WriteEvidence evidenceOfPut(ByteString key) {
+		boolean local = this.reader.isEmbedded();
+		RangeRequest count = RangeRequest.newBuilder().setKey(key).setCountOnly(true).setSerializable(local).build();
 		try {
-			RangeResponse count = this.reader.range(RangeRequest.newBuilder().setKey(key).setCountOnly(true).build());
-			return new WriteEvidence(count.getHeader().getRevision(), true);
+			return new WriteEvidence(this.reader.range(count).getHeader().getRevision(), !local, true);
 		}
 		catch (KvException ex) {
 			if (ex.code() != Status.Code.PERMISSION_DENIED) {
@@ -69,18 +71,24 @@ public final class UnconditionalWrites {
 
 	/** Deletes a key, and tells whether this call has removed an unexpired value. */
 	public boolean delete(ByteString key) {
-		RangeResponse found = this.reader.range(Requests.range(key));
+		return delete(key, this.reader.isEmbedded());
+	}
+
+	/** After a local read, only a successful deletion shows that the read was current. */
+	private boolean delete(ByteString key, boolean local) {
+		RangeResponse found = this.reader.range(RangeRequest.newBuilder().setKey(key).setSerializable(local).build());
 		if (found.getKvsCount() == 0) {
-			return false;
+			return local && delete(key, false);
 		}
 		KvEntry entry = KvEntry.of(found.getKvs(0));
 		boolean live = !Expiry.isExpired(this.scheduler.timer(), entry);
-		// If this comparison fails, the key had no value at some point during the call.
-		Compare same = live ? Requests.createdAt(key, entry.createRevision())
+		// If this comparison fails after a linearizable read, the key had no value at
+		// some point during the call.
+		Compare same = (live && !local) ? Requests.createdAt(key, entry.createRevision())
 				: Requests.modifiedAt(key, entry.modRevision());
 		WriteEvidence evidence = new WriteEvidence(found.getHeader().getRevision(), !live);
-		return this.writer.execute(Write.of(Requests.txnIf(same, Requests.deleteOp(key))).atMostOnce(evidence))
-			.getSucceeded() && live;
+		Write write = Write.of(Requests.txnIf(same, Requests.deleteOp(key))).atMostOnce(evidence);
+		return this.writer.execute(write).getSucceeded() ? live : (local && delete(key, false));
 	}
 
 }

@@ -59,7 +59,8 @@ final class KeyHistory {
 		if (this.evidence.since() == 0 || wentBack) {
 			return completedFuture(UNKNOWN);
 		}
-		return this.write.hasRequestPut() ? searchPut(newest) : read(newest).thenApply((kv) -> deletion(kv, newest));
+		return this.write.hasRequestPut() ? searchPut(newest, true)
+				: read(newest).thenApply((kv) -> deletion(kv, newest));
 	}
 
 	private long deletion(@Nullable KeyValue present, long revision) {
@@ -69,13 +70,13 @@ final class KeyHistory {
 		return this.evidence.unique() ? revision : UNKNOWN;
 	}
 
-	private CompletableFuture<Long> searchPut(long revision) {
+	private CompletableFuture<Long> searchPut(long revision, boolean newest) {
 		return read(revision).thenCompose((version) -> {
 			if (version == null) {
 				return skipAbsence(revision - 1);
 			}
 			if (isResultOf(this.write.getRequestPut(), version)) {
-				if (this.evidence.unique()) {
+				if (this.evidence.unique() || (newest && this.evidence.anyWriter())) {
 					return completedFuture(version.getModRevision());
 				}
 				if (version.getModRevision() > this.evidence.since()) {
@@ -83,7 +84,7 @@ final class KeyHistory {
 				}
 			}
 			long before = version.getModRevision() - 1;
-			return (before > this.evidence.since()) ? searchPut(before) : completedFuture(0L);
+			return (before > this.evidence.since()) ? searchPut(before, false) : completedFuture(0L);
 		});
 	}
 
@@ -106,7 +107,7 @@ final class KeyHistory {
 		return send(reads.build()).thenCompose((response) -> {
 			for (int i = 0; i < count; i++) {
 				if (response.getResponses(i).getResponseRange().getCount() > 0) {
-					return searchPut(newest - i);
+					return searchPut(newest - i, false);
 				}
 			}
 			return skipAbsence(newest - count);

@@ -8,8 +8,10 @@ package dev.kvserver.client.internal.write;
  * known
  * @param unique whether no other writer makes the same change, as with an encrypted
  * value. The next value of a counter is not unique
+ * @param anyWriter whether a put counts as a success if the key has its value at present,
+ * no matter who wrote it
  */
-public record WriteEvidence(long since, boolean unique) {
+public record WriteEvidence(long since, boolean unique, boolean anyWriter) {
 
 	/** For a write that only a receipt can confirm. */
 	public static final WriteEvidence NONE = new WriteEvidence(0, false);
@@ -19,5 +21,9 @@ public record WriteEvidence(long since, boolean unique) {
 	 * key that nobody else knows yet.
 	 */
 	public static final WriteEvidence PRESENT = new WriteEvidence(Long.MAX_VALUE, true);
+
+	public WriteEvidence(long since, boolean unique) {
+		this(since, unique, unique);
+	}
 
 }
