@@ -81,8 +81,10 @@ public @interface KvLocked {
 	 * malformed or refers to an unknown argument. The call fails with an
 	 * {@link IllegalArgumentException} before the method runs if a name is empty, or if a
 	 * name or an operand of its concatenation is {@code null}, an entity, or an object
-	 * that inherits {@code Object.toString()}, or if an operand is a collection. That
-	 * check evaluates the operands once more, so they must have no side effects.
+	 * that inherits {@code Object.toString()}, or if an operand is a collection.
+	 * <p>
+	 * The expression is evaluated once for each call. Any other {@code Iterable} needs a
+	 * projection, and a {@code Stream} or an {@code Iterator} is refused as a name.
 	 * @return the expression, whose parts must have the same text in all instances
 	 */
 	String value();

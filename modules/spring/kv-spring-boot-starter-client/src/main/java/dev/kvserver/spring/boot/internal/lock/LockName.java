@@ -6,12 +6,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.BaseStream;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import org.aopalliance.intercept.MethodInvocation;
@@ -25,11 +29,14 @@ import org.springframework.context.expression.MethodBasedEvaluationContext;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.ParameterNameDiscoverer;
 import org.springframework.core.convert.TypeDescriptor;
+import org.springframework.expression.Operation;
+import org.springframework.expression.OperatorOverloader;
 import org.springframework.expression.ParseException;
 import org.springframework.expression.TypeConverter;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.CompoundExpression;
 import org.springframework.expression.spel.ast.InlineMap;
+import org.springframework.expression.spel.ast.OpPlus;
 import org.springframework.expression.spel.ast.PropertyOrFieldReference;
 import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
@@ -47,8 +54,11 @@ public final class LockName {
 
 	private static final Set<String> ROOT_PROPERTIES = Set.of("method", "methodName", "target", "targetClass", "args");
 
-	/** Each lock takes a lease and two requests. */
+	/** Each lock that is held for a while has a watch. */
 	private static final int MAX_NAMES = 1_000;
+
+	/** The variable with the {@link OperandCheck}. No parameter can have this name. */
+	private static final String CHECK = "transient";
 
 	private final Method method;
 
@@ -62,7 +72,6 @@ public final class LockName {
 	LockName(String text, Method method, Entities entities) {
 		this.method = method;
 		this.source = text;
-		this.expression = parse(text);
 		this.entities = entities;
 		List<String> variables = new ArrayList<>(List.of("#root", "#this"));
 		@Nullable String[] names = PARAMETERS.getParameterNames(method);
@@ -72,7 +81,9 @@ public final class LockName {
 				variables.add("#" + names[i]);
 			}
 		}
-		check(this.expression.getAST(), variables, true);
+		SpelNode tree = parse(text).getAST();
+		check(tree, variables, true);
+		this.expression = parse(withChecks(text, tree));
 	}
 
 	private static SpelExpression parse(String text) {
@@ -101,6 +112,30 @@ public final class LockName {
 		}
 	}
 
+	/**
+	 * Lets the expression check its operands while it runs. Evaluating them separately
+	 * would use up an argument that can only be read once, and leave no name to lock.
+	 * <p>
+	 * SpEL turns any operand of a concatenation into text, even {@code null}, and has no
+	 * hook for that. It has one for a multiplication by an unknown object, which binds
+	 * tighter. So {@code a + b} becomes {@code a * check + check * b}.
+	 */
+	private static String withChecks(String text, SpelNode tree) {
+		StringBuilder checked = new StringBuilder(text);
+		additions(tree).sorted(Comparator.reverseOrder())
+			.forEach((at) -> checked.replace(at, at + 1, " * #" + CHECK + " + #" + CHECK + " * "));
+		return checked.toString();
+	}
+
+	/** Returns the positions of the plus signs that have two operands. */
+	private static Stream<Integer> additions(SpelNode node) {
+		Stream<Integer> below = IntStream.range(0, node.getChildCount())
+			.mapToObj(node::getChild)
+			.flatMap(LockName::additions);
+		return (node instanceof OpPlus && node.getChildCount() == 2)
+				? Stream.concat(Stream.of(node.getStartPosition()), below) : below;
+	}
+
 	/** Returns the names for a call, sorted, so that no two calls wait for each other. */
 	SortedSet<String> evaluate(MethodInvocation call, BeanFactory beans) {
 		Object target = requireNonNull(call.getThis());
@@ -109,7 +144,9 @@ public final class LockName {
 		MethodBasedEvaluationContext context = new MethodBasedEvaluationContext(root, this.method, call.getArguments(),
 				PARAMETERS);
 		context.setBeanResolver(new BeanFactoryResolver(beans));
-		Operands.forEach(this.expression.getAST(), context, this::checkPart);
+		OperandCheck check = new OperandCheck();
+		context.setVariable(CHECK, check);
+		context.setOperatorOverloader(check);
 		Object result = this.expression.getValue(context);
 		Collection<?> values = (result instanceof Collection<?> all) ? all : ObjectUtils.isArray(result)
 				? Arrays.asList(ObjectUtils.toObjectArray(result)) : Collections.singleton(result);
@@ -141,9 +178,11 @@ public final class LockName {
 		if (BeanUtils.isSimpleValueType(value.getClass())) {
 			return;
 		}
-		Assert.isTrue(!(value instanceof Collection<?> || value instanceof Map<?, ?> || ObjectUtils.isArray(value)),
+		Assert.isTrue(!(value instanceof Iterable<?> || value instanceof Map<?, ?> || ObjectUtils.isArray(value)),
 				() -> problem("has a collection as a part. To lock each element, "
 						+ "use a projection such as #items.!['stock/' + #this]"));
+		Assert.isTrue(!(value instanceof Iterator<?> || value instanceof BaseStream<?, ?>),
+				() -> problem("has a stream or an iterator as a part. Pass a collection instead"));
 		Method toString = ClassUtils.getMethod(value.getClass(), "toString");
 		Assert.isTrue(toString.getDeclaringClass() != Object.class && !this.entities.isEntity(value),
 				() -> problem("has a part of the type " + value.getClass().getName()
@@ -161,6 +200,23 @@ public final class LockName {
 	private String problem(String problem) {
 		return "The name of the lock of " + ClassUtils.getQualifiedMethodName(this.method) + ", " + this.source + ", "
 				+ problem;
+	}
+
+	/** Multiplied by a value, it checks that value and yields it. */
+	private final class OperandCheck implements OperatorOverloader {
+
+		@Override
+		public boolean overridesOperation(Operation operation, @Nullable Object left, @Nullable Object right) {
+			return left instanceof OperandCheck || right instanceof OperandCheck;
+		}
+
+		@Override
+		public Object operate(Operation operation, @Nullable Object left, @Nullable Object right) {
+			Object operand = (left instanceof OperandCheck) ? right : left;
+			checkPart(operand);
+			return requireNonNull(operand);
+		}
+
 	}
 
 	/**

@@ -3,11 +3,13 @@ package dev.kvserver.spring.boot.internal.lock;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
@@ -93,6 +95,28 @@ class LockNamesTests {
 		});
 	}
 
+	@Test
+	void argumentThatCanBeReadOnceGivesAllItsNames() {
+		this.runner.run((context) -> {
+			Orders orders = context.getBean(Orders.class);
+			Iterator<Line> lines = List.of(new Line("tea"), new Line("coffee")).iterator();
+			assertThat(orders.place(() -> lines)).containsExactly("stock/coffee", "stock/tea");
+			assertThat(orders.streamed(Stream.of("a", "b"))).containsExactly("stock/a", "stock/b");
+			assertThat(orders.next(List.of("a", "b").iterator())).containsExactly("stock/a");
+		});
+	}
+
+	@Test
+	void elementsAreNeverTakenForOneName() {
+		this.runner.run((context) -> {
+			Orders orders = context.getBean(Orders.class);
+			assertRejected(() -> orders.named(new Basket()), "projection");
+			assertThat(orders.place(new Basket())).containsExactly("stock/tea");
+			assertRejected(() -> orders.named(Stream.of("a")), "Pass a collection");
+			assertRejected(() -> orders.invoice(List.of("a").iterator()), "Pass a collection");
+		});
+	}
+
 	private static void assertRejected(ThrowingCallable call, String reason) {
 		assertThatIllegalArgumentException().isThrownBy(call).withMessageContainingAll("Orders.", reason);
 	}
@@ -128,6 +152,21 @@ class LockNamesTests {
 	}
 
 	public record Line(@Nullable Object item) {
+	}
+
+	/** Like a page of Spring Data, it has a text that does not tell its elements. */
+	public static final class Basket implements Iterable<Line> {
+
+		@Override
+		public Iterator<Line> iterator() {
+			return List.of(new Line("tea")).iterator();
+		}
+
+		@Override
+		public String toString() {
+			return "1 line";
+		}
+
 	}
 
 	public record Account(Customer customer) {
@@ -190,7 +229,17 @@ class LockNamesTests {
 		}
 
 		@KvLocked("#lines.!['stock/' + item]")
-		List<String> place(List<Line> lines) {
+		List<String> place(Iterable<Line> lines) {
+			return held();
+		}
+
+		@KvLocked("#items.toList().!['stock/' + #this]")
+		List<String> streamed(Stream<String> items) {
+			return held();
+		}
+
+		@KvLocked("'stock/' + #items.next()")
+		List<String> next(Iterator<String> items) {
 			return held();
 		}
 
