@@ -53,6 +53,9 @@ import org.jspecify.annotations.Nullable;
  * Only one step runs at a time, and each step starts the next. The {@link #outcome()}
  * future may complete during a step, for example because it was cancelled. In that case,
  * the step deletes the key and releases the lease.
+ * <p>
+ * The transaction that finds the lock vacant can also take further vacant locks, the
+ * {@link #followers()}. It never queues for them.
  */
 final class Contender {
 
@@ -105,6 +108,11 @@ final class Contender {
 	/** The most recent key with which this contender had to wait behind older keys. */
 	private volatile @Nullable OwnedKey queued;
 
+	/** The further locks that the next transaction tries to take. */
+	private volatile Supplier<List<LockSpec>> offered = List::of;
+
+	private volatile List<LockSpec> followers = List.of();
+
 	/** When the ownership was granted, by the timer's clock. */
 	private volatile long grantedNanos;
 
@@ -144,6 +152,30 @@ final class Contender {
 
 	LockSpec spec() {
 		return this.spec;
+	}
+
+	/** Sets the candidates for the {@link #followers()}, before the start. */
+	void offer(Supplier<List<LockSpec>> locks) {
+		this.offered = locks;
+	}
+
+	/**
+	 * The further locks whose keys were written together with that of the ownership. Each
+	 * needs a contender that {@link #follow follows} it, or its key ends with the
+	 * ownership.
+	 */
+	List<LockSpec> followers() {
+		return this.followers;
+	}
+
+	/**
+	 * Takes over the key that was written together with another ownership, instead of
+	 * starting. The result may already have ended.
+	 */
+	OwnedKey follow(OwnedKey first) {
+		OwnedKey position = first.sibling(this.spec.name(), this.spec.ownPrefix(), this::ended);
+		admit(position, position.token());
+		return position;
 	}
 
 	boolean waits() {
@@ -314,7 +346,8 @@ final class Contender {
 		}
 	}
 
-	private synchronized boolean markStarted() {
+	/** Prevents any later start, and returns whether there was no earlier one. */
+	synchronized boolean markStarted() {
 		boolean first = !this.started;
 		this.started = true;
 		return first;
@@ -370,7 +403,7 @@ final class Contender {
 	private void enter(Session session, Entry entry) {
 		ByteString key = LockKeys.key(this.spec.ownPrefix(), session.id());
 		RequestOp put = Requests.putOp(key, this.spec.value(), session.id());
-		TxnRequest enter = TxnRequest.newBuilder()
+		TxnRequest.Builder enter = TxnRequest.newBuilder()
 			.addAllCompare(this.spec.vacancy())
 			.addSuccess(put)
 			.addFailure(Requests.op(Requests.prefix(this.spec.queuePrefix()).build()))
@@ -378,11 +411,20 @@ final class Contender {
 				case LOOK -> List.<RequestOp>of();
 				case QUEUE -> List.of(put);
 				case QUEUE_IF_SAME_PERMITS -> List.of(ifSamePermits(put));
-			})
-			.build();
-		Write write = Write.of(enter).revocable().usingReserve();
+			});
+		List<LockSpec> further = this.offered.get();
+		for (LockSpec lock : further) {
+			enter.addAllCompare(lock.vacancy())
+				.addSuccess(Requests.putOp(LockKeys.key(lock.ownPrefix(), session.id()), lock.value(), session.id()));
+		}
+		Write write = Write.of(enter.build()).revocable().usingReserve();
 		Futures.onDone(inSpan(() -> this.writer.submit(write)), (entered, error) -> {
-			if (entered == null) {
+			this.followers = (entered != null && entered.getSucceeded()) ? further : List.of();
+			if (error != null && !further.isEmpty() && isOverLimit(error)) {
+				this.offered = List::of;
+				enter(session, entry);
+			}
+			else if (entered == null) {
 				rejected(session, error);
 			}
 			else if (entered.getSucceeded()) {
@@ -392,6 +434,11 @@ final class Contender {
 				counted(session, key, entered, entry);
 			}
 		});
+	}
+
+	private static boolean isOverLimit(Throwable error) {
+		return Futures.failedWith(error, EtcdError.TOO_MANY_OPS)
+				|| Futures.failedWith(error, EtcdError.REQUEST_TOO_LARGE);
 	}
 
 	/**
@@ -489,6 +536,7 @@ final class Contender {
 	}
 
 	private void entered(Session session, ByteString key, long token, boolean free) {
+		session.wrote(1 + this.followers.size());
 		OwnedKey position = this.sessions.own(session, this.spec.name(), key, token, this::ended);
 		if (free) {
 			grant(position, token);
@@ -562,10 +610,15 @@ final class Contender {
 	}
 
 	private void grant(OwnedKey position, long revision) {
-		if (!position.isHeld()) {
-			restart(position);
-			return;
+		if (position.isHeld()) {
+			admit(position, revision);
 		}
+		else {
+			restart(position);
+		}
+	}
+
+	private void admit(OwnedKey position, long revision) {
 		position.grantedAt(revision);
 		this.grantedNanos = this.scheduler.timer().nanoTime();
 		this.admitted.complete(null);

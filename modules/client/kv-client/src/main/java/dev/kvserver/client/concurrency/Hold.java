@@ -80,14 +80,8 @@ final class Hold implements KvOwnership {
 		}
 	}
 
-	/** Like {@link OwnedKey#releaseAndWait()}. */
-	boolean closeAndWait() {
-		boolean held = isHeld();
-		return closeLast() ? this.key.releaseAndWait() : held;
-	}
-
-	/** Closes this hold, and returns whether it was the last one. */
-	private boolean closeLast() {
+	/** Closes this hold, and returns whether the caller has to release the key. */
+	boolean closeLast() {
 		return this.closed.compareAndSet(false, true) && this.open.decrementAndGet() == 0;
 	}
 

@@ -96,6 +96,7 @@ public final class KvLocks implements AutoCloseable {
 
 	static {
 		Accessor.LOCK_SCOPE.define(KvLocks.class, (locks) -> (scope) -> locks.scope = (LockScope) scope);
+		Accessor.LOCK_ENTRIES.define(KvLocks.class, (locks) -> new ThreadEntries(locks, locks.owners));
 	}
 
 	private static final int MAX_IDLE_LEASES = 8;
@@ -416,12 +417,44 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	/**
-	 * Acquires a lock, or returns {@code null} once the wait time has elapsed, even if
-	 * the server has not responded.
+	 * Acquires the first of some plain locks, and with it the following ones if they are
+	 * vacant. A wait time above 0 ends even if the server has not responded.
+	 * @return the ownerships of the leading locks; empty if the first was not free in
+	 * time
 	 */
-	@Nullable KvOwnership acquireInTime(String name, Duration wait) throws InterruptedException {
+	List<OwnedKey> acquireInTime(List<LockSpec> specs, Duration wait) throws InterruptedException {
+		Contender first = contender(specs.getFirst(), wait.isPositive() ? Wait.LIMITED : Wait.NONE);
+		first.offer(() -> unrequested(specs.subList(1, specs.size())));
+		OwnedKey lock = (OwnedKey) (wait.isPositive() ? awaitInTime(first, wait) : await(first, this::join));
+		if (lock == null) {
+			return List.of();
+		}
+		List<OwnedKey> acquired = new ArrayList<>(List.of(lock));
+		for (LockSpec spec : first.followers()) {
+			Contender follower = contender(spec, Wait.UNLIMITED);
+			follower.markStarted();
+			synchronized (this.queues) {
+				// Requests that have arrived in the meantime wait for this one.
+				queueOf(spec).addFirst(follower);
+			}
+			acquired.add(follower.follow(lock));
+		}
+		return acquired;
+	}
+
+	/**
+	 * Returns the leading locks that this client has not requested. The server does not
+	 * know of a request that waits here, so taking its lock could overtake it.
+	 */
+	private List<LockSpec> unrequested(List<LockSpec> specs) {
+		synchronized (this.queues) {
+			return specs.stream().takeWhile((spec) -> !this.queues.containsKey(spec.name())).toList();
+		}
+	}
+
+	private @Nullable KvOwnership awaitInTime(Contender request, Duration wait) throws InterruptedException {
 		try {
-			return await(contender(lockOf(name), Wait.LIMITED), (contender) -> {
+			return await(request, (contender) -> {
 				CompletableFuture<KvOwnership> outcome = join(contender);
 				contender.unlessDoneAfter(wait, contender::expire);
 				contender.unlessDoneAfter((wait.compareTo(RESPONSE_TIME) > 0) ? wait : RESPONSE_TIME,
@@ -557,7 +590,7 @@ public final class KvLocks implements AutoCloseable {
 		LockSpec spec = contender.spec();
 		boolean taken;
 		synchronized (this.queues) {
-			Deque<Contender> queue = this.queues.computeIfAbsent(spec.name(), (any) -> new ArrayDeque<>());
+			Deque<Contender> queue = queueOf(spec);
 			taken = spec.kind() == LockSpec.Kind.LOCK && !queue.stream().allMatch(KvLocks::isReleasing);
 			queue.add(contender);
 		}
@@ -568,6 +601,10 @@ public final class KvLocks implements AutoCloseable {
 			startNext(spec.name(), contender);
 		}
 		return contender.outcome();
+	}
+
+	private Deque<Contender> queueOf(LockSpec spec) {
+		return this.queues.computeIfAbsent(spec.name(), (any) -> new ArrayDeque<>());
 	}
 
 	/**

@@ -1,6 +1,7 @@
 package dev.kvserver.client.concurrency;
 
 import java.time.Duration;
+import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.internal.call.KvTimer;
+import dev.kvserver.client.internal.lease.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,6 +56,38 @@ final class LockOwners {
 		return held;
 	}
 
+	/** Makes the first entry in a lock that the calling thread has acquired. */
+	void enter(String name, OwnedKey acquired) {
+		put(name, new ReentrantOwnership(new Hold(acquired), 1, null));
+	}
+
+	/**
+	 * Reenters a lock if the thread already holds it, and returns whether it did.
+	 * Reentering clears the lock's time to live. If a lock with a time to live has
+	 * expired or was lost, it is treated as released.
+	 */
+	boolean reenter(String name) {
+		ReentrantOwnership held = get(name);
+		if (held == null) {
+			return false;
+		}
+		if (held.keep()) {
+			put(name, new ReentrantOwnership(held.ownership(), held.times() + 1, null));
+			return true;
+		}
+		if (held.expiry() == null) {
+			throw new ConcurrentModificationException("The lock " + Text.quote(held.ownership().name())
+					+ " was lost, and this thread has not released it yet");
+		}
+		return false;
+	}
+
+	/** Adds to the hold count of a lock, even if it is lost. */
+	void count(String name, int change) {
+		ReentrantOwnership held = require(name);
+		put(name, new ReentrantOwnership(held.ownership(), held.times() + change, held.expiry()));
+	}
+
 	/** See {@link ThreadBoundLock#expireAfter}. */
 	boolean expireAfter(String name, @Nullable Duration time) {
 		ReentrantOwnership held = require(name);
@@ -76,7 +110,7 @@ final class LockOwners {
 		return expiry;
 	}
 
-	void put(String name, ReentrantOwnership owned) {
+	private void put(String name, ReentrantOwnership owned) {
 		this.locks.put(self(name), owned);
 		checkLater();
 	}
@@ -98,7 +132,9 @@ final class LockOwners {
 		ReentrantOwnership held = get(readLock(name));
 		if (held != null && held.ownership().isOnly() && held.ownership().isHeld()) {
 			remove(readLock(name));
-			held.ownership().closeAndWait();
+			if (held.ownership().closeLast()) {
+				OwnedKey.releaseAndWait(List.of(held.ownership().key()));
+			}
 		}
 	}
 

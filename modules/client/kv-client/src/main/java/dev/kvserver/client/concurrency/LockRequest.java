@@ -1,5 +1,7 @@
 package dev.kvserver.client.concurrency;
 
+import java.util.List;
+
 import dev.kvserver.client.internal.lease.LockScope;
 import dev.kvserver.client.internal.lease.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
@@ -29,7 +31,7 @@ interface LockRequest<E extends Exception> {
 					scope.afterWait(lock);
 				}
 				catch (RuntimeException | Error ex) {
-					lock.releaseAndWait();
+					OwnedKey.releaseAndWait(List.of(lock));
 					throw ex;
 				}
 			}

@@ -2,13 +2,13 @@ package dev.kvserver.client.concurrency;
 
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.Text;
-import dev.kvserver.client.concurrency.LockOwners.ReentrantOwnership;
 import dev.kvserver.client.internal.lease.ExpiringLock;
 import dev.kvserver.client.internal.lease.LockScope;
 import dev.kvserver.client.internal.lease.OwnedKey;
@@ -38,43 +38,26 @@ final class ThreadBoundLock implements ExpiringLock {
 	}
 
 	/**
-	 * Reenters the lock if the thread already holds it, and returns whether it did.
-	 * Reentering clears the lock's time to live. If a lock with a time to live has
-	 * expired or was lost, it is treated as released.
-	 */
-	private boolean reenter() {
-		ReentrantOwnership held = this.owners.get(this.name);
-		if (held == null) {
-			return false;
-		}
-		if (held.keep()) {
-			this.owners.put(this.name, new ReentrantOwnership(held.ownership(), held.times() + 1, null));
-			return true;
-		}
-		if (held.expiry() == null) {
-			throw new ConcurrentModificationException("The lock " + Text.quote(held.ownership().name())
-					+ " was lost, and this thread has not released it yet");
-		}
-		return false;
-	}
-
-	/**
 	 * Enters the lock, and applies the scope.
 	 * @param request acquires the lock unless the thread holds it
 	 * @return {@code false} if the request has returned {@code null}
 	 */
 	<E extends Exception> boolean enter(LockRequest<E> request) throws E {
-		if (!reenter()) {
+		if (!this.owners.reenter(this.name)) {
 			KvOwnership acquired = request.send();
 			if (acquired == null) {
 				return false;
 			}
-			this.owners.put(this.name, new ReentrantOwnership(new Hold((OwnedKey) acquired), 1, null));
+			this.owners.enter(this.name, (OwnedKey) acquired);
 		}
 		if (this.scope != null) {
-			this.scope.keep(this);
+			this.scope.keep(() -> entry().enterAgain());
 		}
 		return true;
+	}
+
+	private ThreadEntries entry() {
+		return new ThreadEntries(this.locks, this.owners).add(this.name);
 	}
 
 	private <E extends Exception> boolean enterInScope(LockRequest<E> request) throws E {
@@ -113,8 +96,11 @@ final class ThreadBoundLock implements ExpiringLock {
 	@Override
 	public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
 		checkInterrupt();
-		return enterInScope(() -> (time > 0) ? this.locks.acquireInTime(this.name, Duration.ofNanos(unit.toNanos(time)))
-				: this.locks.request(this.locks.lockOf(this.name), Duration.ZERO));
+		return enterInScope(() -> {
+			List<OwnedKey> acquired = this.locks.acquireInTime(List.of(this.locks.lockOf(this.name)),
+					Duration.ofNanos(unit.toNanos(time)));
+			return acquired.isEmpty() ? null : acquired.getFirst();
+		});
 	}
 
 	private static void checkInterrupt() throws InterruptedException {
@@ -133,14 +119,7 @@ final class ThreadBoundLock implements ExpiringLock {
 
 	/** Returns {@code false} if this call should release the lock, but it was lost. */
 	boolean leave() {
-		ReentrantOwnership held = this.owners.require(this.name);
-		if (held.times() > 1) {
-			this.owners.put(this.name, new ReentrantOwnership(held.ownership(), held.times() - 1, held.expiry()));
-			return true;
-		}
-		this.owners.remove(this.name);
-		boolean kept = held.keep();
-		return held.ownership().closeAndWait() && kept;
+		return entry().leave() == null;
 	}
 
 	@Override
@@ -149,26 +128,8 @@ final class ThreadBoundLock implements ExpiringLock {
 	}
 
 	@Override
-	public OwnedKey ownership() {
-		return this.owners.require(this.name).ownership().key();
-	}
-
-	@Override
 	public ExpiringLock withoutScope() {
 		return new ThreadBoundLock(this.locks, this.name, this.owners, null);
-	}
-
-	@Override
-	public boolean isEntered() {
-		ReentrantOwnership held = this.owners.get(this.name);
-		return held != null && !held.hasExpired();
-	}
-
-	@Override
-	public Entry enterAgain() {
-		ReentrantOwnership held = this.owners.require(this.name);
-		this.owners.put(this.name, new ReentrantOwnership(held.ownership(), held.times() + 1, held.expiry()));
-		return new FurtherEntry(held.ownership());
 	}
 
 	@Override
@@ -189,32 +150,6 @@ final class ThreadBoundLock implements ExpiringLock {
 	@Override
 	public String toString() {
 		return "ThreadBoundLock[name=" + this.name + "]";
-	}
-
-	private final class FurtherEntry implements Entry {
-
-		private final Hold hold;
-
-		FurtherEntry(Hold hold) {
-			this.hold = hold;
-		}
-
-		@Override
-		public boolean isLost() {
-			return isCurrent() && !this.hold.isHeld();
-		}
-
-		@Override
-		public boolean leave() {
-			return !isCurrent() || ThreadBoundLock.this.leave();
-		}
-
-		/** A read lock that has made way for a write lock has no entries left. */
-		private boolean isCurrent() {
-			ReentrantOwnership held = ThreadBoundLock.this.owners.get(ThreadBoundLock.this.name);
-			return held != null && held.ownership().equals(this.hold);
-		}
-
 	}
 
 }

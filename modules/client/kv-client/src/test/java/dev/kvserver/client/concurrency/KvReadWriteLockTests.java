@@ -6,11 +6,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import dev.kvserver.client.TwoInstances;
+import dev.kvserver.client.internal.lease.LockEntries;
 import dev.kvserver.client.internal.lease.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
 
@@ -32,6 +34,19 @@ class KvReadWriteLockTests {
 	@AfterEach
 	void stop() {
 		this.instances.close();
+	}
+
+	@Test
+	void callWithManyNamesExcludesReadersAndIsExcludedByThem() throws Exception {
+		List<String> names = IntStream.range(0, 200).mapToObj((i) -> (i == 0) ? "a" : "" + i).sorted().toList();
+		LockEntries call = SeveralLocksTests.entries(this.instances.locks(this.instances.far));
+		assertThat(call.acquire(names, Duration.ofMinutes(1))).isNull();
+		assertThat(call.ownerships().stream().map(OwnedKey::token).distinct()).hasSize(2);
+		assertThat(this.near.tryAcquireRead()).isNull();
+		assertThat(call.leave()).isNull();
+		assertThat(this.near.tryAcquireRead()).isNotNull();
+		assertThat(call.acquire(names, Duration.ZERO)).isEqualTo("a");
+		assertThat(call.leave()).isNull();
 	}
 
 	@Test

@@ -4,9 +4,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
@@ -17,10 +24,12 @@ import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
 import dev.kvserver.client.UnreliableStore;
+import dev.kvserver.client.internal.lease.LockEntries;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -81,6 +90,63 @@ class LockHistoryTests {
 			releaseNext();
 		}
 		await("an empty queue").until(() -> queue(0).isEmpty());
+	}
+
+	@ParameterizedTest
+	@ValueSource(longs = { 1, 2 })
+	@Timeout(120)
+	void callsWithOverlappingNamesExcludeEachOtherAndAllEnd(long seed) throws Exception {
+		SplittableRandom seeds = new SplittableRandom(seed);
+		Set<String> held = ConcurrentHashMap.newKeySet();
+		Map<String, Long> tokens = new ConcurrentHashMap<>();
+		List<Callable<Boolean>> callers = new ArrayList<>();
+		for (KvClient client : this.clients) {
+			KvLocks locks = new KvLocks(client, "", Duration.ofHours(1));
+			for (SplittableRandom random : List.of(seeds.split(), seeds.split())) {
+				callers.add(() -> {
+					for (int i = 0; i < 15; i++) {
+						lockSome(locks, random, held, tokens);
+					}
+					return true;
+				});
+			}
+		}
+		try (ExecutorService threads = Executors.newCachedThreadPool()) {
+			for (Future<Boolean> caller : threads.invokeAll(callers)) {
+				assertThat(caller.get()).isTrue();
+			}
+		}
+		await("an empty queue").until(() -> queue(0).isEmpty());
+	}
+
+	private void lockSome(KvLocks locks, SplittableRandom random, Set<String> held, Map<String, Long> tokens)
+			throws InterruptedException {
+		List<String> names = IntStream.range(0, 10)
+			.filter((i) -> random.nextInt(3) == 0)
+			.mapToObj("a/%d"::formatted)
+			.toList();
+		// Some calls take one lock after the other, as any client of etcd can.
+		List<List<String>> steps = (random.nextInt(4) == 0) ? names.stream().map(List::of).toList() : List.of(names);
+		if (random.nextInt(4) == 0) {
+			this.line.loseNextResponse();
+		}
+		LockEntries call = SeveralLocksTests.entries(locks);
+		try {
+			for (List<String> step : steps) {
+				assertThat(call.acquire(step, Duration.ofHours(1))).isNull();
+			}
+			for (KvOwnership lock : call.ownerships()) {
+				assertThat(held.add(lock.name())).isTrue();
+				assertThat(lock.token()).isGreaterThan(tokens.getOrDefault(lock.name(), 0L));
+				tokens.put(lock.name(), lock.token());
+			}
+			// Other calls get the chance to overlap during this read.
+			assertThat(queue(0)).hasSizeGreaterThanOrEqualTo(names.size());
+			names.forEach(held::remove);
+		}
+		finally {
+			call.leave();
+		}
 	}
 
 	private void revoke(int choice) {

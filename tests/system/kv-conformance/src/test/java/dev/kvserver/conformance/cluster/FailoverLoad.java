@@ -22,11 +22,14 @@ import java.util.stream.IntStream;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
 
+import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvCounter;
 import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.internal.lease.LockEntries;
+import dev.kvserver.client.internal.parts.Accessor;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
@@ -133,7 +136,7 @@ final class FailoverLoad implements AutoCloseable {
 					() -> bucket(client).tryConsumeAndReturnRemaining(1).getRemainingTokens());
 			case "counter" -> () -> increment(this.counted, counter(client)::incrementAndGet);
 			case "update" -> () -> increment(this.updated, () -> update(client));
-			case "shared lock" -> () -> holdAlone(locks);
+			case "shared lock" -> (instance % 2 == 0) ? () -> lockAlone(locks) : () -> lockAmongOthers(locks, instance);
 			default -> () -> requireNonNull(locks.tryAcquire("free-" + UUID.randomUUID()), "a free lock").close();
 		};
 	}
@@ -168,16 +171,35 @@ final class FailoverLoad implements AutoCloseable {
 			.update("a", (value) -> Long.toString((value != null) ? Long.parseLong(value) + 1 : 1))));
 	}
 
-	private void holdAlone(KvLocks locks) {
+	private void lockAlone(KvLocks locks) {
 		KvOwnership lock = locks.acquireAsync("shared").join();
 		try {
-			assertThat(this.locked.getAndSet(true)).as("another holder").isFalse();
-			Waiting.pause(Duration.ofMillis(1));
-			this.locked.set(false);
+			hold();
 		}
 		finally {
 			lock.close();
 		}
+	}
+
+	/** Takes the locks as {@code @KvLocked} does for a collection of names. */
+	private void lockAmongOthers(KvLocks locks, int instance) {
+		LockEntries call = (LockEntries) Accessor.LOCK_ENTRIES.of(locks);
+		try {
+			assertThat(call.acquire(List.of("own-" + instance, "shared", "tail"), Duration.ofMinutes(5))).isNull();
+			hold();
+		}
+		catch (InterruptedException ex) {
+			throw KvException.interrupted(ex);
+		}
+		finally {
+			call.leave();
+		}
+	}
+
+	private void hold() {
+		assertThat(this.locked.getAndSet(true)).as("another holder").isFalse();
+		Waiting.pause(Duration.ofMillis(1));
+		this.locked.set(false);
 	}
 
 	private static Bucket bucket(KvClient client) {

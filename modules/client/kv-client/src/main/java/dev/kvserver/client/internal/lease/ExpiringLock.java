@@ -18,32 +18,7 @@ public interface ExpiringLock extends Lock {
 	 */
 	boolean expireAfter(@Nullable Duration time);
 
-	/**
-	 * Returns the calling thread's ownership of the lock.
-	 * @throws IllegalMonitorStateException if the thread does not hold the lock
-	 */
-	OwnedKey ownership();
-
 	/** Returns the same lock, to which no {@link LockScope} applies. */
 	ExpiringLock withoutScope();
-
-	/** Whether the calling thread has entered the lock, even if it is lost by now. */
-	boolean isEntered();
-
-	/**
-	 * Enters the lock once more, even if it is lost.
-	 * @throws IllegalMonitorStateException if the thread does not hold the lock
-	 */
-	Entry enterAgain();
-
-	/** One of the times that a thread has entered a lock. Only that thread uses it. */
-	interface Entry {
-
-		boolean isLost();
-
-		/** Leaves the lock, and returns {@code false} if it was lost. */
-		boolean leave();
-
-	}
 
 }

@@ -1,6 +1,7 @@
 package dev.kvserver.client.internal.lease;
 
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /**
  * Ties the locks that a thread waits for to that thread's database transactions, of which
@@ -25,8 +26,11 @@ public interface LockScope {
 	 */
 	void afterWait(OwnedKey lock);
 
-	/** Keeps a lock that the thread holds until its current transaction ends, if any. */
-	void keep(ExpiringLock lock);
+	/**
+	 * Keeps a lock that the thread holds until its current transaction ends, if any.
+	 * @param entry enters the lock once more
+	 */
+	void keep(Supplier<LockEntries> entry);
 
 	/** Returns the same scope, which does not refuse a lock for what was read before. */
 	LockScope allowingEarlierReads();

@@ -1,12 +1,17 @@
 package dev.kvserver.client.internal.lease;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.data.KvEntry;
@@ -18,6 +23,7 @@ import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,7 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A key in the queue of a lock or an election. It is lost with its lease, and when the
- * key is deleted or no longer has that lease.
+ * key is deleted or no longer has that lease. Keys that share a lease end independently:
+ * the lease is only revoked or reused when the last of them has ended.
  */
 public final class OwnedKey implements KvOwnership {
 
@@ -75,7 +82,12 @@ public final class OwnedKey implements KvOwnership {
 		this.onEnd = onEnd;
 		this.watch = new OwnKeyWatch(watcher, scheduler, key, this::compare);
 		this.watch.start();
-		session.use(this::lose);
+		session.add(this);
+	}
+
+	/** Creates the ownership of another key that the same transaction has written. */
+	public OwnedKey sibling(String name, ByteString prefix, Runnable onEnd) {
+		return this.sessions.own(this.session, name, LockKeys.key(prefix, this.session.id()), this.token, onEnd);
 	}
 
 	private boolean matchesOwnership(KvEntry entry) {
@@ -90,19 +102,19 @@ public final class OwnedKey implements KvOwnership {
 				(entry != null) ? "overwritten" : "deleted");
 		lose();
 		if (entry != null) {
-			deleteOverwritten(entry.createRevision());
+			deleteLeftover(entry.createRevision());
 		}
 	}
 
 	/**
-	 * Deletes a key that has lost its lease, since the key would otherwise block the lock
-	 * forever.
+	 * Deletes a key that would otherwise block the lock, because it has lost its lease or
+	 * other keys still need that lease.
 	 */
-	private void deleteOverwritten(long createRevision) {
+	private void deleteLeftover(long createRevision) {
 		TxnRequest delete = Requests.txnIf(Requests.createdAt(this.key, createRevision), Requests.deleteOp(this.key));
 		Futures.onDone(this.writer.submit(Write.of(delete).idempotent()), (response, failure) -> {
 			if (failure != null && CallFailures.isTransient(Futures.unwrap(failure)) && !this.scheduler.isClosed()) {
-				this.scheduler.timer().schedule(() -> deleteOverwritten(createRevision), this.scheduler.maxBackoff());
+				this.scheduler.timer().schedule(() -> deleteLeftover(createRevision), this.scheduler.maxBackoff());
 			}
 		});
 	}
@@ -196,8 +208,7 @@ public final class OwnedKey implements KvOwnership {
 				logger.error("An action for the loss of {} has failed", Text.quote(this.name), ex);
 			}
 		}
-		this.session.end();
-		this.onEnd.run();
+		leaveSession(false);
 	}
 
 	@Override
@@ -213,38 +224,70 @@ public final class OwnedKey implements KvOwnership {
 	 * according to the server
 	 */
 	public CompletableFuture<Boolean> release() {
-		return Futures.detached(this::delete);
+		return Futures.detached(() -> delete(List.of(this))).thenApply((lost) -> lost == null);
 	}
 
-	/** Like {@link #release()}, but blocks, and ignores interrupts. */
-	public boolean releaseAndWait() {
-		return Futures.detached(() -> BlockingCall.drive(this::delete)).join();
+	/**
+	 * Like {@link #release()}, with one request for the keys of each lease. Blocks, and
+	 * ignores interrupts.
+	 * @return the name of an ownership that had ended before, if any
+	 */
+	public static @Nullable String releaseAndWait(List<OwnedKey> keys) {
+		return Futures.detached(() -> BlockingCall.<@Nullable String>drive(() -> delete(keys))).join();
 	}
 
-	private CompletableFuture<Boolean> delete() {
-		boolean held = isHeld();
-		if (!end(State.CLOSED)) {
-			return CompletableFuture.completedFuture(false);
+	private static CompletableFuture<@Nullable String> delete(List<OwnedKey> keys) {
+		Queue<String> lost = new ConcurrentLinkedQueue<>();
+		Map<Session, List<OwnedKey>> byLease = new HashMap<>();
+		for (OwnedKey key : keys) {
+			boolean alive = key.session.isAlive();
+			boolean open = key.end(State.CLOSED);
+			if (open) {
+				key.watch.close();
+				byLease.computeIfAbsent(key.session, (any) -> new ArrayList<>()).add(key);
+			}
+			if (!alive || !open) {
+				lost.add(key.name);
+			}
 		}
-		this.watch.close();
-		DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(this.key).setPrevKv(true).build();
-		Write write = Write.of(Requests.op(delete)).revocable();
-		return this.writer.submit(write)
-			.thenApply((response) -> response.getResponses(0).getResponseDeleteRange())
-			.handle((deleted, failure) -> {
-				boolean own = deleted != null && deleted.getPrevKvsCount() > 0
-						&& matchesOwnership(KvEntry.of(deleted.getPrevKvs(0)));
-				closed(own);
-				return held && (own || deleted == null);
-			});
+		return CompletableFuture
+			.allOf(byLease.values()
+				.stream()
+				.map((siblings) -> deleteSiblings(siblings, lost))
+				.toArray(CompletableFuture<?>[]::new))
+			.<@Nullable String>thenApply((done) -> lost.peek());
 	}
 
-	private void closed(boolean keyIsDeleted) {
-		if (keyIsDeleted) {
+	/** One transaction has written these keys, so the server also accepts this one. */
+	private static CompletableFuture<?> deleteSiblings(List<OwnedKey> keys, Queue<String> lost) {
+		TxnRequest.Builder delete = TxnRequest.newBuilder();
+		for (OwnedKey key : keys) {
+			delete.addSuccess(Requests.op(DeleteRangeRequest.newBuilder().setKey(key.key).setPrevKv(true).build()));
+		}
+		OwnedKey first = keys.getFirst();
+		return first.writer.submit(Write.of(delete.build()).revocable()).handle((response, failure) -> {
+			for (int i = 0; i < keys.size(); i++) {
+				OwnedKey key = keys.get(i);
+				boolean own = response != null && key.wasDeletedBy(response.getResponses(i).getResponseDeleteRange());
+				if (response != null && !own) {
+					lost.add(key.name);
+				}
+				key.leaveSession(own);
+			}
+			if (response == null && first.session.isAlive()) {
+				keys.forEach((key) -> key.deleteLeftover(key.token));
+			}
+			return true;
+		});
+	}
+
+	private boolean wasDeletedBy(DeleteRangeResponse deleted) {
+		return deleted.getPrevKvsCount() > 0 && matchesOwnership(KvEntry.of(deleted.getPrevKvs(0)));
+	}
+
+	private void leaveSession(boolean keyIsDeleted) {
+		if (this.session.remove(this, keyIsDeleted)) {
 			this.sessions.release(this.session);
-		}
-		else {
-			this.session.end();
 		}
 		this.onEnd.run();
 	}

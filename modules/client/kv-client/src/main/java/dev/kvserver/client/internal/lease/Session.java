@@ -1,5 +1,7 @@
 package dev.kvserver.client.internal.lease;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import org.jspecify.annotations.Nullable;
@@ -9,16 +11,18 @@ import dev.kvserver.client.internal.write.KeepAliveLease;
 import static java.util.Objects.requireNonNull;
 
 /**
- * A lease that is used by one ownership at a time, which is notified when the lease is
- * lost. Thread-safe.
+ * A lease that is used by the keys of one transaction at a time. Their ownerships are
+ * notified when the lease is lost. Thread-safe.
  */
 public final class Session {
 
 	private volatile @Nullable KeepAliveLease lease;
 
 	/** Guarded by this. */
-	private Runnable onLost = () -> {
-	};
+	private final List<OwnedKey> owners = new ArrayList<>();
+
+	/** How many keys are not known to be deleted. Guarded by this. */
+	private int keys;
 
 	/** Guarded by this. */
 	private boolean lost;
@@ -32,18 +36,33 @@ public final class Session {
 	}
 
 	/**
-	 * Assigns the lease to an ownership.
-	 * @param onLost called when the lease is lost, instead of the previous ownership's
-	 * action; immediately if it is already lost
+	 * Sets the number of keys that a transaction has written with this lease. Those that
+	 * get no ownership are deleted with the lease, when the last ownership ends.
 	 */
-	void use(Runnable onLost) {
+	public synchronized void wrote(int keys) {
+		this.keys = keys;
+	}
+
+	/** Adds the ownership of a key, which is lost at once if the lease is. */
+	void add(OwnedKey owner) {
 		synchronized (this) {
-			this.onLost = onLost;
 			if (!this.lost) {
+				this.owners.add(owner);
 				return;
 			}
 		}
-		onLost.run();
+		owner.lose();
+	}
+
+	/**
+	 * Removes an ownership that has ended, and returns whether none is left.
+	 * @param deleted whether its key is certainly deleted
+	 */
+	synchronized boolean remove(OwnedKey owner, boolean deleted) {
+		this.owners.remove(owner);
+		this.keys -= deleted ? 1 : 0;
+		this.lost |= this.owners.isEmpty() && this.keys > 0;
+		return this.owners.isEmpty();
 	}
 
 	/** Prevents the lease from being reused for another ownership. */
@@ -51,8 +70,8 @@ public final class Session {
 		this.retired = true;
 	}
 
-	boolean isRetired() {
-		return this.retired;
+	synchronized boolean isReusable() {
+		return !this.retired && this.keys == 0;
 	}
 
 	public long id() {
@@ -64,7 +83,7 @@ public final class Session {
 	}
 
 	/**
-	 * Revokes the lease, so that the server deletes its key, even if the key is still
+	 * Revokes the lease, so that the server deletes its keys, even if they are still
 	 * being created.
 	 */
 	public void end() {
@@ -81,12 +100,12 @@ public final class Session {
 	}
 
 	void onLost() {
-		Runnable action;
+		List<OwnedKey> losers;
 		synchronized (this) {
 			this.lost = true;
-			action = this.onLost;
+			losers = List.copyOf(this.owners);
 		}
-		action.run();
+		losers.forEach(OwnedKey::lose);
 	}
 
 }

@@ -16,11 +16,11 @@ import dev.kvserver.client.internal.write.StoreWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides a lease for each ownership. If a request has no response, it may have created
- * a key. In that case its lease is revoked, which deletes the key; with a shared lease,
- * such a key would block the lock as long as the client runs. A lease that certainly has
- * no key is reused, but only for a while: if the server is restored from a snapshot, a
- * deleted key can reappear, and blocks its lock as long as its lease is renewed.
+ * Provides a lease for each request that creates keys. If the request has no response,
+ * its lease is revoked, which deletes any such key; with one lease for all requests, the
+ * key would block the lock as long as the client runs. A lease that certainly has no key
+ * is reused, but only for a while: if the server is restored from a snapshot, a deleted
+ * key can reappear, and blocks its lock as long as its lease is renewed.
  */
 public final class SessionPool {
 
@@ -121,10 +121,10 @@ public final class SessionPool {
 		}
 	}
 
-	/** Takes back a lease that certainly has no key any more. */
+	/** Takes back a lease without an ownership, and revokes it if it may have a key. */
 	public void release(Session session) {
 		synchronized (this.idle) {
-			if (this.idle.size() < this.maxIdle && !session.isRetired()) {
+			if (this.idle.size() < this.maxIdle && session.isReusable()) {
 				this.idle.push(session);
 				return;
 			}

@@ -29,6 +29,9 @@ public final class Accessor<T> {
 	/** Sets the {@code LockScope} of {@code KvLocks}. */
 	public static final Accessor<Consumer<Object>> LOCK_SCOPE = new Accessor<>();
 
+	/** Creates empty {@code LockEntries} for {@code KvLocks}. */
+	public static final Accessor<Object> LOCK_ENTRIES = new Accessor<>();
+
 	private volatile @Nullable Function<Object, T> member;
 
 	private Accessor() {

@@ -177,8 +177,8 @@ public final class Write {
 		}
 
 		/**
-		 * Declares that the transaction only changes a key that has its own lease, such
-		 * as a lock's key. The transaction is sent once, and fails as soon as its
+		 * Declares that the transaction only changes keys that have their own lease, such
+		 * as those of locks. The transaction is sent once, and fails as soon as its
 		 * response counts as lost. The caller then revokes the lease, which makes the
 		 * outcome irrelevant.
 		 */

@@ -76,6 +76,7 @@ public @interface KvLocked {
 	 * If the result is a collection or an array, as with
 	 * {@code #order.lines.!['stock/' + item]}, the call takes each of those locks once,
 	 * in sorted order. There can be up to 1,000 names. An empty collection takes no lock.
+	 * Free locks are taken together, up to 128 with one request and one lease.
 	 * <p>
 	 * Placeholders are resolved. The application does not start if the expression is
 	 * malformed or refers to an unknown argument. The call fails with an

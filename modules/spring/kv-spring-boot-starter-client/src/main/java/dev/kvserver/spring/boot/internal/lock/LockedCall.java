@@ -1,21 +1,19 @@
 package dev.kvserver.spring.boot.internal.lock;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.ConcurrentModificationException;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.concurrency.KvClaim;
 import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.client.internal.lease.ExpiringLock;
+import dev.kvserver.client.internal.lease.LockEntries;
 import dev.kvserver.client.internal.lease.OwnedKey;
+import dev.kvserver.client.internal.parts.Accessor;
 import dev.kvserver.spring.boot.internal.support.LaggingCopies;
 import dev.kvserver.spring.boot.lock.KvLockLostException;
 import dev.kvserver.spring.boot.lock.KvLockTimeoutException;
@@ -39,9 +37,7 @@ final class LockedCall {
 	/** Whether the method suspends a transaction of its caller. */
 	private final boolean separate;
 
-	private final List<ExpiringLock> locks = new ArrayList<>();
-
-	private final List<OwnedKey> ownerships = new ArrayList<>();
+	private final LockEntries entries;
 
 	/**
 	 * Whether a separate method has begun its transaction with another manager, which
@@ -55,7 +51,8 @@ final class LockedCall {
 	/** Guarded by this. */
 	private boolean interrupted;
 
-	private LockedCall(MethodInvocation invocation) {
+	private LockedCall(MethodInvocation invocation, KvLocks locks) {
+		this.entries = (LockEntries) Accessor.LOCK_ENTRIES.of(locks);
 		this.invocation = invocation;
 		this.separate = TRANSACTIONS && Transactions.isSuspendedBy(invocation);
 	}
@@ -67,55 +64,62 @@ final class LockedCall {
 	 */
 	static LockedCall enter(MethodInvocation invocation, KvLocks locks, Collection<String> names, Duration maxWait,
 			Consumer<String> check, LaggingCopies copies) {
-		LockedCall call = new LockedCall(invocation);
+		LockedCall call = new LockedCall(invocation, locks);
 		try {
 			call.enterAll(locks, names, maxWait, check, copies);
 			return call;
 		}
 		catch (RuntimeException | Error ex) {
-			call.leave();
+			call.entries.leave();
 			throw ex;
 		}
 	}
 
 	private void enterAll(KvLocks locks, Collection<String> names, Duration maxWait, Consumer<String> check,
 			LaggingCopies copies) {
-		long begin = System.nanoTime();
-		OwnedKey acquired = null;
-		for (String name : names) {
-			ExpiringLock lock = ((ExpiringLock) locks.lock(name)).withoutScope();
-			boolean first = acquired == null && !lock.isEntered();
-			if (first && TRANSACTIONS) {
-				check.accept(name);
-				CurrentRows.beforeWait(name);
-			}
-			// A time above 0 gives the server a moment to grant a lock that is free.
-			long left = Math.max(1, TimeUnit.NANOSECONDS.convert(maxWait) - (System.nanoTime() - begin));
-			if (!tryLock(lock, name, maxWait.isZero() ? 0 : left)) {
-				leave();
-				throw timeout(locks, name, maxWait);
-			}
-			this.locks.add(lock);
-			this.ownerships.add(lock.ownership());
-			acquired = first ? lock.ownership() : acquired;
+		if (!names.isEmpty() && Thread.interrupted()) {
+			throw KvException.interrupted(new InterruptedException());
 		}
-		if (acquired != null) {
-			copies.catchUp(Collections.max(this.ownerships, Comparator.comparingLong(OwnedKey::grantRevision)));
-			if (TRANSACTIONS) {
-				CurrentRows.afterWait(acquired);
-			}
+		List<String> missing = names.stream().filter((name) -> !reenter(name)).toList();
+		if (missing.isEmpty()) {
+			return;
+		}
+		if (TRANSACTIONS) {
+			check.accept(missing.getFirst());
+			CurrentRows.beforeWait(missing.getFirst());
+		}
+		String late = acquire(missing, maxWait);
+		if (late != null) {
+			this.entries.leave();
+			throw timeout(locks, late, maxWait);
+		}
+		// The call may have lost a lock while it was waiting for a later one.
+		String lost = this.entries.lost();
+		if (lost != null) {
+			throw new KvLockLostException(lost, null);
+		}
+		OwnedKey last = this.entries.ownerships().getLast();
+		copies.catchUp(last);
+		if (TRANSACTIONS) {
+			CurrentRows.afterWait(last);
 		}
 	}
 
-	private static boolean tryLock(ExpiringLock lock, String name, long waitNanos) {
+	private boolean reenter(String name) {
 		try {
-			return lock.tryLock(waitNanos, TimeUnit.NANOSECONDS);
-		}
-		catch (InterruptedException ex) {
-			throw KvException.interrupted(ex);
+			return this.entries.reenter(name);
 		}
 		catch (ConcurrentModificationException ex) {
 			throw new KvLockLostException(name, null);
+		}
+	}
+
+	private @Nullable String acquire(List<String> names, Duration maxWait) {
+		try {
+			return this.entries.acquire(names, maxWait);
+		}
+		catch (InterruptedException ex) {
+			throw KvException.interrupted(ex);
 		}
 	}
 
@@ -145,7 +149,8 @@ final class LockedCall {
 			keepUntilCompletion();
 		}
 		Runnable interrupt = this::interrupt;
-		this.ownerships.forEach((ownership) -> ownership.onLost(interrupt));
+		List<OwnedKey> ownerships = this.entries.ownerships();
+		ownerships.forEach((ownership) -> ownership.onLost(interrupt));
 		Object result = null;
 		Exception failure = null;
 		String lost;
@@ -156,12 +161,12 @@ final class LockedCall {
 			failure = ex;
 		}
 		finally {
-			this.ownerships.forEach((ownership) -> ownership.removeOnLost(interrupt));
+			ownerships.forEach((ownership) -> ownership.removeOnLost(interrupt));
 			endInterruption();
 			if (this.otherManager) {
 				keepUntilCompletion();
 			}
-			lost = leave();
+			lost = leave(ownerships);
 		}
 		if (lost != null) {
 			throw new KvLockLostException(lost, failure);
@@ -186,8 +191,8 @@ final class LockedCall {
 	}
 
 	private void keepUntilCompletion() {
-		if (TRANSACTIONS) {
-			this.locks.forEach(Transactions::keepUntilCompletion);
+		if (TRANSACTIONS && !this.entries.ownerships().isEmpty()) {
+			Transactions.keepUntilCompletion(this.entries::enterAgain);
 		}
 	}
 
@@ -210,19 +215,10 @@ final class LockedCall {
 	}
 
 	/** Leaves the locks, and returns the name of one that was lost, if any. */
-	private @Nullable String leave() {
-		String lost = null;
-		while (!this.locks.isEmpty()) {
-			OwnedKey ownership = this.ownerships.remove(this.ownerships.size() - 1);
-			lost = ownership.isHeld() ? lost : ownership.name();
-			try {
-				this.locks.remove(this.locks.size() - 1).unlock();
-			}
-			catch (ConcurrentModificationException ex) {
-				lost = ownership.name();
-			}
-		}
-		return lost;
+	private @Nullable String leave(List<OwnedKey> ownerships) {
+		Optional<String> lost = ownerships.stream().filter((each) -> !each.isHeld()).map(OwnedKey::name).findFirst();
+		String unreleased = this.entries.leave();
+		return lost.orElse(unreleased);
 	}
 
 }

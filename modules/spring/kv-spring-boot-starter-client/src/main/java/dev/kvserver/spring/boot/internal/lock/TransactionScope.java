@@ -1,9 +1,10 @@
 package dev.kvserver.spring.boot.internal.lock;
 
 import java.time.Duration;
+import java.util.function.Supplier;
 
 import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.client.internal.lease.ExpiringLock;
+import dev.kvserver.client.internal.lease.LockEntries;
 import dev.kvserver.client.internal.lease.LockScope;
 import dev.kvserver.client.internal.lease.OwnedKey;
 import dev.kvserver.client.internal.parts.Accessor;
@@ -74,8 +75,8 @@ final class TransactionScope implements LockScope {
 	}
 
 	@Override
-	public void keep(ExpiringLock lock) {
-		Transactions.keepUntilCompletion(lock);
+	public void keep(Supplier<LockEntries> entry) {
+		Transactions.keepUntilCompletion(entry);
 	}
 
 }

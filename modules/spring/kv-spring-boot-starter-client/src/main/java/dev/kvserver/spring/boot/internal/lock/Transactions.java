@@ -3,9 +3,10 @@ package dev.kvserver.spring.boot.internal.lock;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 import dev.kvserver.api.internal.Text;
-import dev.kvserver.client.internal.lease.ExpiringLock;
+import dev.kvserver.client.internal.lease.LockEntries;
 import dev.kvserver.spring.boot.lock.KvLockLostException;
 import org.aopalliance.intercept.MethodInvocation;
 import org.apache.commons.logging.Log;
@@ -33,7 +34,10 @@ final class Transactions {
 
 	private static final Log logger = LogFactory.getLog(Transactions.class);
 
-	/** How many locks the thread's transactions keep, including suspended ones. */
+	/**
+	 * How many {@link KeptLocks} the thread's transactions have, including suspended
+	 * ones.
+	 */
 	private static final ThreadLocal<@Nullable Integer> kept = new ThreadLocal<>();
 
 	/**
@@ -121,14 +125,14 @@ final class Transactions {
 	}
 
 	/**
-	 * Keeps a lock until the thread's transaction has ended, and prevents its commit if
-	 * the lock is lost. Does nothing without a transaction, or in that of a test.
+	 * Keeps locks until the thread's transaction has ended, and prevents its commit if
+	 * one of them is lost. Does nothing without a transaction, or in that of a test.
+	 * @param entries enters the locks once more
 	 */
-	static void keepUntilCompletion(ExpiringLock lock) {
+	static void keepUntilCompletion(Supplier<LockEntries> entries) {
 		List<Begun> all = begun();
 		if (isActive() && (all.isEmpty() || !all.getLast().isOfTest())) {
-			TransactionSynchronizationManager
-				.registerSynchronization(new KeptLock(lock.ownership().name(), lock.enterAgain()));
+			TransactionSynchronizationManager.registerSynchronization(new KeptLocks(entries.get()));
 			Integer count = kept.get();
 			kept.set((count != null) ? count + 1 : 1);
 		}
@@ -142,12 +146,13 @@ final class Transactions {
 
 	}
 
-	private record KeptLock(String name, ExpiringLock.Entry entry) implements TransactionSynchronization {
+	private record KeptLocks(LockEntries entries) implements TransactionSynchronization {
 
 		@Override
 		public void beforeCommit(boolean readOnly) {
-			if (this.entry.isLost()) {
-				throw new KvLockLostException(this.name, null);
+			String lost = this.entries.lost();
+			if (lost != null) {
+				throw new KvLockLostException(lost, null);
 			}
 		}
 
@@ -155,9 +160,9 @@ final class Transactions {
 		public void afterCompletion(int status) {
 			Integer count = kept.get();
 			kept.set((count != null && count > 1) ? count - 1 : null);
-			if (!this.entry.leave() && status != STATUS_ROLLED_BACK) {
-				logger
-					.warn("The lock " + Text.quote(this.name) + " was lost while its transaction was being committed");
+			String lost = this.entries.leave();
+			if (lost != null && status != STATUS_ROLLED_BACK) {
+				logger.warn("The lock " + Text.quote(lost) + " was lost while its transaction was being committed");
 			}
 		}
 
@@ -208,8 +213,8 @@ final class Transactions {
 		public void beforeCommit(TransactionExecution transaction) {
 			if (keepsLocks() && transaction.isNewTransaction() && isActive()) {
 				for (TransactionSynchronization each : TransactionSynchronizationManager.getSynchronizations()) {
-					if (each instanceof KeptLock lock) {
-						lock.beforeCommit(transaction.isReadOnly());
+					if (each instanceof KeptLocks locks) {
+						locks.beforeCommit(transaction.isReadOnly());
 					}
 				}
 			}

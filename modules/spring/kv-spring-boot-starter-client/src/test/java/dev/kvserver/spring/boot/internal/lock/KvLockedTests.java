@@ -117,6 +117,37 @@ class KvLockedTests {
 	}
 
 	@Test
+	void callWithSeveralNamesOnlyReleasesThoseThatItHasAcquired() {
+		this.runner.run((context) -> {
+			Stock stock = context.getBean(Stock.class);
+			stock.all(List.of("b", "d"), () -> {
+				assertThat(stock.all(List.of("a", "b", "c"), () -> held(context))).containsOnly("a", "b", "c", "d");
+				assertThat(held(context)).containsOnly("b", "d");
+				return null;
+			});
+			assertThat(context.getBean(KvClient.class).getAll("locks/")).isEmpty();
+		});
+	}
+
+	@Test
+	void methodDoesNotRunIfALockIsLostDuringTheWaitForAnother() {
+		this.runner.run((context) -> {
+			KvLocks locks = context.getBean(KvLocks.class);
+			KvOwnership taken = locks.acquire("b");
+			Future<?> call = this.threads
+				.submit(() -> context.getBean(Stock.class).all(List.of("a", "b"), KvLockedTests::neverRuns));
+			await().until(() -> held(context).contains("a"));
+			context.getBean(KvClient.class).deleteAll("locks/a/");
+			await().until(() -> !held(context).contains("a"));
+			taken.close();
+			assertThat(catchThrowable(call::get)).cause()
+				.isInstanceOf(KvLockLostException.class)
+				.hasMessageContaining("'a'");
+			assertThat(held(context)).isEmpty();
+		});
+	}
+
+	@Test
 	void exceptionOfTheMethodReleasesTheLock() {
 		this.runner.run((context) -> {
 			assertThatIllegalStateException().isThrownBy(() -> context.getBean(Stock.class).reserve("tea", () -> {
@@ -307,6 +338,11 @@ class KvLockedTests {
 
 		@KvLocked(value = "#name", maxWait = "${stock.wait:50ms}")
 		<T> T named(@Nullable Object name, Callable<T> work) throws Exception {
+			return work.call();
+		}
+
+		@KvLocked(value = "#names", maxWait = "2m")
+		<T> T all(List<String> names, Callable<T> work) throws Exception {
 			return work.call();
 		}
 

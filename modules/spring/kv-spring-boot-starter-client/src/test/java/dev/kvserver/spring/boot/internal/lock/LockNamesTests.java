@@ -2,7 +2,6 @@ package dev.kvserver.spring.boot.internal.lock;
 
 import java.time.Duration;
 import java.time.LocalDate;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -122,7 +121,7 @@ class LockNamesTests {
 	}
 
 	@Test
-	void collectionLocksEachNameOnceInSortedOrder() {
+	void collectionLocksEachNameOnce() {
 		this.runner.run((context) -> {
 			Orders orders = context.getBean(Orders.class);
 			assertThat(
@@ -132,6 +131,18 @@ class LockNamesTests {
 			assertThat(orders.place(List.of())).isEmpty();
 			assertThat(context.getBean(KvLocks.class).held()).isEmpty();
 			assertRejected(() -> orders.named(IntStream.rangeClosed(0, 1_000).toArray()), "more than 1000 names");
+		});
+	}
+
+	@Test
+	void namesAreTakenInSortedOrder() {
+		this.runner.run((context) -> {
+			KvLocks locks = context.getBean(KvLocks.class);
+			locks.acquire("b");
+			locks.acquire("c");
+			assertThatExceptionOfType(KvLockTimeoutException.class)
+				.isThrownBy(() -> context.getBean(Orders.class).named(List.of("c", "b")))
+				.withMessageContaining("'b'");
 		});
 	}
 
@@ -201,7 +212,7 @@ class LockNamesTests {
 
 	}
 
-	/** Each method returns the names of the held locks, in the order of their tokens. */
+	/** Each method returns the names of the held locks, sorted. */
 	public static class Orders {
 
 		private final KvLocks locks;
@@ -211,11 +222,7 @@ class LockNamesTests {
 		}
 
 		private List<String> held() {
-			return this.locks.held()
-				.stream()
-				.sorted(Comparator.comparingLong(KvOwnership::token))
-				.map(KvOwnership::name)
-				.toList();
+			return this.locks.held().stream().map(KvOwnership::name).sorted().toList();
 		}
 
 		@KvLocked("'invoices/' + #customer")
