@@ -1,7 +1,7 @@
 package dev.kvserver.client.internal.runtime;
 
 import java.time.Duration;
-import java.util.concurrent.Future;
+import java.util.concurrent.RunnableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -18,10 +18,6 @@ public final class SystemTimer implements KvTimer, AutoCloseable {
 
 	private final ScheduledThreadPoolExecutor executor = DaemonThreads.timer("kv-client-timer");
 
-	public SystemTimer() {
-		this.executor.setRemoveOnCancelPolicy(true);
-	}
-
 	@Override
 	public long nanoTime() {
 		return System.nanoTime();
@@ -29,10 +25,20 @@ public final class SystemTimer implements KvTimer, AutoCloseable {
 
 	@Override
 	public Runnable schedule(Runnable task, Duration delay) {
-		Future<?> future = this.executor.schedule(() -> runLogged(task), TimeUnit.NANOSECONDS.convert(delay),
-				TimeUnit.NANOSECONDS);
-		return () -> future.cancel(false);
+		RunnableFuture<?> future = (RunnableFuture<?>) this.executor.schedule(() -> runLogged(task),
+				TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
+		return () -> cancel(future);
+	}
 
+	/**
+	 * A new task wakes the thread if it is the earliest one. The earliest task therefore
+	 * keeps its place when it is cancelled, so that a series of short delays that are all
+	 * cancelled, such as one for each lock, does not wake the thread each time.
+	 */
+	private void cancel(RunnableFuture<?> task) {
+		if (task.cancel(false) && !task.equals(this.executor.getQueue().peek())) {
+			this.executor.remove(task);
+		}
 	}
 
 	/** Logs any failure, since nobody waits for the task. */
