@@ -31,6 +31,9 @@ public final class KvSession implements Session {
 	/** A request is expected to end within this time, or within half of the timeout. */
 	private static final Duration REQUEST_TIME = Duration.ofMinutes(5);
 
+	/** A last access that lies further in the future comes from a wrong clock. */
+	private static final Duration MAX_SKEW = Duration.ofMinutes(1);
+
 	private final SessionStore store;
 
 	/** {@code null} if the methods of the session must not block. */
@@ -72,6 +75,8 @@ public final class KvSession implements Session {
 
 	private boolean timeoutAssigned;
 
+	private boolean accessSetBack;
+
 	private boolean missedAttribute;
 
 	private boolean readByActuator;
@@ -80,7 +85,11 @@ public final class KvSession implements Session {
 
 	private String id;
 
+	/** The time from which the timeout counts. */
 	private Instant accessed;
+
+	/** The time that the application sees, which is without an allowance. */
+	private Instant lastAccess;
 
 	private Duration timeout;
 
@@ -106,6 +115,7 @@ public final class KvSession implements Session {
 		this.priority = content.priority();
 		this.id = content.id();
 		this.accessed = content.accessed();
+		this.lastAccess = content.lastAccess();
 		this.timeout = content.timeout();
 		this.saved = CompletableFuture.completedFuture(new Saved(content, stored));
 	}
@@ -215,6 +225,8 @@ public final class KvSession implements Session {
 		boolean current = !time.isBefore(this.constructed) && !time.isAfter(latest);
 		change(() -> {
 			this.accessed = ((otherClock && current) ? now : time).truncatedTo(ChronoUnit.MILLIS);
+			this.accessSetBack |= this.accessed.isBefore(current ? this.lastAccess.minus(MAX_SKEW) : this.lastAccess);
+			this.lastAccess = this.accessed;
 			if (this.wasRead) {
 				this.priority = this.priority.afterAnotherRequest();
 				if (current && couldExpireDuringRequest(now)) {
@@ -238,9 +250,14 @@ public final class KvSession implements Session {
 				: CompletableFuture.completedFuture(last);
 	}
 
+	/**
+	 * Returns the time of the last access. Not every access is stored, so a session that
+	 * was just read can show a time that is too early by a sixtieth of its timeout, but
+	 * by no more than a minute.
+	 */
 	@Override
 	public synchronized Instant getLastAccessedTime() {
-		return this.accessed;
+		return this.lastAccess;
 	}
 
 	/**
@@ -289,10 +306,11 @@ public final class KvSession implements Session {
 				}
 			}
 		});
-		Assigned set = new Assigned(new HashSet<>(this.assigned), this.timeoutAssigned);
+		Assigned set = new Assigned(new HashSet<>(this.assigned), this.timeoutAssigned, this.accessSetBack);
 		this.assigned.clear();
 		this.setAgain.clear();
 		this.timeoutAssigned = false;
+		this.accessSetBack = false;
 		SessionRecord after = content(this.encoded);
 		CompletableFuture<Saved> previous = this.saved;
 		CompletableFuture<Saved> result = previous.thenCompose((last) -> store(last, after, last.unsaved().and(set)));
@@ -367,7 +385,9 @@ public final class KvSession implements Session {
 			return after.hasEnded(this.store.now()) ? CompletableFuture.completedFuture(last)
 					: this.store.create(after).thenApply((stored) -> new Saved(after, stored));
 		}
-		if (!after.differsFrom(last.content()) && set.isEmpty()) {
+		boolean covered = after.accessed().equals(last.content().accessed())
+				|| known.content().covers(after.accessed());
+		if (covered && !after.differsFrom(last.content()) && set.isEmpty()) {
 			return CompletableFuture.completedFuture(last);
 		}
 		return this.store.update(known, last.content(), after, set)

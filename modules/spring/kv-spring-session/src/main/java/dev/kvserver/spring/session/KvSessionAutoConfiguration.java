@@ -150,6 +150,11 @@ public final class KvSessionAutoConfiguration {
 		}
 
 		@Bean
+		SavedSessionFilter kvSavedSessionFilter() {
+			return new SavedSessionFilter();
+		}
+
+		@Bean
 		RegisteredListeners kvSessionRegisteredListeners(ConfigurableApplicationContext context) {
 			return new RegisteredListeners(context);
 		}

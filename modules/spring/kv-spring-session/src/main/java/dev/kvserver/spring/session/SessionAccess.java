@@ -17,8 +17,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The value of a session's small access key. It holds the fields that even a read-only
  * request updates, and everything that is needed to expire or evict the session.
+ * <p>
+ * A request stores a time that lies ahead of its own by an {@linkplain #allowance
+ * allowance}, so the requests up to that time have nothing to store. Adding the allowance
+ * when the time is read would not do, since release 0.2.0 would end the session early.
  *
- * @param accessed when the session was accessed last
+ * @param accessed the time from which the timeout counts. The last access was at most one
+ * allowance earlier
  * @param timeout how long it lives without an access; negative for no limit
  * @param priority its eviction priority
  * @param indexes the hashes of the index values under which it is found
@@ -33,6 +38,10 @@ record SessionAccess(Instant accessed, Duration timeout, EvictionPriority priori
 	 * A longer timeout counts as unlimited. etcd has no leases of more than 285 years.
 	 */
 	private static final Duration MAX_TIMEOUT = Duration.ofDays(100 * 365);
+
+	private static final int ALLOWANCES_PER_TIMEOUT = 60;
+
+	private static final long MAX_ALLOWANCE_SECONDS = 60;
 
 	/** The format level that introduced this encoding. */
 	private static final int LEVEL = 1;
@@ -50,6 +59,15 @@ record SessionAccess(Instant accessed, Duration timeout, EvictionPriority priori
 			return Instant.MAX;
 		}
 		return timeout.isZero() ? Instant.EPOCH : Instant.ofEpochSecond(accessed.getEpochSecond() + 1).plus(timeout);
+	}
+
+	/**
+	 * Returns how far ahead an access is stored. Together with the second that
+	 * {@link #end} adds, that is a sixtieth of the timeout, and at most a minute.
+	 */
+	static Duration allowance(Duration timeout) {
+		long seconds = timeout.isNegative() ? MAX_ALLOWANCE_SECONDS : timeout.toSeconds() / ALLOWANCES_PER_TIMEOUT;
+		return Duration.ofSeconds(Math.clamp(seconds, 1, MAX_ALLOWANCE_SECONDS) - 1);
 	}
 
 	boolean hasEnded(Instant now) {

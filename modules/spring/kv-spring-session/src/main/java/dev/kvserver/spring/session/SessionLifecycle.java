@@ -111,7 +111,15 @@ final class SessionLifecycle implements SmartLifecycle {
 	}
 
 	@Override
-	public synchronized void stop() {
+	public void stop() {
+		closeWatches();
+		this.store.temporaryKeys()
+			.flush()
+			.completeOnTimeout(null, this.store.scheduler().requestTimeout().toNanos(), TimeUnit.NANOSECONDS)
+			.join();
+	}
+
+	private synchronized void closeWatches() {
 		if (this.watch != null) {
 			this.watch.close();
 			this.watch = null;

@@ -60,11 +60,14 @@ final class SessionMeters implements MeterBinder, AutoCloseable {
 			.register(registry));
 	}
 
+	/** The data key of a former id is no session, but remains for a moment. */
 	private long count() {
-		RangeRequest request = Requests.prefix(Keys.of(this.store.keys().dataPrefix()))
-			.setCountOnly(true)
-			.setSerializable(true)
-			.build();
+		SessionKeys keys = this.store.keys();
+		return Math.max(0, count(keys.dataPrefix()) - count(keys.formerPrefix()));
+	}
+
+	private long count(String prefix) {
+		RangeRequest request = Requests.prefix(Keys.of(prefix)).setCountOnly(true).setSerializable(true).build();
 		return this.store.reader().background().range(request).getCount();
 	}
 

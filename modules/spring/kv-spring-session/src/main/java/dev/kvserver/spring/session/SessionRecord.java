@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
+import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
@@ -24,7 +26,8 @@ import static java.util.function.Predicate.not;
  *
  * @param id the id of the session
  * @param created when it was created, in whole milliseconds
- * @param accessed when it was accessed last, in whole milliseconds
+ * @param accessed when it was accessed last, in whole milliseconds; in a stored version,
+ * this can {@linkplain SessionAccess lie ahead}
  * @param timeout how long it lives without an access; negative for no limit
  * @param attributes the encoded attributes by their names
  * @param indexes the hashes of the index values under which it is found
@@ -51,11 +54,24 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 		return !now.isBefore(end());
 	}
 
-	/** Whether the difference to another version of the session has to be stored. */
+	/** Whether another version differs by more than the time of its access. */
 	boolean differsFrom(SessionRecord other) {
 		return !this.id.equals(other.id) || !this.attributes.equals(other.attributes) || this.priority != other.priority
-				|| !this.timeout.equals(other.timeout)
-				|| this.accessed.getEpochSecond() != other.accessed.getEpochSecond();
+				|| !this.timeout.equals(other.timeout);
+	}
+
+	/** Whether this stored version already lasts as long as an access requires. */
+	boolean covers(Instant access) {
+		return access.getEpochSecond() <= this.accessed.getEpochSecond();
+	}
+
+	/**
+	 * Returns the earliest time at which the last access of this stored version can have
+	 * been. It is exact if that access was stored with an allowance.
+	 */
+	Instant lastAccess() {
+		return Comparators.max(this.accessed.minus(SessionAccess.allowance(this.timeout)),
+				Comparators.min(this.created, this.accessed));
 	}
 
 	/** Whether this only differs from another version by a later access. */
@@ -85,10 +101,10 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 	}
 
 	/**
-	 * Merges the changes of a request into this session. Anything that the request has
-	 * neither set nor changed keeps the value that concurrent requests have saved.
+	 * Merges the changes of a request into this stored version. Anything that the request
+	 * has neither set nor changed keeps the value that concurrent requests have saved.
 	 */
-	SessionRecord merge(SessionRecord before, SessionRecord after, Assigned assigned) {
+	SessionRecord merge(SessionRecord before, SessionRecord after, Assigned assigned, Instant now) {
 		Map<String, ByteString> merged = new HashMap<>(this.attributes);
 		assigned.attributes().forEach(merged::remove);
 		before.attributes.keySet().stream().filter(not(after.attributes::containsKey)).forEach(merged::remove);
@@ -97,10 +113,28 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 				merged.put(name, value);
 			}
 		});
-		boolean laterAccess = !this.accessed.equals(before.accessed) && this.accessed.isAfter(after.accessed);
-		return new SessionRecord(after.id, this.created, laterAccess ? this.accessed : after.accessed,
-				assigned.timeout() ? after.timeout : this.timeout, merged, this.indexes,
+		Duration newTimeout = assigned.timeout() ? after.timeout : this.timeout;
+		Instant access = assigned.access() ? after.accessed
+				: mergeAccess(before, after, SessionAccess.allowance(newTimeout), now);
+		return new SessionRecord(after.id, this.created, access, newTimeout, merged, this.indexes,
 				(after.priority != before.priority) ? this.priority.afterAnotherRequest() : this.priority);
+	}
+
+	/**
+	 * Other requests may have relied on the stored time, so it does not go back. A
+	 * shorter allowance only takes away the part that is still in the future.
+	 */
+	private Instant mergeAccess(SessionRecord before, SessionRecord after, Duration allowance, Instant now) {
+		boolean shorter = allowance.compareTo(SessionAccess.allowance(this.timeout)) < 0;
+		Instant kept = shorter ? Comparators.min(this.accessed, now.truncatedTo(ChronoUnit.MILLIS)) : this.accessed;
+		if (after.accessed.equals(before.accessed)) {
+			return kept;
+		}
+		// A login gets no allowance, so that Spring Security's limit on sessions can tell
+		// whether a session was used afterwards.
+		boolean login = this.priority != EvictionPriority.LOGGED_IN
+				&& (!this.id.equals(after.id) || after.hasLoginAttribute());
+		return Comparators.max(kept, login ? after.accessed : after.accessed.plus(allowance));
 	}
 
 	SessionRecord afterRequestAt(Instant access) {
@@ -172,19 +206,20 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 	 *
 	 * @param attributes the names of the attributes that were set or removed
 	 * @param timeout whether the timeout was set
+	 * @param access whether the time of the last access was set back
 	 */
-	record Assigned(Set<String> attributes, boolean timeout) {
+	record Assigned(Set<String> attributes, boolean timeout, boolean access) {
 
-		static final Assigned NOTHING = new Assigned(Set.of(), false);
+		static final Assigned NOTHING = new Assigned(Set.of(), false, false);
 
 		boolean isEmpty() {
-			return this.attributes.isEmpty() && !this.timeout;
+			return this.attributes.isEmpty() && !this.timeout && !this.access;
 		}
 
 		Assigned and(Assigned other) {
 			Set<String> names = new HashSet<>(this.attributes);
 			names.addAll(other.attributes);
-			return new Assigned(names, this.timeout || other.timeout);
+			return new Assigned(names, this.timeout || other.timeout, this.access || other.access);
 		}
 
 	}

@@ -107,7 +107,7 @@ final class SessionStore {
 		this.budget = parts.budgets().get(BudgetKind.SESSIONS, settings.prefix());
 		this.budget.setEvictor(this.cleanup::evict);
 		this.settings = settings;
-		this.temporaryKeys = new TemporaryKeys(this.writer);
+		this.temporaryKeys = new TemporaryKeys(this.writer, this.scheduler.timer());
 	}
 
 	/** Sets the test of whether the application listens for new sessions. */
@@ -318,14 +318,15 @@ final class SessionStore {
 		}
 		Retry retry = limited(change.conflicts(), change.before().id(), (newer) -> apply(change, newer));
 		SessionRecord content = current.content();
-		SessionRecord merged = content.merge(change.before(), change.after(), change.assigned());
-		boolean accessedTooLate = content.hasEnded(now()) && content.hasEnded(merged.accessed());
+		SessionRecord merged = content.merge(change.before(), change.after(), change.assigned(), now());
+		Instant access = change.after().accessed();
+		boolean accessedTooLate = content.hasEnded(now()) && content.hasEnded(access);
 		if (accessedTooLate || merged.hasEnded(now())) {
 			return remove(current, retry);
 		}
 		// An assignment is written even if it changes nothing, since only the conditional
 		// write proves that this version is still the latest.
-		if (!merged.differsFrom(content) && change.assigned().isEmpty()) {
+		if (content.covers(access) && !merged.differsFrom(content) && change.assigned().isEmpty()) {
 			return CompletableFuture.completedFuture(current);
 		}
 		return new SessionWrite(this, current,
@@ -421,7 +422,9 @@ final class SessionStore {
 				return retry.with(decode(response));
 			}
 			return expired ? CompletableFuture.completedFuture(null)
-					: this.temporaryKeys.delete(this.keys.access(id)).thenApply((ended) -> null);
+					: this.temporaryKeys
+						.delete(List.of(this.keys.access(id)), current.accessRevision(), current.data().lease() != 0)
+						.thenApply((ended) -> null);
 		});
 	}
 

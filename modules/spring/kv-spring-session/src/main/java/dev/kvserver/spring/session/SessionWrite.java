@@ -205,8 +205,9 @@ final class SessionWrite {
 						this.access.dataDigest(), true);
 		StoredSession stored = new StoredSession(this.next, revision, state);
 		List<String> temporary = temporaryKeys();
+		boolean canWait = !this.announces && this.lease != 0;
 		return temporary.isEmpty() ? CompletableFuture.completedFuture(stored)
-				: this.store.temporaryKeys().delete(temporary.toArray(String[]::new)).thenApply((ended) -> stored);
+				: this.store.temporaryKeys().delete(temporary, revision, canWait).thenApply((ended) -> stored);
 	}
 
 	private CompletableFuture<@Nullable StoredSession> refused(TxnResponse response, SessionStore.Retry retry) {

@@ -1,5 +1,7 @@
 package dev.kvserver.spring.session;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import org.jspecify.annotations.Nullable;
@@ -9,23 +11,29 @@ import org.slf4j.LoggerFactory;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 
 /**
  * Deletes the keys that are left when a session is announced, is deleted or gets a new
- * id. Keys that arrive while a deletion is in flight are batched into the next deletion.
- * Thread-safe.
+ * id. No request finds a session through these keys, so they can wait for others, and
+ * share a commit with them. Keys that cannot wait are still batched while a deletion is
+ * in flight. A failure is only logged. Thread-safe.
  */
 final class TemporaryKeys {
 
 	private static final Logger logger = LoggerFactory.getLogger(TemporaryKeys.class);
 
 	/** Well below the default of {@code max-txn-ops}. */
-	static final int MAX_KEYS = 32;
+	static final int MAX_SESSIONS = 32;
+
+	static final Duration DELAY = Duration.ofSeconds(1);
 
 	private final StoreWriter writer;
+
+	private final KvTimer timer;
 
 	/** The batch that has not been sent yet. Guarded by this. */
 	private Batch next = new Batch();
@@ -33,30 +41,59 @@ final class TemporaryKeys {
 	/** The number of batches in flight. Guarded by this. */
 	private int running;
 
-	TemporaryKeys(StoreWriter writer) {
+	TemporaryKeys(StoreWriter writer, KvTimer timer) {
 		this.writer = writer.background();
+		this.timer = timer;
 	}
 
 	/**
-	 * Deletes keys in one revision, and completes afterwards. A failure is only logged.
+	 * Deletes the keys of a session in one revision.
+	 * @param revision the revision that wrote the first key. If a later session with the
+	 * same id has written it again, the keys stay
+	 * @param canWait whether the deletion can be delayed. That requires a lease, which
+	 * deletes the keys if this instance crashes
+	 * @return completes at once if the deletion can wait, and otherwise after it
 	 */
-	CompletableFuture<?> delete(String... keys) {
-		CompletableFuture<?> ended;
+	CompletableFuture<?> delete(List<String> keys, long revision, boolean canWait) {
+		TxnRequest.Builder deletion = TxnRequest.newBuilder()
+			.addCompare(Requests.modifiedAt(Keys.of(keys.getFirst()), revision));
+		keys.forEach((key) -> deletion.addSuccess(Requests.deleteOp(Keys.of(key))));
+		Batch batch;
 		Batch ready;
 		synchronized (this) {
-			for (String key : keys) {
-				this.next.txn.addSuccess(Requests.deleteOp(Keys.of(key)));
+			batch = this.next;
+			batch.txn.addSuccess(Requests.op(deletion.build()));
+			batch.due |= !canWait;
+			if (canWait && batch.txn.getSuccessCount() == 1) {
+				this.timer.schedule(() -> release(batch), DELAY);
 			}
-			ended = this.next.ended;
 			ready = takeIfReady();
 		}
 		send(ready);
-		return ended;
+		return canWait ? CompletableFuture.completedFuture(null) : batch.ended;
+	}
+
+	/** Deletes the keys that wait, and completes afterwards. */
+	CompletableFuture<?> flush() {
+		Batch batch;
+		synchronized (this) {
+			batch = this.next;
+			if (batch.txn.getSuccessCount() == 0) {
+				return CompletableFuture.completedFuture(null);
+			}
+		}
+		release(batch);
+		return batch.ended.copy();
+	}
+
+	private void release(Batch batch) {
+		batch.due = true;
+		send(takeIfReady());
 	}
 
 	private synchronized @Nullable Batch takeIfReady() {
 		Batch batch = this.next;
-		if (batch.txn.getSuccessCount() < ((this.running == 0) ? 1 : MAX_KEYS)) {
+		if (batch.txn.getSuccessCount() < ((batch.due && this.running == 0) ? 1 : MAX_SESSIONS)) {
 			return null;
 		}
 		this.next = new Batch();
@@ -97,6 +134,8 @@ final class TemporaryKeys {
 		private final TxnRequest.Builder txn = TxnRequest.newBuilder();
 
 		private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+
+		private volatile boolean due;
 
 	}
 

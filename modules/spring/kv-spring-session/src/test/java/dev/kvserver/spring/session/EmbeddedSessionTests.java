@@ -56,6 +56,7 @@ import org.springframework.session.SaveMode;
 import org.springframework.session.Session;
 import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.session.events.SessionCreatedEvent;
+import org.springframework.session.events.SessionDeletedEvent;
 import org.springframework.session.events.SessionExpiredEvent;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -115,11 +116,11 @@ class EmbeddedSessionTests extends KvSessionContract {
 	}
 
 	@Test
-	void requestsThatChangeNothingWriteOncePerSecond() {
+	void requestsThatChangeNothingWriteOnceInASixtiethOfTheTimeout() {
 		KvSession session = saved(Map.of("a", 1, PRINCIPAL, "ann"));
 		long before = this.server.kv().revision();
-		for (int request = 0; request < 20; request++) {
-			advance(Duration.ofMillis(250));
+		for (int request = 0; request < 30; request++) {
+			advance(Duration.ofSeconds(5));
 			request(session);
 		}
 		assertThat(this.server.kv().revision()).isEqualTo(before + 5);
@@ -395,6 +396,41 @@ class EmbeddedSessionTests extends KvSessionContract {
 		session.changeSessionId();
 		this.sessions.save(session);
 		outage.close();
+		assertThat(lastingKeys()).isEmpty();
+	}
+
+	@Test
+	void loginsAndLogoutsShareTheDeletionOfTheirTemporaryKeys() throws Exception {
+		List<KvSession> visitors = Stream.generate(() -> saved(Map.of())).limit(5).toList();
+		long before = this.server.kv().revision();
+		for (KvSession visitor : visitors) {
+			next(SessionCreatedEvent.class, visitor);
+			String former = visitor.getId();
+			visitor.changeSessionId();
+			this.sessions.save(visitor);
+			assertThat(this.other.findById(former)).isNull();
+		}
+		visitors.forEach((visitor) -> this.sessions.deleteById(visitor.getId()));
+		for (KvSession visitor : visitors) {
+			assertThat(this.other.findById(visitor.getId())).isNull();
+			next(SessionDeletedEvent.class, visitor);
+		}
+		advance(TemporaryKeys.DELAY);
+		await("the deletion").until(() -> keys().isEmpty());
+		assertThat(this.server.kv().revision()).isEqualTo(before + 11);
+		KvSession last = saved(Map.of());
+		next(SessionCreatedEvent.class, last);
+	}
+
+	@Test
+	void stopDeletesTheTemporaryKeys() {
+		SessionStore store = store();
+		SessionLifecycle lifecycle = new SessionLifecycle(store, (event) -> {
+		});
+		lifecycle.start();
+		store.delete(saved(Map.of()).getId()).join();
+		assertThat(keys()).hasSize(1);
+		lifecycle.stop();
 		assertThat(keys()).isEmpty();
 	}
 

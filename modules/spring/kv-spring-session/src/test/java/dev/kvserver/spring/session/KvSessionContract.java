@@ -1,6 +1,7 @@
 package dev.kvserver.spring.session;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -30,6 +31,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The contract, and what this module promises beyond it on any server. */
 abstract class KvSessionContract extends SessionContract<KvSession> {
 
+	private final List<SessionStore> stores = new ArrayList<>();
+
 	abstract KvClient client();
 
 	FindByIndexNameSessionRepository<KvSession> repository(SessionStore store) {
@@ -45,6 +48,7 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 	final FindByIndexNameSessionRepository<KvSession> open(String name, SaveMode saveMode,
 			ApplicationEventPublisher publisher) throws Exception {
 		SessionStore store = store(name, saveMode, UuidSessionIdGenerator.getInstance());
+		this.stores.add(store);
 		closeLater(new SessionEvents(store, publisher).watch(0)).started().get();
 		return repository(store);
 	}
@@ -53,6 +57,17 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 	final List<String> keys() {
 		String prefix = "sessions/" + this.application + "/";
 		return client().getAll(prefix).stream().map((entry) -> entry.keyText().substring(prefix.length())).toList();
+	}
+
+	/** Returns the keys that are left when the temporary ones have been deleted. */
+	final List<String> lastingKeys() {
+		this.stores.forEach((store) -> store.temporaryKeys().flush().join());
+		// A deletion can have been in flight already.
+		await("the end of the temporary keys").until(this::keys,
+				(keys) -> keys.stream()
+					.allMatch((key) -> !key.startsWith("former/")
+							&& (!key.startsWith("access/") || keys.contains("data/" + key.substring(7)))));
+		return keys();
 	}
 
 	@Test
@@ -79,7 +94,7 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 		this.sessions.deleteById(session.getId());
 		late.changeSessionId();
 		this.other.save(late);
-		assertThat(keys()).isEmpty();
+		assertThat(lastingKeys()).isEmpty();
 	}
 
 	@Test
@@ -155,7 +170,7 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 		renamed.changeSessionId();
 		this.sessions.save(renamed);
 		readers.forEach(this.other::save);
-		assertThat(keys()).hasSize(3).allMatch((key) -> key.endsWith(SessionKeys.hash(renamed.getId())));
+		assertThat(lastingKeys()).hasSize(3).allMatch((key) -> key.endsWith(SessionKeys.hash(renamed.getId())));
 	}
 
 	private KvSession accessedLater(KvSession session) {

@@ -97,6 +97,7 @@ class ReactiveSessionTests extends KvSessionContract {
 		held.release();
 		CompletableFuture.allOf(first, second).join();
 		assertThat(attributes(find(session))).isEqualTo(Map.of("a", 1));
+		advance(TemporaryKeys.DELAY);
 		assertThat(keys()).filteredOn((key) -> key.startsWith("data/")).hasSize(1);
 	}
 

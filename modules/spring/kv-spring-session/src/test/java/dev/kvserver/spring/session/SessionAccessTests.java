@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.proto.extensionpb.SpaceLimit;
 import dev.kvserver.server.KvServer;
@@ -116,11 +117,54 @@ class SessionAccessTests {
 
 		@ParameterizedTest
 		@ValueSource(booleans = { false, true })
-		void sessionEndsNeverEarlyAndAtMostASecondLate(boolean login) {
+		void sessionEndsNeverEarlyAndAtMostASixtiethOfItsTimeoutLate(boolean login) {
 			SplittableRandom random = new SplittableRandom(login ? 1 : 2);
 			for (int round = 0; round < 15; round++) {
 				live(random, TIMEOUTS.get(round % TIMEOUTS.size()), login);
 			}
+		}
+
+		@ParameterizedTest
+		@ValueSource(ints = { 30, 1_800 })
+		void slowRequestKeepsAnAccessThatWasNotStored(int timeoutSeconds) {
+			KvSessionRepository sessions = repository(this.server.client());
+			String id = create(sessions, true, 10);
+			this.server.kv().advance(Duration.ofSeconds(1));
+			request(sessions, id, SessionAccessTests::changeNothing);
+			request(sessions, id, (slow) -> {
+				this.server.kv().advance(Duration.ofSeconds(20));
+				long before = this.server.kv().revision();
+				request(repository(this.server.client()), id, SessionAccessTests::changeNothing);
+				assertThat(this.server.kv().revision()).isEqualTo(before);
+				slow.setMaxInactiveInterval(Duration.ofSeconds(timeoutSeconds));
+			});
+			this.server.kv().advance(Duration.ofSeconds(timeoutSeconds).minusMillis(1));
+			assertThat(sessions.findById(id)).isNotNull();
+		}
+
+		@Test
+		void overlappingRequestsStoreOneAccess() {
+			KvSessionRepository sessions = repository(this.server.client());
+			String id = create(sessions, true, 10);
+			this.server.kv().advance(Duration.ofSeconds(1));
+			long before = this.server.kv().revision();
+			KvSession first = requireNonNull(sessions.findById(id));
+			first.setLastAccessedTime(Instant.now());
+			this.server.kv().advance(Duration.ofSeconds(5));
+			request(sessions, id, (second) -> sessions.save(first));
+			assertThat(this.server.kv().revision()).isEqualTo(before + 1);
+		}
+
+		@Test
+		void requestReplacesTheTimeOfAWrongClock() {
+			SessionStore store = store(this.server.client(), Duration.ofMinutes(30));
+			KvSessionRepository sessions = new KvSessionRepository(store, FlushMode.ON_SAVE);
+			String id = create(sessions, true, 10);
+			request(sessions, id, (session) -> session.setLastAccessedTime(store.now().plus(Duration.ofDays(1))));
+			request(sessions, id, SessionAccessTests::changeNothing);
+			assertThat(requireNonNull(sessions.findById(id)).getLastAccessedTime()).isBeforeOrEqualTo(store.now());
+			this.server.kv().advance(Duration.ofMinutes(30).plusSeconds(30));
+			assertThat(sessions.findById(id)).isNull();
 		}
 
 		@Test
@@ -195,15 +239,28 @@ class SessionAccessTests {
 				});
 				KvSession found = requireNonNull(sessions.findById(id));
 				timeout = found.getMaxInactiveInterval();
-				assertThat(found.getLastAccessedTime()).isBetween(store.now().truncatedTo(ChronoUnit.SECONDS),
-						store.now());
+				assertThat(found.getLastAccessedTime()).isBetween(store.now().minus(lateness(timeout)), store.now());
+				assertThat(endInEarlierRelease(store, id)).isBetween(store.now().plus(timeout),
+						store.now().plus(timeout).plus(lateness(timeout)));
 			}
 			this.server.kv().advance(timeout.minusMillis(1));
 			assertThat(sessions.findById(id)).isNotNull();
 			assertThat(sessions.findByPrincipalName("ann")).hasSize(login ? 1 : 0);
-			this.server.kv().advance(Duration.ofMillis(1_001));
+			this.server.kv().advance(lateness(timeout).plusMillis(1));
 			assertThat(sessions.findById(id)).isNull();
 			assertThat(sessions.findByPrincipalName("ann")).isEmpty();
+		}
+
+		private static Duration lateness(Duration timeout) {
+			return Duration.ofMillis(Math.clamp(timeout.toMillis() / 60, 1_000, 60_000));
+		}
+
+		/** Reads the access key by the rule of release 0.2.0. */
+		private Instant endInEarlierRelease(SessionStore store, String id) {
+			KvEntry entry = requireNonNull(
+					store.encryption().decrypt(this.server.client().get(store.keys().access(id))));
+			SessionAccess stored = requireNonNull(SessionAccess.decode(entry.key(), entry.value()));
+			return stored.accessed().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1).plus(stored.timeout());
 		}
 
 	}

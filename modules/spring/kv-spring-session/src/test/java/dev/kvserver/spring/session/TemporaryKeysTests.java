@@ -1,9 +1,12 @@
 package dev.kvserver.spring.session;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
+import com.google.common.collect.Maps;
 import io.grpc.Context;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -13,6 +16,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.access.ClientInternals;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.HeldCall;
 import dev.kvserver.spring.boot.test.KvMethod;
@@ -26,22 +30,28 @@ class TemporaryKeysTests {
 	@RegisterExtension
 	final TestKvExtension server = TestKvExtension.builder().transport(Transport.IN_PROCESS).build();
 
+	private TemporaryKeys keys() {
+		ClientParts parts = ClientInternals.of(this.server.client());
+		return new TemporaryKeys(parts.writer(), parts.scheduler().timer());
+	}
+
 	@Test
 	void keysThatArriveDuringADeletionAreCombined() throws Exception {
 		KvClient client = this.server.client();
-		TemporaryKeys keys = new TemporaryKeys(ClientInternals.of(client).writer());
-		List<String> names = IntStream.range(0, TemporaryKeys.MAX_KEYS + 2).mapToObj((i) -> "new/" + i).toList();
-		names.forEach((name) -> client.put(name, ""));
+		TemporaryKeys keys = keys();
+		List<String> names = IntStream.range(0, TemporaryKeys.MAX_SESSIONS + 2).mapToObj((i) -> "new/" + i).toList();
+		Map<String, Long> revisions = Maps.toMap(names, (name) -> client.put(name, ""));
 		long before = client.put("new/first", "");
 
-		HeldCall held = this.server.kv().delay(KvMethod.DELETE_RANGE);
-		CompletableFuture<?> first = keys.delete("new/first");
+		HeldCall held = this.server.kv().delay(KvMethod.TXN);
+		CompletableFuture<?> first = keys.delete(List.of("new/first"), before, false);
 		held.awaitArrival();
-		List<CompletableFuture<?>> others = names.stream().<CompletableFuture<?>>map(keys::delete).toList();
+		List<CompletableFuture<?>> others = new ArrayList<>();
+		revisions.forEach((name, revision) -> others.add(keys.delete(List.of(name), revision, false)));
 		// A full batch does not wait.
-		others.get(TemporaryKeys.MAX_KEYS - 1).get();
+		others.get(TemporaryKeys.MAX_SESSIONS - 1).get();
 		assertThat(client.getAll("new/")).hasSize(3);
-		assertThat(List.of(first, others.get(TemporaryKeys.MAX_KEYS))).noneMatch(CompletableFuture::isDone);
+		assertThat(List.of(first, others.get(TemporaryKeys.MAX_SESSIONS))).noneMatch(CompletableFuture::isDone);
 
 		held.release();
 		others.get(others.size() - 1).get();
@@ -50,24 +60,35 @@ class TemporaryKeysTests {
 	}
 
 	@Test
+	void keyOfALaterSessionWithTheSameIdStays() throws Exception {
+		KvClient client = this.server.client();
+		TemporaryKeys keys = keys();
+		keys.delete(List.of("access/a"), client.put("access/a", "ended"), true).get();
+		keys.delete(List.of("access/b"), client.put("access/b", "ended"), true).get();
+		client.put("access/a", "later");
+		keys.flush().get();
+		assertThat(client.getAll("access/")).extracting(KvEntry::keyText).containsExactly("access/a");
+	}
+
+	@Test
 	void failureOnlyLeavesItsOwnKeys() throws Exception {
 		KvClient client = this.server.client();
-		TemporaryKeys keys = new TemporaryKeys(ClientInternals.of(client).writer());
-		client.put("new/a", "");
-		client.put("new/b", "");
-		this.server.kv().failNext(KvMethod.DELETE_RANGE, EtcdError.TIMEOUT);
-		keys.delete("new/a").get();
-		keys.delete("new/b").get();
+		TemporaryKeys keys = keys();
+		long first = client.put("new/a", "");
+		long second = client.put("new/b", "");
+		this.server.kv().failNext(KvMethod.TXN, EtcdError.TIMEOUT);
+		keys.delete(List.of("new/a"), first, false).get();
+		keys.delete(List.of("new/b"), second, false).get();
 		assertThat(client.getAll("new/")).extracting(KvEntry::keyText).containsExactly("new/a");
 	}
 
 	@Test
 	void cancelledCallerDoesNotCancelTheDeletion() throws Exception {
 		KvClient client = this.server.client();
-		client.put("new/a", "");
+		long revision = client.put("new/a", "");
 		Context.CancellableContext cancelled = Context.ROOT.withCancellation();
 		cancelled.close();
-		cancelled.call(() -> new TemporaryKeys(ClientInternals.of(client).writer()).delete("new/a").get());
+		cancelled.call(() -> keys().delete(List.of("new/a"), revision, false).get());
 		assertThat(client.getAll("new/")).isEmpty();
 	}
 
