@@ -309,14 +309,19 @@ final class SessionStore {
 		long budgetDeadlineNanos = this.budget.newDeadline();
 		return inTurn(before.id(), (conflicts) -> apply(
 				new Change(known.data().createRevision(), before, after, assigned, budgetDeadlineNanos, conflicts),
-				known));
+				known, false));
 	}
 
-	private CompletableFuture<@Nullable StoredSession> apply(Change change, @Nullable StoredSession current) {
+	/**
+	 * Stores a change on top of a version.
+	 * @param fresh whether that version was read during this save
+	 */
+	private CompletableFuture<@Nullable StoredSession> apply(Change change, @Nullable StoredSession current,
+			boolean fresh) {
 		if (current == null || current.data().createRevision() != change.createRevision()) {
 			return CompletableFuture.completedFuture(null);
 		}
-		Retry retry = limited(change.conflicts(), change.before().id(), (newer) -> apply(change, newer));
+		Retry retry = limited(change.conflicts(), change.before().id(), (newer) -> apply(change, newer, true));
 		SessionRecord content = current.content();
 		SessionRecord merged = content.merge(change.before(), change.after(), change.assigned(), now());
 		Instant access = change.after().accessed();
@@ -324,10 +329,10 @@ final class SessionStore {
 		if (accessedTooLate || merged.hasEnded(now())) {
 			return remove(current, retry);
 		}
-		// An assignment is written even if it changes nothing, since only the conditional
-		// write proves that this version is still the latest.
-		if (content.covers(access) && !merged.differsFrom(content) && change.assigned().isEmpty()) {
-			return CompletableFuture.completedFuture(current);
+		if (content.covers(access) && !merged.differsFrom(content) && !change.assigned().access()) {
+			// An assignment that changes nothing in this version may change a newer one.
+			return (fresh || change.assigned().isEmpty()) ? CompletableFuture.completedFuture(current)
+					: find(content.id()).thenCompose((latest) -> apply(change, latest, true));
 		}
 		return new SessionWrite(this, current,
 				merged.attributes().equals(content.attributes()) ? merged : indexed(merged))

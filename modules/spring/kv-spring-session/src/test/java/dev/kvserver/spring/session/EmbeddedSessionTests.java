@@ -128,6 +128,17 @@ class EmbeddedSessionTests extends KvSessionContract {
 	}
 
 	@Test
+	void assignmentThatChangesNothingIsNotWritten() {
+		KvSession session = find(saved(Map.of("a", "same")));
+		long before = this.server.kv().revision();
+		session.setAttribute("a", "same");
+		session.removeAttribute("absent");
+		session.setMaxInactiveInterval(TIMEOUT);
+		this.other.save(session);
+		assertThat(this.server.kv().revision()).isEqualTo(before);
+	}
+
+	@Test
 	void secondRequestWithoutALoginIsStoredOnce() {
 		KvSession session = saved(Map.of("a", 1));
 		for (int request = 0; request < 5; request++) {

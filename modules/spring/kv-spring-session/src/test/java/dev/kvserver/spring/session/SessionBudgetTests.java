@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -170,7 +171,7 @@ class SessionBudgetTests {
 		KvSession idle = requireNonNull(repository().findById(logIn(visit(SMALL))));
 		flood(LARGE, (bytes) -> {
 			logIn(visit(bytes));
-			change(active, (session) -> session.setAttribute("page", 1));
+			change(active, (session) -> session.setAttribute("page", UUID.randomUUID()));
 		});
 		idle.setAttribute("late", 1);
 		repository().save(idle);
