@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.session.FlushMode;
 import org.springframework.session.SaveMode;
 import org.springframework.session.Session;
+import org.springframework.util.ClassUtils;
 
 /**
  * A session as one request sees it. It does not show the changes that other requests make
@@ -163,10 +164,15 @@ public final class KvSession implements Session {
 
 	private @Nullable Object read(String name, ByteString bytes) {
 		Object value = this.store.decodeAttribute(name, bytes);
-		if (value != null && this.wasRead) {
+		if (value != null && this.wasRead && isMutable(value)) {
 			this.unchanged.put(name, encode(name, value));
 		}
 		return value;
+	}
+
+	/** Only a mutable value has to be encoded to find out whether it has changed. */
+	private static boolean isMutable(Object value) {
+		return !(value instanceof String) && !ClassUtils.isPrimitiveWrapper(value.getClass());
 	}
 
 	@Override
@@ -298,11 +304,12 @@ public final class KvSession implements Session {
 	synchronized CompletableFuture<@Nullable Void> save() {
 		boolean savesRead = this.store.settings().saveMode() != SaveMode.ON_SET_ATTRIBUTE;
 		this.values.forEach((name, value) -> {
-			if (savesRead || this.assigned.contains(name) || this.setAgain.contains(name)) {
+			if (this.assigned.contains(name) || (isMutable(value) && (savesRead || this.setAgain.contains(name)))) {
 				ByteString bytes = encode(name, value);
 				if (!bytes.equals(this.unchanged.get(name))) {
 					this.unchanged.remove(name);
-					this.encoded.merge(name, bytes, (before, now) -> isSame(name, before, now) ? before : now);
+					this.encoded.merge(name, bytes,
+							(before, now) -> (isMutable(value) && isSame(name, before, now)) ? before : now);
 				}
 			}
 		});

@@ -177,11 +177,11 @@ final class SessionStore {
 	 * and otherwise reads the current version.
 	 */
 	TxnRequest.Builder ifUnchanged(StoredSession version) {
-		String id = version.content().id();
+		String idHash = SessionKeys.hash(version.content().id());
 		return TxnRequest.newBuilder()
-			.addCompare(Requests.modifiedAt(Keys.of(this.keys.access(id)), version.accessRevision()))
-			.addCompare(Requests.modifiedAt(Keys.of(this.keys.data(id)), version.data().modRevision()))
-			.addAllFailure(reads(SessionKeys.hash(id)));
+			.addCompare(Requests.modifiedAt(Keys.of(this.keys.accessPrefix() + idHash), version.accessRevision()))
+			.addCompare(Requests.modifiedAt(Keys.of(this.keys.dataPrefix() + idHash), version.data().modRevision()))
+			.addAllFailure(reads(idHash));
 	}
 
 	/**

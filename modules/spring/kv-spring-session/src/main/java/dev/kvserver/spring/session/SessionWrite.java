@@ -53,6 +53,10 @@ final class SessionWrite {
 
 	private final SessionRecord next;
 
+	private final String accessKey;
+
+	private final String dataKey;
+
 	private final boolean announces;
 
 	/** {@code null} if the data key stays as it is. */
@@ -70,6 +74,9 @@ final class SessionWrite {
 		this.keys = store.keys();
 		this.current = current;
 		this.next = next;
+		String idHash = SessionKeys.hash(next.id());
+		this.accessKey = this.keys.accessPrefix() + idHash;
+		this.dataKey = this.keys.dataPrefix() + idHash;
 		this.announces = current == null && store.announces();
 		if (current != null && next.isAccessOf(current.content()) && keepsLease(current, next)
 				&& current.data().currentSecret()) {
@@ -77,10 +84,10 @@ final class SessionWrite {
 			this.access = next.access(current.data().bytes(), current.data().digest());
 		}
 		else {
-			this.data = encrypt(this.keys.data(next.id()), next.encode());
+			this.data = encrypt(this.dataKey, next.encode());
 			this.access = next.access(this.data.size(), SessionAccess.digest(this.data));
 		}
-		this.accessValue = encrypt(this.keys.access(next.id()), this.access.encode());
+		this.accessValue = encrypt(this.accessKey, this.access.encode());
 	}
 
 	private static boolean keepsLease(StoredSession current, SessionRecord next) {
@@ -142,13 +149,13 @@ final class SessionWrite {
 		this.lease = leaseId;
 		TxnRequest.Builder txn = (this.current != null) ? this.store.ifUnchanged(this.current)
 				: TxnRequest.newBuilder();
-		txn.addSuccess(put(this.keys.access(this.next.id()), this.accessValue));
+		txn.addSuccess(put(this.accessKey, this.accessValue));
 		if (this.data == null) {
 			// Drop the reads of the failure branch. Without them, the request usually
 			// fits into one sector of the log.
 			return txn.clearFailure().build();
 		}
-		txn.addSuccess(put(this.keys.data(this.next.id()), this.data));
+		txn.addSuccess(put(this.dataKey, this.data));
 		addIndexes(txn);
 		if (hasNewId()) {
 			addNewId(txn);
@@ -177,7 +184,7 @@ final class SessionWrite {
 	}
 
 	private void addNewId(TxnRequest.Builder txn) {
-		ByteString key = Keys.of(this.keys.data(this.next.id()));
+		ByteString key = Keys.of(this.dataKey);
 		txn.addCompare(Requests.modifiedAt(key, 0)).addFailure(Requests.getOp(key));
 		if (this.current != null) {
 			txn.addSuccess(Requests.deleteOp(Keys.of(this.keys.access(this.current.content().id()))));
