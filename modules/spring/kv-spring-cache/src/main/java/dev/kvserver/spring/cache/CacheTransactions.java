@@ -33,19 +33,7 @@ final class CacheTransactions {
 
 	private final ChangeFeed feed;
 
-	private final ThreadLocal<@Nullable Transaction> current = new ThreadLocal<>();
-
-	/** The start of a request that keeps one persistence context open. */
-	private final ThreadLocal<@Nullable FeedPosition> requestStart = new ThreadLocal<>();
-
-	/** The start of the last transaction, whose callbacks can still use its entities. */
-	private final ThreadLocal<@Nullable FeedPosition> completedStart = new ThreadLocal<>();
-
-	/** What this thread's request holds, or else its outermost writing transaction. */
-	private final ThreadLocal<@Nullable HeldObjects> held = new ThreadLocal<>();
-
-	/** The number of writing transactions that this thread has begun. */
-	private final ThreadLocal<Long> writes = ThreadLocal.withInitial(() -> 0L);
+	private final ThreadLocal<ThreadState> threads = ThreadLocal.withInitial(ThreadState::new);
 
 	private volatile boolean hasReactiveManager;
 
@@ -77,28 +65,32 @@ final class CacheTransactions {
 	 * @return ends the request, on the same thread
 	 */
 	Runnable beginRequest(boolean openInView) {
-		FeedPosition outerStart = this.requestStart.get();
-		HeldObjects outerObjects = this.held.get();
+		ThreadState thread = this.threads.get();
+		FeedPosition outerStart = thread.requestStart;
+		HeldObjects outerObjects = thread.held;
 		if (openInView && outerStart == null) {
-			this.requestStart.set(this.feed.position());
+			thread.requestStart = this.feed.position();
 		}
-		this.held.set(requireNonNullElseGet(outerObjects, HeldObjects::new));
+		thread.held = requireNonNullElseGet(outerObjects, HeldObjects::new);
 		return () -> {
-			this.requestStart.set(outerStart);
-			this.held.set(outerObjects);
+			thread.requestStart = outerStart;
+			thread.held = outerObjects;
 		};
 	}
 
 	/** Returns what a rollback on this thread would drop, if anything. */
 	@Nullable HeldObjects held() {
-		// Registers with a transaction whose manager is not a bean.
-		transaction();
-		return this.held.get();
+		ThreadState thread = this.threads.get();
+		if (thread.transaction == null) {
+			// Registers with a transaction whose manager is not a bean.
+			transaction();
+		}
+		return thread.held;
 	}
 
 	/** Returns a number that grows whenever this thread begins a writing transaction. */
 	long writes() {
-		return this.writes.get();
+		return this.threads.get().writes;
 	}
 
 	/** Whether this thread is in a transaction, or in one of its callbacks. */
@@ -114,8 +106,7 @@ final class CacheTransactions {
 	/** Returns a cache's part of this thread's transaction, if one is running. */
 	@Nullable TransactionCache of(CoherentCache.Parts cache) {
 		Transaction transaction = transaction();
-		return (transaction != null && !transaction.ended) ? transaction.caches.computeIfAbsent(cache,
-				(absent) -> new TransactionCache(cache, transaction.start, transaction.readOnly)) : null;
+		return (transaction != null && !transaction.ended) ? transaction.of(cache) : null;
 	}
 
 	/**
@@ -123,12 +114,11 @@ final class CacheTransactions {
 	 * transaction, or {@code null} if they are current.
 	 */
 	@Nullable FeedPosition readsSince() {
-		Transaction transaction = this.current.get();
-		if (transaction != null) {
-			return transaction.start;
+		ThreadState thread = this.threads.get();
+		if (thread.transaction != null) {
+			return thread.transaction.start;
 		}
-		return TransactionSynchronizationManager.isActualTransactionActive() ? this.completedStart.get()
-				: this.requestStart.get();
+		return isActive() ? thread.completedStart : thread.requestStart;
 	}
 
 	private @Nullable Transaction transaction() {
@@ -136,21 +126,41 @@ final class CacheTransactions {
 				|| !TransactionSynchronizationManager.isSynchronizationActive()) {
 			return null;
 		}
-		Transaction transaction = this.current.get();
+		ThreadState thread = this.threads.get();
+		Transaction transaction = thread.transaction;
 		if (transaction == null) {
 			Integer isolation = TransactionSynchronizationManager.getCurrentTransactionIsolationLevel();
 			boolean dirty = isolation != null && isolation == TransactionDefinition.ISOLATION_READ_UNCOMMITTED;
-			transaction = new Transaction(
-					dirty ? FeedPosition.UNKNOWN : requireNonNullElseGet(this.requestStart.get(), this.feed::position),
+			transaction = new Transaction(thread,
+					dirty ? FeedPosition.UNKNOWN : requireNonNullElseGet(thread.requestStart, this.feed::position),
 					!dirty && TransactionSynchronizationManager.isCurrentTransactionReadOnly());
 			TransactionSynchronizationManager.registerSynchronization(transaction);
-			this.current.set(transaction);
+			thread.transaction = transaction;
 			if (!transaction.readOnly) {
-				this.writes.set(writes() + 1);
-				this.held.set(transaction.objects);
+				thread.writes++;
+				thread.held = transaction.objects;
 			}
 		}
 		return transaction;
+	}
+
+	/** Only used by its own thread. */
+	private static final class ThreadState {
+
+		private @Nullable Transaction transaction;
+
+		/** The start of a request that keeps one persistence context open. */
+		private @Nullable FeedPosition requestStart;
+
+		/** The start of the last transaction, whose callbacks can use its entities. */
+		private @Nullable FeedPosition completedStart;
+
+		/** What the request holds, or else the outermost writing transaction. */
+		private @Nullable HeldObjects held;
+
+		/** The number of writing transactions that the thread has begun. */
+		private long writes;
+
 	}
 
 	/**
@@ -181,27 +191,44 @@ final class CacheTransactions {
 	 * last. If it is registered during an {@code afterCommit} callback, a transaction
 	 * only receives {@code afterCompletion}.
 	 */
-	private final class Transaction implements TransactionSynchronization {
+	private static final class Transaction implements TransactionSynchronization {
+
+		private final ThreadState thread;
 
 		private final FeedPosition start;
 
 		private final boolean readOnly;
 
-		private final IdentityHashMap<CoherentCache.Parts, TransactionCache> caches = new IdentityHashMap<>();
+		/** Stays empty if the transaction only has hits. */
+		private final IdentityHashMap<CoherentCache.Parts, TransactionCache> caches = new IdentityHashMap<>(2);
 
 		private final List<RuntimeException> failures = new ArrayList<>();
 
-		private final @Nullable HeldObjects outerObjects = CacheTransactions.this.held.get();
+		private final @Nullable HeldObjects outerObjects;
 
-		private final HeldObjects objects = requireNonNullElseGet(this.outerObjects, HeldObjects::new);
+		private final HeldObjects objects;
 
 		private int rollbacksAtSuspension;
 
+		private boolean completing;
+
 		private boolean ended;
 
-		Transaction(FeedPosition start, boolean readOnly) {
+		Transaction(ThreadState thread, FeedPosition start, boolean readOnly) {
+			this.thread = thread;
 			this.start = start;
 			this.readOnly = readOnly;
+			this.outerObjects = thread.held;
+			this.objects = requireNonNullElseGet(this.outerObjects, HeldObjects::new);
+		}
+
+		TransactionCache of(CoherentCache.Parts cache) {
+			if (this.completing && this.caches.isEmpty()) {
+				// The commit itself uses a cache, for example in a listener of JPA.
+				throwFailureLast();
+			}
+			return this.caches.computeIfAbsent(cache,
+					(absent) -> new TransactionCache(cache, this.start, this.readOnly));
 		}
 
 		@Override
@@ -212,12 +239,12 @@ final class CacheTransactions {
 		@Override
 		public void suspend() {
 			this.rollbacksAtSuspension = this.objects.rollbacks();
-			CacheTransactions.this.current.remove();
+			this.thread.transaction = null;
 		}
 
 		@Override
 		public void resume() {
-			CacheTransactions.this.current.set(this);
+			this.thread.transaction = this;
 			if (this.objects.rollbacks() != this.rollbacksAtSuspension) {
 				this.caches.values().forEach(TransactionCache::dropValues);
 			}
@@ -232,6 +259,13 @@ final class CacheTransactions {
 		/** The application has registered its own callbacks by now. */
 		@Override
 		public void beforeCompletion() {
+			this.completing = true;
+			if (!this.caches.isEmpty()) {
+				throwFailureLast();
+			}
+		}
+
+		private void throwFailureLast() {
 			TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
 
 				@Override
@@ -249,9 +283,9 @@ final class CacheTransactions {
 
 		@Override
 		public void afterCompletion(int status) {
-			CacheTransactions.this.current.remove();
-			CacheTransactions.this.completedStart.set(this.start);
-			CacheTransactions.this.held.set(this.outerObjects);
+			this.thread.transaction = null;
+			this.thread.completedStart = this.start;
+			this.thread.held = this.outerObjects;
 			if (status != STATUS_COMMITTED && !this.readOnly) {
 				this.objects.rolledBack();
 			}

@@ -1,15 +1,12 @@
 package dev.kvserver.spring.cache;
 
 import java.lang.reflect.Method;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 import dev.kvserver.spring.cache.CoherentCache.Caller;
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.BasicOperation;
-import org.springframework.cache.interceptor.CacheOperationInvocationContext;
 import org.springframework.cache.interceptor.CachePutOperation;
 import org.springframework.cache.interceptor.CacheableOperation;
 import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
@@ -18,7 +15,7 @@ import org.springframework.core.ReactiveAdapterRegistry;
 
 /**
  * Gives each operation of an annotated method its own view of a {@link CoherentCache}.
- * Spring resolves the caches anew for each call. Other caches are left as they are.
+ * Spring asks for the caches anew in each call. Other caches are left as they are.
  * <p>
  * Spring calls {@code put} both for loaded and for changed values, and only changed
  * values are announced to other instances. The view can tell them apart, since it knows
@@ -39,14 +36,13 @@ final class CacheViews {
 	private CacheViews() {
 	}
 
-	static Collection<Cache> of(Collection<? extends Cache> caches, CacheOperationInvocationContext<?> context) {
-		Caller caller = caller(context.getOperation());
-		boolean blocking = isBlocking(context.getMethod());
-		List<Cache> views = new ArrayList<>(caches.size());
-		for (Cache cache : caches) {
-			views.add(of(cache, caller, blocking));
+	static List<Cache> of(Cache[] caches, BasicOperation operation, boolean blocking) {
+		Caller caller = caller(operation);
+		Cache[] views = new Cache[caches.length];
+		for (int i = 0; i < views.length; i++) {
+			views[i] = of(caches[i], caller, blocking);
 		}
-		return views;
+		return List.of(views);
 	}
 
 	private static Caller caller(BasicOperation operation) {

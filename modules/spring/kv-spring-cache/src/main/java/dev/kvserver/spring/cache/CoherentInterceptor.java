@@ -2,6 +2,8 @@ package dev.kvserver.spring.cache;
 
 import java.lang.reflect.Method;
 import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -11,6 +13,7 @@ import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheOperationInvocationContext;
 import org.springframework.cache.interceptor.CacheOperationInvoker;
 import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.cache.interceptor.SimpleCacheResolver;
 
 /**
  * Takes the place of Spring's interceptor, to use {@linkplain CacheViews views} and
@@ -19,6 +22,9 @@ import org.springframework.cache.interceptor.CacheResolver;
  */
 @SuppressWarnings("serial")
 final class CoherentInterceptor extends CacheInterceptor {
+
+	/** The caches of the operations for which each call would get the same ones. */
+	private final Map<CacheOperation, Cache[]> resolved = new ConcurrentHashMap<>();
 
 	private volatile boolean active;
 
@@ -40,12 +46,27 @@ final class CoherentInterceptor extends CacheInterceptor {
 	@Override
 	protected Collection<? extends Cache> getCaches(CacheOperationInvocationContext<CacheOperation> context,
 			CacheResolver resolver) {
-		Collection<Cache> views = CacheViews.of(super.getCaches(context, resolver), context);
-		if (!CacheViews.isBlocking(context.getMethod())
+		boolean blocking = CacheViews.isBlocking(context.getMethod());
+		Collection<Cache> views = CacheViews.of(resolve(context, resolver), context.getOperation(), blocking);
+		if (!blocking
 				&& views.stream().anyMatch((view) -> view instanceof CoherentCache own && own.followsTransactions())) {
 			CacheCall.markAsAsyncAndTransactional();
 		}
 		return views;
+	}
+
+	private Cache[] resolve(CacheOperationInvocationContext<CacheOperation> context, CacheResolver resolver) {
+		Cache[] caches = this.resolved.get(context.getOperation());
+		if (caches == null) {
+			caches = super.getCaches(context, resolver).toArray(Cache[]::new);
+			// Any other resolver or manager may choose by the call, such as by its
+			// tenant.
+			if (resolver.getClass() == SimpleCacheResolver.class
+					&& ((SimpleCacheResolver) resolver).getCacheManager() instanceof KvCacheManager) {
+				this.resolved.put(context.getOperation(), caches);
+			}
+		}
+		return caches;
 	}
 
 	@Override

@@ -91,7 +91,8 @@ final class InterceptorInstaller
 	}
 
 	private static CacheResolver withViews(CacheResolver resolver) {
-		return (context) -> CacheViews.of(resolver.resolveCaches(context), context);
+		return (context) -> CacheViews.of(resolver.resolveCaches(context).toArray(Cache[]::new), context.getOperation(),
+				CacheViews.isBlocking(context.getMethod()));
 	}
 
 	/**

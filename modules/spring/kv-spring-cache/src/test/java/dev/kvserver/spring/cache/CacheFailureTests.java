@@ -2,6 +2,7 @@ package dev.kvserver.spring.cache;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
@@ -29,6 +30,7 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.spring.cache.CoherentCache.Caller;
 import dev.kvserver.spring.cache.FaultyConnection.State;
 import dev.kvserver.spring.cache.Instances.Instance;
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.LoggingCacheErrorHandler;
 import org.springframework.transaction.TransactionDefinition;
@@ -40,6 +42,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -138,6 +141,17 @@ class CacheFailureTests {
 	}
 
 	@Test
+	void outageFailsTheCallerIfOnlyTheCommitItselfEvicts() {
+		this.database.flush = () -> {
+			this.cache.evict("a");
+			this.one.connection().set(State.DOWN);
+		};
+		StaticListableBeanFactory beans = new StaticListableBeanFactory(Map.of("database", this.database));
+		requireNonNull(this.one.manager().transactions()).listenTo(beans);
+		assertThatThrownBy(() -> this.transaction.execute((status) -> "unused")).isInstanceOf(KvException.class);
+	}
+
+	@Test
 	void handlerGetsTheFailuresAfterACommit() {
 		beLenient();
 		this.transaction.executeWithoutResult((status) -> {
@@ -200,6 +214,10 @@ class CacheFailureTests {
 
 		private boolean disconnected;
 
+		/** Runs within the commit, like a listener of JPA. */
+		private Runnable flush = () -> {
+		};
+
 		@Override
 		protected Object doGetTransaction() {
 			return this;
@@ -211,6 +229,7 @@ class CacheFailureTests {
 
 		@Override
 		protected void doCommit(DefaultTransactionStatus status) {
+			this.flush.run();
 			if (this.disconnected) {
 				throw new TransactionSystemException("no response");
 			}

@@ -1,7 +1,9 @@
 package dev.kvserver.spring.cache;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 import org.junit.jupiter.api.AutoClose;
@@ -15,16 +17,20 @@ import dev.kvserver.spring.cache.FaultyConnection.State;
 import dev.kvserver.spring.cache.Instances.Instance;
 
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.cache.Cache;
 import org.springframework.cache.annotation.AnnotationCacheOperationSource;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.Caching;
 import org.springframework.cache.interceptor.CacheInterceptor;
+import org.springframework.cache.interceptor.CacheOperationInvocationContext;
 import org.springframework.cache.interceptor.SimpleCacheResolver;
+import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.context.support.GenericApplicationContext;
 
 import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -94,6 +100,34 @@ class CacheInterceptorTests {
 		assertThat(this.one.client().get(changes)).isNotNull();
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void applicationChoosesTheCacheInEachCall(boolean inResolver) {
+		AtomicReference<String> tenant = new AtomicReference<>("a");
+		CacheInterceptor interceptor = new CacheInterceptor();
+		interceptor.setCacheResolver(inResolver ? new SimpleCacheResolver(this.one.manager()) {
+
+			@Override
+			protected Collection<String> getCacheNames(CacheOperationInvocationContext<?> call) {
+				return List.of(requireNonNull(tenant.get()));
+			}
+
+		} : new SimpleCacheResolver(new NoOpCacheManager() {
+
+			@Override
+			public Cache getCache(String name) {
+				return CacheInterceptorTests.this.one.manager().getCache(requireNonNull(tenant.get()));
+			}
+
+		}));
+		Shop shop = shop(interceptor);
+		assertThat(shop.findOwn(1, "of a")).isEqualTo("of a");
+		tenant.set("b");
+		assertThat(shop.findOwn(1, "of b")).isEqualTo("of b");
+		tenant.set("a");
+		assertThat(shop.findOwn(1, "loaded again")).isEqualTo("of a");
+	}
+
 	private Shop shop(CacheInterceptor interceptor) {
 		interceptor.setCacheOperationSource(new AnnotationCacheOperationSource(false));
 		this.context.registerBean(CacheInterceptor.class, () -> interceptor);
@@ -114,6 +148,11 @@ class CacheInterceptorTests {
 				@Cacheable(cacheNames = "c", key = "#id", cacheResolver = "resolver") })
 		public String find(int id, Supplier<String> database) {
 			return database.get();
+		}
+
+		@Cacheable(cacheNames = "own", key = "#id")
+		public String findOwn(int id, String stored) {
+			return stored;
 		}
 
 		@CachePut(cacheNames = "a", cacheManager = "manager")

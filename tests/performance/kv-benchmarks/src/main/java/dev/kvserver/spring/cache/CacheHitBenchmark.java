@@ -31,6 +31,10 @@ import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static java.util.Objects.requireNonNull;
 
@@ -59,6 +63,8 @@ public class CacheHitBenchmark {
 
 	private Books books;
 
+	private TransactionTemplate transaction;
+
 	private int next;
 
 	@Setup
@@ -78,10 +84,11 @@ public class CacheHitBenchmark {
 			caffeine.setCacheSpecification(this.provider);
 			this.context.registerBean(CacheManager.class, () -> caffeine);
 		}
-		this.context.register(Caching.class, Books.class);
+		this.context.register(Caching.class, Books.class, EmptyTransactions.class);
 		this.context.refresh();
 		this.cache = requireNonNull(this.context.getBean(CacheManager.class).getCache("books"));
 		this.books = this.context.getBean(Books.class);
+		this.transaction = new TransactionTemplate(this.context.getBean(EmptyTransactions.class));
 		for (String key : this.keys) {
 			while (this.cache.get(key) == null) {
 				this.books.find(key);
@@ -105,6 +112,12 @@ public class CacheHitBenchmark {
 		return this.books.find(nextKey());
 	}
 
+	/** Includes all that the cache adds to the beginning and the end of a transaction. */
+	@Benchmark
+	public Book onlyHitOfATransaction() {
+		return this.transaction.execute((status) -> cacheable());
+	}
+
 	private String nextKey() {
 		return this.keys[this.next++ & (KEYS - 1)];
 	}
@@ -112,6 +125,29 @@ public class CacheHitBenchmark {
 	@Configuration(proxyBeanMethods = false)
 	@EnableCaching
 	static class Caching {
+
+	}
+
+	/** Has no database, whose time would hide that of the cache. */
+	@SuppressWarnings("serial")
+	static class EmptyTransactions extends AbstractPlatformTransactionManager {
+
+		@Override
+		protected Object doGetTransaction() {
+			return this;
+		}
+
+		@Override
+		protected void doBegin(Object transaction, TransactionDefinition definition) {
+		}
+
+		@Override
+		protected void doCommit(DefaultTransactionStatus status) {
+		}
+
+		@Override
+		protected void doRollback(DefaultTransactionStatus status) {
+		}
 
 	}
 
