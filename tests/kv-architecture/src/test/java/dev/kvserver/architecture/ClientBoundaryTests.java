@@ -17,7 +17,7 @@ import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.WriteCost;
 import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.internal.read.DirectReader;
-import dev.kvserver.client.internal.read.ResumingWatcher;
+import dev.kvserver.client.internal.read.StoreWatcher;
 import dev.kvserver.client.internal.update.KeyQueues;
 import dev.kvserver.client.internal.write.Expiry;
 import dev.kvserver.client.internal.write.KeepAliveLease;
@@ -102,7 +102,7 @@ class ClientBoundaryTests {
 
 	@Test
 	void nobodyCreatesFurtherQueuesReadersOrWatchers() {
-		DescribedPredicate<JavaClass> parts = belongToAnyOf(KeyQueues.class, DirectReader.class, ResumingWatcher.class);
+		DescribedPredicate<JavaClass> parts = belongToAnyOf(KeyQueues.class, DirectReader.class, StoreWatcher.class);
 		noClasses().that(not(parts.or(belongToAnyOf(ClientParts.class))))
 			.should()
 			.callConstructorWhere(describe("that of a part", (call) -> parts.test(call.getTargetOwner())))

@@ -6,7 +6,6 @@ import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.client.internal.read.DirectReader;
-import dev.kvserver.client.internal.read.ResumingWatcher;
 import dev.kvserver.client.internal.read.StoreReader;
 import dev.kvserver.client.internal.read.StoreWatcher;
 import dev.kvserver.client.internal.runtime.ClientLifecycle;
@@ -16,7 +15,6 @@ import dev.kvserver.client.internal.runtime.ClientTracing;
 import dev.kvserver.client.internal.runtime.FeatureRegistry;
 import dev.kvserver.client.internal.update.KeyQueues;
 import dev.kvserver.client.internal.update.KeyUpdates;
-import dev.kvserver.client.internal.write.LeaseKeeper;
 import dev.kvserver.client.internal.write.Leases;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.WriteExecutor;
@@ -34,9 +32,9 @@ public final class ClientParts {
 
 	private final StoreWriter writer;
 
-	private final LeaseKeeper leases;
+	private final Leases leases;
 
-	private final ResumingWatcher watcher;
+	private final StoreWatcher watcher;
 
 	private final KeyQueues keyQueues;
 
@@ -65,8 +63,8 @@ public final class ClientParts {
 		this.reader = new DirectReader(store, timeouts);
 		WriteExecutor executor = new WriteExecutor(store, timeouts, scheduler.timer());
 		this.writer = executor;
-		this.leases = new LeaseKeeper(executor, scheduler);
-		this.watcher = new ResumingWatcher(this.reader, scheduler, this.lifecycle, store.tracing());
+		this.leases = new Leases(executor, scheduler);
+		this.watcher = new StoreWatcher(this.reader, scheduler, this.lifecycle, store.tracing());
 		this.keyQueues = new KeyQueues(scheduler.requestTimeout(), store.tracing());
 		this.updates = new KeyUpdates(this.reader, this.writer, this.leases, this.keyQueues, scheduler,
 				store.namespace(), store.external() != null);

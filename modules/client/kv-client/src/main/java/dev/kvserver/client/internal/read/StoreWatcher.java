@@ -1,5 +1,11 @@
 package dev.kvserver.client.internal.read;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import dev.kvserver.client.internal.runtime.ClientLifecycle;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
+import dev.kvserver.client.internal.runtime.ClientTracing;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
@@ -9,10 +15,34 @@ import dev.kvserver.proto.extensionpb.UnusedValues;
  * Opens watches that resume after a lost connection, and end with their client.
  * Thread-safe; no method blocks. A closed client throws an {@link IllegalStateException}.
  */
-public interface StoreWatcher {
+public final class StoreWatcher {
+
+	private final StoreReader reader;
+
+	private final ClientScheduler scheduler;
+
+	private final ClientLifecycle lifecycle;
+
+	private final ClientTracing tracing;
+
+	private final Set<ResumingWatch> watches;
+
+	private StoreWatcher(StoreReader reader, ClientScheduler scheduler, ClientLifecycle lifecycle,
+			ClientTracing tracing, Set<ResumingWatch> watches) {
+		this.reader = reader;
+		this.scheduler = scheduler;
+		this.lifecycle = lifecycle;
+		this.tracing = tracing;
+		this.watches = watches;
+	}
+
+	public StoreWatcher(StoreReader reader, ClientScheduler scheduler, ClientLifecycle lifecycle,
+			ClientTracing tracing) {
+		this(reader.background(), scheduler, lifecycle, tracing, ConcurrentHashMap.newKeySet());
+	}
 
 	/** Opens a watch. */
-	default StoreWatch watch(KvWatchRequest request, KvWatchListener listener) {
+	public StoreWatch watch(KvWatchRequest request, KvWatchListener listener) {
 		return watch(request, UnusedValues.NONE, listener);
 	}
 
@@ -20,15 +50,44 @@ public interface StoreWatcher {
 	 * Opens a watch for a listener that does not use some values, which may then be
 	 * empty.
 	 */
-	StoreWatch watch(KvWatchRequest request, UnusedValues unused, KvWatchListener listener);
+	public StoreWatch watch(KvWatchRequest request, UnusedValues unused, KvWatchListener listener) {
+		return open(request, unused, listener, false);
+	}
 
 	/**
 	 * Watches a prefix with its initial values, for a listener that keeps them. The watch
 	 * fails when they exceed the {@code HeapLimit}.
 	 */
-	KvWatch copy(String prefix, KvWatchListener listener);
+	public KvWatch copy(String prefix, KvWatchListener listener) {
+		return open(KvWatchRequest.prefix(prefix).initialValues(), UnusedValues.NONE, listener, true);
+	}
+
+	private StoreWatch open(KvWatchRequest request, UnusedValues unused, KvWatchListener listener, boolean copied) {
+		this.scheduler.checkOpen();
+		ResumingWatch watch = new ResumingWatch(this.reader, this.scheduler, request, unused,
+				this.tracing.traced(listener), copied, this::remove);
+		this.watches.add(watch);
+		this.lifecycle.recoverables().add(watch);
+		watch.open();
+		if (this.scheduler.isClosed()) {
+			watch.close();
+		}
+		return watch;
+	}
+
+	private void remove(ResumingWatch watch) {
+		this.watches.remove(watch);
+		this.lifecycle.recoverables().remove(watch);
+	}
 
 	/** Returns a watcher whose listeners have no spans. */
-	StoreWatcher background();
+	public StoreWatcher background() {
+		return new StoreWatcher(this.reader, this.scheduler, this.lifecycle, this.tracing.background(), this.watches);
+	}
+
+	/** Ends all watches. */
+	public void close() {
+		this.watches.forEach(ResumingWatch::close);
+	}
 
 }
