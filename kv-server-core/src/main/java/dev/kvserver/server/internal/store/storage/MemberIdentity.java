@@ -2,13 +2,14 @@ package dev.kvserver.server.internal.store.storage;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.LongStream;
+
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Longs;
 
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.PeerOptions;
@@ -80,13 +81,9 @@ public record MemberIdentity(long clusterId, long memberId) {
 		return firstBytesOfSha1((String.join("", sorted) + salt).getBytes(StandardCharsets.UTF_8));
 	}
 
+	@SuppressWarnings("deprecation") // etcd derives its ids with SHA-1
 	private static long firstBytesOfSha1(byte[] content) {
-		try {
-			return ByteBuffer.wrap(MessageDigest.getInstance("SHA-1").digest(content)).getLong();
-		}
-		catch (NoSuchAlgorithmException ex) {
-			throw new IllegalStateException("every JVM has SHA-1", ex);
-		}
+		return Longs.fromByteArray(Hashing.sha1().hashBytes(content).asBytes());
 	}
 
 	@Override

@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.transport.http2;
 
+import io.netty.handler.codec.http2.Http2Error;
+
 /**
  * A violation of the protocol that ends a connection. Has no stack trace, since the
  * client causes it.

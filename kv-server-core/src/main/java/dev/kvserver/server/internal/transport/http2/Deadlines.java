@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.transport.http2;
 
 import java.util.concurrent.TimeUnit;
 
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;

@@ -2,6 +2,8 @@ package dev.kvserver.server.internal.transport.http2;
 
 import java.util.concurrent.TimeUnit;
 
+import io.netty.handler.codec.http2.Http2Error;
+
 /**
  * Closes connections that cause useless work, for example by resetting streams
  * immediately or by sending frames that have no effect. If a connection is closed for too

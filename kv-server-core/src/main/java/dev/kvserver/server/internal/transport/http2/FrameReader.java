@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.transport.http2;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import org.jspecify.annotations.Nullable;

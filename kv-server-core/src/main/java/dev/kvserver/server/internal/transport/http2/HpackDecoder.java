@@ -2,6 +2,8 @@ package dev.kvserver.server.internal.transport.http2;
 
 import java.nio.charset.StandardCharsets;
 
+import io.netty.handler.codec.http2.Http2Error;
+
 /**
  * Decodes header blocks (RFC 7541). A field that is in the header table is the same
  * object in each block, so repeated requests are recognized without comparing text.

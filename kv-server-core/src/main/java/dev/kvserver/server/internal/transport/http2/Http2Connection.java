@@ -16,6 +16,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import org.jspecify.annotations.Nullable;
@@ -489,7 +490,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		int at = output().frame(Http2FrameTypes.GO_AWAY, 0, 0, 8 + bytes.length);
 		byte[] target = output().buffer();
 		Frames.writeInt(target, at, lastId);
-		Frames.writeInt(target, at + 4, error.code());
+		Frames.writeInt(target, at + 4, (int) error.code());
 		System.arraycopy(bytes, 0, target, at + 8, bytes.length);
 	}
 

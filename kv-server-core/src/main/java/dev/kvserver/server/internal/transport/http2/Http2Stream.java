@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.transport.http2;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
+import io.netty.handler.codec.http2.Http2Error;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 

@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.transport.http2;
 
 import dev.kvserver.server.internal.support.metrics.FailureLog;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -176,11 +177,11 @@ final class Http2Streams {
 	}
 
 	private void refuse(int id, Http2Error error, boolean end) {
-		this.connection.output().frame(Http2FrameTypes.RST_STREAM, id, error.code());
+		this.connection.output().frame(Http2FrameTypes.RST_STREAM, id, (int) error.code());
 		if (!end) {
 			abandon(id);
 		}
-		if (error.isCausedByClient()) {
+		if (isCausedByClient(error)) {
 			this.connection.guard().reset();
 		}
 	}
@@ -276,7 +277,7 @@ final class Http2Streams {
 		else {
 			this.connection.guard().useless();
 			if (!isAbandoned(id) && id <= this.lastIdAccepted) {
-				this.connection.output().frame(Http2FrameTypes.RST_STREAM, id, Http2Error.STREAM_CLOSED.code());
+				this.connection.output().frame(Http2FrameTypes.RST_STREAM, id, (int) Http2Error.STREAM_CLOSED.code());
 			}
 		}
 	}
@@ -388,7 +389,7 @@ final class Http2Streams {
 			this.connection.guard().reset();
 		}
 		if (stream.isClientFault() || this.responded >= MAX_RESPONDED) {
-			this.connection.output().frame(Http2FrameTypes.RST_STREAM, stream.id(), Http2Error.NO_ERROR.code());
+			this.connection.output().frame(Http2FrameTypes.RST_STREAM, stream.id(), (int) Http2Error.NO_ERROR.code());
 			abandon(stream.id());
 			stream.account().close();
 		}
@@ -400,7 +401,7 @@ final class Http2Streams {
 
 	/** Ends a stream before request and response are complete. */
 	void reset(Http2Stream stream, Http2Error error) {
-		this.connection.output().frame(Http2FrameTypes.RST_STREAM, stream.id(), error.code());
+		this.connection.output().frame(Http2FrameTypes.RST_STREAM, stream.id(), (int) error.code());
 		if (!stream.remoteEnded) {
 			abandon(stream.id());
 		}
@@ -410,9 +411,13 @@ final class Http2Streams {
 		else {
 			cancel(stream);
 		}
-		if (error.isCausedByClient()) {
+		if (isCausedByClient(error)) {
 			this.connection.guard().reset();
 		}
+	}
+
+	private static boolean isCausedByClient(Http2Error error) {
+		return error != Http2Error.CANCEL && error != Http2Error.NO_ERROR && error != Http2Error.INTERNAL_ERROR;
 	}
 
 	/**

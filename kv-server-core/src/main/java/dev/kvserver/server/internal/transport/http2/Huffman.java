@@ -2,6 +2,8 @@ package dev.kvserver.server.internal.transport.http2;
 
 import java.nio.charset.StandardCharsets;
 
+import io.netty.handler.codec.http2.Http2Error;
+
 /**
  * Decodes the Huffman-coded strings of HPACK (RFC 7541, section 5.2).
  * <p>

@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http2.Http2Error;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.extension.HttpSink;
@@ -28,7 +29,6 @@ import dev.kvserver.server.internal.transport.http.RequestFilter;
 import dev.kvserver.server.internal.transport.http2.HeaderField;
 import dev.kvserver.server.internal.transport.http2.HpackEncoder;
 import dev.kvserver.server.internal.transport.http2.Http2Connection;
-import dev.kvserver.server.internal.transport.http2.Http2Error;
 import dev.kvserver.server.internal.transport.http2.Http2Head;
 import dev.kvserver.server.internal.transport.http2.Http2Stream;
 
