@@ -4,10 +4,9 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 import dev.kvserver.api.EtcdException;
-import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.service.auth.CallerIdentity;
 import dev.kvserver.server.internal.service.rpc.Statuses;
-import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
+import dev.kvserver.server.internal.shared.extension.NonBlockingInterceptor;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -21,18 +20,12 @@ import org.jspecify.annotations.Nullable;
  * from the same process, calls with a trusted client certificate, and gRPC's health and
  * reflection services always pass. Immutable.
  */
-public final class AuthRequirement implements KvServerInterceptor, KvBuiltInInterceptor {
+public final class AuthRequirement implements NonBlockingInterceptor {
 
 	private final Status refusal;
 
 	public AuthRequirement(String reason) {
 		this.refusal = Status.PERMISSION_DENIED.withDescription("kvserver: " + reason);
-	}
-
-	/** A forwarding instance does block, but runs no interceptor on its own threads. */
-	@Override
-	public boolean isNonBlocking() {
-		return true;
 	}
 
 	@Override

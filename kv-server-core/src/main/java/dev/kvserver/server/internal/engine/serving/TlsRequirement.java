@@ -2,8 +2,8 @@ package dev.kvserver.server.internal.engine.serving;
 
 import javax.net.ssl.SSLSession;
 
-import dev.kvserver.server.extension.KvServerInterceptor;
-import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
+import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.shared.extension.NonBlockingInterceptor;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsVersion;
@@ -20,17 +20,12 @@ import org.jspecify.annotations.Nullable;
  * Rejects a call on another gRPC server if the client port would have rejected its
  * connection. In-process calls have no connection and always pass. Immutable.
  */
-public final class TlsRequirement implements KvServerInterceptor, KvBuiltInInterceptor {
+public final class TlsRequirement implements NonBlockingInterceptor {
 
 	private final TlsOptions demanded;
 
 	public TlsRequirement(TlsOptions demanded) {
 		this.demanded = demanded;
-	}
-
-	@Override
-	public boolean isNonBlocking() {
-		return true;
 	}
 
 	@Override
@@ -40,11 +35,8 @@ public final class TlsRequirement implements KvServerInterceptor, KvBuiltInInter
 		if (missing == null) {
 			return next.startCall(call, headers);
 		}
-		call.close(
-				Status.PERMISSION_DENIED.withDescription("kvserver: the TLS settings of the server require " + missing),
-				new Metadata());
-		return new ServerCall.Listener<>() {
-		};
+		return Statuses.refuse(call, Status.PERMISSION_DENIED
+			.withDescription("kvserver: the TLS settings of the server require " + missing));
 	}
 
 	private @Nullable String missing(Attributes connection) {

@@ -1,12 +1,9 @@
 package dev.kvserver.server.internal.service.cluster;
 
-import java.util.ArrayDeque;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -25,6 +22,7 @@ import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.replication.log.ReadBarrier.Reader;
 import dev.kvserver.server.internal.service.auth.CredentialsReader;
 import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.shared.extension.DeferredListener;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.SimpleTokens;
 
@@ -112,27 +110,7 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 	}
 
 	/** What is needed to start a call. */
-	private static final class Start<Q> {
-
-		private final ServerCall<Q, ?> call;
-
-		private final Context context;
-
-		private final Supplier<ServerCall.Listener<Q>> listener;
-
-		Start(ServerCall<Q, ?> call, Context context, Supplier<ServerCall.Listener<Q>> listener) {
-			this.call = call;
-			this.context = context;
-			this.listener = listener;
-		}
-
-		Context context() {
-			return this.context;
-		}
-
-		Supplier<ServerCall.Listener<Q>> listener() {
-			return this.listener;
-		}
+	private record Start<Q>(ServerCall<Q, ?> call, Context context, Supplier<ServerCall.Listener<Q>> listener) {
 
 		void fail(Throwable failure) {
 			this.call.close(Statuses.of(failure).getStatus(), new Metadata());
@@ -141,11 +119,7 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 	}
 
 	/** Keeps the events of a call until it starts. */
-	private static final class Delayed<Q> extends ServerCall.Listener<Q> {
-
-		private final Queue<Consumer<ServerCall.Listener<Q>>> events = new ArrayDeque<>();
-
-		private ServerCall.@Nullable Listener<Q> listener;
+	private static final class Delayed<Q> extends DeferredListener<Q> {
 
 		/** Dropped when the call ends, since its memory is then no longer counted. */
 		private volatile @Nullable Start<Q> start;
@@ -175,49 +149,16 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 			}
 		}
 
-		private synchronized void begin(ServerCall.Listener<Q> begun) {
-			// In a gateway call, delivering an event can enqueue the next event on the
-			// same thread.
-			while (!this.events.isEmpty()) {
-				this.events.remove().accept(begun);
-			}
-			this.listener = begun;
-		}
-
-		private synchronized void deliver(Consumer<ServerCall.Listener<Q>> event) {
-			if (this.listener != null) {
-				event.accept(this.listener);
-			}
-			else {
-				this.events.add(event);
-			}
-		}
-
-		@Override
-		public void onMessage(Q message) {
-			deliver((begun) -> begun.onMessage(message));
-		}
-
-		@Override
-		public void onHalfClose() {
-			deliver(ServerCall.Listener::onHalfClose);
-		}
-
 		@Override
 		public void onCancel() {
 			this.start = null;
-			deliver(ServerCall.Listener::onCancel);
+			super.onCancel();
 		}
 
 		@Override
 		public void onComplete() {
 			this.start = null;
-			deliver(ServerCall.Listener::onComplete);
-		}
-
-		@Override
-		public void onReady() {
-			deliver(ServerCall.Listener::onReady);
+			super.onComplete();
 		}
 
 	}

@@ -21,10 +21,9 @@ import dev.kvserver.proto.v3lockpb.LockResponse;
 import dev.kvserver.server.extension.KvEffect;
 import dev.kvserver.server.extension.KvEffect.Operation;
 import dev.kvserver.server.extension.KvKeyRange;
-import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.service.interceptor.RequestText;
 import dev.kvserver.server.internal.service.rpc.Statuses;
-import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
+import dev.kvserver.server.internal.shared.extension.NonBlockingInterceptor;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
@@ -44,7 +43,7 @@ import org.slf4j.spi.LoggingEventBuilder;
  * logged. For structured logs, a record also has the user, the method and its keys as
  * key-value pairs.
  */
-public final class CallAudit implements KvServerInterceptor, KvBuiltInInterceptor {
+public final class CallAudit implements NonBlockingInterceptor {
 
 	/** The log category. */
 	public static final String CATEGORY = "dev.kvserver.audit";
@@ -63,11 +62,6 @@ public final class CallAudit implements KvServerInterceptor, KvBuiltInIntercepto
 
 	private static final Set<Status.Code> REFUSALS = Set.of(Status.Code.PERMISSION_DENIED, Status.Code.UNAUTHENTICATED,
 			Status.Code.INVALID_ARGUMENT);
-
-	@Override
-	public boolean isNonBlocking() {
-		return true;
-	}
 
 	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,

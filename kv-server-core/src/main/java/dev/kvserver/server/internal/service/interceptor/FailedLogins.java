@@ -3,14 +3,13 @@ package dev.kvserver.server.internal.service.interceptor;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.service.auth.CallerIdentity;
 import dev.kvserver.server.internal.service.rpc.Statuses;
-import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
 import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
+import dev.kvserver.server.internal.shared.extension.NonBlockingInterceptor;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the calls whose credentials have not been accepted. Thread-safe. */
@@ -28,17 +27,17 @@ public final class FailedLogins implements KvLoginLimit {
 
 	@Override
 	public KvServerInterceptor before() {
-		return new NonBlocking(this::count);
+		return (NonBlockingInterceptor) this::count;
 	}
 
 	@Override
 	public KvServerInterceptor after() {
-		return new NonBlocking(this::accept);
+		return (NonBlockingInterceptor) this::accept;
 	}
 
 	@Override
 	public KvServerInterceptor afterAuthenticator() {
-		return new NonBlocking(this::acceptUser);
+		return (NonBlockingInterceptor) this::acceptUser;
 	}
 
 	private <Q, A> ServerCall.Listener<Q> count(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
@@ -68,27 +67,6 @@ public final class FailedLogins implements KvLoginLimit {
 			ServerCallHandler<Q, A> next) {
 		boolean failed = CallerIdentity.CURRENT.get() != null && RateLimit.user(call, headers).isEmpty();
 		return failed ? next.startCall(call, headers) : accept(call, headers, next);
-	}
-
-	private static final class NonBlocking implements KvServerInterceptor, KvBuiltInInterceptor {
-
-		private final ServerInterceptor step;
-
-		NonBlocking(ServerInterceptor step) {
-			this.step = step;
-		}
-
-		@Override
-		public boolean isNonBlocking() {
-			return true;
-		}
-
-		@Override
-		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
-				ServerCallHandler<Q, A> next) {
-			return this.step.interceptCall(call, headers, next);
-		}
-
 	}
 
 }

@@ -9,10 +9,9 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
-import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.service.auth.CallerIdentity;
 import dev.kvserver.server.internal.service.rpc.Statuses;
-import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
+import dev.kvserver.server.internal.shared.extension.NonBlockingInterceptor;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -23,7 +22,7 @@ import io.grpc.Status;
  * Limits how often each caller can start a call. The only state of a caller is the time
  * at which its whole burst is available again. Thread-safe.
  */
-public final class RateLimit implements KvServerInterceptor, KvBuiltInInterceptor {
+public final class RateLimit implements NonBlockingInterceptor {
 
 	/** Above this number, the least recently seen callers are evicted. */
 	private static final int MAX_CALLERS = 20_000;
@@ -56,11 +55,6 @@ public final class RateLimit implements KvServerInterceptor, KvBuiltInIntercepto
 		this.burstNanos = (long) Math.min(Long.MAX_VALUE / 4.0, (double) this.intervalNanos * burst);
 		this.perUser = perUser;
 		this.clock = clock;
-	}
-
-	@Override
-	public boolean isNonBlocking() {
-		return true;
 	}
 
 	@Override

@@ -19,8 +19,7 @@ import dev.kvserver.proto.inspectpb.Feature;
 import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.proto.inspectpb.Interval;
 import dev.kvserver.proto.inspectpb.OverviewResponse;
-import dev.kvserver.server.extension.KvServerInterceptor;
-import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
+import dev.kvserver.server.internal.shared.extension.NonBlockingInterceptor;
 import dev.kvserver.spring.boot.internal.config.ConfigImport;
 import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import org.springframework.context.ApplicationContext;
@@ -31,7 +30,7 @@ import org.springframework.core.env.Environment;
  * interceptor, so the information only reaches callers who have passed all checks. For
  * the same reason, the information is added even if this instance forwards the call.
  */
-final class ApplicationOverview implements KvServerInterceptor, KvBuiltInInterceptor {
+final class ApplicationOverview implements NonBlockingInterceptor {
 
 	private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
@@ -64,11 +63,6 @@ final class ApplicationOverview implements KvServerInterceptor, KvBuiltInInterce
 			.addAllProfiles(List.of((active.length > 0) ? active : environment.getDefaultProfiles()))
 			.setNamespace(environment.getProperty("kv.client.namespace", ""))
 			.build();
-	}
-
-	@Override
-	public boolean isNonBlocking() {
-		return true;
 	}
 
 	@Override

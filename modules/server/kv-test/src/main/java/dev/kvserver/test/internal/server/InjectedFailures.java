@@ -17,15 +17,14 @@ import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
-import dev.kvserver.server.extension.KvServerInterceptor;
-import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
+import dev.kvserver.server.internal.shared.extension.NonBlockingInterceptor;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 
 /** Fails the calls that a test has chosen. Thread-safe. */
-final class InjectedFailures implements KvServerInterceptor, KvBuiltInInterceptor {
+final class InjectedFailures implements NonBlockingInterceptor {
 
 	/** The pending failures, keyed by full method name. */
 	private final Map<String, Queue<Status>> failures = new ConcurrentHashMap<>();
@@ -68,11 +67,6 @@ final class InjectedFailures implements KvServerInterceptor, KvBuiltInIntercepto
 
 	void clear() {
 		this.failures.clear();
-	}
-
-	@Override
-	public boolean isNonBlocking() {
-		return true;
 	}
 
 	@Override

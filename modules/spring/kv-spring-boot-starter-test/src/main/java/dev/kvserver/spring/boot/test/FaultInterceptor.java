@@ -5,8 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.server.extension.KvServerInterceptor;
-import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
+import dev.kvserver.server.internal.shared.extension.NonBlockingInterceptor;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -17,7 +16,7 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /** Injects faults into calls over the network. */
-final class FaultInterceptor implements KvServerInterceptor, KvBuiltInInterceptor {
+final class FaultInterceptor implements NonBlockingInterceptor {
 
 	private final FaultScript script;
 
@@ -25,15 +24,6 @@ final class FaultInterceptor implements KvServerInterceptor, KvBuiltInIntercepto
 
 	FaultInterceptor(FaultScript script) {
 		this.script = script;
-	}
-
-	/**
-	 * Non-blocking, so that calls run on the same threads and in the same order as
-	 * without this interceptor.
-	 */
-	@Override
-	public boolean isNonBlocking() {
-		return true;
 	}
 
 	@Override
