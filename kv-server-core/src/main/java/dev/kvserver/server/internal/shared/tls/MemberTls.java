@@ -9,7 +9,7 @@ import javax.net.ssl.TrustManagerFactory;
 
 import dev.kvserver.api.internal.tls.ServerTrustManager;
 import dev.kvserver.server.failure.TlsException;
-import dev.kvserver.server.internal.support.crypto.MemberTrustManager;
+import dev.kvserver.server.internal.support.crypto.IssuerRestrictions;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
@@ -40,8 +40,11 @@ public final class MemberTls {
 		}
 		try {
 			SSLContext context = SSLContext.getInstance("TLS");
-			TrustManager[] servers = ServerTrustManager.of((trust != null) ? trust.getTrustManagers() : null);
-			context.init(keys, MemberTrustManager.of(servers), null);
+			// The other member can send requests over this connection, so its issuers are
+			// checked like those of a client.
+			TrustManager[] servers = ServerTrustManager.of((trust != null) ? trust.getTrustManagers() : null,
+					(chain, manager) -> IssuerRestrictions.SERVER.check(chain, manager.getAcceptedIssuers()));
+			context.init(keys, servers, null);
 			return context;
 		}
 		catch (GeneralSecurityException ex) {

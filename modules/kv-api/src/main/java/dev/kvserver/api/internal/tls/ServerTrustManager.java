@@ -33,8 +33,11 @@ public final class ServerTrustManager extends X509ExtendedTrustManager {
 
 	private final X509ExtendedTrustManager delegate;
 
-	private ServerTrustManager(X509ExtendedTrustManager delegate) {
+	private final ChainCheck further;
+
+	private ServerTrustManager(X509ExtendedTrustManager delegate, ChainCheck further) {
 		this.delegate = delegate;
+		this.further = further;
 	}
 
 	/**
@@ -45,9 +48,18 @@ public final class ServerTrustManager extends X509ExtendedTrustManager {
 	 * be loaded
 	 */
 	public static TrustManager[] of(TrustManager @Nullable [] managers) {
+		return of(managers, (chain, trust) -> {
+		});
+	}
+
+	/**
+	 * Like {@link #of(TrustManager[])}, with a further check of each server that the
+	 * trust managers have accepted.
+	 */
+	public static TrustManager[] of(TrustManager @Nullable [] managers, ChainCheck further) {
 		return Stream.of((managers != null) ? managers : ofJava())
-			.map((each) -> (each instanceof X509ExtendedTrustManager extended) ? new ServerTrustManager(extended)
-					: each)
+			.map((each) -> (each instanceof X509ExtendedTrustManager extended)
+					? new ServerTrustManager(extended, further) : each)
 			.toArray(TrustManager[]::new);
 	}
 
@@ -93,6 +105,7 @@ public final class ServerTrustManager extends X509ExtendedTrustManager {
 		else {
 			this.delegate.checkServerTrusted(SigningCertificate.inChain(chain), type, socket);
 		}
+		this.further.check(chain, this.delegate);
 	}
 
 	@Override
@@ -103,6 +116,7 @@ public final class ServerTrustManager extends X509ExtendedTrustManager {
 		else {
 			this.delegate.checkServerTrusted(SigningCertificate.inChain(chain), type, engine);
 		}
+		this.further.check(chain, this.delegate);
 	}
 
 	private static boolean matchesNonSniHost(X509Certificate certificate, @Nullable SSLSession session)
@@ -131,6 +145,7 @@ public final class ServerTrustManager extends X509ExtendedTrustManager {
 	@Override
 	public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
 		this.delegate.checkServerTrusted(SigningCertificate.inChain(chain), type);
+		this.further.check(chain, this.delegate);
 	}
 
 	@Override
@@ -151,6 +166,16 @@ public final class ServerTrustManager extends X509ExtendedTrustManager {
 	@Override
 	public X509Certificate[] getAcceptedIssuers() {
 		return this.delegate.getAcceptedIssuers();
+	}
+
+	/**
+	 * Checks the certificates of a server, given the trust manager that accepted them.
+	 */
+	@FunctionalInterface
+	public interface ChainCheck {
+
+		void check(X509Certificate[] chain, X509ExtendedTrustManager trust) throws CertificateException;
+
 	}
 
 }
