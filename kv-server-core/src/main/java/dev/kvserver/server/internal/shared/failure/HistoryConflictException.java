@@ -1,16 +1,14 @@
 package dev.kvserver.server.internal.shared.failure;
 
+import dev.kvserver.api.internal.ActionableException;
+
 /**
  * Thrown when a server does not start because its backup location has writes that the
  * server lacks, or belongs to another running server. No data is changed.
  */
-public final class HistoryConflictException extends RuntimeException {
+public final class HistoryConflictException extends ActionableException {
 
 	private static final long serialVersionUID = 1L;
-
-	private final String problem;
-
-	private final String action;
 
 	/**
 	 * Creates an exception. The message contains both texts.
@@ -18,19 +16,7 @@ public final class HistoryConflictException extends RuntimeException {
 	 * @param action what to do about it, without a period at the end
 	 */
 	public HistoryConflictException(String problem, String action) {
-		super(problem + ". " + action);
-		this.problem = problem;
-		this.action = action;
-	}
-
-	/** Returns the first part of the message. */
-	public String problem() {
-		return this.problem;
-	}
-
-	/** Returns the second part of the message. */
-	public String action() {
-		return this.action;
+		super(problem, ". ", action);
 	}
 
 }

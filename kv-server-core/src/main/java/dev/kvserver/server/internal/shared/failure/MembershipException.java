@@ -2,11 +2,13 @@ package dev.kvserver.server.internal.shared.failure;
 
 import java.util.Collection;
 
+import dev.kvserver.api.internal.ActionableException;
+
 /**
  * Thrown when a member cannot take part in its cluster, for example because it was
  * removed. Its data is not changed.
  */
-public final class MembershipException extends RuntimeException {
+public final class MembershipException extends ActionableException {
 
 	private static final long serialVersionUID = 1L;
 
@@ -15,10 +17,6 @@ public final class MembershipException extends RuntimeException {
 			+ "directory and 'kv.cluster.state=existing' (etcd: --initial-cluster-state=existing)";
 
 	private static final String REMOVED = "the member has been permanently removed from the cluster";
-
-	private final String problem;
-
-	private final String action;
 
 	private final boolean replaceable;
 
@@ -38,10 +36,8 @@ public final class MembershipException extends RuntimeException {
 	 * @param replaceable see {@link #isReplaceable()}
 	 */
 	public MembershipException(String problem, String action, boolean replaceable) {
-		super(problem + ". " + action);
+		super(problem, ". ", action);
 		this.replaceable = replaceable;
-		this.problem = problem;
-		this.action = action;
 	}
 
 	/**
@@ -109,7 +105,7 @@ public final class MembershipException extends RuntimeException {
 	 * @return {@code false} for all other reasons
 	 */
 	public boolean isRemoval() {
-		return this.problem.equals(REMOVED);
+		return problem().equals(REMOVED);
 	}
 
 	/**
@@ -118,22 +114,6 @@ public final class MembershipException extends RuntimeException {
 	 */
 	public boolean isReplaceable() {
 		return this.replaceable;
-	}
-
-	/**
-	 * Returns the reason.
-	 * @return the first part of the message
-	 */
-	public String problem() {
-		return this.problem;
-	}
-
-	/**
-	 * Returns what to do about it.
-	 * @return the second part of the message
-	 */
-	public String action() {
-		return this.action;
 	}
 
 }

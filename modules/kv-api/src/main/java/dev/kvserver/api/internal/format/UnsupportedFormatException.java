@@ -1,17 +1,15 @@
 package dev.kvserver.api.internal.format;
 
+import dev.kvserver.api.internal.ActionableException;
+
 /**
  * Thrown when data is intact, but requires a different release of KV Server or of a
  * library. Callers must not treat the data as damaged by discarding or replacing it, and
  * retrying does not help.
  */
-public final class UnsupportedFormatException extends RuntimeException {
+public final class UnsupportedFormatException extends ActionableException {
 
 	private static final long serialVersionUID = 1L;
-
-	private final String problem;
-
-	private final String remedy;
 
 	/**
 	 * Creates the exception from whole sentences, each ending in a period.
@@ -19,9 +17,7 @@ public final class UnsupportedFormatException extends RuntimeException {
 	 * @param remedy what the user can do
 	 */
 	public UnsupportedFormatException(String problem, String remedy) {
-		super(problem + " " + remedy);
-		this.problem = problem;
-		this.remedy = remedy;
+		super(problem, " ", remedy);
 	}
 
 	/**
@@ -37,14 +33,6 @@ public final class UnsupportedFormatException extends RuntimeException {
 				"The data is intact. Run "
 						+ (writer.isEmpty() ? "a release that supports level " + level : "KV Server " + writer)
 						+ ", and move by one release at a time.");
-	}
-
-	public String problem() {
-		return this.problem;
-	}
-
-	public String remedy() {
-		return this.remedy;
 	}
 
 }

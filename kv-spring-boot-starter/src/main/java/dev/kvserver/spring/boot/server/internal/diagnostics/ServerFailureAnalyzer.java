@@ -81,7 +81,7 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 	}
 
 	private static FailureAnalysis format(UnsupportedFormatException cause) {
-		return new FailureAnalysis(cause.problem(), cause.remedy(), cause);
+		return new FailureAnalysis(cause.problem(), cause.action(), cause);
 	}
 
 	private static FailureAnalysis history(HistoryConflictException cause) {
