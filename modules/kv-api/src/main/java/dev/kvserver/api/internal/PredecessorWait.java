@@ -57,24 +57,15 @@ public final class PredecessorWait {
 	private volatile @Nullable Deletion awaited;
 
 	/**
-	 * Creates an instance that waits for all keys with the prefix, as etcd does. Sends no
-	 * request.
+	 * Creates an instance. Sends no request.
 	 * @param reads runs a read-only transaction
 	 * @param watches watches the store
 	 * @param prefix the prefix of the keys to wait for
 	 * @param key the caller's key
 	 * @param createRevision the revision that created the caller's key
 	 * @param permits the number of holders at a time, above 0
-	 */
-	public PredecessorWait(Function<TxnRequest, CompletableFuture<TxnResponse>> reads,
-			BiFunction<WatchCreateRequest, KvStore.WatchListener, KvStore.Watch> watches, ByteString prefix,
-			ByteString key, long createRevision, int permits) {
-		this(reads, watches, prefix, key, createRevision, permits, null);
-	}
-
-	/**
-	 * Creates an instance that waits only for some keys with the prefix.
-	 * @param blocks selects these keys, and is given their values; {@code null} for all
+	 * @param blocks selects the keys to wait for, and is given their values; {@code null}
+	 * for all keys with the prefix, as in etcd
 	 */
 	public PredecessorWait(Function<TxnRequest, CompletableFuture<TxnResponse>> reads,
 			BiFunction<WatchCreateRequest, KvStore.WatchListener, KvStore.Watch> watches, ByteString prefix,

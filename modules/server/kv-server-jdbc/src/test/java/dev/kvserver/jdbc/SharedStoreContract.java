@@ -109,7 +109,7 @@ abstract class SharedStoreContract extends OnDatabase {
 
 		await().until(() -> {
 			PredecessorWait wait = new PredecessorWait(waiting.store()::txn, waiting.store()::watch, Keys.of("lock/"),
-					Keys.of("lock/waiter"), held + 1, 1);
+					Keys.of("lock/waiter"), held + 1, 1, null);
 			var unused = wait.await();
 			return statements(waiting) - statements(holding) - 2 * waits.incrementAndGet() > 300;
 		});

@@ -49,7 +49,7 @@ final class LocalStoreServer implements StoreServer {
 			boolean onCallerThread, Supplier<List<String>> clientUrls) {
 		KvServerOptions options = this.current.options();
 		return new AttachedServices(options, (engine) -> Services.forClients(options, engine, clientUrls),
-				(engine) -> Services.interceptors(options, engine, added, authenticator, onCallerThread));
+				(engine) -> Services.interceptors(engine, added, authenticator, onCallerThread));
 	}
 
 	@Override

@@ -61,7 +61,7 @@ public class EngineBackend implements PortBackend {
 	@Override
 	public List<ServerInterceptor> interceptors(List<ServerInterceptor> more) {
 		List<ServerInterceptor> all = Stream.concat(this.added.interceptors().stream(), more.stream()).toList();
-		return Services.interceptors(this.options, this.engine, all, this.added.authenticator(), false);
+		return Services.interceptors(this.engine, all, this.added.authenticator(), false);
 	}
 
 	@Override

@@ -160,8 +160,8 @@ public final class Services {
 	 * @param onCallerThread whether the added interceptors may block the thread that
 	 * delivers a unary call
 	 */
-	public static List<ServerInterceptor> interceptors(KvServerOptions options, Engine engine,
-			List<ServerInterceptor> added, @Nullable KvAuthenticator authenticator, boolean onCallerThread) {
+	public static List<ServerInterceptor> interceptors(Engine engine, List<ServerInterceptor> added,
+			@Nullable KvAuthenticator authenticator, boolean onCallerThread) {
 		AuthInterceptor auth = engine.auth().interceptor(authenticator);
 		List<ServerInterceptor> interceptors = new ArrayList<>();
 		if (!added.isEmpty() || authenticator != null) {

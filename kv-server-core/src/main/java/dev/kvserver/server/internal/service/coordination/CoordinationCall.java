@@ -83,7 +83,7 @@ abstract class CoordinationCall<T> {
 	 */
 	final CompletableFuture<ResponseHeader> await(QueuePosition position, String lostMessage) {
 		PredecessorWait waiting = new PredecessorWait(this.store::txn, this.store::watch, position.prefix(),
-				position.key(), position.createRevision(), 1);
+				position.key(), position.createRevision(), 1, null);
 		this.turn = waiting;
 		CompletableFuture<TxnResponse> outcome = waiting.await();
 		if (this.cancelled) {

@@ -53,14 +53,6 @@ public final class CorruptionErrors {
 	}
 
 	/**
-	 * Whether a failure reports damaged data, like the errors of {@link #ofServer} and
-	 * {@link #atOffset}.
-	 */
-	public static boolean isDamage(StorageException failure) {
-		return failure instanceof DamagedDataException;
-	}
-
-	/**
 	 * Returns an error's message without the remedy, for callers that only read the files
 	 * and do not run a server.
 	 */

@@ -58,7 +58,6 @@ public final class UnknownFields {
 	}
 
 	/** Returns {@code null} if the field stays as it is. */
-	@SuppressWarnings("ReferenceEquality") // a new instance means a change
 	private static @Nullable Object replacement(Message message, FieldDescriptor field) {
 		if (field.getJavaType() == FieldDescriptor.JavaType.ENUM && !field.isRepeated()) {
 			int number = ((EnumValueDescriptor) message.getField(field)).getNumber();

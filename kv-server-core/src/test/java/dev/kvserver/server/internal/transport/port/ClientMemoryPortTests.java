@@ -94,7 +94,7 @@ class ClientMemoryPortTests {
 				Services.forClients(this.options, this.engine, List::of).bind());
 		services.add(new GrpcHealth(() -> false).bindService());
 		List<ServerInterceptor> interceptors = new ArrayList<>(
-				Services.interceptors(this.options, this.engine, List.of(), null, false));
+				Services.interceptors(this.engine, List.of(), null, false));
 		interceptors.add(0, new LargeCalls());
 		GatewayRoutes gateway = new GatewayRoutes(services, interceptors, 2 << 20, this.engine.workers().gateway());
 		KvPort opened = new KvPort(Loopback.PORT, new HttpRoutes(List.of(), List.of(gateway), () -> false, null),

@@ -58,8 +58,8 @@ final class InspectedServer implements AutoCloseable {
 		List<ServerServiceDefinition> definitions = new ArrayList<>(services.bind());
 		definitions.add(services.inspect(() -> null));
 		String name = UUID.randomUUID().toString();
-		this.port = new InProcessPort(name, KvPort.intercept(definitions,
-				Services.interceptors(options, this.engine, List.of(added), null, false)));
+		this.port = new InProcessPort(name,
+				KvPort.intercept(definitions, Services.interceptors(this.engine, List.of(added), null, false)));
 		this.port.start();
 		this.channel = InProcessChannelBuilder.forName(name).directExecutor().build();
 	}

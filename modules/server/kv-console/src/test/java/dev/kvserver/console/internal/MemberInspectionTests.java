@@ -110,7 +110,7 @@ class MemberInspectionTests {
 		Services etcd = Services.forClients(options, this.engine, List::of);
 		List<ServerServiceDefinition> services = new ArrayList<>(etcd.bind());
 		services.add(etcd.inspect(() -> null));
-		List<ServerInterceptor> interceptors = Services.interceptors(options, this.engine, List.of(),
+		List<ServerInterceptor> interceptors = Services.interceptors(this.engine, List.of(),
 				(call, headers) -> headers.get(USER), false);
 		this.port = new KvPort(Loopback.PORT, new HttpRoutes(List.of(), List.of(), () -> false, null),
 				KvPort.intercept(services, interceptors), new CallMetrics(false),

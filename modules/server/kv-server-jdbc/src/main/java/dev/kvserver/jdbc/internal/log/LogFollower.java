@@ -207,7 +207,6 @@ final class LogFollower {
 	}
 
 	/** Shows the instances as members, and follows the quota. */
-	@SuppressWarnings("ReferenceEquality") // each change replaces the map
 	private boolean updateMembers(long row) {
 		Map<Long, Instance> instances = this.log.instances();
 		if (instances == this.listed && this.quota.isCurrent()) {

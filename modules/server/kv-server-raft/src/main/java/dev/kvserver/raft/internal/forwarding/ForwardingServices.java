@@ -24,7 +24,7 @@ public final class ForwardingServices extends AttachedServices {
 	public ForwardingServices(KvServerOptions options, Forwarder forwarder, List<ServerInterceptor> added,
 			@Nullable KvAuthenticator authenticator, boolean onCallerThread, Supplier<List<String>> clientUrls) {
 		super(options, (engine) -> Services.forClients(options, engine, clientUrls), (engine) -> forwarder.before(added,
-				Services.interceptors(options, engine, added, authenticator, onCallerThread)));
+				Services.interceptors(engine, added, authenticator, onCallerThread)));
 		this.forwarder = forwarder;
 	}
 
