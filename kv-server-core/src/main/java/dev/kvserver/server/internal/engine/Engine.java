@@ -6,7 +6,6 @@ import java.util.concurrent.CompletionException;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.internal.engine.LogProvider;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedKvStore;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedLeases;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedWatches;
@@ -253,6 +252,15 @@ public final class Engine implements AutoCloseable {
 			return "";
 		}
 		return held.isEmpty() ? StartGate.CATCHING_UP : held;
+	}
+
+	/** Why this engine has failed, stalls or waits; empty if it serves. */
+	public String healthReason() {
+		if (!isUp()) {
+			return failure().toString();
+		}
+		String stallReason = consensus().stallReason();
+		return stallReason.isEmpty() ? waitingReason() : stallReason;
 	}
 
 	/** Returns why the backup location check blocks serving, or an empty string. */

@@ -77,11 +77,8 @@ public final class EngineHealth implements HealthCheck {
 
 	@Override
 	public String reason() {
-		if (!this.engine.isUp()) {
-			return this.engine.failure().toString();
-		}
-		String stallReason = this.engine.consensus().stallReason();
-		return this.explain.apply(stallReason.isEmpty() ? this.engine.waitingReason() : stallReason);
+		String reason = this.engine.healthReason();
+		return this.engine.isUp() ? this.explain.apply(reason) : reason;
 	}
 
 	/**

@@ -3,11 +3,11 @@ package dev.kvserver.server.internal.transport.port;
 import dev.kvserver.server.internal.transport.http2.Payload;
 
 /** Bytes that wait to be sent. */
-final class BytesPayload extends Payload {
+sealed class BytesPayload extends Payload permits MessagesPayload {
 
-	private final byte[] bytes;
+	final byte[] bytes;
 
-	private int written;
+	int written;
 
 	/** Creates a payload. The bytes must not be changed afterwards. */
 	BytesPayload(byte[] bytes) {

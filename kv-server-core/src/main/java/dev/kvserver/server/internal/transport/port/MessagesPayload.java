@@ -2,26 +2,15 @@ package dev.kvserver.server.internal.transport.port;
 
 import com.google.common.primitives.Ints;
 
-import dev.kvserver.server.internal.transport.http2.Payload;
-
 /** Several encoded messages with their prefixes. Each of them begins in a new frame. */
-final class MessagesPayload extends Payload {
-
-	private final byte[] bytes;
-
-	private int written;
+final class MessagesPayload extends BytesPayload {
 
 	/** The index after the last message that was begun. */
 	private int messageEnd;
 
 	/** Creates a payload. The bytes must not be changed afterwards. */
 	MessagesPayload(byte[] bytes) {
-		this.bytes = bytes;
-	}
-
-	@Override
-	protected int remaining() {
-		return this.bytes.length - this.written;
+		super(bytes);
 	}
 
 	@Override
@@ -35,15 +24,9 @@ final class MessagesPayload extends Payload {
 	}
 
 	@Override
-	protected int heapBytes() {
-		return heapBytes(this.bytes.length);
-	}
-
-	@Override
 	protected void write(byte[] target, int offset, int length) {
 		this.messageEnd = this.written + maxFrameBytes();
-		System.arraycopy(this.bytes, this.written, target, offset, length);
-		this.written += length;
+		super.write(target, offset, length);
 	}
 
 }

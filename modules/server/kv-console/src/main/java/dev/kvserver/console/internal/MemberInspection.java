@@ -122,17 +122,9 @@ final class MemberInspection {
 				&& StatusReader.hasTwoVoters(this.engine.membership().members());
 		List<String> memberWarnings = twoVoters ? List.of(StatusReader.TWO_VOTERS) : List.of();
 		List<String> clusterWarnings = (autopilotStatus != null) ? autopilotStatus.warnings() : memberWarnings;
-		return Stream.concat(Stream.of(healthReason()), clusterWarnings.stream())
+		return Stream.concat(Stream.of(this.engine.healthReason()), clusterWarnings.stream())
 			.filter((warning) -> !warning.isEmpty())
 			.toList();
-	}
-
-	private String healthReason() {
-		if (!this.engine.isUp()) {
-			return this.engine.failure().toString();
-		}
-		String stallReason = this.engine.consensus().stallReason();
-		return stallReason.isEmpty() ? this.engine.waitingReason() : stallReason;
 	}
 
 	private void describeKeys(CallerRanges caller, OverviewResponse.Builder response) {
