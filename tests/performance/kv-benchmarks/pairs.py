@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from common import COMMAND, ETCD, ROOT, free_port, running
+from common import COMMAND, ETCD, free_port, running
 from database import Postgres, await_kine, kine_command
 from members import Cluster, Member
 from rounds import Side
@@ -106,16 +106,6 @@ def on_mysql(kine: bool = False) -> Start:
     return start
 
 
-def spring_cells(cells: Sequence[str], seconds: float, limit: int) -> dict[str, list[float]]:
-    """Runs cells of the module kv-comparison, and returns the processor time of an operation in each of their runs."""
-    report = subprocess.run(
-        ['java', '-Xmx64m', '-XX:TieredStopAtLevel=1', '-cp', 'target/classes:target/lib/*',
-         'dev.kvserver.comparison.Comparison', str(round(1000 * seconds)), str(limit), *cells],
-        cwd=ROOT / 'tests/performance/kv-comparison', stdout=subprocess.PIPE, text=True, check=True).stdout
-    lines = (line.split() for line in report.splitlines() if line.startswith('= '))
-    return {cell: [int(run) / 1e9 for run in runs] for _, cell, metric, *runs in lines if metric == 'cpu_nanos'}
-
-
 V2 = ['--enable-v2']
 # Debian's etcd is the last one with the v2 API.
 OLD_ETCD = '/usr/bin/etcd'
@@ -135,9 +125,3 @@ PAIRS: list[tuple[str, str, str, Start, Start]] = [
     ('PostgreSQL', 'etcd', 'on_a_database', on_postgres(), ONE_ETCD),
     ('MySQL', 'kine', 'beside_kine', on_mysql(), on_mysql(kine=True)),
     ('The v2 API', 'etcd 3.4', 'v2', members(COMMAND, flags=V2), members(OLD_ETCD, flags=[*V2, '--logger=zap']))]
-
-SPRING_ROWS = {'CHANGE': 'session request that changes', 'CLICK': 'session request that reads', 'NEAR': 'cache hit',
-               'LOCKED': '@KvLocked', 'COUNT': 'one counter', 'LIMITS': 'rate limit'}
-# The name, the peer, both constants of SetUp, and the constants of Row.
-SPRING_PAIRS = [('Spring on one node', 'Redis', 'KV', 'REDIS', list(SPRING_ROWS)),
-                ('Spring on PostgreSQL', "Spring's JDBC modules", 'DATABASE_KV', 'DATABASE_JDBC', ['CHANGE', 'LOCKED'])]

@@ -8,11 +8,13 @@ from argparse import ArgumentParser, Namespace
 from collections.abc import Iterator
 from contextlib import ExitStack
 from dataclasses import dataclass
+from functools import cache
 from statistics import median
 
-from common import COMMAND, GO, build_command, digits, duration, factor, output
-from pairs import PAIRS, SPRING_PAIRS, SPRING_ROWS, Served, Start, spring_cells
+from common import COMMAND, GO, build_command, build_etcd, digits, duration, factor, output
+from pairs import PAIRS, Served, Start
 from rows import Call, Row, Rows
+from spring import SPRING_PAIRS, SpringPair, spring_cells
 
 # A JVM is warm if its JIT compilers work for less than this share of a run.
 WARM = 0.2
@@ -61,10 +63,20 @@ def measure(row: Row, servers: list[Served], given: Namespace, first: bool) -> l
     return [list(runs) for runs in zip(*rounds, strict=True)]
 
 
+@cache
+def build_servers() -> None:
+    build_etcd()
+    build_command()
+    output([COMMAND, 'prepare'])
+
+
 def of_servers(name: str, peer: str, rows: list[Row], starts: list[Start], given: Namespace) -> Iterator[Result]:
     wanted = [row for row in rows if re.search(given.rows, f'{name}: {row.name}')]
+    if not wanted:
+        return
+    build_servers()
     with ExitStack() as stack:
-        servers = [start(stack) for start in starts if wanted]
+        servers = [start(stack) for start in starts]
         written: list[Call] = []
         for row in wanted:
             for call in [call for call in row.data if call not in written]:
@@ -75,12 +87,16 @@ def of_servers(name: str, peer: str, rows: list[Row], starts: list[Start], given
             yield Result(f'{name}: {row.name}', peer, *measure(row, servers, given, row is wanted[0]))
 
 
-def of_spring(name: str, peer: str, set_ups: list[str], rows: list[str], given: Namespace) -> Iterator[Result]:
-    wanted = [row for row in rows if re.search(given.rows, f'{name}: {SPRING_ROWS[row]}')]
-    cells = [f'{set_up}/{row}' for row in wanted for set_up in set_ups]
-    runs = spring_cells(cells, 2 * given.seconds, round(20 + 3 * given.warm_up * len(wanted))) if cells else {}
-    for row in wanted:
-        yield Result(f'{name}: {SPRING_ROWS[row]}', peer, *(runs[f'{set_up}/{row}'] for set_up in set_ups))
+def of_spring(pair: SpringPair, given: Namespace) -> Iterator[Result]:
+    wanted = {row.cell: row for row in pair.rows if re.search(given.rows, f'{pair.name}: {row.name}')}
+    if not wanted:
+        return
+    limit = given.warm_up * (6 * pair.instances + 3 * len(wanted))
+    for cell, sides in spring_cells(pair.set_ups, list(wanted), 2 * given.seconds, limit):
+        notes = [f'{name} {note}' for name, side in zip(('KV Server', 'the peer'), sides, strict=True)
+                 for note in side.notes]
+        yield Result(f'{pair.name}: {wanted[cell].name}' + (f' ({", ".join(notes)})' if notes else ''),
+                     wanted[cell].peer or pair.peer, sides[0].seconds, sides[1].seconds)
 
 
 def add_options(options: ArgumentParser) -> None:
@@ -93,11 +109,9 @@ def add_options(options: ArgumentParser) -> None:
 
 
 def run(given: Namespace) -> None:
-    build_command()
-    output([COMMAND, 'prepare'])
     rows, results, failed = Rows(given.seed, given.history), [], False
     parts = [of_servers(name, peer, getattr(rows, kind)(), starts, given) for name, peer, kind, *starts in PAIRS]
-    parts += [of_spring(name, peer, [ours, theirs], names, given) for name, peer, ours, theirs, names in SPRING_PAIRS]
+    parts += [of_spring(pair, given) for pair in SPRING_PAIRS]
     for part in parts:
         try:
             for result in part:

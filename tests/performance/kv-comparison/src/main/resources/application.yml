@@ -4,6 +4,7 @@ spring.main.register-shutdown-hook: false # the data is deleted anyway
 spring.application.name: comparison
 # Only the other products use Spring Integration.
 spring.autoconfigure.exclude: dev.kvserver.spring.boot.autoconfigure.KvIntegrationAutoConfiguration
+kv.cache.caches.shared.shared: true
 server.port: -1 # a web application, for Spring Session, that does not listen
 logging.threshold.console: off # the output is for the driver
 ---

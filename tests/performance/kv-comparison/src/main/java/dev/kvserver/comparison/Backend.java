@@ -1,6 +1,7 @@
 package dev.kvserver.comparison;
 
 import java.io.Serializable;
+import java.util.List;
 import java.util.concurrent.locks.Lock;
 import java.util.function.UnaryOperator;
 
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** What the application needs besides Spring's caches and sessions. Thread-safe. */
 interface Backend {
 
-	/** The cache that has a copy in the application. */
+	/** The cache whose copies in the application are evicted by other instances. */
 	String NEAR = "near";
 
 	@Nullable String get(String key);
@@ -44,6 +45,11 @@ interface Backend {
 	/** Does nothing under a lock. */
 	default void locked(String name) {
 		acquire(name).run();
+	}
+
+	/** Does nothing under several locks, whose names are sorted. */
+	default void lockedAll(List<String> names) {
+		names.stream().map(this::acquire).toList().reversed().forEach(Runnable::run);
 	}
 
 	default Lock obtain(String name) {

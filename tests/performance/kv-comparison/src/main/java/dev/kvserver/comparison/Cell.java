@@ -16,6 +16,8 @@ final class Cell {
 
 	private final Column column;
 
+	private final Work work;
+
 	private final Row row;
 
 	private final Duration time;
@@ -27,18 +29,26 @@ final class Cell {
 
 	private long compilerNanosBeforeRun;
 
+	/** What earlier cells of the row have added to its total. */
+	private long totalBefore;
+
 	private long acknowledged;
 
 	private long failures;
 
 	private boolean warmedUp;
 
-	Cell(Column column, Row row, Duration time) {
+	Cell(Column column, Work work, Duration time) {
 		this.column = column;
-		this.row = row;
+		this.work = work;
+		this.row = work.row();
 		// A wait cannot be much longer than its run.
-		this.time = (row == Row.SHARED_LOCK) ? time.multipliedBy(3) : time;
-		this.warmedUp = row == Row.IDLE_LOCK || row == Row.SHARED_LOCK;
+		this.time = (this.row == Row.SHARED_LOCK) ? time.multipliedBy(3) : time;
+		this.warmedUp = this.row == Row.IDLE_LOCK || this.row == Row.SHARED_LOCK;
+	}
+
+	void begin() throws IOException {
+		attempt(() -> this.totalBefore = this.row.hasTotal() ? total() : 0);
 	}
 
 	/** Whether the warm-up has not ended, or compilers were busy in the runs after it. */
@@ -63,7 +73,7 @@ final class Cell {
 			long rate = this.warmUps.get(last).rate();
 			long compilerPercent = compilerPercent();
 			this.warmedUp = rate <= 1.1 * best && compilerPercent <= MAX_COMPILER_PERCENT;
-			System.err.printf("%s/%s, warm-up %d: %d/s, compilers %d %%%n", this.column.setUp(), this.row.name(),
+			System.err.printf("%s/%s, warm-up %d: %d/s, compilers %d %%%n", this.column.setUp(), this.work.name(),
 					last + 1, rate, compilerPercent);
 		});
 	}
@@ -84,7 +94,7 @@ final class Cell {
 			case VISITOR -> runOn(0);
 			// The instances take turns, since one of them may be the leader.
 			case IDLE_LOCK -> runOn((this.warmUps.size() + this.runs.size()) % this.column.instances().size());
-			default -> this.column.run("run " + this.row, this.time);
+			default -> this.column.run("run " + this.work.name(), this.time);
 		};
 		long cpuNanos = processes.cpuNanos() - processes.compilerNanos() - cpuBefore;
 		long operations = field(results, 0).getSum();
@@ -95,7 +105,8 @@ final class Cell {
 	}
 
 	private List<long[]> runOn(int instance) throws Exception {
-		return List.of(Instance.await(this.column.instances().get(instance).send("run " + this.row, this.time)));
+		return List
+			.of(Instance.await(this.column.instances().get(instance).send("run " + this.work.name(), this.time)));
 	}
 
 	/** A field of {@link Load.Result} in all instances. */
@@ -129,11 +140,15 @@ final class Cell {
 
 	/** An operation that has failed may still have been applied. */
 	private void checkTotal() throws Exception {
-		long total = this.column.instances().get(0).ask("total " + this.row)[0];
+		long total = total() - this.totalBefore;
 		if (total < this.acknowledged || total > this.acknowledged + this.failures) {
 			throw new IllegalStateException("The total of " + this.row + " is " + total + " after " + this.acknowledged
 					+ " acknowledged and " + this.failures + " failed operations");
 		}
+	}
+
+	private long total() throws Exception {
+		return this.column.instances().get(0).ask("total " + this.row)[0];
 	}
 
 	private void writeRuns(String metric, ToLongFunction<Run> value) {
@@ -141,11 +156,11 @@ final class Cell {
 	}
 
 	private void write(String metric, long... values) {
-		this.column.write(this.row.name(), metric, values);
+		this.column.write(this.work.name(), metric, values);
 	}
 
 	private void attempt(Column.Step step) throws IOException {
-		this.column.attempt(this.row.name(), step);
+		this.column.attempt(this.work.name(), step);
 	}
 
 	private record Run(long rate, long p99Nanos, long cpuNanos, long compilerPercent, long waitNanos) {

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.Future;
 
 import dev.kvserver.testing.ChildProcess;
@@ -27,7 +29,7 @@ public final class Comparison {
 
 	private final Map<SetUp, Column> columns = new EnumMap<>(SetUp.class);
 
-	private final Map<Row, List<Cell>> rows = new EnumMap<>(Row.class);
+	private final NavigableMap<Work, List<Cell>> rows = new TreeMap<>(Work.ORDER);
 
 	private final List<Column> delayed = new ArrayList<>();
 
@@ -41,8 +43,9 @@ public final class Comparison {
 
 	/**
 	 * Measures some cells.
-	 * @param args the milliseconds of a run, the seconds after which no more warm-ups
-	 * begin, and cells such as {@code KV/CHANGE} or {@code THREE_KV/KILL}
+	 * @param args the milliseconds of a run, the seconds that all rows should take at
+	 * most, and cells such as {@code KV/CHANGE}, {@code THREE_KV/KILL}, or
+	 * {@code KV/PUT/8} for eight callers in each instance
 	 */
 	public static void main(String[] args) throws IOException {
 		Comparison comparison = new Comparison(Duration.ofMillis(Long.parseLong(args[0])));
@@ -79,8 +82,8 @@ public final class Comparison {
 			this.delayed.add(column);
 		}
 		else {
-			Row row = Row.valueOf(rowName);
-			this.rows.computeIfAbsent(row, (any) -> new ArrayList<>()).add(new Cell(column, row, this.runTime));
+			Work work = Work.parse(rowName);
+			this.rows.computeIfAbsent(work, (_) -> new ArrayList<>()).add(new Cell(column, work, this.runTime));
 		}
 	}
 
@@ -88,12 +91,12 @@ public final class Comparison {
 		for (Column column : this.columns.values()) {
 			column.attempt("the start", () -> column.run("start", Duration.ZERO));
 		}
-		int rowsLeft = this.rows.size();
-		for (List<Cell> cells : this.rows.values()) {
-			// A row also warms up the later ones, so it gets four times their share.
-			long now = System.nanoTime();
-			long deadline = now + 4 * (end - now) / (rowsLeft + 3);
-			rowsLeft--;
+		for (Map.Entry<Work, List<Cell>> row : this.rows.entrySet()) {
+			List<Cell> cells = row.getValue();
+			for (Cell cell : cells) {
+				cell.begin();
+			}
+			long deadline = deadline(row.getKey(), end);
 			warmUp(cells, deadline);
 			takeTurns(cells, deadline);
 			for (Cell cell : cells) {
@@ -111,6 +114,29 @@ public final class Comparison {
 			column.attempt("KILL_HOLDER", () -> killHolder(column));
 			column.processes().close();
 		}
+	}
+
+	/**
+	 * Divides the remaining time, and leaves enough of a share for the runs that count.
+	 */
+	private long deadline(Work work, long end) {
+		long runsNanos = Cell.RUNS * this.columns.size() * (this.runTime.toNanos() + IDLE_NANOS);
+		int shares = this.rows.tailMap(work).keySet().stream().mapToInt(this::shares).sum();
+		long now = System.nanoTime();
+		long spare = end - now - this.rows.tailMap(work).size() * runsNanos;
+		return now + spare * shares(work) / shares;
+	}
+
+	/**
+	 * The first row also warms up the code that all rows share, and a row needs less time
+	 * when it is repeated with fewer callers.
+	 */
+	private int shares(Work work) {
+		Work previous = this.rows.lowerKey(work);
+		if (previous == null) {
+			return 8;
+		}
+		return (previous.row() == work.row()) ? 1 : 3;
 	}
 
 	/** Each round ends with a pause, in which the compilers of all JVMs catch up. */

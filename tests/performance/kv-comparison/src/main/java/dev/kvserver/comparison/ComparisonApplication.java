@@ -11,6 +11,9 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.integration.transaction.PseudoTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
 
 /**
  * An instance of the application. The profile {@code kv}, {@code redis},
@@ -25,6 +28,12 @@ public final class ComparisonApplication {
 	static final String RESPONSE = "=";
 
 	private ComparisonApplication() {
+	}
+
+	/** Has no database, whose time would hide that of a cache hit. */
+	@Bean
+	static PlatformTransactionManager transactionManager() {
+		return new PseudoTransactionManager();
 	}
 
 	public static void main(String[] args) {
@@ -53,7 +62,7 @@ public final class ComparisonApplication {
 			case "leads" -> List.of(context.getBean(Backend.class).isLeader() ? 1L : 0L);
 			case "start" -> workloads.start();
 			case "prepare" -> List.of(workloads.prepare(Row.valueOf(words[1])));
-			case "run" -> workloads.run(Row.valueOf(words[1]), nanos).numbers();
+			case "run" -> workloads.run(Work.parse(words[1]), nanos).numbers();
 			case "visitors" -> List.of(context.getBean(Visitors.class).run(words[1]));
 			case "total" -> List.of(workloads.total(Row.valueOf(words[1])));
 			case "hold" -> {

@@ -104,7 +104,7 @@ public final class DatabaseSessions {
 			throws Exception {
 		List<String> properties = new ArrayList<>(further);
 		Collections.addAll(properties, SetUp.NO_PORT, SetUp.SECRET, "spring.datasource.url=" + url,
-				"kv.client.budgets.sessions=1TB");
+				"kv.client.budgets.sessions=1TB", "kv.cache.caches.shared.shared=false");
 		Instance instance = processes.application(profile, properties.toArray(String[]::new));
 		instance.ask("leads");
 		return instance;

@@ -36,7 +36,7 @@ class HazelcastBackend implements Backend {
 			.setProperty("hazelcast.socket.bind.any", "false");
 		config.getNetworkConfig().setPort(port).getInterfaces().setEnabled(true).addInterface(Processes.HOST);
 		config.getNetworkConfig().getJoin().getAutoDetectionConfig().setEnabled(false);
-		config.getMapConfig(NEAR)
+		config.getMapConfig(CachedMethods.LOCAL)
 			.setNearCacheConfig(new NearCacheConfig().setInMemoryFormat(InMemoryFormat.OBJECT)
 				.setCacheLocalEntries(true)
 				.setTimeToLiveSeconds((int) Workloads.TIME_TO_LIVE.toSeconds()));

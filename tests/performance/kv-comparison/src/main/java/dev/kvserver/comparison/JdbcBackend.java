@@ -1,5 +1,7 @@
 package dev.kvserver.comparison;
 
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.Lock;
 
 import javax.sql.DataSource;
@@ -11,7 +13,7 @@ import io.github.bucket4j.BucketConfiguration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.cache.CacheManager;
-import org.springframework.cache.support.NoOpCacheManager;
+import org.springframework.cache.support.SimpleCacheManager;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Profile;
@@ -65,7 +67,7 @@ class JdbcBackend implements Backend {
 				new ClassPathResource("org/springframework/integration/jdbc/schema-postgresql.sql"))
 			.execute(database);
 		new JdbcTemplate(database).execute("""
-				CREATE TABLE entry (name TEXT PRIMARY KEY, value TEXT NOT NULL);
+				CREATE TABLE entry (name TEXT PRIMARY KEY, value TEXT NOT NULL, version BIGINT NOT NULL);
 				CREATE TABLE counter (name TEXT PRIMARY KEY, value BIGINT NOT NULL)""");
 	}
 
@@ -78,7 +80,9 @@ class JdbcBackend implements Backend {
 
 	@Bean
 	CacheManager cacheManager() {
-		return new NoOpCacheManager();
+		SimpleCacheManager manager = new SimpleCacheManager();
+		manager.setCaches(List.of(CachedMethods.caffeine(NEAR), CachedMethods.caffeine(CachedMethods.LOCAL)));
+		return manager;
 	}
 
 	@Override
@@ -89,14 +93,24 @@ class JdbcBackend implements Backend {
 
 	@Override
 	public void put(String key, String value) {
-		this.jdbc.update("INSERT INTO entry VALUES (?, ?) ON CONFLICT (name) DO UPDATE SET value = excluded.value", key,
-				value);
+		this.jdbc.update(
+				"INSERT INTO entry VALUES (?, ?, 0) "
+						+ "ON CONFLICT (name) DO UPDATE SET value = excluded.value, version = entry.version + 1",
+				key, value);
 	}
 
+	/**
+	 * Optimistic locking needs one round trip less than a transaction that locks the row.
+	 */
 	@Override
 	public void update(String key, Update update) {
-		this.transactions.executeWithoutResult((status) -> put(key, update.apply(requireNonNull(
-				this.jdbc.queryForObject("SELECT value FROM entry WHERE name = ? FOR UPDATE", String.class, key)))));
+		Map.Entry<String, Long> read;
+		do {
+			read = this.jdbc.queryForObject("SELECT value, version FROM entry WHERE name = ?",
+					(row, _) -> Map.entry(row.getString(1), row.getLong(2)), key);
+		}
+		while (this.jdbc.update("UPDATE entry SET value = ?, version = version + 1 WHERE name = ? AND version = ?",
+				update.apply(read.getKey()), key, read.getValue()) == 0);
 	}
 
 	@Override

@@ -1,5 +1,6 @@
 package dev.kvserver.comparison;
 
+import java.util.List;
 import java.util.concurrent.locks.Lock;
 
 import dev.kvserver.client.KvClient;
@@ -83,6 +84,11 @@ class KvBackend implements Backend {
 	@Override
 	@KvLocked("#name")
 	public void locked(String name) {
+	}
+
+	@Override
+	@KvLocked("#names")
+	public void lockedAll(List<String> names) {
 	}
 
 	@Override

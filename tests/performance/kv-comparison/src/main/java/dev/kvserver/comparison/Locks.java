@@ -5,7 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.LongAccumulator;
+import java.util.stream.IntStream;
 
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.stereotype.Component;
@@ -23,6 +25,8 @@ class Locks {
 
 	private static final long HOLD_NANOS = Duration.ofMillis(5).toNanos();
 
+	private static final long PROCESS = ProcessHandle.current().pid();
+
 	private final Backend backend;
 
 	private final ByteBuffer counter;
@@ -34,22 +38,15 @@ class Locks {
 		}
 	}
 
-	/** Each thread acquires a lock of its own, and releases it at once. */
-	Load.Result separate(int threads, long nanos) throws Exception {
-		String prefix = ProcessHandle.current().pid() + "-";
-		return Load.run(threads, 1, nanos, (random) -> {
-			this.backend.acquire(prefix + Thread.currentThread().getName()).run();
-			return true;
-		});
+	/** Returns the name of a lock that only this thread uses. */
+	static String ownName() {
+		return PROCESS + "-" + Thread.currentThread().threadId();
 	}
 
-	/** Each thread calls a method that is locked under a name of its own. */
-	Load.Result methods(int threads, long nanos) throws Exception {
-		String prefix = ProcessHandle.current().pid() + "-";
-		return Load.run(threads, 1, nanos, (random) -> {
-			this.backend.locked(prefix + Thread.currentThread().getName());
-			return true;
-		});
+	/** Returns the sorted names of 200 locks that only this thread uses. */
+	static List<String> ownNames() {
+		String prefix = ownName() + "-";
+		return IntStream.range(100, 300).mapToObj((i) -> prefix + i).toList();
 	}
 
 	/**

@@ -124,7 +124,8 @@ class RedisBackend implements Backend {
 			.cacheDefaults(RedisCacheConfiguration.defaultCacheConfig().entryTtl(Workloads.TIME_TO_LIVE))
 			.build();
 		SimpleCacheManager manager = new SimpleCacheManager();
-		manager.setCaches(List.of(new TrackedCache(requireNonNull(redis.getCache(NEAR)), this.client.connect())));
+		manager.setCaches(List.of(new TrackedCache(requireNonNull(redis.getCache(NEAR)), this.client.connect()),
+				CachedMethods.caffeine(CachedMethods.LOCAL), requireNonNull(redis.getCache(CachedMethods.SHARED))));
 		return manager;
 	}
 

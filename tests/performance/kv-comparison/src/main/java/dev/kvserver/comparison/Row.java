@@ -6,20 +6,42 @@ enum Row {
 	/** Sessions. */
 	CHANGE, CLICK, VISITOR,
 
+	/** The three requests of a form, a login and a logout. */
+	LOGIN,
+
+	/** Typed values, of which callers rarely choose the same one. */
+	PUT, SPREAD_UPDATE,
+
 	/**
 	 * Operations whose sum can be read afterwards. The fast ones come first, since they
 	 * need less time to get the common code compiled.
 	 */
 	COUNT, LIMITS, LIMIT, COMBINED, UPDATE,
 
-	/** Cache hits. */
-	NEAR,
-
 	/** Locks. The first row warms up the others, which mostly wait. */
 	OWN_LOCKS, IDLE_LOCK, SHARED_LOCK,
 
-	/** An empty method under a lock of its own for each thread. */
-	LOCKED;
+	/**
+	 * An empty method under a lock of its own for each thread. It precedes all rows that
+	 * use a cache, since a lock then also waits for evictions.
+	 */
+	LOCKED,
+
+	/** The same after a cache hit, with one lock and with 200. */
+	LOCKED_BESIDE_CACHE, MANY_LOCKS,
+
+	/** Hits in a local cache, and misses in a shared one. */
+	HIT, HIT_IN_TRANSACTION, MISS;
+
+	/** The threads in each instance, unless a cell names a number. */
+	int defaultCallers() {
+		return switch (this) {
+			case VISITOR, IDLE_LOCK, HIT, HIT_IN_TRANSACTION -> 1;
+			case SHARED_LOCK -> 4;
+			case OWN_LOCKS, LOCKED, LOCKED_BESIDE_CACHE, MANY_LOCKS -> 8;
+			default -> Workloads.THREADS;
+		};
+	}
 
 	/** Whether its sum is checked. */
 	boolean hasTotal() {

@@ -22,7 +22,10 @@ enum SetUp {
 	/** Three instances of the application, and three nodes. */
 	THREE_KV, THREE_REDIS, THREE_ETCD,
 
-	/** Three instances and PostgreSQL, with and without KV Server. */
+	/** One instance and PostgreSQL, with and without KV Server. */
+	POSTGRES_KV, POSTGRES_JDBC,
+
+	/** The same with three instances. */
 	DATABASE_KV, DATABASE_JDBC,
 
 	/** The same, with 1 ms added to each round trip to PostgreSQL. */
@@ -55,19 +58,22 @@ enum SetUp {
 			case THREE_REDIS -> redisCluster(processes);
 			case THREE_ETCD -> etcdCluster(processes);
 			case HAZELCAST -> List.of(processes.application("hazelcast", "hazelcast.port=" + Ports.reserve()));
-			case DATABASE_KV -> withDatabase(processes, "kv", processes.postgres());
-			case DATABASE_JDBC -> withDatabase(processes, "jdbc", processes.postgres());
-			case DELAYED_KV -> withDatabase(processes, "kv", processes.delayedPostgres());
-			case DELAYED_JDBC -> withDatabase(processes, "jdbc", processes.delayedPostgres());
+			case POSTGRES_KV -> withDatabase(processes, 1, "kv", processes.postgres());
+			case POSTGRES_JDBC -> withDatabase(processes, 1, "jdbc", processes.postgres());
+			case DATABASE_KV -> withDatabase(processes, 3, "kv", processes.postgres());
+			case DATABASE_JDBC -> withDatabase(processes, 3, "jdbc", processes.postgres());
+			case DELAYED_KV -> withDatabase(processes, 3, "kv", processes.delayedPostgres());
+			case DELAYED_JDBC -> withDatabase(processes, 3, "jdbc", processes.delayedPostgres());
 		};
 	}
 
-	private static List<Instance> withDatabase(Processes processes, String profile, String url) throws Exception {
+	private static List<Instance> withDatabase(Processes processes, int count, String profile, String url)
+			throws Exception {
 		if (profile.equals("jdbc")) {
 			JdbcBackend.createTables(url);
 		}
 		List<Instance> instances = new ArrayList<>();
-		for (int i = 0; i < 3; i++) {
+		for (int i = 0; i < count; i++) {
 			instances.add(processes.application(profile, NO_PORT, SECRET, "spring.datasource.url=" + url,
 					"kv.server.store.quota=216MB"));
 		}

@@ -1,29 +1,26 @@
 package dev.kvserver.comparison;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
-import org.springframework.cache.Cache;
-import org.springframework.cache.CacheManager;
-import org.springframework.session.FindByIndexNameSessionRepository;
-import org.springframework.session.Session;
-import org.springframework.session.SessionRepository;
 import org.springframework.stereotype.Component;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static java.util.Objects.requireNonNull;
 
@@ -37,13 +34,6 @@ class Workloads {
 
 	static final String VALUE = "v".repeat(1_000);
 
-	private static final int SESSIONS = 5_000;
-
-	private static final String LARGE_VALUE = VALUE.repeat(4);
-
-	/** The time from the click of one user to that of the next. */
-	private static final Duration CLICK_INTERVAL = Duration.ofMinutes(1).dividedBy(SESSIONS);
-
 	static final int THREADS = 32;
 
 	private static final int CONTENDED_KEYS = 8;
@@ -51,6 +41,8 @@ class Workloads {
 	private static final String[] KEYS = IntStream.range(0, 1_000).mapToObj((i) -> "key" + i).toArray(String[]::new);
 
 	private static final String[] CLIENTS = Arrays.stream(KEYS).map((key) -> "limit-" + key).toArray(String[]::new);
+
+	private static final String[] ITEMS = Arrays.stream(KEYS).map((key) -> "item-" + key).toArray(String[]::new);
 
 	private static final long TOKENS = 1_000_000_000;
 
@@ -65,28 +57,23 @@ class Workloads {
 
 	private final Locks locks;
 
-	private final CacheManager caches;
+	private final Sessions sessions;
 
-	private final SessionRepository<Session> sessions;
+	private final CachedMethods cached;
 
-	/** The sessions of the current row. */
-	private final AtomicReferenceArray<String> ids = new AtomicReferenceArray<>(SESSIONS);
+	private final TransactionTemplate transactions;
 
-	private final Set<Row> rowsWithSessions = EnumSet.noneOf(Row.class);
-
-	/** The logins are the first clicks. */
-	private final AtomicLong clicks = new AtomicLong(SESSIONS);
-
-	private volatile Instant firstClick = Instant.EPOCH;
+	private final Set<Row> prepared = EnumSet.noneOf(Row.class);
 
 	private final Map<String, Bucket> buckets = new ConcurrentHashMap<>();
 
-	@SuppressWarnings("unchecked") // only saves the repository's own sessions
-	Workloads(Backend backend, Locks locks, CacheManager caches, SessionRepository<?> sessions) {
+	Workloads(Backend backend, Locks locks, Sessions sessions, CachedMethods cached,
+			PlatformTransactionManager transactions) {
 		this.backend = backend;
 		this.locks = locks;
-		this.caches = caches;
-		this.sessions = (SessionRepository<Session>) sessions;
+		this.sessions = sessions;
+		this.cached = cached;
+		this.transactions = new TransactionTemplate(transactions);
 	}
 
 	/** Writes the values that are updated, as soon as a cluster has formed. */
@@ -99,42 +86,85 @@ class Workloads {
 		}).numbers();
 	}
 
-	/** Creates the entries or sessions that a run needs, and returns their number. */
+	/**
+	 * Creates the entries, sessions or values that a run needs, and returns their number.
+	 */
 	long prepare(Row row) throws Exception {
+		boolean first = this.prepared.add(row);
 		return switch (row) {
-			case NEAR -> forEach(KEYS.length, (i) -> cache().get(KEYS[i], () -> VALUE));
-			case CLICK, CHANGE, VISITOR -> this.rowsWithSessions.add(row) ? createSessions(row) : 0;
+			case HIT, HIT_IN_TRANSACTION -> forEach(KEYS.length, (i) -> this.cached.local(KEYS[i]));
+			case CHANGE -> first ? forEach(Sessions.USERS, this.sessions::create) : 0;
+			case VISITOR -> first ? forEach(1, this.sessions::create) : 0;
+			case CLICK -> first ? logIn() : 0;
+			case PUT, SPREAD_UPDATE ->
+				first ? forEach(ITEMS.length, (i) -> this.backend.put(ITEMS[i], "0 " + VALUE)) : 0;
 			default -> 0;
 		};
 	}
 
-	private long createSessions(Row row) throws Exception {
-		this.firstClick = Instant.now();
-		return forEach((row == Row.VISITOR) ? 1 : SESSIONS,
-				(i) -> this.ids.set(i, (row == Row.CLICK) ? logIn(i) : newSession()));
+	private long logIn() throws Exception {
+		forEach(Sessions.USERS, this.sessions::logIn);
+		return forEach(Sessions.USERS, (_) -> this.sessions.click());
 	}
 
-	Load.Result run(Row row, long nanos) throws Exception {
+	Load.Result run(Work work, long nanos) throws Exception {
+		Row row = work.row();
+		int callers = work.callers();
 		return switch (row) {
-			case NEAR -> hits(cache(), nanos);
-			case CLICK -> repeat(nanos, (random) -> click(this.clicks.getAndIncrement()));
-			case CHANGE -> repeat(nanos, (random) -> change(anyId(random)));
-			case VISITOR -> Load.run(1, 1, nanos, (random) -> {
-				change(this.ids.get(0));
-				return true;
-			});
-			case UPDATE -> repeat(nanos,
-					(random) -> this.backend.update(contended(row, random.nextInt(CONTENDED_KEYS)), Workloads::addOne));
-			case COMBINED -> repeat(nanos, (random) -> this.backend
-				.updateCombined(contended(row, random.nextInt(CONTENDED_KEYS)), Workloads::addOne));
-			case COUNT -> repeat(nanos, (random) -> this.backend.increment("counter"));
-			case LIMIT -> repeat(nanos, (random) -> take("limit"));
-			case LIMITS -> repeat(nanos, (random) -> take(CLIENTS[random.nextInt(CLIENTS.length)]));
-			case OWN_LOCKS -> this.locks.separate(8, nanos);
-			case LOCKED -> this.locks.methods(8, nanos);
-			case IDLE_LOCK -> this.locks.separate(1, nanos);
-			case SHARED_LOCK -> this.locks.share(4, nanos);
+			case HIT -> hits(callers, nanos, this::hit);
+			case HIT_IN_TRANSACTION ->
+				hits(callers, nanos, (random) -> requireNonNull(this.transactions.execute((_) -> hit(random))));
+			case SHARED_LOCK -> this.locks.share(callers, nanos);
+			default -> {
+				Consumer<SplittableRandom> operation = operation(row);
+				yield Load.run(callers, 1, nanos, (random) -> {
+					operation.accept(random);
+					return true;
+				});
+			}
 		};
+	}
+
+	private Consumer<SplittableRandom> operation(Row row) {
+		return switch (row) {
+			case CHANGE -> (random) -> this.sessions.change(skewed(random, Sessions.USERS));
+			case CLICK -> (_) -> this.sessions.click();
+			case VISITOR -> (_) -> this.sessions.change(0);
+			case LOGIN -> (_) -> this.sessions.visit();
+			case PUT -> (random) -> this.backend.put(any(ITEMS, random), random.nextInt() + " " + VALUE);
+			case SPREAD_UPDATE -> (random) -> this.backend.update(any(ITEMS, random), Workloads::addOne);
+			case UPDATE ->
+				(random) -> this.backend.update(contended(row, random.nextInt(CONTENDED_KEYS)), Workloads::addOne);
+			case COMBINED -> (random) -> this.backend.updateCombined(contended(row, random.nextInt(CONTENDED_KEYS)),
+					Workloads::addOne);
+			case COUNT -> (_) -> this.backend.increment("counter");
+			case LIMIT -> (_) -> take("limit");
+			case LIMITS -> (random) -> take(any(CLIENTS, random));
+			case OWN_LOCKS, IDLE_LOCK -> (_) -> this.backend.acquire(Locks.ownName()).run();
+			case LOCKED -> (_) -> this.backend.locked(Locks.ownName());
+			case LOCKED_BESIDE_CACHE -> (_) -> {
+				this.cached.local(KEYS[0]);
+				this.backend.locked(Locks.ownName());
+			};
+			case MANY_LOCKS -> (_) -> {
+				this.cached.local(KEYS[0]);
+				this.backend.lockedAll(Locks.ownNames());
+			};
+			case MISS -> (_) -> this.cached.shared(UUID.randomUUID().toString());
+			case HIT, HIT_IN_TRANSACTION, SHARED_LOCK -> throw new IllegalArgumentException(row + " has its own load");
+		};
+	}
+
+	/** Counts a miss as a failure. */
+	private Load.Result hits(int callers, long nanos, Predicate<SplittableRandom> hit) throws Exception {
+		long loads = this.cached.loads();
+		Load.Result result = Load.run(callers, 64, nanos, hit);
+		return new Load.Result(result.operations(), result.nanos(), result.p99Nanos(),
+				result.failures() + this.cached.loads() - loads, 0);
+	}
+
+	private boolean hit(SplittableRandom random) {
+		return !this.cached.local(KEYS[skewed(random, KEYS.length)]).isEmpty();
 	}
 
 	/** Reads from the store how many operations of a row it has applied. */
@@ -171,21 +201,6 @@ class Workloads {
 		return done;
 	}
 
-	private static Load.Result repeat(long nanos, Consumer<SplittableRandom> operation) throws Exception {
-		return Load.run(THREADS, 1, nanos, (random) -> {
-			operation.accept(random);
-			return true;
-		});
-	}
-
-	private static Load.Result hits(Cache cache, long nanos) throws Exception {
-		return Load.run(1, 64, nanos, (random) -> cache.get(KEYS[skewed(random, KEYS.length)], () -> VALUE) != null);
-	}
-
-	private Cache cache() {
-		return requireNonNull(this.caches.getCache(Backend.NEAR));
-	}
-
 	private Bucket bucket(String key) {
 		return this.buckets.computeIfAbsent(key, (any) -> this.backend.bucket(key, LIMIT));
 	}
@@ -200,54 +215,8 @@ class Workloads {
 		return TOKENS - bucket(key).getAvailableTokens();
 	}
 
-	private String newSession() {
-		Session session = this.sessions.createSession();
-		session.setAttribute("profile", VALUE);
-		session.setAttribute("visits", 0);
-		this.sessions.save(session);
-		return session.getId();
-	}
-
-	private String anyId(SplittableRandom random) {
-		return this.ids.get(skewed(random, SESSIONS));
-	}
-
-	/**
-	 * Returns the id of a large session with a login. Sessions have different ages, or
-	 * what a product does every few minutes would fall into one run for all of them.
-	 */
-	private String logIn(int user) {
-		Session session = this.sessions.createSession();
-		session.setLastAccessedTime(timeOfClick(user).minus(Duration.ofMinutes(user % 15)));
-		session.setAttribute(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "user" + user);
-		session.setAttribute("profile", LARGE_VALUE);
-		this.sessions.save(session);
-		return session.getId();
-	}
-
-	/** The users take turns, so a minute has passed since the previous request. */
-	private void click(long number) {
-		request(this.ids.get((int) (number % SESSIONS)), timeOfClick(number), false);
-	}
-
-	/** This clock advances with the requests, however fast they are. */
-	private Instant timeOfClick(long number) {
-		return this.firstClick.plusNanos(number * CLICK_INTERVAL.toNanos());
-	}
-
-	private void change(String id) {
-		request(id, Instant.now(), true);
-	}
-
-	/** Makes the calls that Spring Session's filter makes for a request. */
-	private void request(String id, Instant time, boolean changing) {
-		Session session = requireNonNull(this.sessions.findById(id));
-		session.setLastAccessedTime(time);
-		String profile = session.getRequiredAttribute("profile");
-		if (changing) {
-			session.setAttribute("visits", profile.length() + session.<Integer>getRequiredAttribute("visits"));
-		}
-		this.sessions.save(session);
+	private static String any(String[] keys, SplittableRandom random) {
+		return keys[random.nextInt(keys.length)];
 	}
 
 	/** Both rows of updates have their own keys, and so their own totals. */
