@@ -96,12 +96,11 @@ public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 	/**
 	 * The state after the {@code i}th change, which must be a put, for reading an earlier
 	 * revision. The returned state never caches a value.
-	 * @param stored the stored change, or an empty message if the creation revision, the
-	 * version and the lease are not needed
+	 * @param stored the stored change
 	 */
 	public KeyIndex earlier(int i, KeyValue stored) {
 		KeyIndex earlier = restored(this.key, mainAt(i), (int) subAt(i), stored.getCreateRevision(),
-				Math.max(1, stored.getVersion()), stored.getLease(), (int) valueBytesAt(i), NONE);
+				stored.getVersion(), stored.getLease(), (int) valueBytesAt(i), NONE);
 		earlier.retire();
 		return earlier;
 	}

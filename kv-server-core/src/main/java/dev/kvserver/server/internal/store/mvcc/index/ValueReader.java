@@ -59,27 +59,41 @@ public final class ValueReader {
 		return cached(key, keyValue(key.modRevision(), key.sub()));
 	}
 
+	/** Returns the {@link KeyValue} of a key that exists at a revision. */
+	public KeyValue keyValue(KeyIndex key, long revision, boolean withValue) {
+		if (key.modRevision() <= revision) {
+			return withValue ? keyValue(key) : KeyValues.keyOnly(key);
+		}
+		int change = key.newestAtOrBelow(revision);
+		return earlier(key.key(), keyValue(key.mainAt(change), key.subAt(change)), withValue);
+	}
+
 	/**
-	 * Returns the {@link KeyValue}s for the latest changes of live keys. The storage is
-	 * ordered by revision, so the values that are not cached are read in that order,
-	 * which loads each of its blocks once.
+	 * Returns the {@link KeyValue}s of keys that exist at a revision. The storage is
+	 * ordered by revision, so the changes that the index does not have are read in that
+	 * order, which loads each of its blocks once.
 	 * @param mapper is applied to each message as soon as it is read
 	 * @return the results of the mapper, in the order of the keys
 	 */
-	public List<KeyValue> keyValues(List<KeyIndex> keys, UnaryOperator<KeyValue> mapper) {
+	public List<KeyValue> keyValues(List<KeyIndex> keys, long revision, boolean withValues,
+			UnaryOperator<KeyValue> mapper) {
 		KeyValue[] found = new KeyValue[keys.size()];
 		List<Missing> missing = new ArrayList<>();
 		int peeks = 0;
 		for (int i = 0; i < found.length; i++) {
 			KeyIndex key = keys.get(i);
-			if (key.peekValue() != null || (this.inMemory && (this.storage.isInHeap() || peeks++ < MAX_PEEKS))) {
-				found[i] = mapper.apply(keyValue(key));
+			boolean latest = key.modRevision() <= revision;
+			if ((latest && (!withValues || key.peekValue() != null))
+					|| (this.inMemory && (this.storage.isInHeap() || peeks++ < MAX_PEEKS))) {
+				found[i] = mapper.apply(keyValue(key, revision, withValues));
 			}
 			else if (this.inMemory) {
 				throw new NotInMemoryException();
 			}
 			else {
-				missing.add(new Missing(key.modRevision(), key.sub(), i));
+				int change = key.newestAtOrBelow(revision);
+				missing.add(new Missing(key.mainAt(change), (int) key.subAt(change), i, key.key(),
+						key.key().length + (int) key.valueBytesAt(change), latest ? key : null));
 			}
 		}
 		Collections.sort(missing);
@@ -89,16 +103,24 @@ public final class ValueReader {
 			long bytes = 0;
 			for (int i = next; i < missing.size() && bytes < BATCH_BYTES; i++) {
 				batch.add(Revision.encode(missing.get(i).main(), missing.get(i).sub(), false));
-				bytes += keys.get(missing.get(i).place()).latestStoredBytes();
+				bytes += KeyIndex.CHANGE_BYTES + missing.get(i).dataBytes();
 			}
 			for (byte[] stored : this.storage.getAll(Bucket.KEY, batch)) {
 				Missing each = missing.get(next++);
-				KeyIndex key = keys.get(each.place());
-				found[each.place()] = mapper.apply((stored != null)
-						? cached(key, KeyValues.decode(each.main(), each.sub(), stored)) : keyValue(key));
+				KeyValue kv = (stored != null) ? KeyValues.decode(each.main(), each.sub(), stored)
+						: keyValue(each.main(), each.sub());
+				KeyIndex latest = each.latest();
+				found[each.place()] = mapper
+					.apply((latest != null) ? cached(latest, kv) : earlier(each.key(), kv, withValues));
 			}
 		}
 		return Arrays.asList(found);
+	}
+
+	/** Shares the index's key, so that the garbage collector has less to copy. */
+	private static KeyValue earlier(byte[] key, KeyValue stored, boolean withValue) {
+		KeyValue.Builder message = stored.toBuilder().setKey(Bytes.wrap(key));
+		return withValue ? KeyValues.inPieces(message.build()) : message.clearValue().build();
 	}
 
 	private KeyValue cached(KeyIndex key, KeyValue stored) {
@@ -135,8 +157,16 @@ public final class ValueReader {
 		return this.storage;
 	}
 
-	/** A value that has to be read, and its place in the result. */
-	private record Missing(long main, int sub, int place) implements Comparable<Missing> {
+	/**
+	 * A change that has to be read, and its place in the result. It repeats fields of the
+	 * index, because visiting the index in the order of revisions misses the CPU's cache.
+	 *
+	 * @param latest the state that can cache the value; {@code null} for an earlier
+	 * change
+	 */
+	@SuppressWarnings("ArrayRecordComponent") // never compared
+	private record Missing(long main, int sub, int place, byte[] key, int dataBytes,
+			@Nullable KeyIndex latest) implements Comparable<Missing> {
 
 		@Override
 		public int compareTo(Missing other) {

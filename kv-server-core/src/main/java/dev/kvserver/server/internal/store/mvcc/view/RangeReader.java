@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
@@ -125,25 +124,8 @@ public final class RangeReader {
 			found = found.subList(0, (int) limit);
 			response.setMore(true);
 		}
-
 		return response
-			.addAllKvs(this.request.getKeysOnly() ? keysOnly(found) : this.values.keyValues(found, this::counted));
-	}
-
-	/** Only the storage has the metadata of an earlier state. */
-	private List<KeyValue> keysOnly(List<KeyIndex> found) {
-		Iterator<KeyValue> earlier = this.values
-			.keyValues(found.stream().filter(RangeReader::isPartial).toList(),
-					(kv) -> counted(kv.toBuilder().clearValue().build()))
-			.iterator();
-		List<KeyValue> messages = new ArrayList<>(found.size());
-		found.forEach((key) -> messages.add(isPartial(key) ? earlier.next() : message(key)));
-		return messages;
-	}
-
-	/** Whether this is an earlier state that was selected by its revision alone. */
-	private static boolean isPartial(KeyIndex key) {
-		return key.createRevision() == 0;
+			.addAllKvs(this.values.keyValues(found, this.revision, !this.request.getKeysOnly(), this::counted));
 	}
 
 	private boolean isDescending() {
@@ -159,11 +141,11 @@ public final class RangeReader {
 
 	private RangeResponse.Builder readOne(RangeResponse.Builder response) {
 		KeyIndex key = this.index.get(this.range.start());
-		KeyIndex found = (key != null) ? atRevision(key, this.request.getKeysOnly() || needsFullState()) : null;
+		KeyIndex found = (key != null) ? select(key, needsFullState()) : null;
 		if (found != null) {
 			response.setCount(1);
 			if (passesFilters(found)) {
-				response.addKvs(message(found));
+				response.addKvs(counted(this.values.keyValue(found, this.revision, !this.request.getKeysOnly())));
 			}
 		}
 		return response;
@@ -202,11 +184,11 @@ public final class RangeReader {
 				&& (this.foundBytes <= maxBytes || found.size() < 2)
 				&& (descending ? this.range.contains(key.key()) : this.range.isBelowEnd(key.key())); key = cursor
 					.next()) {
-			KeyIndex then = atRevision(key, fullState);
+			KeyIndex then = select(key, fullState);
 			if (then != null && passesFilters(then)) {
 				found.add(then);
-				this.memory.add((then != key) ? KeyIndex.OBJECT_BYTES : 0);
-				this.foundBytes += then.dataBytes();
+				this.memory.add((key.modRevision() > this.revision) ? KeyIndex.OBJECT_BYTES : 0);
+				this.foundBytes += then.key().length + then.valueBytesAt(then.newestAtOrBelow(this.revision));
 			}
 		}
 		return found;
@@ -223,19 +205,22 @@ public final class RangeReader {
 	}
 
 	/**
-	 * The state of a key at the requested revision, or {@code null} if it did not exist.
-	 * For earlier states, the index only has the revision.
+	 * Returns {@code null} if the key did not exist at the requested revision. Otherwise,
+	 * returns its latest state, unless an earlier one is needed in full.
 	 */
-	private @Nullable KeyIndex atRevision(KeyIndex key, boolean fullState) {
-		if (key.modRevision() <= this.revision) {
-			return key.isLive() ? key : null;
-		}
-		int i = key.newestAtOrBelow(this.revision);
-		if (i < 0 || key.isTombstoneAt(i)) {
+	private @Nullable KeyIndex select(KeyIndex key, boolean fullState) {
+		if (!key.isLiveAt(this.revision)) {
 			return null;
 		}
-		return key.earlier(i, fullState ? this.values.keyValue(new Revision(key.mainAt(i), key.subAt(i)))
-				: KeyValue.getDefaultInstance());
+		if (key.modRevision() <= this.revision || !fullState) {
+			return key;
+		}
+		int i = key.newestAtOrBelow(this.revision);
+		return key.earlier(i, this.values.keyValue(new Revision(key.mainAt(i), key.subAt(i))));
+	}
+
+	private long modRevision(KeyIndex key) {
+		return key.mainAt(key.newestAtOrBelow(this.revision));
 	}
 
 	private void sort(List<KeyIndex> found) {
@@ -247,7 +232,7 @@ public final class RangeReader {
 			}
 			case VERSION -> found.sort(ordered(Comparator.comparingLong(KeyIndex::version)));
 			case CREATE -> found.sort(ordered(Comparator.comparingLong(KeyIndex::createRevision)));
-			case MOD -> found.sort(ordered(Comparator.comparingLong(KeyIndex::modRevision)));
+			case MOD -> found.sort(ordered(Comparator.comparingLong(this::modRevision)));
 			case VALUE -> sortByValue(found);
 			case UNRECOGNIZED -> throw EtcdError.INVALID_SORT_OPTION.exception();
 		}
@@ -259,7 +244,7 @@ public final class RangeReader {
 
 	/** Reads all values; they stay in memory until the keys are sorted. */
 	private void sortByValue(List<KeyIndex> found) {
-		List<KeyValue> read = this.values.keyValues(found, this::counted);
+		List<KeyValue> read = this.values.keyValues(found, this.revision, true, this::counted);
 		List<Map.Entry<byte[], KeyIndex>> pairs = new ArrayList<>(found.size());
 		long bytes = 0;
 		for (int i = 0; i < found.size(); i++) {
@@ -271,10 +256,6 @@ public final class RangeReader {
 		found.clear();
 		pairs.forEach((pair) -> found.add(pair.getValue()));
 		this.memory.add(-bytes);
-	}
-
-	private KeyValue message(KeyIndex key) {
-		return counted(this.request.getKeysOnly() ? KeyValues.keyOnly(key) : this.values.keyValue(key));
 	}
 
 	@SuppressWarnings("IgnoredPureGetter")
@@ -291,8 +272,9 @@ public final class RangeReader {
 	}
 
 	private boolean passesFilters(KeyIndex key) {
-		return isAtMost(key.modRevision(), this.request.getMaxModRevision())
-				&& isAtLeast(key.modRevision(), this.request.getMinModRevision())
+		long modRevision = modRevision(key);
+		return isAtMost(modRevision, this.request.getMaxModRevision())
+				&& isAtLeast(modRevision, this.request.getMinModRevision())
 				&& isAtMost(key.createRevision(), this.request.getMaxCreateRevision())
 				&& isAtLeast(key.createRevision(), this.request.getMinCreateRevision());
 	}
