@@ -6,14 +6,19 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 import com.google.common.collect.Iterators;
 import com.google.common.util.concurrent.MoreExecutors;
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -93,6 +98,7 @@ final class ApiCalls implements ServiceCalls {
 		this.account = ((AccountedBody) query.content()).account();
 		this.memory = memory;
 		this.headers = new LinkedHashMap<>(query.headers());
+		this.headers.remove("grpc-timeout");
 		this.query = new ReceivedRequest(query.method(), query.path(), Map.of(), Map.of(), ByteString.EMPTY,
 				HttpBody.of(ByteString.EMPTY), query.remoteAddress(), query.target());
 	}
@@ -114,10 +120,16 @@ final class ApiCalls implements ServiceCalls {
 	@Override
 	@SuppressWarnings("unchecked") // the service has sent it for this method
 	public <Q extends Message, A> A call(MethodDescriptor<Q, A> method, Q request) {
-		// Without a timeout, calls that wait for memory could occupy all threads.
-		this.headers.put("grpc-timeout", List.of("10S"));
 		Unary<?, ?> call = new Unary<>(find(method));
-		await(call, request, call::disconnect);
+		CompletableFuture<KvHttpResponse> reply = begin(call, request, call::disconnect);
+		try {
+			// Without a timeout, calls that wait for memory could occupy all threads.
+			Uninterruptibles.getUninterruptibly(reply, 10, TimeUnit.SECONDS);
+		}
+		catch (TimeoutException | ExecutionException ex) {
+			call.cancel(GatewayCall.TIMED_OUT);
+			reply.join();
+		}
 		this.current = null;
 		return (A) call.result();
 	}
@@ -125,9 +137,8 @@ final class ApiCalls implements ServiceCalls {
 	@Override
 	public <Q extends Message, A extends Message> HttpStream stream(MethodDescriptor<Q, A> method, Q request,
 			Function<A, @Nullable Part> encoder) {
-		this.headers.remove("grpc-timeout");
 		Streaming<?, ?, A> call = new Streaming<>(find(method), method, encoder);
-		if (await(call, request, call::abandon).stream() == null) {
+		if (begin(call, request, call::abandon).join().stream() == null) {
 			throw call.status.asRuntimeException();
 		}
 		return call;
@@ -157,7 +168,7 @@ final class ApiCalls implements ServiceCalls {
 		return found;
 	}
 
-	private KvHttpResponse await(GatewayCall<?, ?> call, Message request, Runnable end) {
+	private CompletableFuture<KvHttpResponse> begin(GatewayCall<?, ?> call, Message request, Runnable end) {
 		disconnect();
 		if (this.responseBytes > Math.max(this.keptBytes, GatewayCall.LARGE_BYTES)) {
 			this.account.keep(this.responseBytes - this.keptBytes);
@@ -170,7 +181,7 @@ final class ApiCalls implements ServiceCalls {
 		}
 		CompletionStage<KvHttpResponse> reply = call.respond(request);
 		track(end);
-		return reply.toCompletableFuture().join();
+		return reply.toCompletableFuture();
 	}
 
 	private void track(Runnable end) {

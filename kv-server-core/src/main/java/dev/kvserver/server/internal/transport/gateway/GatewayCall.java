@@ -62,7 +62,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 
 	static final Status DISCONNECTED = Status.CANCELLED.withDescription("context canceled");
 
-	private static final Status TIMED_OUT = Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
+	static final Status TIMED_OUT = Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
 
 	private final GatewayMethod<Q, S> method;
 
