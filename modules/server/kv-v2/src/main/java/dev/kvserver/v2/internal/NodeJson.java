@@ -27,61 +27,66 @@ final class NodeJson {
 	}
 
 	static Iterable<String> of(NodeChange change, boolean withNodes) {
-		Iterable<String> nodes = Iterables.concat(
-				begin(",\"node\":", change.node(), !change.action().deletes(), change.time()),
+		Iterable<String> nodes = fields(",\"node\":", change.node(), !change.action().deletes(), change.time(),
 				end(change.node(), change.index()));
 		Node previous = change.previous();
 		if (previous != null) {
-			nodes = Iterables.concat(nodes, begin(",\"prevNode\":", previous, true, change.time()),
-					end(previous, previous.modifiedIndex()));
+			nodes = Iterables.concat(nodes,
+					fields(",\"prevNode\":", previous, true, change.time(), end(previous, previous.modifiedIndex())));
 		}
 		return line(change.action(), withNodes ? nodes : List.of());
 	}
 
 	private static Iterable<String> line(Action action, Iterable<String> fields) {
-		return between("{\"action\":\"" + action.text() + '"', fields, "}\n");
+		return Iterables.concat(List.of("{\"action\":\"" + action.text() + '"'), fields, List.of("}\n"));
 	}
 
 	private static Iterable<String> list(String before, Node node, Tree tree, int levels, Instant now) {
 		List<String> children = (node.dir() && levels > 0) ? tree.children(node.path()) : List.of();
+		String end = end(node, node.modifiedIndex());
+		if (children.isEmpty()) {
+			return fields(before, node, true, now, end);
+		}
 		Iterable<String> nodes = Iterables
 			.concat(Iterables.transform(children, (child) -> list(child.equals(children.get(0)) ? "" : ",",
 					requireNonNull(tree.node(child)), tree, levels - 1, now)));
-		return Iterables.concat(begin(before, node, true, now),
-				children.isEmpty() ? List.of() : between(",\"nodes\":[", nodes, "]"), end(node, node.modifiedIndex()));
+		return Iterables.concat(fields(before, node, true, now, ",\"nodes\":["), nodes, List.of(']' + end));
 	}
 
-	private static Iterable<String> begin(String before, Node node, boolean withContent, Instant now) {
-		Iterable<String> fields = node.path().isEmpty() ? List.of("\"dir\":true")
-				: between("\"key\":\"", escaped(KeyLayout.bytes(node.path())), node.dir() ? "\",\"dir\":true" : "\"");
-		if (withContent && !node.dir()) {
-			fields = Iterables.concat(fields, between(",\"value\":\"", escaped(node.stored().getValue()), "\""));
-		}
+	/** The start of a node, up to its children and indexes. */
+	private static Iterable<String> fields(String before, Node node, boolean withContent, Instant now, String after) {
 		Instant expiration = withContent ? node.expiration() : null;
-		return between(before + '{', fields, (expiration == null) ? "" : ",\"expiration\":\"" + expiration + '"'
-				+ number("ttl", Duration.between(now, expiration).minusNanos(1).toSeconds() + 1));
+		String rest = (expiration == null) ? after : ",\"expiration\":\"" + expiration + '"'
+				+ number("ttl", Duration.between(now, expiration).minusNanos(1).toSeconds() + 1) + after;
+		if (node.path().isEmpty()) {
+			return List.of(before + "{\"dir\":true" + rest);
+		}
+		String start = before + "{\"key\":\"";
+		ByteString key = KeyLayout.bytes(node.path());
+		if (node.dir() || !withContent) {
+			return escaped(start, key, (node.dir() ? "\",\"dir\":true" : "\"") + rest);
+		}
+		return Iterables.concat(escaped(start, key, "\",\"value\":\""),
+				escaped("", node.stored().getValue(), '"' + rest));
 	}
 
-	private static Iterable<String> end(Node node, long modifiedIndex) {
-		return List.of(number("modifiedIndex", modifiedIndex) + number("createdIndex", node.createdIndex()) + '}');
+	private static String end(Node node, long modifiedIndex) {
+		return number("modifiedIndex", modifiedIndex) + number("createdIndex", node.createdIndex()) + '}';
 	}
 
 	private static String number(String name, long value) {
 		return (value > 0) ? ",\"" + name + "\":" + value : "";
 	}
 
-	private static Iterable<String> between(String start, Iterable<String> content, String end) {
-		return Iterables.concat(List.of(start), content, List.of(end));
-	}
-
-	private static Iterable<String> escaped(ByteString text) {
+	private static Iterable<String> escaped(String before, ByteString text, String after) {
 		return new AbstractList<>() {
 
 			@Override
 			public String get(int slice) {
 				String content = text.substring(start(text, slice), start(text, slice + 1)).toStringUtf8();
 				String quoted = new JsonPrimitive(content).toString();
-				return quoted.substring(1, quoted.length() - 1);
+				return String.join("", (slice == 0) ? before : "", quoted.substring(1, quoted.length() - 1),
+						(slice == size() - 1) ? after : "");
 			}
 
 			@Override

@@ -1,12 +1,13 @@
 package dev.kvserver.v2.internal;
 
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.NavigableMap;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
+import com.google.common.collect.ImmutableSortedSet;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import org.jspecify.annotations.Nullable;
@@ -14,10 +15,14 @@ import org.jspecify.annotations.Nullable;
 /** Some keys of one revision, seen as files and directories. */
 final class Tree {
 
-	private final NavigableMap<String, KeyValue> keys = new TreeMap<>();
+	/** Keeps the order of the responses, in which sorting has little left to do. */
+	private final Map<String, KeyValue> keys = new LinkedHashMap<>();
+
+	private final ImmutableSortedSet<String> sorted;
 
 	Tree(KeyLayout layout, Stream<KeyValue> stored) {
 		stored.forEach((each) -> this.keys.put(layout.key(each), each));
+		this.sorted = ImmutableSortedSet.copyOf(this.keys.keySet());
 	}
 
 	/** The keys that a transaction has read. */
@@ -89,7 +94,7 @@ final class Tree {
 	}
 
 	private Set<String> below(String path, String start) {
-		return this.keys.subMap(path + start, path + KeyLayout.END).keySet();
+		return this.sorted.subSet(path + start, path + KeyLayout.END);
 	}
 
 }
