@@ -120,7 +120,7 @@ public final class Comparison {
 	 * Divides the remaining time, and leaves enough of a share for the runs that count.
 	 */
 	private long deadline(Work work, long end) {
-		long runsNanos = Cell.RUNS * this.columns.size() * (this.runTime.toNanos() + IDLE_NANOS);
+		long runsNanos = (this.runTime.toNanos() + IDLE_NANOS) * Cell.RUNS * this.columns.size();
 		int shares = this.rows.tailMap(work).keySet().stream().mapToInt(this::shares).sum();
 		long now = System.nanoTime();
 		long spare = end - now - this.rows.tailMap(work).size() * runsNanos;
