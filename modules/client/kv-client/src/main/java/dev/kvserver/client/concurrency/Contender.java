@@ -436,8 +436,9 @@ final class Contender {
 		});
 	}
 
+	/** The reserve of a full store has a size limit for requests, too. */
 	private static boolean isOverLimit(Throwable error) {
-		return Futures.failedWith(error, EtcdError.TOO_MANY_OPS)
+		return Futures.failedWith(error, EtcdError.TOO_MANY_OPS) || Futures.failedWith(error, EtcdError.NO_SPACE)
 				|| Futures.failedWith(error, EtcdError.REQUEST_TOO_LARGE);
 	}
 

@@ -27,8 +27,10 @@ import dev.kvserver.client.internal.lease.OwnKeyWatch;
 import dev.kvserver.client.internal.lease.OwnedKey;
 import dev.kvserver.client.internal.parts.Accessor;
 import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.server.internal.access.ServerInternals;
 import io.grpc.MethodDescriptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -115,6 +117,12 @@ class SeveralLocksTests {
 			assertTakenAndReleased(strict, names(50));
 		}
 		assertTakenAndReleased(this.server, names(20).stream().map((name) -> name + "-".repeat(30_000)).toList());
+	}
+
+	@Test
+	void batchesShrinkToWhatAFullStoreAccepts() throws Exception {
+		ServerInternals.of(this.server.server()).controls().alarm(AlarmType.NOSPACE, true, LONG);
+		assertTakenAndReleased(this.server, names(200));
 	}
 
 	private static void assertTakenAndReleased(TestServer server, List<String> names) throws InterruptedException {
