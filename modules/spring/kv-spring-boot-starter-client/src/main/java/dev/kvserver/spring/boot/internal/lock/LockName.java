@@ -33,7 +33,9 @@ import org.springframework.expression.Operation;
 import org.springframework.expression.OperatorOverloader;
 import org.springframework.expression.ParseException;
 import org.springframework.expression.TypeConverter;
+import org.springframework.expression.spel.SpelCompilerMode;
 import org.springframework.expression.spel.SpelNode;
+import org.springframework.expression.spel.SpelParserConfiguration;
 import org.springframework.expression.spel.ast.CompoundExpression;
 import org.springframework.expression.spel.ast.InlineMap;
 import org.springframework.expression.spel.ast.OpPlus;
@@ -86,9 +88,16 @@ public final class LockName {
 		this.expression = parse(withChecks(text, tree));
 	}
 
+	/**
+	 * SpEL's default limit of operations would end a projection before it has yielded
+	 * {@link #MAX_NAMES}, since it also counts the checks.
+	 */
+	@SuppressWarnings("deprecation") // the builder needs Spring Framework 7.0.10
 	private static SpelExpression parse(String text) {
+		SpelParserConfiguration configuration = new SpelParserConfiguration(SpelCompilerMode.OFF, null, false, false, 0,
+				SpelParserConfiguration.DEFAULT_MAX_EXPRESSION_LENGTH, Integer.MAX_VALUE);
 		try {
-			return new SpelExpressionParser().parseRaw(text);
+			return new SpelExpressionParser(configuration).parseRaw(text);
 		}
 		catch (ParseException | IllegalArgumentException | IllegalStateException ex) {
 			throw new IllegalArgumentException("the name of its lock is not a valid expression: " + text, ex);

@@ -135,6 +135,14 @@ class LockNamesTests {
 	}
 
 	@Test
+	void onlyTheNumberOfNamesLimitsAProjection() {
+		this.runner.run((context) -> {
+			List<Line> lines = IntStream.range(0, 5_000).mapToObj((i) -> new Line(i % 2)).toList();
+			assertThat(context.getBean(Orders.class).place(lines)).containsExactly("stock/0", "stock/1");
+		});
+	}
+
+	@Test
 	void namesAreTakenInSortedOrder() {
 		this.runner.run((context) -> {
 			KvLocks locks = context.getBean(KvLocks.class);
