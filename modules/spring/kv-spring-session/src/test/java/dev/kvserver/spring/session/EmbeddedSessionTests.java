@@ -56,7 +56,6 @@ import org.springframework.session.SaveMode;
 import org.springframework.session.Session;
 import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.session.events.SessionCreatedEvent;
-import org.springframework.session.events.SessionDeletedEvent;
 import org.springframework.session.events.SessionExpiredEvent;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -125,17 +124,6 @@ class EmbeddedSessionTests extends KvSessionContract {
 		}
 		assertThat(this.server.kv().revision()).isEqualTo(before + 5);
 		assertThat(entry(session).version()).isOne();
-	}
-
-	@Test
-	void assignmentThatChangesNothingIsNotWritten() {
-		KvSession session = find(saved(Map.of("a", "same")));
-		long before = this.server.kv().revision();
-		session.setAttribute("a", "same");
-		session.removeAttribute("absent");
-		session.setMaxInactiveInterval(TIMEOUT);
-		this.other.save(session);
-		assertThat(this.server.kv().revision()).isEqualTo(before);
 	}
 
 	@Test
@@ -408,41 +396,6 @@ class EmbeddedSessionTests extends KvSessionContract {
 		this.sessions.save(session);
 		outage.close();
 		assertThat(lastingKeys()).isEmpty();
-	}
-
-	@Test
-	void loginsAndLogoutsShareTheDeletionOfTheirTemporaryKeys() throws Exception {
-		List<KvSession> visitors = Stream.generate(() -> saved(Map.of())).limit(5).toList();
-		long before = this.server.kv().revision();
-		for (KvSession visitor : visitors) {
-			next(SessionCreatedEvent.class, visitor);
-			String former = visitor.getId();
-			visitor.changeSessionId();
-			this.sessions.save(visitor);
-			assertThat(this.other.findById(former)).isNull();
-		}
-		visitors.forEach((visitor) -> this.sessions.deleteById(visitor.getId()));
-		for (KvSession visitor : visitors) {
-			assertThat(this.other.findById(visitor.getId())).isNull();
-			next(SessionDeletedEvent.class, visitor);
-		}
-		advance(TemporaryKeys.DELAY);
-		await("the deletion").until(() -> keys().isEmpty());
-		assertThat(this.server.kv().revision()).isEqualTo(before + 11);
-		KvSession last = saved(Map.of());
-		next(SessionCreatedEvent.class, last);
-	}
-
-	@Test
-	void stopDeletesTheTemporaryKeys() {
-		SessionStore store = store();
-		SessionLifecycle lifecycle = new SessionLifecycle(store, (event) -> {
-		});
-		lifecycle.start();
-		store.delete(saved(Map.of()).getId()).join();
-		assertThat(keys()).hasSize(1);
-		lifecycle.stop();
-		assertThat(keys()).isEmpty();
 	}
 
 	@Test

@@ -149,6 +149,16 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 	}
 
 	@Test
+	void assignmentThatChangesNothingIsNotWritten() {
+		KvSession session = find(saved(Map.of("a", "same")));
+		session.setAttribute("a", "same");
+		session.removeAttribute("absent");
+		session.setMaxInactiveInterval(TIMEOUT);
+		this.other.save(session);
+		assertThat(client().getAll("sessions/" + this.application + "/")).extracting(KvEntry::version).containsOnly(1L);
+	}
+
+	@Test
 	void accessAndChangeKeepEachOther() {
 		KvSession writer = saved(Map.of(PRINCIPAL, "ann"));
 		KvSession reader = accessedLater(writer);

@@ -1,5 +1,6 @@
 package dev.kvserver.spring.session;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,11 +18,16 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.HeldCall;
 import dev.kvserver.spring.boot.test.KvMethod;
 import dev.kvserver.spring.boot.test.TestKvExtension;
+import org.springframework.session.FlushMode;
+import org.springframework.session.SaveMode;
+import org.springframework.session.UuidSessionIdGenerator;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 @Timeout(120)
@@ -33,6 +39,44 @@ class TemporaryKeysTests {
 	private TemporaryKeys keys() {
 		ClientParts parts = ClientInternals.of(this.server.client());
 		return new TemporaryKeys(parts.writer(), parts.scheduler().timer());
+	}
+
+	private SessionStore store() {
+		return new SessionStore(this.server.client(),
+				new SessionSettings("sessions/", Duration.ofMinutes(30), SaveMode.ON_SET_ATTRIBUTE,
+						new KvSerialization(null), UuidSessionIdGenerator.getInstance(), new PrincipalIndex(), false));
+	}
+
+	@Test
+	void loginsAndLogoutsTakeEffectAtOnceAndShareOneDeletion() {
+		KvSessionRepository sessions = new KvSessionRepository(store(), FlushMode.ON_SAVE);
+		long before = this.server.kv().revision();
+		for (int visitor = 0; visitor < 5; visitor++) {
+			KvSession session = sessions.createSession();
+			sessions.save(session);
+			String former = session.getId();
+			session.changeSessionId();
+			assertThat(sessions.findById(former)).isNull();
+			sessions.deleteById(session.getId());
+			assertThat(sessions.findById(session.getId())).isNull();
+		}
+		this.server.kv().advance(TemporaryKeys.DELAY);
+		await("the deletion").until(() -> this.server.client().getAll("sessions/").isEmpty());
+		assertThat(this.server.kv().revision()).isEqualTo(before + 5 * 3 + 1);
+	}
+
+	@Test
+	void stopDeletesTheKeysThatWait() {
+		SessionStore store = store();
+		SessionLifecycle lifecycle = new SessionLifecycle(store, (event) -> {
+		});
+		lifecycle.start();
+		KvSession session = KvSession.create(store, null);
+		session.save().join();
+		store.delete(session.getId()).join();
+		assertThat(this.server.client().getAll("sessions/")).hasSize(1);
+		lifecycle.stop();
+		assertThat(this.server.client().getAll("sessions/")).isEmpty();
 	}
 
 	@Test
