@@ -164,10 +164,7 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 	 * changes that were made before this call.
 	 */
 	CompletableFuture<Boolean> catchUp(@Nullable FeedEpoch epoch) {
-		return CompletableFuture.completedFuture(Requests.range(this.key))
-			.thenComposeAsync(this.reader::rangeAsync, this.threads)
-			.thenCompose((response) -> delivered(epoch, lastChange(response).getModRevision()))
-			.exceptionally((failure) -> false);
+		return catchUp(epoch, Long.MAX_VALUE);
 	}
 
 	/**
@@ -175,11 +172,12 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 	 * server that has reached it knows the last of them without asking the other members
 	 * or its database.
 	 */
-	private CompletableFuture<Boolean> catchUp(FeedEpoch epoch, long revision) {
-		return CompletableFuture.completedFuture(Requests.range(this.key).toBuilder().setSerializable(true).build())
-			.thenCompose(this.reader::rangeAsync)
-			.thenCompose((response) -> (response.getHeader().getRevision() >= revision)
-					? delivered(epoch, lastChange(response).getModRevision()) : catchUp(epoch))
+	private CompletableFuture<Boolean> catchUp(@Nullable FeedEpoch epoch, long revision) {
+		boolean local = revision != Long.MAX_VALUE;
+		return CompletableFuture.completedFuture(Requests.range(this.key).toBuilder().setSerializable(local).build())
+			.thenComposeAsync(this.reader::rangeAsync, this.threads)
+			.thenCompose((response) -> (local && response.getHeader().getRevision() < revision) ? catchUp(epoch)
+					: delivered(epoch, lastChange(response).getModRevision()))
 			.exceptionally((failure) -> false);
 	}
 
@@ -194,8 +192,7 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 	 */
 	void catchUpOrEmpty(long revision) {
 		FeedEpoch current = this.epoch;
-		if (current != null && !this.copies.isEmpty()
-				&& !((revision == Long.MAX_VALUE) ? catchUp(current) : catchUp(current, revision)).join()) {
+		if (current != null && !this.copies.isEmpty() && !catchUp(current, revision).join()) {
 			synchronized (this) {
 				if (!current.hasEnded()) {
 					end("the watch is behind");
