@@ -210,8 +210,6 @@ final class CacheTransactions {
 
 		private int rollbacksAtSuspension;
 
-		private boolean completing;
-
 		private boolean ended;
 
 		Transaction(ThreadState thread, FeedPosition start, boolean readOnly) {
@@ -223,10 +221,6 @@ final class CacheTransactions {
 		}
 
 		TransactionCache of(CoherentCache.Parts cache) {
-			if (this.completing && this.caches.isEmpty()) {
-				// The commit itself uses a cache, for example in a listener of JPA.
-				throwFailureLast();
-			}
 			return this.caches.computeIfAbsent(cache,
 					(absent) -> new TransactionCache(cache, this.start, this.readOnly));
 		}
@@ -259,13 +253,6 @@ final class CacheTransactions {
 		/** The application has registered its own callbacks by now. */
 		@Override
 		public void beforeCompletion() {
-			this.completing = true;
-			if (!this.caches.isEmpty()) {
-				throwFailureLast();
-			}
-		}
-
-		private void throwFailureLast() {
 			TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
 
 				@Override
