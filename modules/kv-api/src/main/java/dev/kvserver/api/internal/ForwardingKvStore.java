@@ -46,11 +46,6 @@ public abstract class ForwardingKvStore implements KvStore {
 		return false;
 	}
 
-	/** Like {@link #isEmbedded()}, for any store. */
-	public static boolean isEmbedded(KvStore store) {
-		return store instanceof ForwardingKvStore forwarding && forwarding.isEmbedded();
-	}
-
 	@Override
 	public CompletableFuture<RangeResponse> range(RangeRequest request) {
 		return call(KVGrpc.getRangeMethod(), request, (store) -> store.range(request));

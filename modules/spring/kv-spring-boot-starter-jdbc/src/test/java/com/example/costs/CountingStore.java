@@ -49,7 +49,7 @@ final class CountingStore extends ForwardingKvStore {
 
 	@Override
 	public boolean isEmbedded() {
-		return isEmbedded(this.store);
+		return this.store instanceof ForwardingKvStore forwarding && forwarding.isEmbedded();
 	}
 
 	@Override

@@ -54,7 +54,7 @@ public final class DirectReader implements StoreReader {
 
 	@Override
 	public boolean isEmbedded() {
-		return ForwardingKvStore.isEmbedded(this.store.target());
+		return this.store.target() instanceof ForwardingKvStore forwarding && forwarding.isEmbedded();
 	}
 
 	@Override

@@ -45,7 +45,7 @@ public final class DelayedKvStore extends ForwardingKvStore {
 
 	@Override
 	public boolean isEmbedded() {
-		return isEmbedded(this.store);
+		return this.store instanceof ForwardingKvStore forwarding && forwarding.isEmbedded();
 	}
 
 	@Override
