@@ -150,11 +150,6 @@ public final class KvSessionAutoConfiguration {
 		}
 
 		@Bean
-		SavedSessionFilter kvSavedSessionFilter() {
-			return new SavedSessionFilter();
-		}
-
-		@Bean
 		RegisteredListeners kvSessionRegisteredListeners(ConfigurableApplicationContext context) {
 			return new RegisteredListeners(context);
 		}

@@ -54,15 +54,10 @@ public class KvSessionRepository implements FindByIndexNameSessionRepository<KvS
 		else {
 			FailedSaves.attempt(session, () -> await(session::save));
 		}
-		SavedSessionFilter.remember(session);
 	}
 
 	@Override
 	public @Nullable KvSession findById(String id) {
-		KvSession saved = SavedSessionFilter.atEndOfRequest();
-		if (saved != null && saved.getId().equals(id)) {
-			return saved;
-		}
 		FailedReads.rethrow();
 		boolean actuator = FailedReads.isActuatorRequest();
 		try {

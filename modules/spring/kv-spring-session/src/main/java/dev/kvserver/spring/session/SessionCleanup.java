@@ -31,7 +31,7 @@ import dev.kvserver.proto.mvccpb.KeyValue;
 /**
  * Deletes sessions that have expired, and evicts other sessions when the budget is
  * reached. Both operations only read pages of access keys. The key names are hashes, so
- * each page is a random sample. A session that was used since its page was read is not
+ * each page is a random sample. A session that was written since its page was read is not
  * deleted. Thread-safe; no method blocks.
  */
 final class SessionCleanup {
