@@ -17,6 +17,8 @@ ETCD = GO / 'bin' / 'etcd'
 # KV_COMMAND selects another build.
 COMMAND = Path(os.environ.get('KV_COMMAND', ROOT / 'modules/server/kv-etcd/target/etcd/bin/etcd'))
 TARGET = ROOT / 'tests' / 'performance' / 'kv-benchmarks' / 'target'
+# A JVM is warm if its JIT compilers work for less than this share of a run.
+WARM = 0.2
 
 
 def build_etcd():

@@ -5,10 +5,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from statistics import median
 
-from common import ROOT
-
-# A JVM is warm if its JIT compilers work for at most this share of a run.
-WARM_PERCENT = 20
+from common import ROOT, WARM
 
 # The names of the constants of Row.
 NAMES = {'CHANGE': 'session request that changes', 'CLICK': 'session request that reads',
@@ -53,7 +50,7 @@ def rows(constants: str, *callers: int, peer: str = '') -> list[SpringRow]:
 
 
 def runs(metrics: dict[str, list[int]]) -> Runs:
-    notes = ['is not warm'] if median(metrics['compiler_percent']) > WARM_PERCENT else []
+    notes = ['is not warm'] if median(metrics['compiler_percent']) > 100 * WARM else []
     if failures := metrics['failures'][0]:
         notes.append(f'has {failures:,} failed calls')
     return Runs([nanos / 1e9 for nanos in metrics['cpu_nanos']], notes)
@@ -81,10 +78,9 @@ def spring_cells(set_ups: Sequence[str], cells: Sequence[str], seconds: float,
 JDBC = "Spring's JDBC modules"
 SPRING_PAIRS = [
     SpringPair('Spring on one node', 'Redis', ('KV', 'REDIS'), 1,
-               [*rows('CHANGE CLICK LIMITS LOCKED', 8), *rows('COUNT', 32, 8), *rows('MISS', 8, 1),
+               [*rows('CHANGE CLICK LIMITS LOCKED MISS', 8, 1), *rows('COUNT', 32, 8, 1),
                 *rows('HIT HIT_IN_TRANSACTION', 1, peer='Caffeine')]),
     SpringPair('Spring on PostgreSQL', JDBC, ('POSTGRES_KV', 'POSTGRES_JDBC'), 1,
-               [*rows('CHANGE LOCKED', 8),
-                *rows('CLICK LOGIN PUT SPREAD_UPDATE LOCKED_BESIDE_CACHE MANY_LOCKS', 8, 1)]),
+               rows('CHANGE CLICK LOGIN PUT SPREAD_UPDATE LOCKED LOCKED_BESIDE_CACHE MANY_LOCKS', 8, 1)),
     SpringPair('Spring on PostgreSQL with three instances', JDBC, ('DATABASE_KV', 'DATABASE_JDBC'), 3,
                rows('CHANGE LOCKED', 8))]

@@ -11,13 +11,10 @@ from dataclasses import dataclass
 from functools import cache
 from statistics import median
 
-from common import COMMAND, GO, build_command, build_etcd, digits, duration, factor, output
+from common import COMMAND, GO, WARM, build_command, build_etcd, digits, duration, factor, output
 from pairs import PAIRS, Served, Start
 from rows import Call, Row, Rows
 from spring import SPRING_PAIRS, SpringPair, spring_cells
-
-# A JVM is warm if its JIT compilers work for less than this share of a run.
-WARM = 0.2
 
 
 @dataclass(frozen=True)

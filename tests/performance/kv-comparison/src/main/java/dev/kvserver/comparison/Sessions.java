@@ -24,8 +24,8 @@ class Sessions {
 	/** The time between two clicks of a user. */
 	private static final Duration CLICK_INTERVAL = Duration.ofSeconds(5);
 
-	/** The clicks of a user in a sixtieth of the default timeout. */
-	private static final int PHASES = 6;
+	/** A click that is stored, and those in the next sixtieth of the default timeout. */
+	private static final int PHASES = 7;
 
 	private final SessionRepository<Session> repository;
 
