@@ -129,7 +129,7 @@ class MetersPageTests {
 	private static Map<String, String> exceptions() throws IOException {
 		String page = Files.readString(PAGE);
 		Map<String, String> exceptions = new LinkedHashMap<>();
-		Pattern.compile("(?m)^\\| `(.+?)` \\| `?([a-z.]+)`? \\| \\w.+ \\|$")
+		Pattern.compile("(?m)^\\| `(.+?)` \\| `?([a-z.]+)`? \\|.+\\|$")
 			.matcher(page.substring(page.indexOf(EXCEPTIONS), page.indexOf(METERS)))
 			.results()
 			.forEach((row) -> List.of(row.group(1).split("`, `", -1))
