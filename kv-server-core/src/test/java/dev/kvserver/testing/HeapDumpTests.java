@@ -33,7 +33,9 @@ class HeapDumpTests {
 			try (HeapDump dump = HeapDump.of(ProcessHandle.current().pid())) {
 				assertThat(dump.instancesOf(Twice.class.getName())).hasSize(2);
 			}
-			Reference.reachabilityFence(objects);
+			finally {
+				Reference.reachabilityFence(objects);
+			}
 		}
 	}
 
