@@ -43,9 +43,10 @@ def members(program: Path | str, size: int = 1, flags: Sequence[str] = (), backu
     return start
 
 
-def with_tls(program: Path, key: str) -> Start:
+def with_tls(program: Path, key: str, *flags: str) -> Start:
     def start(stack: ExitStack) -> Served:
-        server = stack.enter_context(closing(Server(str(program), with_flags(program), key)))
+        command = with_flags(program)
+        server = stack.enter_context(closing(Server(str(program), lambda own: [*command(own), *flags], key)))
         server.await_ready()
         server.enable_auth()
         return served(server.address, server.process)
@@ -107,6 +108,7 @@ def on_mysql(kine: bool = False) -> Start:
 
 
 V2 = ['--enable-v2']
+BORING_SSL = '--tls-provider=openssl'
 # Debian's etcd is the last one with the v2 API.
 OLD_ETCD = '/usr/bin/etcd'
 ONE_ETCD = members(ETCD)
@@ -116,6 +118,8 @@ PAIRS: list[tuple[str, str, str, Start, Start]] = [
     ('One member', 'etcd', 'one_member', members(COMMAND), ONE_ETCD),
     ('TLS with P-256', 'etcd', 'with_tls', with_tls(COMMAND, 'ec'), with_tls(ETCD, 'ec')),
     ('TLS with RSA', 'etcd', 'with_tls', with_tls(COMMAND, 'rsa'), with_tls(ETCD, 'rsa')),
+    ('BoringSSL with P-256', 'etcd', 'handshakes', with_tls(COMMAND, 'ec', BORING_SSL), with_tls(ETCD, 'ec')),
+    ('BoringSSL with RSA', 'etcd', 'handshakes', with_tls(COMMAND, 'rsa', BORING_SSL), with_tls(ETCD, 'rsa')),
     ('Three members', 'etcd', 'basics', members(COMMAND, 3), members(ETCD, 3)),
     ('With backups', 'etcd', 'puts', members(COMMAND, backups=True), ONE_ETCD),
     ('An application with 256 MB', 'etcd', 'basics', application(), ONE_ETCD),

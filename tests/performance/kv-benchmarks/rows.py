@@ -145,9 +145,13 @@ class Rows:
             self.write('lock', 'lock', count=1000, calls=16),
             self.write('election of 8 candidates', 'election', calls=8)]
 
+    @staticmethod
+    def handshakes() -> list[Row]:
+        return [Row('new connection', Call('connect', {'tls': 'true', 'calls': 4}))]
+
     def with_tls(self) -> list[Row]:
         user: Flags = {'tls': 'true', 'user': 'user'}
-        return [Row('new connection', Call('connect', {'tls': 'true', 'calls': 4})),
+        return [*self.handshakes(),
                 self.on(self.few | user, 'get with a JWT', 'get', calls=32),
                 self.on(self.huge | user, 'get of 300 KB', 'get', calls=4)]
 
