@@ -85,7 +85,7 @@ class FloodTests {
 	}
 
 	@Test
-	@Tag("integration")
+	@Tag("floods")
 	void onThreeMembers(@TempDir Path directory) throws Exception {
 		String members = "m1=http://%1$s1:23800,m2=http://%1$s2:23800,m3=http://%1$s3:23800".formatted(this.network);
 		for (int member = 1; member <= 3; member++) {

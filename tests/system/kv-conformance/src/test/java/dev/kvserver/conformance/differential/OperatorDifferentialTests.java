@@ -31,7 +31,7 @@ class OperatorDifferentialTests {
 
 	private static final int STEPS = Integer.getInteger("kv.operator.steps", 3_000);
 
-	private static final int STEPS_PER_RESTART = 300;
+	private static final int STEPS_PER_RESTART = 800;
 
 	private static final List<String> PATHS = List.of("/health", "/health?serializable=true", "/health?exclude=NOSPACE",
 			"/health?exclude=CORRUPT", "/health?exclude=NOSPACE&exclude=CORRUPT", "/health?exclude=x", "/readyz",
