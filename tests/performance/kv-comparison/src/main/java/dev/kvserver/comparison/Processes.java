@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -51,6 +53,8 @@ final class Processes implements AutoCloseable {
 	private final List<ChildProcess> redis = new ArrayList<>();
 
 	private final List<Path> compilers = new ArrayList<>();
+
+	private final Map<ProcessHandle, Duration> cpuTimes = new HashMap<>();
 
 	/** The first process of PostgreSQL, whose children do all the work. */
 	private final List<ProcessHandle> databases = new ArrayList<>();
@@ -176,13 +180,18 @@ final class Processes implements AutoCloseable {
 		return this.redis.stream().anyMatch((process) -> process.handle().children().findAny().isPresent());
 	}
 
-	/** The processor time of all living processes so far. */
+	/**
+	 * The processor time of all processes so far. Those that have ended, such as a worker
+	 * of the database, count with the time that was last seen.
+	 */
 	long cpuNanos() {
-		return Stream
+		Stream
 			.concat(this.all.stream().map(ChildProcess::handle),
 					this.databases.stream().flatMap(ProcessHandle::children))
-			.mapToLong((process) -> process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
-			.sum();
+			.forEach((process) -> process.info()
+				.totalCpuDuration()
+				.ifPresent((time) -> this.cpuTimes.put(process, time)));
+		return this.cpuTimes.values().stream().mapToLong(Duration::toNanos).sum();
 	}
 
 	/** The part of the processor time that JIT compilers have used. */
