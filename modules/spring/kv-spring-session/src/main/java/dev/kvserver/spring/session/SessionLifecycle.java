@@ -103,7 +103,6 @@ final class SessionLifecycle implements SmartLifecycle {
 		return (timeout.isNegative() || pause.compareTo(MAX_SWEEP_PAUSE) > 0) ? MAX_SWEEP_PAUSE : pause;
 	}
 
-	@SuppressWarnings("ReferenceEquality") // the watch identifies a run
 	private synchronized void schedule(KvWatch run) {
 		if (this.watch == run) {
 			this.cancelSweep = this.store.scheduler().timer().schedule(() -> sweep(run), sweepPause());

@@ -220,7 +220,6 @@ final class ValueCheck {
 			return elements;
 		}
 
-		@SuppressWarnings("ReferenceEquality") // a cycle returns to the same objects
 		private @Nullable String compareObjects(Object value, Object copy) {
 			Class<?> type = value.getClass();
 			if (isSameInAnotherForm(value, copy)) {
