@@ -3,6 +3,7 @@
 Their helpers are replaced, which wait for fixed times, use flags of etcd 2, and sign certificates with SHA-1.
 """
 import atexit
+import multiprocessing
 import subprocess
 import sys
 import tempfile
@@ -14,6 +15,8 @@ from types import SimpleNamespace
 sys.modules['OpenSSL'] = SimpleNamespace(crypto=None)
 sys.modules['nose.tools'] = SimpleNamespace(nottest=lambda test: test)
 unittest.TestCase.assertEquals = unittest.TestCase.assertEqual
+# The tests of watches run local functions in other processes.
+multiprocessing.set_start_method('fork')
 
 from etcd.tests.integration import helpers, test_simple, test_ssl
 
@@ -57,7 +60,8 @@ helpers.TestingCA = SimpleNamespace(
     create_test_ca_certificate=lambda path, key, name='CA': certificate(
         path, key, name, '-addext', 'keyUsage=keyCertSign'),
     create_test_certificate=lambda ca, ca_key, path, key, name='client': certificate(
-        path, key, name, '-CA', ca, '-CAkey', ca_key, '-addext', 'subjectAltName=IP:127.0.0.1'))
+        path, key, name, '-CA', ca, '-CAkey', ca_key, '-addext', 'subjectAltName=IP:127.0.0.1',
+        '-addext', 'basicConstraints=CA:FALSE'))
 # Its authors have disabled it: it expects that an unknown certificate is accepted.
 del test_ssl.TestEncryptedAccess.test_get_set_unauthenticated_missing_ca
 tests = unittest.TestSuite(map(unittest.defaultTestLoader.loadTestsFromModule, [test_simple, test_ssl]))
