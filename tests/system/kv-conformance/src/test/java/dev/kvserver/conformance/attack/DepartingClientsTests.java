@@ -100,6 +100,15 @@ class DepartingClientsTests {
 		server.leaks.assertNothingIsLeft();
 	}
 
+	/** In this round, thousands of tiny renewals wait on their way to the member. */
+	@Test
+	@Tag("stress")
+	void withRenewalsThatWaitInAForwardingInstance() throws IOException {
+		try (AttackedServer server = new AttackedServer(ServerSetup.FORWARDER_WITH_INTERCEPTORS, true)) {
+			run(server, 19718905488838L);
+		}
+	}
+
 	@ParameterizedTest
 	@MethodSource("setups")
 	@Tag("stress")

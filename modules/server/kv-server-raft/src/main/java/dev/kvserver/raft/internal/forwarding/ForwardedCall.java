@@ -65,6 +65,12 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 	 */
 	private static final int RENEWAL_BATCH = 256;
 
+	/** What gRPC and Netty keep for a message that waits to be sent, however small. */
+	private static final int QUEUED_MESSAGE_BYTES = 500;
+
+	/** gRPC's default threshold of 32 KB would let thousands of tiny messages wait. */
+	private static final CallOptions OPTIONS = CallOptions.DEFAULT.withOnReadyThreshold(128);
+
 	private final ServerCall<Q, A> call;
 
 	private final Supplier<Metadata> headers;
@@ -202,7 +208,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 	}
 
 	private void open(Route route) {
-		ClientCall<Q, A> opened = route.link().channel().newCall(this.call.getMethodDescriptor(), CallOptions.DEFAULT);
+		ClientCall<Q, A> opened = route.link().channel().newCall(this.call.getMethodDescriptor(), OPTIONS);
 		opened.start(new Responses(route, opened), this.headers.get());
 		this.upstream = opened;
 		this.route = route;
@@ -219,15 +225,15 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 	private void pump() {
 		ClientCall<Q, A> member = this.upstream;
 		long bytes = CALL_BYTES + ((this.waiter != null) ? ReplicaLink.WINDOW_BYTES : 0);
-		if (member != null && !this.oneRequest && this.awaitedRequests == 0) {
-			if (!this.halfClosed && member.isReady()) {
+		if (member != null && !this.oneRequest && member.isReady()) {
+			this.requestBytes = 0;
+			if (this.awaitedRequests == 0 && !this.halfClosed) {
 				this.awaitedRequests = this.batch;
 				this.repeatable = false;
-				this.requestBytes = 0;
 				this.call.request(this.batch);
 			}
-			bytes += this.requestBytes;
 		}
+		bytes += this.requestBytes;
 		if (member != null && !this.oneResponse && this.awaitedResponses == 0) {
 			if (this.call.isReady()) {
 				this.awaitedResponses = this.batch;
@@ -256,7 +262,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 			else if (this.upstream != null) {
 				Q sent = withoutPadding(message);
 				this.awaitedRequests--;
-				this.requestBytes += size(sent);
+				this.requestBytes += size(sent) + QUEUED_MESSAGE_BYTES;
 				this.upstream.sendMessage(sent);
 			}
 		});
