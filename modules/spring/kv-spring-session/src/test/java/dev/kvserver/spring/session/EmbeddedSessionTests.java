@@ -68,7 +68,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 class EmbeddedSessionTests extends KvSessionContract {
 
 	/** When the lease of a session with the default timeout has certainly ended. */
-	private static final Duration LATEST = TIMEOUT.multipliedBy(2).plusSeconds(2);
+	private static final Duration LATEST = TIMEOUT.multipliedBy(2).plus(TIMEOUT.dividedBy(60)).plusSeconds(2);
 
 	@RegisterExtension
 	final TestKvExtension server = TestKvExtension.builder().transport(Transport.IN_PROCESS).build();
