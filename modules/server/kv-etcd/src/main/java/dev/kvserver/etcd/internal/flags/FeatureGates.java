@@ -6,7 +6,6 @@ import java.util.TreeMap;
 
 import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.internal.shared.flags.GoText;
-import org.jspecify.annotations.Nullable;
 
 /**
  * etcd's feature gates, for example {@code Name=true,Other=false}. Immutable.
@@ -75,24 +74,13 @@ public final class FeatureGates {
 	}
 
 	/**
-	 * The value of a gate, if it was set.
-	 * @param name the name of the gate
-	 * @return the value, or {@code null} if neither the gate nor all gates of its stage
-	 * were set
-	 */
-	public @Nullable Boolean given(String name) {
-		Boolean own = this.given.get(name);
-		return (own != null) ? own : this.given.get(KNOWN.getOrDefault(name, false) ? ALL_BETA : ALL_ALPHA);
-	}
-
-	/**
 	 * Whether a gate is enabled.
 	 * @param name the name of the gate
-	 * @return the value that was set, or the default
+	 * @return the value that was set for the gate or for its stage, or the default
 	 */
 	public boolean enabled(String name) {
-		Boolean value = given(name);
-		return (value != null) ? value : KNOWN.getOrDefault(name, false);
+		boolean beta = KNOWN.getOrDefault(name, false);
+		return this.given.getOrDefault(name, this.given.getOrDefault(beta ? ALL_BETA : ALL_ALPHA, beta));
 	}
 
 	/**
@@ -109,11 +97,6 @@ public final class FeatureGates {
 	private static String describe(Map.Entry<String, Boolean> gate) {
 		boolean beta = gate.getValue() || gate.getKey().equals(ALL_BETA);
 		return gate.getKey() + "=true|false (" + (beta ? "BETA" : "ALPHA") + " - default=" + gate.getValue() + ")";
-	}
-
-	@Override
-	public String toString() {
-		return new TreeMap<>(this.given).toString().replaceAll("[{} ]", "");
 	}
 
 }

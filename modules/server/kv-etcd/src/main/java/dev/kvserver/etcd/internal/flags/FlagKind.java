@@ -1,5 +1,6 @@
 package dev.kvserver.etcd.internal.flags;
 
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,9 +71,9 @@ public enum FlagKind {
 			case TEXTS -> split(text);
 			case NAMES -> List.copyOf(new TreeSet<>(split(text)));
 			case BOOLEAN -> bool(text);
-			case INT, INT64 -> number(text, true);
-			case UINT, UINT64 -> number(text, false);
-			case UINT32 -> unsigned32(text);
+			case INT, INT64 -> number(text, true, Long.SIZE);
+			case UINT, UINT64 -> number(text, false, Long.SIZE);
+			case UINT32 -> number(text, false, Integer.SIZE);
 			case DURATION -> duration(text);
 			case URLS -> text.isEmpty() ? List.of() : EtcdUrl.parseAll(text);
 			case ORIGINS -> origins(text);
@@ -102,28 +103,20 @@ public enum FlagKind {
 		};
 	}
 
-	private static Long number(String text, boolean signed) throws FlagException {
+	/** Parses an integer whose type has the given number of bits, including the sign. */
+	private Long number(String text, boolean signed, int bits) throws FlagException {
+		// etcd parses UINT32 itself, and its errors have more details than Go's.
+		String details = (this == UINT32) ? "strconv.ParseUint: parsing " + GoText.quote(text) + ": " : "";
 		try {
-			return GoNumber.parse(text, signed, Long.SIZE);
+			BigInteger number = GoNumber.value(text, signed);
+			// bitLength() does not include the sign.
+			if (number.bitLength() > (signed ? bits - 1 : bits)) {
+				throw new FlagException(details + "value out of range");
+			}
+			return number.min(BigInteger.valueOf(Long.MAX_VALUE)).longValue();
 		}
 		catch (NumberFormatException ex) {
-			throw new FlagException("parse error");
-		}
-		catch (ArithmeticException ex) {
-			throw new FlagException("value out of range");
-		}
-	}
-
-	/** etcd parses this type itself, and its errors have more details than Go's. */
-	private static Long unsigned32(String text) throws FlagException {
-		try {
-			return GoNumber.parse(text, false, Integer.SIZE);
-		}
-		catch (NumberFormatException ex) {
-			throw new FlagException("strconv.ParseUint: parsing " + GoText.quote(text) + ": invalid syntax");
-		}
-		catch (ArithmeticException ex) {
-			throw new FlagException("strconv.ParseUint: parsing " + GoText.quote(text) + ": value out of range");
+			throw new FlagException((this == UINT32) ? details + "invalid syntax" : "parse error");
 		}
 	}
 

@@ -9,27 +9,7 @@ import java.util.Locale;
  */
 public final class GoNumber {
 
-	private static final BigInteger MAX_LONG = BigInteger.valueOf(Long.MAX_VALUE);
-
 	private GoNumber() {
-	}
-
-	/**
-	 * Parses an integer.
-	 * @param text the text
-	 * @param signed whether a sign is allowed
-	 * @param bits the size of the type in bits, including the sign
-	 * @return the number, at most {@link Long#MAX_VALUE}
-	 * @throws NumberFormatException if the text is invalid
-	 * @throws ArithmeticException if the number exceeds the size
-	 */
-	static long parse(String text, boolean signed, int bits) {
-		BigInteger number = value(text, signed);
-		// bitLength() does not include the sign.
-		if (number.bitLength() > (signed ? bits - 1 : bits)) {
-			throw new ArithmeticException("value out of range");
-		}
-		return number.min(MAX_LONG).longValue();
 	}
 
 	/**

@@ -29,15 +29,12 @@ public enum LogLevel {
 	 * @return the level, or {@code null} if there is none
 	 */
 	public static @Nullable LogLevel of(String name) {
-		if (!name.equals(name.toLowerCase(Locale.ROOT)) && !name.equals(name.toUpperCase(Locale.ROOT))) {
-			return null;
-		}
 		for (LogLevel level : values()) {
-			if (level.name().equalsIgnoreCase(name)) {
+			if (name.equals(level.text()) || name.equals(level.name())) {
 				return level;
 			}
 		}
-		return name.isEmpty() ? INFO : null;
+		return null;
 	}
 
 	/** Converts a level of SLF4J. {@code TRACE} is never logged. */

@@ -106,8 +106,9 @@ class EtcdFlagTests {
 		FeatureGates gates = (FeatureGates) EtcdFlag.FEATURE_GATES.read("AllAlpha=true, LeaseCheckpointPersist = f");
 		assertThat(gates.enabled(FeatureGates.LEASE_CHECKPOINT)).isTrue();
 		assertThat(gates.enabled(FeatureGates.LEASE_CHECKPOINT_PERSIST)).isFalse();
-		assertThat(gates.given("FastLeaseKeepAlive")).isNull();
 		assertThat(gates.enabled("FastLeaseKeepAlive")).isTrue();
+		FeatureGates withoutAlpha = (FeatureGates) EtcdFlag.FEATURE_GATES.read("AllAlpha=false");
+		assertThat(withoutAlpha.enabled("FastLeaseKeepAlive")).isTrue();
 	}
 
 	@Test
