@@ -31,12 +31,12 @@ final class AutopilotFlags {
 	 * @throws FlagException if they contradict each other
 	 */
 	static void check(FlagValues values) throws FlagException {
-		requireWith(values, EtcdFlag.CLUSTER_SIZE, EtcdFlag.AUTOPILOT);
+		values.requireWith("cluster-size", EtcdFlag.AUTOPILOT);
 		if (!values.isDefault(EtcdFlag.RESTORE_FROM) && !values.bool(EtcdFlag.AUTOPILOT)
 				&& !DatabaseFlags.isUsed(values)) {
 			throw new FlagException("--restore-from requires --autopilot or --database-url");
 		}
-		requireWith(values, EtcdFlag.RESTORE_BUMP_REVISION, EtcdFlag.RESTORE_FROM);
+		values.requireWith("restore-bump-revision", EtcdFlag.RESTORE_FROM);
 		if (values.bool(EtcdFlag.AUTOPILOT)) {
 			checkReplicas(values);
 		}
@@ -47,12 +47,6 @@ final class AutopilotFlags {
 			catch (FlagException ex) {
 				throw new FlagException("--force-new-cluster with a name requires --autopilot");
 			}
-		}
-	}
-
-	private static void requireWith(FlagValues values, EtcdFlag flag, EtcdFlag required) throws FlagException {
-		if (!values.isDefault(flag) && values.isDefault(required)) {
-			throw new FlagException("--" + flag.flagName() + " requires --" + required.flagName());
 		}
 	}
 

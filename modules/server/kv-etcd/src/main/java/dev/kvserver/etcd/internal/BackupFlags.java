@@ -35,12 +35,8 @@ final class BackupFlags {
 	 */
 	static @Nullable KvBackup options(FlagValues values) throws FlagException {
 		BackupOptions.Restore restore = restore(values);
+		values.requireWith("backup-.*", EtcdFlag.BACKUP_LOCATION);
 		if (values.isDefault(EtcdFlag.BACKUP_LOCATION)) {
-			for (EtcdFlag flag : values.given()) {
-				if (flag.flagName().startsWith("backup-") && !values.isDefault(flag)) {
-					throw new FlagException("--" + flag.flagName() + " requires --backup-location");
-				}
-			}
 			return null;
 		}
 		BackupOptions.Builder options = BackupOptions.builder(location(values.text(EtcdFlag.BACKUP_LOCATION)));

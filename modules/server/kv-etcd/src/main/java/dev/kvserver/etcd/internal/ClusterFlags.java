@@ -143,7 +143,7 @@ final class ClusterFlags {
 			.strictReconfigCheck(values.bool(EtcdFlag.STRICT_RECONFIG_CHECK))
 			.corruptCheckInterval(values.duration(EtcdFlag.CORRUPT_CHECK_TIME))
 			.initialCorruptCheck(values.gates().enabled(FeatureGates.INITIAL_CORRUPT_CHECK))
-			.snapshotEntries(ServerOptions.snapshotCount(values));
+			.snapshotEntries(values.limit(EtcdFlag.SNAPSHOT_COUNT));
 		// As in etcd, 0 selects the default.
 		long catchUp = values.isSet(EtcdFlag.SNAPSHOT_CATCHUP_ENTRIES)
 				? values.number(EtcdFlag.SNAPSHOT_CATCHUP_ENTRIES) : 0;

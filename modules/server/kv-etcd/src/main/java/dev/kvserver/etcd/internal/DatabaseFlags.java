@@ -32,21 +32,20 @@ final class DatabaseFlags {
 	 * @throws FlagException if they contradict each other
 	 */
 	static void check(FlagValues values) throws FlagException {
+		values.requireWith("database-.*", EtcdFlag.DATABASE_URL);
+		if (!isUsed(values)) {
+			return;
+		}
 		for (EtcdFlag flag : values.given()) {
 			String name = flag.flagName();
-			if (!isUsed(values) && name.startsWith("database-") && !values.isDefault(flag)) {
-				throw new FlagException("--" + name + " requires --database-url");
-			}
 			String reason = contradiction(name);
-			if (isUsed(values) && reason != null && !List.of("", false, List.of()).contains(values.value(flag))) {
+			if (reason != null && !List.of("", false, List.of()).contains(values.value(flag))) {
 				throw new FlagException("--database-url cannot be combined with --" + name + ", since " + reason);
 			}
 		}
-		if (isUsed(values)) {
-			requireQuota("--quota-backend-bytes", values.number(EtcdFlag.QUOTA_BACKEND_BYTES));
-			requireQuota("--database-key-quota-bytes", values.number(EtcdFlag.DATABASE_KEY_QUOTA_BYTES));
-			values.put(EtcdFlag.LISTEN_PEER_URLS, List.of());
-		}
+		requireQuota("--quota-backend-bytes", values.number(EtcdFlag.QUOTA_BACKEND_BYTES));
+		requireQuota("--database-key-quota-bytes", values.number(EtcdFlag.DATABASE_KEY_QUOTA_BYTES));
+		values.put(EtcdFlag.LISTEN_PEER_URLS, List.of());
 	}
 
 	private static void requireQuota(String flag, long bytes) throws FlagException {

@@ -36,11 +36,8 @@ final class SecretFlags {
 	 * @throws FlagException if a secret cannot be used
 	 */
 	static @Nullable TlsOptions tls(FlagValues values) throws FlagException {
-		boolean previous = !values.isDefault(EtcdFlag.PEER_PREVIOUS_SECRET_FILE);
+		values.requireWith("peer-previous-secret-file", EtcdFlag.PEER_SECRET_FILE);
 		if (values.isDefault(EtcdFlag.PEER_SECRET_FILE)) {
-			if (previous) {
-				throw new FlagException("--peer-previous-secret-file requires --peer-secret-file");
-			}
 			return null;
 		}
 		for (EtcdFlag flag : CERTIFICATE_FLAGS) {
@@ -49,6 +46,7 @@ final class SecretFlags {
 						+ "; members use either the secret or certificates");
 			}
 		}
+		boolean previous = !values.isDefault(EtcdFlag.PEER_PREVIOUS_SECRET_FILE);
 		ClusterSecret secret = read(values, EtcdFlag.PEER_SECRET_FILE, ClusterSecret::of);
 		return (previous ? read(values, EtcdFlag.PEER_PREVIOUS_SECRET_FILE, secret::withPrevious) : secret)
 			.options(false);

@@ -129,16 +129,17 @@ final class ServerOptions {
 				.cluster(cluster)
 				.store(store)
 				.endpoints(endpoints())
-				.maxTxnOps(limit(EtcdFlag.MAX_TXN_OPS))
+				.maxTxnOps(this.values.limit(EtcdFlag.MAX_TXN_OPS))
 				.maxFormatLevel(number(EtcdFlag.MAX_FORMAT_LEVEL))
 				.watchProgressNotifyInterval(progress())
 				.compactionPolicy(compaction)
 				.earlyCompaction(compactsByDefault && !(compaction instanceof CompactionPolicy.None))
-				.compactionBatchLimit(batchLimit())
+				.compactionBatchLimit(this.values.limit(EtcdFlag.COMPACTION_BATCH_LIMIT))
 				.compactionPause(compactionPause())
 				.sync(this.values.bool(EtcdFlag.UNSAFE_NO_FSYNC) ? SyncPolicy.NEVER : SyncPolicy.ALWAYS)
 				// Unless the flag is set, only the size of the log matters.
-				.maxLogEntries(this.values.isSet(EtcdFlag.SNAPSHOT_COUNT) ? snapshotCount(this.values) : 0)
+				.maxLogEntries(
+						this.values.isSet(EtcdFlag.SNAPSHOT_COUNT) ? this.values.limit(EtcdFlag.SNAPSHOT_COUNT) : 0)
 				.maxLogFiles(number(EtcdFlag.MAX_WALS))
 				.leaseCheckpoint(v2 || this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT))
 				.leaseCheckpointPersist(v2 || this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT_PERSIST))
@@ -227,17 +228,6 @@ final class ServerOptions {
 		return (int) Math.min(Integer.MAX_VALUE, this.values.number(flag));
 	}
 
-	/** Zero selects the default. etcd starts with it, but then refuses the requests. */
-	private int limit(EtcdFlag flag) {
-		return (number(flag) != 0) ? number(flag) : Integer.parseInt(flag.defaultText());
-	}
-
-	/** Zero selects the default. */
-	private int batchLimit() {
-		int limit = number(EtcdFlag.COMPACTION_BATCH_LIMIT);
-		return (limit > 0) ? limit : KvServerOptions.builder().build().compactionBatchLimit();
-	}
-
 	/** Zero selects the default. */
 	private Duration notZero(EtcdFlag flag) {
 		Duration duration = this.values.duration(flag);
@@ -251,13 +241,6 @@ final class ServerOptions {
 
 	private Duration progress() {
 		return Comparators.max(notZero(EtcdFlag.WATCH_PROGRESS_NOTIFY_INTERVAL), MIN_PROGRESS);
-	}
-
-	/** Zero selects the default. */
-	static int snapshotCount(FlagValues values) {
-		long count = values.number(EtcdFlag.SNAPSHOT_COUNT);
-		return (int) Math.min(Integer.MAX_VALUE,
-				(count > 0) ? count : new FlagValues().number(EtcdFlag.SNAPSHOT_COUNT));
 	}
 
 	private CompactionPolicy compactionPolicy() {
@@ -311,8 +294,8 @@ final class ServerOptions {
 		return PortOptions.builder()
 			.listenAddresses(addresses)
 			.reusePort(this.values.bool(EtcdFlag.SOCKET_REUSE_PORT))
-			.maxRequestBytes(
-					Math.min(Integer.MAX_VALUE - PortOptions.MESSAGE_OVERHEAD_BYTES, limit(EtcdFlag.MAX_REQUEST_BYTES)))
+			.maxRequestBytes(Math.min(Integer.MAX_VALUE - PortOptions.MESSAGE_OVERHEAD_BYTES,
+					this.values.limit(EtcdFlag.MAX_REQUEST_BYTES)))
 			.maxConcurrentStreams((streams > MAX_STREAMS) ? 0 : (int) streams)
 			.keepalive(keepalive())
 			.httpAccess(HttpAccess.of(origins, this.values.texts(EtcdFlag.HOST_WHITELIST)))

@@ -52,16 +52,11 @@ final class TlsFlags {
 	/** The cipher suites, checked. */
 	private final List<String> ciphers;
 
-	TlsFlags(FlagValues values, Side side, @Nullable Path directory, List<String> ciphers) {
+	private TlsFlags(FlagValues values, Side side, @Nullable Path directory) throws FlagException {
 		this.values = values;
 		this.side = side;
 		this.directory = directory;
-		this.ciphers = ciphers;
-	}
-
-	private static TlsFlags of(FlagValues values, Side side, @Nullable Path directory) throws FlagException {
-		List<String> ciphers = values.isSet(EtcdFlag.CIPHER_SUITES) ? values.texts(EtcdFlag.CIPHER_SUITES) : List.of();
-		return new TlsFlags(values, side, directory, supported(ciphers));
+		this.ciphers = supported(values.texts(EtcdFlag.CIPHER_SUITES));
 	}
 
 	/**
@@ -101,7 +96,7 @@ final class TlsFlags {
 	 * @throws FlagException if the flags contradict each other
 	 */
 	static @Nullable TlsOptions ofClients(FlagValues values, @Nullable Path directory) throws FlagException {
-		TlsFlags flags = of(values, Side.CLIENT, directory);
+		TlsFlags flags = new TlsFlags(values, Side.CLIENT, directory);
 		List<EtcdUrl> urls = new ArrayList<>(values.urls(EtcdFlag.LISTEN_CLIENT_URLS));
 		urls.addAll(values.urls(EtcdFlag.LISTEN_CLIENT_HTTP_URLS));
 		for (EtcdUrl url : urls) {
@@ -131,7 +126,7 @@ final class TlsFlags {
 	 * @throws FlagException if the flags contradict each other
 	 */
 	static @Nullable TlsOptions ofPeers(FlagValues values, Path directory) throws FlagException {
-		TlsFlags flags = of(values, Side.PEER, directory);
+		TlsFlags flags = new TlsFlags(values, Side.PEER, directory);
 		List<EtcdUrl> urls = values.urls(EtcdFlag.LISTEN_PEER_URLS);
 		for (EtcdUrl url : urls) {
 			if (url.isSecure() && !flags.hasCertificate()) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import com.google.common.primitives.Ints;
 import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import dev.kvserver.server.internal.shared.flags.FlagException;
 
@@ -83,6 +84,21 @@ public final class FlagValues {
 		return value(flag).equals(new FlagValues().value(flag));
 	}
 
+	/**
+	 * Rejects flags that differ from their defaults, but have no effect without another
+	 * one.
+	 * @param names a regular expression for the names of the dependent flags
+	 * @param required the flag that they need
+	 * @throws FlagException if that flag has its default
+	 */
+	public void requireWith(String names, EtcdFlag required) throws FlagException {
+		for (EtcdFlag flag : given()) {
+			if (flag.flagName().matches(names) && !isDefault(flag) && isDefault(required)) {
+				throw new FlagException("--" + flag.flagName() + " requires --" + required.flagName());
+			}
+		}
+	}
+
 	/** The value of a flag that is a text. */
 	public String text(EtcdFlag flag) {
 		return (String) value(flag);
@@ -95,6 +111,15 @@ public final class FlagValues {
 	/** The value of a numeric flag. */
 	public long number(EtcdFlag flag) {
 		return (Long) value(flag);
+	}
+
+	/**
+	 * The value of a flag that is a limit. Zero and negative values select the default,
+	 * even where etcd would start and then refuse all requests. Values above the largest
+	 * {@code int} have the same effect as that number.
+	 */
+	public int limit(EtcdFlag flag) {
+		return Ints.saturatedCast((number(flag) > 0) ? number(flag) : new FlagValues().number(flag));
 	}
 
 	/** The value of a flag that is a duration. */
