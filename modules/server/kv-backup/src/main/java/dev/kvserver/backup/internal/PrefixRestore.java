@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.common.hash.Hashing;
@@ -63,7 +64,7 @@ final class PrefixRestore {
 
 	private final Map<Long, Boolean> existingLeases = new HashMap<>();
 
-	private final Map<ByteString, SkipReason> skipped = new HashMap<>();
+	private final Map<ByteString, SkipReason> skipped = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
 
 	private final Deque<Pending> pending = new ArrayDeque<>();
 

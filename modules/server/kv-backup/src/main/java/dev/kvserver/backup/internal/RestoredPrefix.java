@@ -1,8 +1,6 @@
 package dev.kvserver.backup.internal;
 
-import java.util.Collections;
 import java.util.Map;
-import java.util.TreeMap;
 
 import com.google.protobuf.ByteString;
 
@@ -19,12 +17,5 @@ import dev.kvserver.server.internal.shared.backup.SkipReason;
  */
 public record RestoredPrefix(RestoredState state, long written, long deleted, long unchanged,
 		Map<ByteString, SkipReason> skipped) {
-
-	/** Copies and sorts the keys. */
-	public RestoredPrefix {
-		Map<ByteString, SkipReason> sorted = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
-		sorted.putAll(skipped);
-		skipped = Collections.unmodifiableMap(sorted);
-	}
 
 }

@@ -26,12 +26,6 @@ import org.jspecify.annotations.Nullable;
 public record TimelineSummary(String name, long clusterId, String parent, List<Range> ranges, int snapshots,
 		int segments, long sizeBytes, List<String> keyIds, @Nullable Instant verified) {
 
-	/** Copies the lists. */
-	public TimelineSummary {
-		ranges = List.copyOf(ranges);
-		keyIds = List.copyOf(keyIds);
-	}
-
 	/**
 	 * Consecutive states, both ends included.
 	 *
