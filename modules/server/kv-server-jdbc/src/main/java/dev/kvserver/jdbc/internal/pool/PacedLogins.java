@@ -14,6 +14,8 @@ import javax.sql.DataSource;
 import com.google.common.primitives.Longs;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.DaemonThreads;
+
 /**
  * Opens connections for a pool, and retries until a login succeeds. HikariCP opens all
  * connections on one thread, which a hanging login would block forever. JDBC's login
@@ -81,7 +83,7 @@ final class PacedLogins implements DataSource {
 	/** Starts a login, and returns a future that only completes if it fails. */
 	private CompletableFuture<SQLException> attempt(CompletableFuture<Connection> first) {
 		CompletableFuture<SQLException> failed = new CompletableFuture<>();
-		Thread thread = new Thread(() -> {
+		DaemonThreads.create("kv-database-login", () -> {
 			try {
 				Connection connection = this.login.call();
 				if (!first.complete(connection)) {
@@ -91,9 +93,7 @@ final class PacedLogins implements DataSource {
 			catch (Exception ex) {
 				failed.complete((ex instanceof SQLException cause) ? cause : new SQLException(ex));
 			}
-		}, "kv-database-login");
-		thread.setDaemon(true);
-		thread.start();
+		}).start();
 		return failed;
 	}
 

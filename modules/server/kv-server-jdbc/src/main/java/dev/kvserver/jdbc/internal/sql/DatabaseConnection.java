@@ -125,11 +125,14 @@ public final class DatabaseConnection {
 			for (int i = 0; i < parameters.length; i++) {
 				statement.setObject(i + 1, parameters[i]);
 				if (parameters[i] instanceof byte[] bytes && bytes.length > BUFFERED_BYTES) {
-					abortUnless(done, connection);
+					// JDBC's timeouts only cover reads, but sending can block as well.
+					unlessDone(done, 1_000L * this.timeoutSeconds, () -> abort(connection));
 				}
 			}
 			if (dialect() == Dialect.MYSQL) {
-				cancelUnless(done, statement);
+				// The MariaDB driver's own timeout does not end the wait for a replica.
+				unlessDone(done, 1_000L * this.timeoutSeconds - 750,
+						() -> DaemonThreads.ASYNC.execute(() -> cancel(statement)));
 			}
 			this.running = statement;
 			requireNotAborted();
@@ -164,27 +167,11 @@ public final class DatabaseConnection {
 		dialect().requireConfirmed(statement);
 	}
 
-	/**
-	 * Cancels the statement unless it completes in time, since the MariaDB driver's own
-	 * timeout does not end the wait for a replica.
-	 */
-	private void cancelUnless(CompletableFuture<Boolean> done, Statement statement) {
-		Futures.onDone(done.copy().orTimeout(1_000L * this.timeoutSeconds - 750, TimeUnit.MILLISECONDS),
-				(completed, timeout) -> {
-					if (timeout != null) {
-						DaemonThreads.ASYNC.execute(() -> cancel(statement));
-					}
-				});
-	}
-
-	/**
-	 * Aborts the connection unless the statement completes in time. JDBC's timeouts only
-	 * cover reads, but sending can block as well.
-	 */
-	private void abortUnless(CompletableFuture<Boolean> done, Connection connection) {
-		Futures.onDone(done.orTimeout(this.timeoutSeconds, TimeUnit.SECONDS), (completed, timeout) -> {
+	/** Runs an action on the JDK's timer thread unless a statement completes in time. */
+	private static void unlessDone(CompletableFuture<Boolean> done, long millis, Runnable action) {
+		Futures.onDone(done.copy().orTimeout(millis, TimeUnit.MILLISECONDS), (completed, timeout) -> {
 			if (timeout != null) {
-				abort(connection);
+				action.run();
 			}
 		});
 	}
