@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.internal.shared.flags.FlagException;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * etcd's configuration file, parsed from YAML or JSON by the caller. Keys are the names
  * of flags in any case, except in four sections: <pre>
@@ -174,7 +176,7 @@ public final class ConfigFile {
 	}
 
 	/**
-	 * A setting.
+	 * A setting. Its value can only be examined if it has a flag.
 	 *
 	 * @param key the keys that lead to it, in lower case and separated by dots
 	 * @param flag the corresponding flag, or {@code null} if etcd ignores the key
@@ -188,10 +190,7 @@ public final class ConfigFile {
 		 * @return {@code false} for an empty value that has a meaning or is invalid
 		 */
 		public boolean selectsDefault() {
-			EtcdFlag known = this.flag;
-			if (known == null) {
-				return false;
-			}
+			EtcdFlag known = requireNonNull(this.flag);
 			if (known == EtcdFlag.SELF_SIGNED_CERT_VALIDITY) {
 				return this.content instanceof Number years && years.doubleValue() == 0;
 			}
@@ -207,13 +206,9 @@ public final class ConfigFile {
 		 * Reads the value.
 		 * @return the value, of the type of the flag's {@linkplain FlagKind kind}
 		 * @throws FlagException if etcd rejects it, with the message of etcd
-		 * @throws IllegalStateException if there is no flag
 		 */
 		public Object read() throws FlagException {
-			EtcdFlag known = this.flag;
-			if (known == null) {
-				throw new IllegalStateException("No flag for " + this.key);
-			}
+			EtcdFlag known = requireNonNull(this.flag);
 			FlagKind kind = known.kind();
 			return switch (kind) {
 				case BOOLEAN -> require(this.content instanceof Boolean, this.content, kind.goType());
