@@ -6,6 +6,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
@@ -132,6 +133,26 @@ public final class AlarmStore {
 			more.add(alarm);
 			this.seen = List.copyOf(more);
 		}
+	}
+
+	/**
+	 * Rejects a request that an alarm blocks. CORRUPT blocks all changes. NOSPACE blocks
+	 * the requests that need space, unless they use the space that {@link SpaceQuota}
+	 * reserves for locks. Alarms can always be disarmed.
+	 */
+	void check(InternalRaftRequest request) {
+		if (isStored(AlarmType.CORRUPT) && changesData(request)) {
+			throw EtcdError.CORRUPT.exception();
+		}
+		if (isStored(AlarmType.NOSPACE) && !request.getHeader().getUsesReserve()
+				&& Effect.of(request).cost().storedBytes() > 0) {
+			throw EtcdError.NO_SPACE.exception();
+		}
+	}
+
+	private static boolean changesData(InternalRaftRequest request) {
+		return request.hasPut() || request.hasDeleteRange() || request.hasTxn() || request.hasCompaction()
+				|| request.hasLeaseGrant() || request.hasLeaseRevoke() || request.hasLeaseExpire();
 	}
 
 	/** Raises or disarms an alarm. Returns the alarms for the response. */

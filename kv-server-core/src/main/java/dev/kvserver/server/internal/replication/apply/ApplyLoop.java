@@ -65,7 +65,9 @@ public final class ApplyLoop implements Agent, CommitSink {
 
 	private final Build build;
 
-	private final Applier applier;
+	private final AlarmStore alarms;
+
+	private final BackendApplier applier;
 
 	private final AppliedHeaders headers;
 
@@ -87,9 +89,6 @@ public final class ApplyLoop implements Agent, CommitSink {
 	/** The callers that wait for a physical compaction to remove its revisions. */
 	private final Set<Completion> awaitingRemoval = new HashSet<>();
 
-	/** The index of the entry that is being applied. */
-	private long applyingIndex;
-
 	/** Creates a loop without a journal, which compacts without pauses. */
 	public ApplyLoop(ReplicatedState state, long clusterId, long memberId) {
 		this(state, clusterId, memberId, null, CompactionPacer.unpaused(state.store()));
@@ -110,9 +109,8 @@ public final class ApplyLoop implements Agent, CommitSink {
 		this.auth = state.auth();
 		this.epochs = state.epochs();
 		this.build = state.format().build();
-		AuthRequests authRequests = new AuthRequests(this.store, this.auth, () -> this.applyingIndex);
-		this.applier = new AlarmApplier(state.alarms(),
-				new AuthApplier(this.auth, this.lessor, new BackendApplier(state, authRequests)));
+		this.alarms = state.alarms();
+		this.applier = new BackendApplier(state);
 		this.headers = new AppliedHeaders(clusterId, memberId);
 		this.commits = commits;
 		this.pacer = pacer;
@@ -228,7 +226,6 @@ public final class ApplyLoop implements Agent, CommitSink {
 			// skipped as "permission denied".
 			throw BackendApplier.unknownEntry(this.build);
 		}
-		this.applyingIndex = entry.index();
 		this.epochs.applying(entry);
 		if (this.commits != null) {
 			this.commits.applying(entry.index());
@@ -238,7 +235,9 @@ public final class ApplyLoop implements Agent, CommitSink {
 			ResponseBuilder reply = new ResponseBuilder(entry.completion(), delayedResponse(entry));
 			long putsBefore = this.store.puts();
 			long bytesBefore = stagedSpace();
-			Object response = this.applier.apply(entry.request(), reply);
+			this.alarms.check(entry.request());
+			EntryPermissions.check(entry.request(), this.auth.current(), this.lessor);
+			Object response = this.applier.apply(entry.request(), entry.index(), reply);
 			this.epochs.applied(entry.request());
 			count(entry, true, begin);
 			if (entry.completion() == null && (this.store.puts() > putsBefore || entry.request().hasLeaseGrant())) {

@@ -1,7 +1,5 @@
 package dev.kvserver.server.internal.replication.apply;
 
-import java.util.function.LongSupplier;
-
 import com.google.protobuf.Message;
 import dev.kvserver.proto.etcdserverpb.AuthDisableResponse;
 import dev.kvserver.proto.etcdserverpb.AuthEnableResponse;
@@ -34,20 +32,19 @@ final class AuthRequests {
 
 	private final AuthStore auth;
 
-	/** The index of the entry that is being applied. */
-	private final LongSupplier index;
-
-	AuthRequests(MvccStore store, AuthStore auth, LongSupplier index) {
+	AuthRequests(MvccStore store, AuthStore auth) {
 		this.store = store;
 		this.auth = auth;
-		this.index = index;
 	}
 
-	/** Applies a request. Returns null if it does not concern users or roles. */
-	Message.@Nullable Builder apply(InternalRaftRequest request) {
+	/**
+	 * Applies the request of the entry with the given index. Returns null if it does not
+	 * concern users or roles.
+	 */
+	Message.@Nullable Builder apply(InternalRaftRequest request, long index) {
 		WriteBatch batch = this.store.batch();
 		if (request.hasAuthenticate()) {
-			return login(request.getAuthenticate());
+			return login(request.getAuthenticate(), index);
 		}
 		if (request.hasAuthEnable()) {
 			this.auth.enable(batch);
@@ -65,8 +62,8 @@ final class AuthRequests {
 		return (userResponse != null) ? userResponse : applyToRole(request, batch);
 	}
 
-	private Message.Builder login(InternalAuthenticateRequest request) {
-		String token = this.auth.login(request.getName(), request.getSimpleToken(), this.index.getAsLong());
+	private Message.Builder login(InternalAuthenticateRequest request, long index) {
+		String token = this.auth.login(request.getName(), request.getSimpleToken(), index);
 		return withHeader(AuthenticateResponse.newBuilder().setToken(token));
 	}
 

@@ -36,7 +36,7 @@ import dev.kvserver.server.internal.store.storage.FormatLevel;
  * neither a clock nor random numbers, so that a replay of the log produces the same
  * state. Apply thread only.
  */
-final class BackendApplier implements Applier {
+final class BackendApplier {
 
 	private final MvccStore store;
 
@@ -56,20 +56,28 @@ final class BackendApplier implements Applier {
 
 	private final Receipts receipts;
 
-	BackendApplier(ReplicatedState state, AuthRequests auth) {
+	BackendApplier(ReplicatedState state) {
 		this.store = state.store();
 		this.lessor = state.lessor();
 		this.alarms = state.alarms();
 		this.membership = state.membership();
-		this.auth = auth;
+		this.auth = new AuthRequests(state.store(), state.auth());
 		this.epochs = state.epochs();
 		this.format = state.format();
 		this.receipts = state.receipts();
 		this.txns = new TxnApplier(state.lessor());
 	}
 
-	@Override
-	public Message.@Nullable Builder apply(InternalRaftRequest request, ResponseBuilder reply) {
+	/**
+	 * Applies a request.
+	 * @param request the request
+	 * @param index the index of its entry
+	 * @param reply reads data for the response
+	 * @return the response with the revision in its header, or {@code null} if it is sent
+	 * later, through {@link ResponseBuilder#compaction()}
+	 * @throws EtcdException the error for the client; the state is unchanged
+	 */
+	Message.@Nullable Builder apply(InternalRaftRequest request, long index, ResponseBuilder reply) {
 		if (request.hasPut()) {
 			WriteTxn txn = this.store.begin();
 			Message.Builder response = this.txns.put(txn, request.getPut(), reply);
@@ -117,10 +125,10 @@ final class BackendApplier implements Applier {
 				.setHeader(header())
 				.addAllAlarms(this.alarms.apply(request.getAlarm(), this.store.batch()));
 		}
-		return applyRare(request, reply);
+		return applyRare(request, index, reply);
 	}
 
-	private Message.@Nullable Builder applyRare(InternalRaftRequest request, ResponseBuilder reply) {
+	private Message.@Nullable Builder applyRare(InternalRaftRequest request, long index, ResponseBuilder reply) {
 		if (request.getNoOp() || this.format.apply(request, this.store.batch())
 				|| this.membership.apply(request, this.store.batch())) {
 			return EmptyResponse.newBuilder();
@@ -132,7 +140,7 @@ final class BackendApplier implements Applier {
 		if (request.hasCompaction()) {
 			return compact(request.getCompaction(), reply.compaction());
 		}
-		Message.Builder response = this.auth.apply(request);
+		Message.Builder response = this.auth.apply(request, index);
 		if (response != null) {
 			if (!request.hasAuthenticate()) {
 				this.epochs.countWrite();

@@ -2,11 +2,9 @@ package dev.kvserver.server.internal.replication.apply;
 
 import java.util.List;
 
-import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.AuthUserAddRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserGrantRoleRequest;
-import dev.kvserver.proto.etcdserverpb.EmptyResponse;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvserver.server.internal.store.auth.AuthInfo;
@@ -15,20 +13,16 @@ import dev.kvserver.server.internal.store.auth.SimpleTokens;
 import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Alice was an administrator when her requests were logged, and no longer is. */
-class AuthApplierTests {
+class EntryPermissionsTests {
 
 	private final AuthStore auth = new AuthStore(new SimpleTokens(300, 1_000), false);
-
-	private final Applier applier = new AuthApplier(this.auth, new Lessor(2, true),
-			(request, reply) -> EmptyResponse.newBuilder());
 
 	private final InternalRaftRequest.Builder ofAlice = InternalRaftRequest.newBuilder();
 
@@ -47,17 +41,17 @@ class AuthApplierTests {
 	@Test
 	void formerAdministratorCannotTakeTheRoleBack() {
 		this.ofAlice.setAuthUserGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser("alice").setRole("root"));
-		assertThatThrownBy(this::apply).isSameAs(EtcdError.PERMISSION_DENIED.exception());
+		assertThatThrownBy(this::check).isSameAs(EtcdError.PERMISSION_DENIED.exception());
 	}
 
 	@Test
 	void renewalInTheLogNeedsNoAdministrator() {
 		this.ofAlice.setLeaseRenew(LeaseKeepAliveRequest.newBuilder().setID(7));
-		assertThat(apply()).isNotNull();
+		assertThatNoException().isThrownBy(this::check);
 	}
 
-	private Message.@Nullable Builder apply() {
-		return this.applier.apply(this.ofAlice.build(), new ResponseBuilder(null, null));
+	private void check() {
+		EntryPermissions.check(this.ofAlice.build(), this.auth.current(), new Lessor(2, true));
 	}
 
 }

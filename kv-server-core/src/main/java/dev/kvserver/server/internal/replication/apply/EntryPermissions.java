@@ -1,13 +1,9 @@
 package dev.kvserver.server.internal.replication.apply;
 
-import com.google.protobuf.Message;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.RequestHeader;
 import dev.kvserver.server.internal.store.auth.AuthInfo;
 import dev.kvserver.server.internal.store.auth.AuthState;
-import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.lease.Lessor;
 
 /**
@@ -15,27 +11,22 @@ import dev.kvserver.server.internal.store.lease.Lessor;
  * have changed after the request was proposed. Apply thread only. Corresponds to etcd's
  * {@code apply/auth.go}.
  */
-final class AuthApplier implements Applier {
+final class EntryPermissions {
 
-	private final AuthStore auth;
-
-	private final Lessor lessor;
-
-	private final Applier next;
-
-	AuthApplier(AuthStore auth, Lessor lessor, Applier next) {
-		this.auth = auth;
-		this.lessor = lessor;
-		this.next = next;
+	private EntryPermissions() {
 	}
 
-	@Override
-	public Message.@Nullable Builder apply(InternalRaftRequest request, ResponseBuilder reply) {
-		AuthState state = this.auth.current();
-		if (state.enabled()) {
-			check(request, state, caller(request));
+	/** Rejects a request that its caller may not make. */
+	static void check(InternalRaftRequest request, AuthState state, Lessor lessor) {
+		if (!state.enabled()) {
+			return;
 		}
-		return this.next.apply(request, reply);
+		if (request.hasPut() || request.hasTxn() || request.hasDeleteRange() || request.hasLeaseRevoke()) {
+			Effect.of(request).check(state, caller(request), lessor::attachedKeys);
+		}
+		else if (!isServerRequest(request) && !isAuthorizedByService(request)) {
+			state.checkAdmin(caller(request));
+		}
 	}
 
 	private static AuthInfo caller(InternalRaftRequest request) {
@@ -44,15 +35,6 @@ final class AuthApplier implements Applier {
 		}
 		RequestHeader header = request.getHeader();
 		return new AuthInfo(header.getUsername(), header.getAuthRevision());
-	}
-
-	private void check(InternalRaftRequest request, AuthState state, AuthInfo caller) {
-		if (request.hasPut() || request.hasTxn() || request.hasDeleteRange() || request.hasLeaseRevoke()) {
-			Effect.of(request).check(state, caller, this.lessor::attachedKeys);
-		}
-		else if (!isServerRequest(request) && !isAuthorizedByService(request)) {
-			state.checkAdmin(caller);
-		}
 	}
 
 	/** Whether only the server itself can propose this kind of request. */
