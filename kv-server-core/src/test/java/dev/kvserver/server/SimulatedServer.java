@@ -122,10 +122,11 @@ final class SimulatedServer {
 		this.log.replay(this.store.view().appliedIndex(), this.apply::apply);
 		this.watches = new WatchLoop(this.store::view, ResponseHeader::getDefaultInstance, options, clock,
 				clock::nanoTime, 3);
-		this.apply.connect(ApplyLoop.Running.publishingTo((view, batches) -> {
+		this.apply.connect((view, batches) -> {
 			this.lastRevisionSeen = view.revision();
 			this.watches.published(view, batches);
-		}));
+		}, (bytes) -> {
+		});
 		this.proposer = new LogLoop(this.log, this.apply, LogLimits.DEFAULTS);
 		this.expiry = new LeaseExpiry(this.lessor, clock, new ProposingLeaseRevoker(this.proposer), 2, 2);
 		this.checkpoints = new LeaseCheckpoints(this.lessor, clock, new ProposingLeaseCheckpointer(this.proposer),

@@ -141,7 +141,7 @@ public final class Replication {
 		this.state.auth().tokens().invalidateAll();
 		this.resources.failure().onBroken(this.barrier::close);
 		this.apply.metrics().slow().limit(this.options.slowApply());
-		this.apply.connect(new ApplyLoop.Running(events, space.quota()::stored));
+		this.apply.connect(events, space.quota()::stored);
 		AgentRunner spaceRunner = connectPacer(sentRevision, space);
 		LeaderAgent.wake(this.leaderRunner::wakeUp, this.consensus, this.state);
 		if (this.declaredRunner != null) {

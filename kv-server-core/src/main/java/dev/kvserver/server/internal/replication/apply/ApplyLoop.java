@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 import com.google.protobuf.Message;
@@ -77,9 +78,12 @@ public final class ApplyLoop implements Agent, CommitSink {
 
 	private final CompactionPacer pacer;
 
-	/** These components do not exist yet during the replay. */
-	private Running running = Running.publishingTo((view, batches) -> {
-	});
+	/** Like {@link #spaceUsed}, it is not connected yet during the replay. */
+	private EventSink events = (view, batches) -> {
+	};
+
+	private LongConsumer spaceUsed = (bytes) -> {
+	};
 
 	/**
 	 * The bytes that requests without a local caller have stored since the last report.
@@ -119,9 +123,15 @@ public final class ApplyLoop implements Agent, CommitSink {
 		}
 	}
 
-	/** Connects the loop to the server, after the replay and before the first entry. */
-	public void connect(Running running) {
-		this.running = running;
+	/**
+	 * Connects the loop to the server, after the replay and before the first entry.
+	 * @param events receives the changes of keys
+	 * @param spaceUsed receives the number of bytes that requests from other members have
+	 * stored. Requests that only delete do not count
+	 */
+	public void connect(EventSink events, LongConsumer spaceUsed) {
+		this.events = events;
+		this.spaceUsed = spaceUsed;
 	}
 
 	/**
@@ -208,7 +218,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 			while (this.pacer.needsMemory()) {
 				compactSome();
 			}
-			this.running.spaceUsed().accept(this.unreportedBytes);
+			this.spaceUsed.accept(this.unreportedBytes);
 			this.unreportedBytes = 0;
 		}
 	}
@@ -274,7 +284,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 		return this.metrics;
 	}
 
-	private ResponseBuilder.@Nullable PhysicalCompaction delayedResponse(LogEntry entry) {
+	private @Nullable Consumer<Message.Builder> delayedResponse(LogEntry entry) {
 		Completion completion = entry.completion();
 		if (completion == null || !entry.request().hasCompaction()) {
 			return null;
@@ -297,7 +307,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 		}
 		this.lessor.publish();
 		this.auth.publish();
-		this.running.events().published(view, this.store.takeEvents());
+		this.events.published(view, this.store.takeEvents());
 		this.pacer.published();
 	}
 
@@ -355,23 +365,6 @@ public final class ApplyLoop implements Agent, CommitSink {
 		for (List<LogEntry> batch = this.committed.poll(); batch != null; batch = this.committed.poll()) {
 			LogEntry.rejectAll(batch);
 		}
-	}
-
-	/**
-	 * The components of a running server that the loop works with.
-	 *
-	 * @param events receives the changes of keys
-	 * @param spaceUsed receives the number of bytes that requests from other members have
-	 * stored. Requests that only delete do not count
-	 */
-	public record Running(EventSink events, LongConsumer spaceUsed) {
-
-		/** Returns the components of a server that does not limit its space. */
-		public static Running publishingTo(EventSink events) {
-			return new Running(events, (bytes) -> {
-			});
-		}
-
 	}
 
 }

@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.replication.apply;
 
 import java.util.List;
+import java.util.function.Consumer;
 
 import com.google.protobuf.Message;
 import org.jspecify.annotations.Nullable;
@@ -220,13 +221,13 @@ final class BackendApplier {
 	}
 
 	private CompactionResponse.@Nullable Builder compact(CompactionRequest request,
-			ResponseBuilder.@Nullable PhysicalCompaction waiting) throws EtcdException {
+			@Nullable Consumer<Message.Builder> waiting) throws EtcdException {
 		CompactionResponse.Builder response = CompactionResponse.newBuilder().setHeader(header());
 		if (!request.getPhysical() || waiting == null) {
 			this.store.compact(request.getRevision(), null);
 			return response;
 		}
-		this.store.compact(request.getRevision(), () -> waiting.finished(response));
+		this.store.compact(request.getRevision(), () -> waiting.accept(response));
 		return null;
 	}
 

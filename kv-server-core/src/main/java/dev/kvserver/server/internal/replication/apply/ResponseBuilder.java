@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.replication.apply;
 
 import java.util.List;
+import java.util.function.Consumer;
 
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
@@ -29,17 +30,17 @@ final class ResponseBuilder {
 
 	private final @Nullable Completion caller;
 
-	private final @Nullable PhysicalCompaction compaction;
+	private final @Nullable Consumer<Message.Builder> compaction;
 
 	private @Nullable Throwable failure;
 
 	/**
 	 * Creates a builder for one request.
 	 * @param caller receives the response, {@code null} if there is no caller
-	 * @param compaction receives the delayed response to a physical compaction,
-	 * {@code null} for other requests
+	 * @param compaction receives the response to a physical compaction once the compacted
+	 * revisions have been removed, {@code null} for other requests
 	 */
-	ResponseBuilder(@Nullable Completion caller, @Nullable PhysicalCompaction compaction) {
+	ResponseBuilder(@Nullable Completion caller, @Nullable Consumer<Message.Builder> compaction) {
 		this.caller = caller;
 		this.compaction = compaction;
 	}
@@ -52,7 +53,7 @@ final class ResponseBuilder {
 	}
 
 	/** Returns the receiver of the delayed response, {@code null} if there is none. */
-	@Nullable PhysicalCompaction compaction() {
+	@Nullable Consumer<Message.Builder> compaction() {
 		return this.compaction;
 	}
 
@@ -100,17 +101,6 @@ final class ResponseBuilder {
 	private void failed(Throwable ex) {
 		logger.warn("A request was applied, but its response could not be built", ex);
 		this.failure = EtcdError.RESPONSE_LOST.exception(EtcdError.RESPONSE_LOST.text() + ": " + ex);
-	}
-
-	/**
-	 * Receives the response to a physical compaction once the compacted revisions have
-	 * been removed.
-	 */
-	@FunctionalInterface
-	interface PhysicalCompaction {
-
-		void finished(Message.Builder response);
-
 	}
 
 }

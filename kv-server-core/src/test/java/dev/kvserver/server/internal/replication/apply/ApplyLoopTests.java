@@ -25,8 +25,8 @@ class ApplyLoopTests {
 	void copiedValuesAreReportedAsStoredAndDeletionsAreNot() {
 		this.state.apply(entry().setPut(put(1, 4).setValue(key(1, 100_000))));
 		List<Long> stored = new ArrayList<>();
-		this.state.loop().connect(new ApplyLoop.Running((view, batches) -> {
-		}, stored::add));
+		this.state.loop().connect((view, batches) -> {
+		}, stored::add);
 		this.state.apply(3, (i) -> entry().setPut(put(1, 4).setIgnoreValue(true)));
 		this.state.apply(deleteAll());
 		assertThat(stored).hasSize(1);

@@ -111,7 +111,8 @@ final class ModelRun {
 		ApplyLoop made = new ApplyLoop(ReplicatedState.load(this.storage, new FormatLevel(this.storage, Build.CURRENT),
 				this.store, lessor, Membership.load(this.storage, 0, List.of(), "3.7.0"),
 				new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)), 0, 0);
-		made.connect(ApplyLoop.Running.publishingTo(this.checks));
+		made.connect(this.checks, (bytes) -> {
+		});
 		return made;
 	}
 
