@@ -8,6 +8,7 @@ import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
 import dev.kvserver.server.internal.store.mvcc.view.TxnRead;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates the compares of a transaction (etcd-contract section 2.7). Only value
@@ -36,8 +37,7 @@ final class TxnCompare {
 		txn.noteRange();
 		KeyRange range = KeyRange.of(compare.getKey(), compare.getRangeEnd());
 		if (range.isSingle()) {
-			KeyIndex key = txn.find(range.start());
-			return (key != null) ? holds(txn, compare, key) : holdsForAbsent(compare);
+			return holds(txn, compare, txn.find(range.start()));
 		}
 		List<KeyIndex> keys = txn.findAll(range);
 		for (int i = 0; i < keys.size(); i++) {
@@ -45,27 +45,18 @@ final class TxnCompare {
 				return false;
 			}
 		}
-		return !keys.isEmpty() || holdsForAbsent(compare);
+		return !keys.isEmpty() || holds(txn, compare, null);
 	}
 
-	private static boolean holdsForAbsent(Compare compare) {
+	/** A key that does not exist has no value, and all its numbers are 0. */
+	private static boolean holds(TxnRead txn, Compare compare, @Nullable KeyIndex key) {
 		return switch (compare.getTarget()) {
-			case VALUE -> false;
-			case CREATE -> holds(compare, Long.compare(0, compare.getCreateRevision()));
-			case MOD -> holds(compare, Long.compare(0, compare.getModRevision()));
-			case VERSION -> holds(compare, Long.compare(0, compare.getVersion()));
-			case LEASE -> holds(compare, Long.compare(0, compare.getLease()));
-			case UNRECOGNIZED -> holds(compare, 0);
-		};
-	}
-
-	private static boolean holds(TxnRead txn, Compare compare, KeyIndex key) {
-		return switch (compare.getTarget()) {
-			case VALUE -> holds(compare, compareValues(txn, compare, key));
-			case CREATE -> holds(compare, Long.compare(key.createRevision(), compare.getCreateRevision()));
-			case MOD -> holds(compare, Long.compare(key.modRevision(), compare.getModRevision()));
-			case VERSION -> holds(compare, Long.compare(key.version(), compare.getVersion()));
-			case LEASE -> holds(compare, Long.compare(key.lease(), compare.getLease()));
+			case VALUE -> key != null && holds(compare, compareValues(txn, compare, key));
+			case CREATE ->
+				holds(compare, Long.compare((key != null) ? key.createRevision() : 0, compare.getCreateRevision()));
+			case MOD -> holds(compare, Long.compare((key != null) ? key.modRevision() : 0, compare.getModRevision()));
+			case VERSION -> holds(compare, Long.compare((key != null) ? key.version() : 0, compare.getVersion()));
+			case LEASE -> holds(compare, Long.compare((key != null) ? key.lease() : 0, compare.getLease()));
 			case UNRECOGNIZED -> holds(compare, 0);
 		};
 	}
