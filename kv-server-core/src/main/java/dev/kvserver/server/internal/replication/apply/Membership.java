@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
@@ -66,9 +67,7 @@ public final class Membership {
 	private Membership(long memberId, Collection<Member> initialMembers, ClusterVersion version) {
 		this.memberId = memberId;
 		this.version = version;
-		SortedMap<Long, Member> byId = new TreeMap<>(Long::compareUnsigned);
-		initialMembers.forEach((member) -> byId.put(member.getID(), member));
-		this.initialMembers = Collections.unmodifiableSortedMap(byId);
+		this.initialMembers = byId(initialMembers.stream());
 	}
 
 	/**
@@ -165,9 +164,7 @@ public final class Membership {
 		if (left.isEmpty()) {
 			return known;
 		}
-		SortedMap<Long, Member> others = new TreeMap<>(known);
-		others.keySet().removeAll(left);
-		return others;
+		return without(known, left);
 	}
 
 	/**
@@ -328,9 +325,7 @@ public final class Membership {
 	 * list itself. Apply thread.
 	 */
 	public void replace(Collection<Member> current) {
-		SortedMap<Long, Member> all = new TreeMap<>(Long::compareUnsigned);
-		current.forEach((member) -> all.put(member.getID(), member));
-		this.members = Collections.unmodifiableSortedMap(all);
+		this.members = byId(current.stream());
 		this.listeners.forEach(Runnable::run);
 	}
 
@@ -420,9 +415,7 @@ public final class Membership {
 		}
 		batch.put(Bucket.MEMBERS, key(id), REMOVED);
 		this.removed.add(id);
-		SortedMap<Long, Member> left = copy();
-		left.remove(id);
-		this.members = Collections.unmodifiableSortedMap(left);
+		this.members = without(this.members, Set.of(id));
 	}
 
 	private void update(MemberUpdateRequest request, WriteBatch batch) {
@@ -461,15 +454,18 @@ public final class Membership {
 	}
 
 	private void put(Member member) {
-		SortedMap<Long, Member> all = copy();
-		all.put(member.getID(), member);
-		this.members = Collections.unmodifiableSortedMap(all);
+		this.members = byId(Stream.concat(this.members.values().stream(), Stream.of(member)));
 	}
 
-	private SortedMap<Long, Member> copy() {
-		SortedMap<Long, Member> copy = new TreeMap<>(Long::compareUnsigned);
-		copy.putAll(this.members);
-		return copy;
+	private static SortedMap<Long, Member> without(SortedMap<Long, Member> members, Set<Long> ids) {
+		return byId(members.values().stream().filter((member) -> !ids.contains(member.getID())));
+	}
+
+	/** Returns an immutable map. A member replaces an earlier one with the same id. */
+	private static SortedMap<Long, Member> byId(Stream<Member> members) {
+		SortedMap<Long, Member> byId = new TreeMap<>(Long::compareUnsigned);
+		members.forEachOrdered((member) -> byId.put(member.getID(), member));
+		return Collections.unmodifiableSortedMap(byId);
 	}
 
 	private static byte[] key(long memberId) {
