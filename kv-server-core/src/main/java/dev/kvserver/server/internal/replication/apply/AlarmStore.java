@@ -2,6 +2,8 @@ package dev.kvserver.server.internal.replication.apply;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -35,7 +37,7 @@ public final class AlarmStore {
 	private volatile Supplier<@Nullable AlarmMember> temporary = () -> null;
 
 	/** All alarms that have been active since startup. */
-	private volatile List<AlarmMember> seen = List.of();
+	private final Set<AlarmMember> seen = new CopyOnWriteArraySet<>();
 
 	/**
 	 * Loads the stored alarms. Called before the apply thread starts. Blocks on the disk.
@@ -52,7 +54,7 @@ public final class AlarmStore {
 			throw new StorageException("a stored alarm cannot be read", ex);
 		}
 		alarms.active = List.copyOf(stored);
-		alarms.seen = alarms.active;
+		alarms.seen.addAll(stored);
 		return alarms;
 	}
 
@@ -113,7 +115,7 @@ public final class AlarmStore {
 	private @Nullable AlarmMember temporary() {
 		AlarmMember alarm = this.temporary.get();
 		if (alarm != null) {
-			addSeen(alarm);
+			this.seen.add(alarm);
 		}
 		return alarm;
 	}
@@ -124,15 +126,7 @@ public final class AlarmStore {
 	 */
 	public List<AlarmMember> seen() {
 		temporary();
-		return this.seen;
-	}
-
-	private synchronized void addSeen(AlarmMember alarm) {
-		if (!this.seen.contains(alarm)) {
-			List<AlarmMember> more = new ArrayList<>(this.seen);
-			more.add(alarm);
-			this.seen = List.copyOf(more);
-		}
+		return List.copyOf(this.seen);
 	}
 
 	/**
@@ -174,7 +168,7 @@ public final class AlarmStore {
 					List<AlarmMember> more = new ArrayList<>(this.active);
 					more.add(alarm);
 					this.active = List.copyOf(more);
-					addSeen(alarm);
+					this.seen.add(alarm);
 				}
 				yield List.of(alarm);
 			}

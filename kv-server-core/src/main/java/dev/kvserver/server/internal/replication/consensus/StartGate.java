@@ -1,7 +1,7 @@
 package dev.kvserver.server.internal.replication.consensus;
 
 import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.function.Consumer;
 
 import dev.kvserver.api.EtcdError;
@@ -42,7 +42,7 @@ public final class StartGate {
 	private final Consumer<Reader> readIndex;
 
 	/** Guarded by this. */
-	private final Set<Reader> waiting = new LinkedHashSet<>();
+	private final SequencedSet<Reader> waiting = new LinkedHashSet<>();
 
 	/** Whether a thread has started to run the waiting calls; guarded by this. */
 	private boolean opening;
@@ -179,12 +179,7 @@ public final class StartGate {
 	private synchronized @Nullable Reader next() {
 		this.open |= this.opening && (this.waiting.isEmpty() || this.ordered == 0);
 		this.ordered--;
-		if (this.waiting.isEmpty()) {
-			return null;
-		}
-		Reader first = this.waiting.iterator().next();
-		this.waiting.remove(first);
-		return first;
+		return this.waiting.isEmpty() ? null : this.waiting.removeFirst();
 	}
 
 }
