@@ -5,6 +5,7 @@ import java.util.List;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.log.LogRecovery.RecoveredLog;
 import dev.kvserver.server.internal.replication.log.LogRecovery.SealedSegment;
@@ -388,21 +389,21 @@ public final class SegmentLog implements Log {
 			throw CorruptionErrors.ofServer("the log in %s begins at index %d, but the store has applied index %d"
 				.formatted(this.directory, this.firstIndex, afterIndex));
 		}
-		Replay replay = new Replay(this.disk, afterIndex, sink);
-		this.sealed.after(afterIndex).forEach(replay::segment);
-		replay.segment(this.active.path(this.directory));
+		Replay replay = new Replay(sink);
+		replayRecords(afterIndex, InternalRaftRequest.parser(), replay);
 		replay.flush();
 	}
 
 	/**
-	 * Replays all records, see {@link #replay}.
+	 * Replays records of any type, see {@link #replay}.
 	 * @param <M> the type of the messages
+	 * @param afterIndex the index after which the replay starts, 0 for all records
 	 * @param parser reads the messages
 	 * @param sink receives the records
 	 */
-	public <M extends MessageLite> void replayRecords(Parser<M> parser, RecordSink<M> sink) {
-		RecordReplay<M> replay = new RecordReplay<>(this.disk, 0, parser, sink);
-		this.sealed.after(0).forEach(replay::segment);
+	public <M extends MessageLite> void replayRecords(long afterIndex, Parser<M> parser, RecordSink<M> sink) {
+		RecordReplay<M> replay = new RecordReplay<>(this.disk, afterIndex, parser, sink);
+		this.sealed.after(afterIndex).forEach(replay::segment);
 		replay.segment(this.active.path(this.directory));
 	}
 

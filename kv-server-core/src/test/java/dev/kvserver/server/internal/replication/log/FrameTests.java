@@ -50,8 +50,8 @@ class FrameTests {
 			assertThat(reader.head(2 * Frame.SECTOR)).isNull();
 		}
 		List<LogEntry> replayed = new ArrayList<>();
-		Replay replay = new Replay(disk, firstIndex - 1, replayed::addAll);
-		replay.segment(path);
+		Replay replay = new Replay(replayed::addAll);
+		new RecordReplay<>(disk, firstIndex - 1, InternalRaftRequest.parser(), replay).segment(path);
 		replay.flush();
 		assertThat(replayed).isEqualTo(entries);
 	}

@@ -93,7 +93,7 @@ public final class RaftLog implements LogStorage {
 		this.records = records;
 		this.reader = records.reader(RaftLogChange.parser());
 		this.executor = executor;
-		records.replayRecords(RaftLogChange.parser(), (record, term, content) -> found(record, content));
+		records.replayRecords(0, RaftLogChange.parser(), (record, term, content) -> found(record, content));
 	}
 
 	/**
