@@ -72,7 +72,7 @@ public enum OwnLog implements LogProvider {
 			}
 		}
 		storage.resume();
-		Log log = context.closer().add(MemoryLog.after(AppliedIndex.read(storage), AppliedIndex.readTerm(storage)));
+		Log log = context.closer().add(new MemoryLog(AppliedIndex.read(storage), AppliedIndex.readTerm(storage)));
 		return resume(context, OpenedData.disposable(storage, MemberIdentity.of(context.options().cluster()), build),
 				log);
 	}

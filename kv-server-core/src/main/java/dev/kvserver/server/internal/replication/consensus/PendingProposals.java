@@ -51,6 +51,12 @@ public final class PendingProposals implements Agent, Proposer {
 
 	private static final int COUNTER_BITS = 8;
 
+	/**
+	 * How many committed entries may wait to be applied before proposals are rejected, as
+	 * in etcd.
+	 */
+	private static final int MAX_APPLY_GAP = 5_000;
+
 	private final Sender sender;
 
 	private final LongSupplier committedIndex;
@@ -150,7 +156,7 @@ public final class PendingProposals implements Agent, Proposer {
 			completion.failed(EtcdError.STOPPED.exception());
 			return;
 		}
-		if (this.committedIndex.getAsLong() - this.appliedIndex.getAsLong() > this.limits.maxApplyGap()) {
+		if (this.committedIndex.getAsLong() - this.appliedIndex.getAsLong() > MAX_APPLY_GAP) {
 			completion.failed(EtcdError.TOO_MANY_REQUESTS.exception());
 			return;
 		}

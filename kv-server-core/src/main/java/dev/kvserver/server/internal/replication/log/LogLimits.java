@@ -11,29 +11,24 @@ import dev.kvserver.server.internal.shared.options.MemoryShare;
  * Limits for requests that wait to be logged or applied.
  *
  * @param maxRequestBytes the largest encoded request, in bytes
- * @param maxApplyGap how many committed entries may wait to be applied before a member of
- * a cluster rejects proposals
  * @param maxQueueBytes the memory for proposals that are not in the log yet, in bytes
  * @param maxBatchBytes the encoded size at which a batch is complete; the last request
  * may exceed it
  * @param format whether the active format level allows a request
  */
-public record LogLimits(int maxRequestBytes, int maxApplyGap, long maxQueueBytes, int maxBatchBytes,
+public record LogLimits(int maxRequestBytes, long maxQueueBytes, int maxBatchBytes,
 		Predicate<InternalRaftRequest> format) {
 
 	/**
-	 * The defaults for a server with plenty of memory. Limits that also exist in etcd
-	 * have etcd's values.
+	 * The defaults for a server with plenty of memory, with etcd's request limit.
 	 */
-	public static final LogLimits DEFAULTS = new LogLimits(3 * 512 * 1024, 5_000, 64L << 20, 8 << 20,
-			EntryLevels::isKnown);
+	public static final LogLimits DEFAULTS = new LogLimits(3 * 512 * 1024, 64L << 20, 8 << 20, EntryLevels::isKnown);
 
 	/**
 	 * Validates the limits.
 	 */
 	public LogLimits {
 		requirePositive("maxRequestBytes", maxRequestBytes);
-		requirePositive("maxApplyGap", maxApplyGap);
 		requirePositive("maxQueueBytes", maxQueueBytes);
 		requirePositive("maxBatchBytes", maxBatchBytes);
 	}
@@ -44,13 +39,12 @@ public record LogLimits(int maxRequestBytes, int maxApplyGap, long maxQueueBytes
 	 * @return the limits
 	 */
 	public LogLimits withMaxRequestBytes(int maxRequestBytes) {
-		return new LogLimits(maxRequestBytes, this.maxApplyGap, this.maxQueueBytes, this.maxBatchBytes, this.format);
+		return new LogLimits(maxRequestBytes, this.maxQueueBytes, this.maxBatchBytes, this.format);
 	}
 
 	/** Returns a copy with the queue size and the batch size of a memory plan. */
 	public LogLimits within(MemoryPlan plan) {
-		return new LogLimits(this.maxRequestBytes, this.maxApplyGap, plan.bytes(MemoryShare.PROPOSALS),
-				plan.batchBytes(), this.format);
+		return new LogLimits(this.maxRequestBytes, plan.bytes(MemoryShare.PROPOSALS), plan.batchBytes(), this.format);
 	}
 
 	/**
@@ -58,7 +52,7 @@ public record LogLimits(int maxRequestBytes, int maxApplyGap, long maxQueueBytes
 	 * active one.
 	 */
 	public LogLimits withFormat(EntryLevels levels, IntSupplier activeLevel) {
-		return new LogLimits(this.maxRequestBytes, this.maxApplyGap, this.maxQueueBytes, this.maxBatchBytes,
+		return new LogLimits(this.maxRequestBytes, this.maxQueueBytes, this.maxBatchBytes,
 				(request) -> levels.allows(request, activeLevel.getAsInt()));
 	}
 

@@ -17,25 +17,13 @@ public final class MemoryLog implements Log {
 	private volatile long lastIndex;
 
 	/**
-	 * Creates the log of a new store.
-	 */
-	public MemoryLog() {
-		this(FIRST_INDEX - 1, FIRST_TERM);
-	}
-
-	private MemoryLog(long lastIndex, long term) {
-		this.lastIndex = lastIndex;
-		this.term = term;
-	}
-
-	/**
-	 * Creates the log of a store that may have entries.
+	 * Creates the log of a store, in a new term.
 	 * @param appliedIndex the index of the last entry that was applied, 0 for none
 	 * @param appliedTerm its term, 0 for none
-	 * @return the log, in a new term
 	 */
-	public static MemoryLog after(long appliedIndex, long appliedTerm) {
-		return (appliedIndex >= FIRST_INDEX) ? new MemoryLog(appliedIndex, appliedTerm + 1) : new MemoryLog();
+	public MemoryLog(long appliedIndex, long appliedTerm) {
+		this.lastIndex = appliedIndex;
+		this.term = (appliedIndex >= FIRST_INDEX) ? appliedTerm + 1 : FIRST_TERM;
 	}
 
 	@Override

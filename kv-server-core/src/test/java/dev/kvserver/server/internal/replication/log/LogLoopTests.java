@@ -61,7 +61,7 @@ class LogLoopTests {
 	@Test
 	void batchIsLimitedAndTheRestFollows() throws Exception {
 		int size = put("0").getSerializedSize();
-		LogLoop loop = loop(new LogLimits(1_000, 5_000, 100_000, 2 * size, EntryLevels::isKnown));
+		LogLoop loop = loop(new LogLimits(1_000, 100_000, 2 * size, EntryLevels::isKnown));
 		propose(loop, 5);
 		assertThat(loop.doWork()).isEqualTo(2);
 		propose(loop, 1);
@@ -83,7 +83,7 @@ class LogLoopTests {
 	@Test
 	void fullQueueRejectsProposals() throws Exception {
 		long memory = Proposal.OBJECT_BYTES + put("0").getSerializedSize();
-		LogLoop loop = loop(new LogLimits(1_000, 5_000, 2 * memory, 100_000, EntryLevels::isKnown));
+		LogLoop loop = loop(new LogLimits(1_000, 2 * memory, 100_000, EntryLevels::isKnown));
 		List<Outcome> outcomes = propose(loop, 3);
 		assertThat(outcomes).extracting(Outcome::isOpen).containsExactly(true, true, false);
 		assertThat(outcomes.get(2).failure).isSameAs(EtcdError.TOO_MANY_REQUESTS.exception());
@@ -94,8 +94,7 @@ class LogLoopTests {
 	@Test
 	void queueIsFullUntilEarlierProposalsAreLogged() throws Exception {
 		int size = put("0").getSerializedSize();
-		LogLoop loop = loop(
-				new LogLimits(1_000, 5_000, 3 * (Proposal.OBJECT_BYTES + size), size, EntryLevels::isKnown));
+		LogLoop loop = loop(new LogLimits(1_000, 3 * (Proposal.OBJECT_BYTES + size), size, EntryLevels::isKnown));
 		propose(loop, 3);
 		assertThat(loop.doWork()).isOne();
 		assertThat(propose(loop, 2)).extracting(Outcome::isOpen).containsExactly(true, false);
@@ -106,7 +105,7 @@ class LogLoopTests {
 	@Test
 	void failedAppendRejectsItsBatchAndWaitingAndLaterProposals() {
 		int size = put("0").getSerializedSize();
-		LogLoop loop = loop(new LogLimits(1_000, 5_000, 100_000, 2 * size, EntryLevels::isKnown));
+		LogLoop loop = loop(new LogLimits(1_000, 100_000, 2 * size, EntryLevels::isKnown));
 		List<Outcome> outcomes = propose(loop, 4);
 		this.log.failure = new StorageException("sync of log failed", null);
 		assertThatThrownBy(loop::doWork).isSameAs(this.log.failure);
@@ -131,7 +130,7 @@ class LogLoopTests {
 		int size = put("0").getSerializedSize();
 		LogLoop loop = new LogLoop(this.log, (batch) -> {
 			throw new IllegalStateException("apply failed");
-		}, new LogLimits(1_000, 5_000, 100_000, size, EntryLevels::isKnown));
+		}, new LogLimits(1_000, 100_000, size, EntryLevels::isKnown));
 		List<Outcome> outcomes = propose(loop, 2);
 		assertThatThrownBy(loop::doWork).hasMessage("apply failed");
 		assertThat(outcomes.get(0).isOpen()).isTrue();
