@@ -7,7 +7,6 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedKvStore;
-import dev.kvserver.server.internal.engine.embedded.EmbeddedLeases;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedWatches;
 import dev.kvserver.server.internal.engine.embedded.GatedKvStore;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;
@@ -423,10 +422,8 @@ public final class Engine implements AutoCloseable {
 	}
 
 	private EmbeddedKvStore storeOf(Credentials caller, WatchAuthorizer authorizer, @Nullable CallMemoryTracker call) {
-		return new EmbeddedKvStore(
-				this.requests.as(caller), new EmbeddedLeases(lessor(), this.leaseTimes, proposer(), this.headers,
-						quota(), this.auth.authorizer(), caller, barrier()),
-				new EmbeddedWatches(this.watches, authorizer, call));
+		return new EmbeddedKvStore(this.requests, new EmbeddedWatches(this.watches, authorizer, call), lessor(),
+				this.leaseTimes, proposer(), this.headers, quota(), this.auth.authorizer(), caller, barrier());
 	}
 
 	/** Whether the embedded store takes calls without waiting for a leader first. */
