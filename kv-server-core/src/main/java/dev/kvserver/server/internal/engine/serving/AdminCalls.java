@@ -6,6 +6,7 @@ import java.util.function.Supplier;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.transport.port.InProcessPort;
 import dev.kvserver.server.options.KvServerOptions;
@@ -64,7 +65,7 @@ public interface AdminCalls {
 				port.start();
 				ManagedChannel channel = InProcessChannelBuilder.forName(name).directExecutor().build();
 				try {
-					return MemberCall.await(call.send(channel));
+					return Futures.await(call.send(channel));
 				}
 				finally {
 					channel.shutdownNow();

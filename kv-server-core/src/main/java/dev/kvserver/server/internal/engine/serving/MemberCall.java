@@ -2,7 +2,6 @@ package dev.kvserver.server.internal.engine.serving;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -29,19 +28,6 @@ import org.jspecify.annotations.Nullable;
  * @param timeout how long a member may take
  */
 public record MemberCall<Q, A>(MethodDescriptor<Q, A> method, Q request, Supplier<Metadata> headers, Duration timeout) {
-
-	/** Waits for the response of a call. */
-	public static <A> A await(CompletableFuture<A> response) {
-		try {
-			return response.get();
-		}
-		catch (InterruptedException ex) {
-			throw KvException.interrupted(ex);
-		}
-		catch (ExecutionException ex) {
-			throw (ex.getCause() instanceof KvException known) ? known : KvException.of(Status.fromThrowable(ex));
-		}
-	}
 
 	public CompletableFuture<A> send(Channel channel) {
 		Response<A> response = new Response<>();

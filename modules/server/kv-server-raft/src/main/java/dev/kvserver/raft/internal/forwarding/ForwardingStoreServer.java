@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.raft.internal.autopilot.Autopilot;
 import dev.kvserver.raft.internal.autopilot.MemberRouter;
 import dev.kvserver.server.extension.KvAuthenticator;
@@ -71,7 +72,7 @@ public final class ForwardingStoreServer implements StoreServer {
 			@Override
 			public <Q, A> A call(long memberId, MemberCall<Q, A> call) {
 				return isServedLocally(memberId) ? own.call(memberId, call)
-						: MemberCall.await(routes.send(memberId, call));
+						: Futures.await(routes.send(memberId, call));
 			}
 
 		};
