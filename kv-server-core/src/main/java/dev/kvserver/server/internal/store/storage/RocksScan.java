@@ -72,8 +72,7 @@ final class RocksScan implements Storage.Scan {
 
 	@Override
 	public boolean next() {
-		long stamp = this.storage.holdOpen();
-		try {
+		try (RocksStorage.Hold _ = this.storage.holdOpen()) {
 			requireOpen();
 			if (!this.started) {
 				this.started = true;
@@ -92,41 +91,29 @@ final class RocksScan implements Storage.Scan {
 		catch (RocksDBException ex) {
 			throw this.storage.failed("scan", ex);
 		}
-		finally {
-			this.storage.release(stamp);
-		}
 	}
 
 	@Override
 	public byte[] key() {
-		long stamp = this.storage.holdOpen();
-		try {
+		try (RocksStorage.Hold _ = this.storage.holdOpen()) {
 			requireEntry();
 			byte[] key = this.iterator.key();
 			return (this.skipped == 0) ? key : Arrays.copyOfRange(key, this.skipped, key.length);
-		}
-		finally {
-			this.storage.release(stamp);
 		}
 	}
 
 	@Override
 	public byte[] value() {
-		long stamp = this.storage.holdOpen();
-		try {
+		try (RocksStorage.Hold _ = this.storage.holdOpen()) {
 			requireEntry();
 			return this.iterator.value();
-		}
-		finally {
-			this.storage.release(stamp);
 		}
 	}
 
 	@Override
 	public ByteBuffer borrowValue() {
 		this.throttle.read(this.borrowed.limit());
-		long stamp = this.storage.holdOpen();
-		try {
+		try (RocksStorage.Hold _ = this.storage.holdOpen()) {
 			requireEntry();
 			int length = this.iterator.value(this.borrowed.array());
 			if (length > this.borrowed.capacity()) {
@@ -134,9 +121,6 @@ final class RocksScan implements Storage.Scan {
 			}
 
 			return this.borrowed.clear().limit(length);
-		}
-		finally {
-			this.storage.release(stamp);
 		}
 	}
 

@@ -71,6 +71,9 @@ public final class RocksStorage implements Storage {
 	/** Read-locked by calls, write-locked by {@link #close()}. */
 	private final StampedLock closeLock = new StampedLock();
 
+	/** Shared by all calls, so that holding the store allocates nothing. */
+	private final Hold release = this.closeLock.asReadLock()::unlock;
+
 	private final Set<RocksScan> scans = ConcurrentHashMap.newKeySet();
 
 	private final Set<Snapshot> pins = ConcurrentHashMap.newKeySet();
@@ -139,42 +142,30 @@ public final class RocksStorage implements Storage {
 
 	@Override
 	public byte @Nullable [] get(Bucket bucket, byte[] key) {
-		long stamp = holdOpen();
-		try {
+		try (Hold _ = holdOpen()) {
 			return this.db.get(family(bucket), this.readOptions, RocksKeys.stored(bucket, key));
 		}
 		catch (RocksDBException ex) {
 			throw failed("read", ex);
 		}
-		finally {
-			release(stamp);
-		}
 	}
 
 	@Override
 	public List<byte @Nullable []> getAll(Bucket bucket, List<byte[]> keys) {
-		long stamp = holdOpen();
-		try (RocksMultiRead read = new RocksMultiRead(this.db, family(bucket))) {
+		try (Hold _ = holdOpen(); RocksMultiRead read = new RocksMultiRead(this.db, family(bucket))) {
 			return read.get(keys.stream().map((key) -> RocksKeys.stored(bucket, key)).toList());
 		}
 		catch (RocksDBException ex) {
 			throw failed("read", ex);
-		}
-		finally {
-			release(stamp);
 		}
 	}
 
 	@Override
 	public byte @Nullable [] peek(Bucket bucket, byte[] key) {
 		Holder<byte[]> found = new Holder<>();
-		long stamp = holdOpen();
-		try {
+		try (Hold _ = holdOpen()) {
 			this.db.keyMayExist(family(bucket), this.readOptions, RocksKeys.stored(bucket, key), found);
 			return found.getValue();
-		}
-		finally {
-			release(stamp);
 		}
 	}
 
@@ -185,8 +176,7 @@ public final class RocksStorage implements Storage {
 
 	/** Scans the present state, or a pinned one. */
 	Scan scan(Bucket bucket, byte[] from, byte @Nullable [] end, @Nullable Snapshot pin) {
-		long stamp = holdOpen();
-		try {
+		try (Hold _ = holdOpen()) {
 			if (pin != null && !this.pins.contains(pin)) {
 				throw new IllegalStateException("the pinned state is closed");
 			}
@@ -194,47 +184,32 @@ public final class RocksStorage implements Storage {
 			this.scans.add(scan);
 			return scan;
 		}
-		finally {
-			release(stamp);
-		}
 	}
 
 	@Override
 	public Pinned pin() {
-		long stamp = holdOpen();
-		try {
+		try (Hold _ = holdOpen()) {
 			Snapshot pin = this.db.getSnapshot();
 			this.pins.add(pin);
 			return new RocksPin(this, pin);
-		}
-		finally {
-			release(stamp);
 		}
 	}
 
 	/** Releases a pinned state, unless the store was closed before. */
 	void closePin(Snapshot pin) {
-		long stamp = this.closeLock.readLock();
-		try {
+		try (Hold _ = hold()) {
 			if (this.pins.remove(pin)) {
 				this.db.releaseSnapshot(pin);
 			}
-		}
-		finally {
-			release(stamp);
 		}
 	}
 
 	/** Frees a scan, unless the store was closed before. */
 	void closeScan(RocksScan scan) {
-		long stamp = this.closeLock.readLock();
-		try {
+		try (Hold _ = hold()) {
 			if (this.scans.remove(scan)) {
 				scan.free();
 			}
-		}
-		finally {
-			release(stamp);
 		}
 	}
 
@@ -255,8 +230,7 @@ public final class RocksStorage implements Storage {
 
 	/** Adds a put to a batch in native memory, or a delete if there is no value. */
 	void addNative(RocksWriteBatch batch, Bucket bucket, byte[] key, byte @Nullable [] value) {
-		long stamp = holdOpen();
-		try {
+		try (Hold _ = holdOpen()) {
 			if (value != null) {
 				batch.toNative().put(family(bucket), RocksKeys.stored(bucket, key), value);
 			}
@@ -266,9 +240,6 @@ public final class RocksStorage implements Storage {
 		}
 		catch (RocksDBException ex) {
 			throw failed("write", ex);
-		}
-		finally {
-			release(stamp);
 		}
 	}
 
@@ -285,30 +256,22 @@ public final class RocksStorage implements Storage {
 			return;
 		}
 		this.writes.incrementAndGet();
-		long stamp = holdOpen();
-		try {
+		try (Hold _ = holdOpen()) {
 			this.merges.writes(batch.sizeBytes());
 			this.db.write(this.withoutLog, ((RocksWriteBatch) batch).toNative());
 		}
 		catch (RocksDBException ex) {
 			throw failed("write", ex);
 		}
-		finally {
-			release(stamp);
-		}
 	}
 
 	@Override
 	public void flush() {
-		long stamp = holdOpen();
-		try {
+		try (Hold _ = holdOpen()) {
 			this.db.flush(this.flushOptions, List.of(this.keyFamily, this.metaFamily));
 		}
 		catch (RocksDBException ex) {
 			throw failed("flush", ex);
-		}
-		finally {
-			release(stamp);
 		}
 	}
 
@@ -322,23 +285,19 @@ public final class RocksStorage implements Storage {
 			}
 		}
 		catch (RocksDBException ex) {
-			throw failed("verifying the files", ex);
+			throw report("verifying the files", ex);
 		}
 	}
 
 	/** Returns the sequence number of a write that the checkpoint has to contain. */
 	private long checkpoint(Path target) {
-		long stamp = holdOpen();
-		try (Checkpoint checkpoint = Checkpoint.create(this.db)) {
+		try (Hold _ = holdOpen(); Checkpoint checkpoint = Checkpoint.create(this.db)) {
 			long written = this.db.getLatestSequenceNumber();
 			checkpoint.createCheckpoint(target.toString());
 			return written;
 		}
 		catch (RocksDBException ex) {
 			throw failed("saving to " + target, ex);
-		}
-		finally {
-			release(stamp);
 		}
 	}
 
@@ -352,35 +311,31 @@ public final class RocksStorage implements Storage {
 		if (!this.damage.isMarked()) {
 			return;
 		}
-		long stamp = holdOpen();
-		try {
+		try (Hold _ = holdOpen()) {
 			this.db.verifyChecksum();
 			this.damage.unmark();
 		}
 		catch (RocksDBException ex) {
 			throw failed("verifying the files", ex);
 		}
-		finally {
-			release(stamp);
-		}
 	}
 
 	@Override
 	public void defragment() {
-		long stamp = holdOpen();
-		try {
-			this.merges.beginDefragmentation();
-			this.db.compactRange(this.keyFamily, null, null, this.compactOptions);
-			this.db.compactRange(this.metaFamily, null, null, this.compactOptions);
+		try (Hold _ = holdOpen()) {
+			try {
+				this.merges.beginDefragmentation();
+				this.db.compactRange(this.keyFamily, null, null, this.compactOptions);
+				this.db.compactRange(this.metaFamily, null, null, this.compactOptions);
+			}
+			finally {
+				this.merges.endDefragmentation();
+			}
 		}
 		catch (RocksDBException ex) {
 			if (!this.ending) {
 				throw failed("defragment", ex);
 			}
-		}
-		finally {
-			this.merges.endDefragmentation();
-			release(stamp);
 		}
 	}
 
@@ -396,16 +351,12 @@ public final class RocksStorage implements Storage {
 	}
 
 	private long sizeBytes(ColumnFamilyHandle family) {
-		long stamp = holdOpen();
-		try {
+		try (Hold _ = holdOpen()) {
 			return this.db.getLongProperty(family, "rocksdb.live-sst-files-size")
 					+ this.db.getLongProperty(family, "rocksdb.size-all-mem-tables");
 		}
 		catch (RocksDBException ex) {
 			throw failed("reading the size", ex);
-		}
-		finally {
-			release(stamp);
 		}
 	}
 
@@ -420,7 +371,7 @@ public final class RocksStorage implements Storage {
 					Long.parseLong(this.db.getProperty(this.metaFamily, name)));
 		}
 		catch (RocksDBException ex) {
-			throw failed("counting the files", ex);
+			throw report("counting the files", ex);
 		}
 	}
 
@@ -433,34 +384,42 @@ public final class RocksStorage implements Storage {
 		return this.writes.get();
 	}
 
-	/** Prevents the store from closing until the stamp is released. */
-	long holdOpen() {
-		long stamp = this.closeLock.readLock();
+	/** Prevents the store from closing, and fails if it is closed. Not reentrant. */
+	Hold holdOpen() {
+		Hold held = hold();
 		if (this.closed) {
-			this.closeLock.unlockRead(stamp);
+			held.close();
 			throw new StorageException("the store in " + this.directory + " is closed", null);
 		}
-		return stamp;
+		return held;
 	}
 
-	void release(long stamp) {
-		this.closeLock.unlockRead(stamp);
+	private Hold hold() {
+		this.closeLock.asReadLock().lock();
+		return this.release;
 	}
 
+	/**
+	 * Reports the failure of a call that has released its hold. If the store has been
+	 * closed since, the call fails like any later one, because the directory may already
+	 * belong to another store.
+	 */
 	StorageException failed(String what, RocksDBException ex) {
+		try (Hold _ = holdOpen()) {
+			return report(what, ex);
+		}
+	}
+
+	private StorageException report(String what, RocksDBException ex) {
 		return this.damage.failed(what + " in the store in " + this.directory, ex);
 	}
 
 	private void cancelDefragment() {
 		this.ending = true;
-		long stamp = this.closeLock.readLock();
-		try {
+		try (Hold _ = hold()) {
 			if (!this.closed) {
 				this.compactOptions.setCanceled(true);
 			}
-		}
-		finally {
-			release(stamp);
 		}
 	}
 
@@ -491,6 +450,14 @@ public final class RocksStorage implements Storage {
 		finally {
 			this.closeLock.unlockWrite(stamp);
 		}
+	}
+
+	/** Keeps the store from closing. Must be closed exactly once. */
+	interface Hold extends AutoCloseable {
+
+		@Override
+		void close();
+
 	}
 
 }
