@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import dev.kvserver.server.internal.store.mvcc.index.KeyIndex;
 
@@ -40,7 +41,7 @@ final class CheckpointBlock {
 
 	private byte[] bytes = new byte[FULL_BYTES + FULL_BYTES / 4];
 
-	/** The position of the next byte to write or read. */
+	/** The position of the next byte to write. */
 	private int position = HEADER_BYTES;
 
 	private byte[] previousKey = NO_KEY;
@@ -164,71 +165,57 @@ final class CheckpointBlock {
 	 * @return the index after the last key
 	 */
 	int decode(KeyIndex[] target, int at) {
-		int end = HEADER_BYTES + ByteBuffer.wrap(this.bytes).getInt(0);
+		CodedInputStream in = CodedInputStream.newInstance(this.bytes, HEADER_BYTES,
+				contentBytes(ByteBuffer.wrap(this.bytes)));
 		begin();
 		int count = at;
-		while (this.position < end) {
-			target[count++] = readKey();
+		try {
+			while (!in.isAtEnd()) {
+				target[count++] = readKey(in);
+			}
+		}
+		catch (IOException ex) {
+			throw new IllegalStateException("position: " + in.getTotalBytesRead(), ex);
 		}
 		return count;
 	}
 
-	private KeyIndex readKey() {
-		byte[] key = readKeyBytes();
-		int flags = (int) readVarint();
-		long mod = this.revision - readVarint();
-		int sub = (int) readVarint();
+	private KeyIndex readKey(CodedInputStream in) throws IOException {
+		byte[] key = readKeyBytes(in);
+		int flags = in.readUInt32();
+		long mod = this.revision - in.readUInt64();
+		int sub = in.readUInt32();
 		boolean live = (flags & 1) == 0;
-		long create = live ? mod - readVarint() : 0;
-		long version = live ? readVarint() : 0;
-		int valueBytes = live ? (int) readVarint() : 0;
-		long lease = 0;
-		if ((flags & 2) != 0) {
-			lease = ByteBuffer.wrap(this.bytes).getLong(this.position);
-			this.position += Long.BYTES;
-		}
-		return KeyIndex.restored(key, mod, sub, create, version, lease, valueBytes, readOlder(flags >>> 2, mod));
+		long create = live ? mod - in.readUInt64() : 0;
+		long version = live ? in.readUInt64() : 0;
+		int valueBytes = live ? in.readUInt32() : 0;
+		long lease = ((flags & 2) != 0) ? Long.reverseBytes(in.readFixed64()) : 0;
+		return KeyIndex.restored(key, mod, sub, create, version, lease, valueBytes, readOlder(in, flags >>> 2, mod));
 	}
 
-	private byte[] readKeyBytes() {
-		int shared = (int) readVarint();
-		int rest = (int) readVarint();
+	private byte[] readKeyBytes(CodedInputStream in) throws IOException {
+		int shared = in.readUInt32();
+		int rest = in.readUInt32();
 		byte[] key = new byte[shared + rest];
 		System.arraycopy(this.previousKey, 0, key, 0, shared);
-		System.arraycopy(this.bytes, this.position, key, shared, rest);
-		this.position += rest;
+		System.arraycopy(this.bytes, HEADER_BYTES + in.getTotalBytesRead(), key, shared, rest);
+		in.skipRawBytes(rest);
 		this.previousKey = key;
 		return key;
 	}
 
-	private long[] readOlder(int count, long mod) {
+	private static long[] readOlder(CodedInputStream in, int count, long mod) throws IOException {
 		if (count == 0) {
 			return NO_CHANGES;
 		}
 		long[] older = new long[2 * count];
 		long later = mod;
 		for (int i = older.length - 2; i >= 0; i -= 2) {
-			later -= readVarint();
+			later -= in.readUInt64();
 			older[i] = later;
-			older[i + 1] = KeyIndex.unpacked(readVarint(), readVarint());
+			older[i + 1] = KeyIndex.unpacked(in.readUInt64(), in.readUInt64());
 		}
 		return older;
-	}
-
-	private long readVarint() {
-		byte first = this.bytes[this.position++];
-		if (first >= 0) {
-			return first;
-		}
-		long value = first & 0x7f;
-		for (int shift = 7; shift < Long.SIZE; shift += 7) {
-			byte next = this.bytes[this.position++];
-			value |= (long) (next & 0x7f) << shift;
-			if (next >= 0) {
-				return value;
-			}
-		}
-		throw new IllegalStateException("unterminated number at " + this.position);
 	}
 
 }

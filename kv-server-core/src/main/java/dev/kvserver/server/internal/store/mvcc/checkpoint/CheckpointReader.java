@@ -73,26 +73,14 @@ final class CheckpointReader {
 		return new StorageException(this.file.path() + " is damaged at offset " + position, null);
 	}
 
-	/** The content of a checkpoint. */
-	static final class Checkpoint {
-
-		private final CheckpointHeader header;
-
-		private final KeyIndex[] keys;
-
-		private Checkpoint(CheckpointHeader header, KeyIndex[] keys) {
-			this.header = header;
-			this.keys = keys;
-		}
-
-		CheckpointHeader header() {
-			return this.header;
-		}
-
-		/** All keys in order. */
-		KeyIndex[] keys() {
-			return this.keys;
-		}
+	/**
+	 * The content of a checkpoint.
+	 *
+	 * @param header its header
+	 * @param keys all keys in order
+	 */
+	@SuppressWarnings("ArrayRecordComponent") // never compared
+	record Checkpoint(CheckpointHeader header, KeyIndex[] keys) {
 
 	}
 
