@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.store.mvcc.index;
 
 import java.util.Arrays;
 
+import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.index.TreeNode.Branch;
 import dev.kvserver.server.internal.store.mvcc.index.TreeNode.Leaf;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,12 @@ public final class TreeIndex {
 		return find(this.root, key);
 	}
 
+	/** Returns a key's state, or {@code null} if the key is missing or deleted. */
+	public @Nullable KeyIndex getLive(byte[] key) {
+		KeyIndex found = get(key);
+		return (found != null && found.isLive()) ? found : null;
+	}
+
 	private static @Nullable KeyIndex find(TreeNode from, byte[] key) {
 		TreeNode node = from;
 		while (node instanceof Branch branch) {
@@ -72,7 +79,15 @@ public final class TreeIndex {
 		return (i >= 0) ? leaf.entries[i] : null;
 	}
 
-	/** The number of live keys in a range. */
+	/** The number of live keys in a range. A single key takes only one search. */
+	public int count(KeyRange range) {
+		if (range.isSingle()) {
+			return (getLive(range.start()) != null) ? 1 : 0;
+		}
+		return count(range.start(), range.end());
+	}
+
+	/** The number of live keys in a range, 0 unless its end is after its start. */
 	public int count(byte[] start, byte @Nullable [] end) {
 		return extent(start, end, Integer.MAX_VALUE).keys();
 	}

@@ -152,14 +152,10 @@ public final class RangeReader {
 	}
 
 	private long count() {
-		if (this.range.isEmpty()) {
-			return 0;
+		if (this.revision == this.currentRevision) {
+			return this.index.count(this.range);
 		}
-		if (this.revision == this.currentRevision && this.range.isSingle()) {
-			KeyIndex key = this.index.get(this.range.start());
-			return (key != null && key.isLive()) ? 1 : 0;
-		}
-		return count(this.range.start());
+		return this.range.isEmpty() ? 0 : count(this.range.start());
 	}
 
 	private long count(byte[] from) {

@@ -44,12 +44,9 @@ public record RangeSize(long keys, long bytes) {
 	}
 
 	private static TreeIndex.Extent extent(TreeIndex index, KeyRange range, int maxKeys) {
-		if (range.isEmpty()) {
-			return TreeIndex.Extent.NONE;
-		}
 		if (range.isSingle()) {
-			KeyIndex key = index.get(range.start());
-			return (key != null && key.isLive()) ? new TreeIndex.Extent(1, key.dataBytes()) : TreeIndex.Extent.NONE;
+			KeyIndex key = index.getLive(range.start());
+			return (key != null) ? new TreeIndex.Extent(1, key.dataBytes()) : TreeIndex.Extent.NONE;
 		}
 		return index.extent(range.start(), range.end(), maxKeys);
 	}

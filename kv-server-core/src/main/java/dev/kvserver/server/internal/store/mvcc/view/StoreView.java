@@ -100,10 +100,7 @@ public final class StoreView {
 	 * @return the number of live keys
 	 */
 	public long count(KeyRange range) {
-		if (range.isSingle()) {
-			return (live(range.start()) != null) ? 1 : 0;
-		}
-		return range.isEmpty() ? 0 : this.index.count(range.start(), range.end());
+		return this.index.count(range);
 	}
 
 	/**
@@ -168,7 +165,7 @@ public final class StoreView {
 
 	/** Whether a stored change is the current value of its key in this view. */
 	public boolean isCurrent(Revision at, byte[] stored) {
-		KeyIndex key = live(at.keyOf(stored));
+		KeyIndex key = this.index.getLive(at.keyOf(stored));
 		return key != null && key.modRevision() == at.main() && key.sub() == at.sub();
 	}
 
@@ -181,11 +178,6 @@ public final class StoreView {
 	public byte[] sharedKey(byte[] key) {
 		KeyIndex found = this.index.get(key);
 		return (found != null) ? found.key() : key;
-	}
-
-	private @Nullable KeyIndex live(byte[] key) {
-		KeyIndex found = this.index.get(key);
-		return (found != null && found.isLive()) ? found : null;
 	}
 
 	public TreeIndex index() {

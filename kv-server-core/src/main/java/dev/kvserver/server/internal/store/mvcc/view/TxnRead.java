@@ -50,8 +50,7 @@ public abstract class TxnRead {
 	 * @return the state, or {@code null} if the key does not exist
 	 */
 	public @Nullable KeyIndex find(byte[] key) {
-		KeyIndex found = index().get(key);
-		return (found != null && found.isLive()) ? found : null;
+		return index().getLive(key);
 	}
 
 	/**
@@ -67,7 +66,7 @@ public abstract class TxnRead {
 		// Count the keys first, which is much faster than comparing each key with the end
 		// of the range.
 		TreeIndex index = index();
-		int count = range.isEmpty() ? 0 : index.count(range.start(), range.end());
+		int count = index.count(range);
 		List<KeyIndex> found = new ArrayList<>(count);
 		TreeIndex.Cursor cursor = index.liveCursor(range.start());
 		for (int i = 0; i < count; i++) {
