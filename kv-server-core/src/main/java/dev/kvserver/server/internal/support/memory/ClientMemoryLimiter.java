@@ -335,25 +335,18 @@ public final class ClientMemoryLimiter {
 		private final boolean unauthenticatedOnly;
 
 		/** The memory in use. */
-		private final AtomicLong bytes;
+		private final AtomicLong bytes = new AtomicLong();
 
 		/** The memory in use that scheduled evictions will release. */
-		private final AtomicLong ordered;
+		private final AtomicLong ordered = new AtomicLong();
 
 		/** The part of the limit that large HTTP bodies can reserve. */
 		private final MemoryBudget bodies;
 
-		Share(long maxBytes, boolean unauthenticatedOnly, AtomicLong bytes, AtomicLong ordered, MemoryBudget bodies) {
+		Share(long maxBytes, boolean unauthenticatedOnly) {
 			this.maxBytes = maxBytes;
 			this.unauthenticatedOnly = unauthenticatedOnly;
-			this.bytes = bytes;
-			this.ordered = ordered;
-			this.bodies = bodies;
-		}
-
-		Share(long maxBytes, boolean unauthenticatedOnly) {
-			this(maxBytes, unauthenticatedOnly, new AtomicLong(), new AtomicLong(),
-					new MemoryBudget(Math.max(1, maxBytes / 4)));
+			this.bodies = new MemoryBudget(Math.max(1, maxBytes / 4));
 		}
 
 	}
@@ -373,17 +366,12 @@ public final class ClientMemoryLimiter {
 		private final Object address;
 
 		/** The memory that its scheduled evictions will release. */
-		private final AtomicLong ordered;
+		private final AtomicLong ordered = new AtomicLong();
 
-		Connection(MemoryAccount account, Loop loop, Object address, AtomicLong ordered) {
+		Connection(MemoryAccount account, Loop loop, Object address) {
 			this.account = account;
 			this.loop = loop;
 			this.address = address;
-			this.ordered = ordered;
-		}
-
-		Connection(MemoryAccount account, Loop loop, Object address) {
-			this(account, loop, address, new AtomicLong());
 		}
 
 	}
