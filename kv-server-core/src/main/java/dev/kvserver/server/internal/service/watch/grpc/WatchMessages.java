@@ -104,7 +104,7 @@ public final class WatchMessages {
 
 		@Override
 		public void sendMessage(WatchResponse response) {
-			delegate().sendMessage(new ByteArrayInputStream(response.toByteArray()));
+			sendConverted(new ByteArrayInputStream(response.toByteArray()));
 		}
 
 	}
@@ -157,13 +157,13 @@ public final class WatchMessages {
 		private void send(WatchResponse response) {
 			long bytes = response.getSerializedSize() + EVENT_BYTES * response.getEventsCount();
 			if (this.tracker == null || bytes <= CallMemory.SMALL_BYTES) {
-				delegate().sendMessage(response);
+				sendConverted(response);
 				return;
 			}
 			MemoryBudget budget = this.tracker.memory().responses();
 			budget.take(bytes);
 			try {
-				delegate().sendMessage(response);
+				sendConverted(response);
 			}
 			finally {
 				budget.release(bytes);
