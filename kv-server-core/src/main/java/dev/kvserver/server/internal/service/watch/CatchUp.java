@@ -1,10 +1,10 @@
 package dev.kvserver.server.internal.service.watch;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,7 +57,7 @@ final class CatchUp {
 
 	private final ResumingStreams resuming;
 
-	private final Deque<WatchStream> waiting = new ArrayDeque<>();
+	private final SequencedSet<WatchStream> waiting = new LinkedHashSet<>();
 
 	/** The watchers that share the next read. They are not in their streams' queues. */
 	private final List<Watcher> sharing = new ArrayList<>();
@@ -89,8 +89,7 @@ final class CatchUp {
 
 	/** Adds a stream to the queue if it has watchers that are behind. */
 	void enqueue(WatchStream stream) {
-		if (!stream.isCatchingUp() && !stream.behind().isEmpty() && !this.resuming.contains(stream)) {
-			stream.setCatchingUp(true);
+		if (!stream.behind().isEmpty() && !this.resuming.contains(stream)) {
 			this.waiting.add(stream);
 		}
 	}
@@ -101,8 +100,7 @@ final class CatchUp {
 		int rounds = 0;
 		this.bytes = 0;
 		while (rounds < ROUNDS_PER_TURN && this.bytes < BYTES_PER_TURN && !this.waiting.isEmpty()) {
-			WatchStream stream = this.waiting.remove();
-			stream.setCatchingUp(false);
+			WatchStream stream = this.waiting.removeFirst();
 			if (!stream.isEnded() && !this.resuming.contains(stream) && this.outbox.isReady(stream)) {
 				LargeRevision large = stream.large();
 				if (large != null) {

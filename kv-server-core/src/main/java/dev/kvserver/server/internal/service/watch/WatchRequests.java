@@ -1,7 +1,7 @@
 package dev.kvserver.server.internal.service.watch;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
@@ -53,7 +53,7 @@ public final class WatchRequests {
 
 	private final ResponseWriter writer;
 
-	private final Deque<WatchStream> waiting = new ArrayDeque<>();
+	private final SequencedSet<WatchStream> waiting = new LinkedHashSet<>();
 
 	WatchRequests(WatchLoop loop, Outbox outbox, ResponseWriter writer) {
 		this.loop = loop;
@@ -63,8 +63,7 @@ public final class WatchRequests {
 
 	/** Adds a stream to the queue if it has requests. */
 	void enqueue(WatchStream stream) {
-		if (!stream.isServing() && !stream.requests().isEmpty()) {
-			stream.setServing(true);
+		if (!stream.requests().isEmpty()) {
 			this.waiting.add(stream);
 		}
 	}
@@ -73,8 +72,7 @@ public final class WatchRequests {
 	int handle() {
 		int handled = 0;
 		for (int i = this.waiting.size(); i > 0; i--) {
-			WatchStream stream = this.waiting.remove();
-			stream.setServing(false);
+			WatchStream stream = this.waiting.removeFirst();
 			if (!stream.isEnded()) {
 				handled += handle(stream);
 			}

@@ -58,10 +58,6 @@ public final class WatchStream {
 
 	private boolean ended;
 
-	private boolean catchingUp;
-
-	private boolean serving;
-
 	private @Nullable ResponseBatch batch;
 
 	private @Nullable LargeRevision large;
@@ -239,24 +235,6 @@ public final class WatchStream {
 		while (!this.requests.isEmpty()) {
 			takeRequest();
 		}
-	}
-
-	/** Whether the stream is in the queue of {@link CatchUp}. */
-	boolean isCatchingUp() {
-		return this.catchingUp;
-	}
-
-	void setCatchingUp(boolean catchingUp) {
-		this.catchingUp = catchingUp;
-	}
-
-	/** Whether the stream is in the queue of {@link WatchRequests}. */
-	boolean isServing() {
-		return this.serving;
-	}
-
-	void setServing(boolean serving) {
-		this.serving = serving;
 	}
 
 	/** The revision that is being sent in steps. */
