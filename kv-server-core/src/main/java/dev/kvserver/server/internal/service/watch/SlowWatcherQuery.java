@@ -1,102 +1,49 @@
 package dev.kvserver.server.internal.service.watch;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 
+import com.google.common.collect.FluentIterable;
+import com.google.common.collect.Ordering;
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.internal.Checks;
 import dev.kvserver.proto.inspectpb.WatcherState;
 import dev.kvserver.server.internal.shared.report.SlowWatcher;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 
-/**
- * A query for the watchers that are furthest behind.
- *
- * @param <T> the description of a watcher
- */
-final class SlowWatcherQuery<T> {
+/** Finds and describes the watchers that are furthest behind. Loop thread. */
+final class SlowWatcherQuery {
 
 	private static final ByteString NO_END = ByteString.copyFrom(new byte[1]);
 
 	private static final int MAX_KEY_BYTES = 256;
 
-	private final int max;
-
-	/** Whether the result is padded with watchers that are not behind. */
-	private final boolean filled;
-
-	/** Describes a watcher, given the watcher and the newest view. */
-	private final BiFunction<Watcher, StoreView, T> describe;
-
-	private final CompletableFuture<List<T>> result = new CompletableFuture<>();
-
-	private SlowWatcherQuery(int max, boolean filled, BiFunction<Watcher, StoreView, T> describe) {
-		Checks.require(max > 0, "max", max, "above 0");
-		this.max = max;
-		this.filled = filled;
-		this.describe = describe;
+	private SlowWatcherQuery() {
 	}
 
-	static SlowWatcherQuery<SlowWatcher> ofSlow(int max) {
-		return new SlowWatcherQuery<>(max, false, SlowWatcherQuery::slowWatcher);
+	/** Returns the watchers that are behind, slowest first. */
+	static List<SlowWatcher> slowest(Collection<WatchStream> streams, StoreView view, int max) {
+		return furthest(streams, view, max).stream().map((watcher) -> slowWatcher(watcher, view)).toList();
 	}
 
-	static SlowWatcherQuery<WatcherState> ofAll(int max) {
-		return new SlowWatcherQuery<>(max, true, SlowWatcherQuery::state);
+	/** Like {@link #slowest}, but pads the list with watchers that are not behind. */
+	static List<WatcherState> all(Collection<WatchStream> streams, StoreView view, int max) {
+		FluentIterable<Watcher> synced = FluentIterable.from(streams)
+			.transformAndConcat(WatchStream::watchers)
+			.filter((watcher) -> !watcher.isEnded() && lag(watcher, view) == 0);
+		return FluentIterable.concat(furthest(streams, view, max), synced)
+			.limit(max)
+			.transform((watcher) -> state(watcher, view))
+			.toList();
 	}
 
-	CompletableFuture<List<T>> result() {
-		return this.result;
-	}
-
-	/**
-	 * Completes the query; does nothing if it is already complete. Loop thread, or any
-	 * thread after the loop has ended.
-	 */
-	void complete(Collection<WatchStream> streams, StoreView view) {
-		List<Watcher> found = furthest(streams, view);
-		if (this.filled) {
-			fill(found, streams, view);
-		}
-		this.result.complete(found.stream().map((watcher) -> this.describe.apply(watcher, view)).toList());
-	}
-
-	private List<Watcher> furthest(Collection<WatchStream> streams, StoreView view) {
-		Comparator<Watcher> byCursor = Comparator.comparingLong(Watcher::cursor);
-		PriorityQueue<Watcher> furthest = new PriorityQueue<>(byCursor.reversed());
-		for (WatchStream stream : streams) {
-			for (Watcher watcher : stream.behind()) {
-				if (!watcher.isEnded() && lag(watcher, view) > 0) {
-					furthest.add(watcher);
-					if (furthest.size() > this.max) {
-						furthest.remove();
-					}
-				}
-			}
-		}
-		List<Watcher> sorted = new ArrayList<>(furthest);
-		sorted.sort(byCursor);
-		return sorted;
-	}
-
-	private void fill(List<Watcher> found, Collection<WatchStream> streams, StoreView view) {
-		for (WatchStream stream : streams) {
-			for (Watcher watcher : stream.watchers()) {
-				if (found.size() == this.max) {
-					return;
-				}
-				if (!watcher.isEnded() && lag(watcher, view) == 0) {
-					found.add(watcher);
-				}
-			}
-		}
+	private static List<Watcher> furthest(Collection<WatchStream> streams, StoreView view, int max) {
+		Iterable<Watcher> behind = FluentIterable.from(streams)
+			.transformAndConcat(WatchStream::behind)
+			.filter((watcher) -> !watcher.isEnded() && lag(watcher, view) > 0);
+		return Ordering.from(Comparator.comparingLong(Watcher::cursor)).leastOf(behind, max);
 	}
 
 	private static long lag(Watcher watcher, StoreView view) {

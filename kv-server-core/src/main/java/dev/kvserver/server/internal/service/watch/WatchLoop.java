@@ -14,6 +14,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.api.internal.Checks;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.inspectpb.WatcherState;
 import dev.kvserver.server.internal.replication.apply.EventSink;
@@ -85,7 +86,7 @@ public final class WatchLoop implements Agent, EventSink {
 
 	private final AtomicLong streamNumbers = new AtomicLong();
 
-	private final Queue<SlowWatcherQuery<?>> queries = new ConcurrentLinkedQueue<>();
+	private final Queue<Runnable> queries = new ConcurrentLinkedQueue<>();
 
 	private final long maxWatchersBytes;
 
@@ -229,7 +230,7 @@ public final class WatchLoop implements Agent, EventSink {
 	 * first. The list is empty if the loop has ended
 	 */
 	public CompletableFuture<List<SlowWatcher>> slowest(int max) {
-		return ask(SlowWatcherQuery.ofSlow(max));
+		return ask(max, () -> SlowWatcherQuery.slowest(this.streams, newest(), max));
 	}
 
 	/**
@@ -238,22 +239,24 @@ public final class WatchLoop implements Agent, EventSink {
 	 * @return the watchers, with the first 256 bytes of their keys
 	 */
 	public CompletableFuture<List<WatcherState>> watchers(int max) {
-		return ask(SlowWatcherQuery.ofAll(max));
+		return ask(max, () -> SlowWatcherQuery.all(this.streams, newest(), max));
 	}
 
-	private <T> CompletableFuture<List<T>> ask(SlowWatcherQuery<T> query) {
-		this.queries.add(query);
+	private <T> CompletableFuture<List<T>> ask(int max, Supplier<List<T>> query) {
+		Checks.require(max > 0, "max", max, "above 0");
+		CompletableFuture<List<T>> result = new CompletableFuture<>();
+		this.queries.add(() -> result.complete(query.get()));
 		this.wakeUp.run();
 		if (this.closed) {
-			query.complete(List.of(), newest());
+			result.complete(List.of());
 		}
-		return query.result();
+		return result;
 	}
 
 	private int completeQueries() {
 		int completed = 0;
-		for (SlowWatcherQuery<?> query = this.queries.poll(); query != null; query = this.queries.poll()) {
-			query.complete(this.streams, newest());
+		for (Runnable query = this.queries.poll(); query != null; query = this.queries.poll()) {
+			query.run();
 			completed++;
 		}
 		return completed;
