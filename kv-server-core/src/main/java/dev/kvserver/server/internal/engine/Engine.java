@@ -178,9 +178,8 @@ public final class Engine implements AutoCloseable {
 
 	private static WatchLoop openWatches(KvServerOptions options, MvccStore store, ResponseHeaders headers,
 			long memberId) {
-		WatchOptions watchOptions = WatchOptions.of(MemoryPlan.of(options))
-			.withMaxRequestBytes(options.port().maxRequestBytes())
-			.withProgressInterval(options.watchProgressNotifyInterval().toNanos());
+		WatchOptions watchOptions = WatchOptions.of(MemoryPlan.of(options), options.port().maxRequestBytes(),
+				options.watchProgressNotifyInterval().toNanos());
 		return new WatchLoop(store::view, headers::withoutRevision, watchOptions, options.clock(), System::nanoTime,
 				memberId);
 	}

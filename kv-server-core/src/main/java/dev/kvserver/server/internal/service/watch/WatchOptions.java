@@ -50,40 +50,23 @@ public record WatchOptions(int maxQueueRevisions, long maxQueueBytes, int maxHis
 	}
 
 	/**
-	 * Derives the limits from a memory plan, assuming etcd's maximum request size of 1.5
-	 * MiB. The queue and the history each get a third of the memory for events. The last
-	 * third is for events that are read from the store, and for their previous values.
-	 * New watchers are rejected before their stream uses enough memory to be evicted. A
-	 * response may only use a fraction of the memory for responses, since it is copied
-	 * several times.
+	 * Derives the limits from a memory plan. The queue and the history each get a third
+	 * of the memory for events. The last third is for events that are read from the
+	 * store, and for their previous values. New watchers are rejected before their stream
+	 * uses enough memory to be evicted. A response may only use a fraction of the memory
+	 * for responses, since it is copied several times.
+	 * @param maxRequestBytes the maximum request size, on which the size of fragments
+	 * depends
 	 */
-	public static WatchOptions of(MemoryPlan plan) {
+	public static WatchOptions of(MemoryPlan plan, int maxRequestBytes, long progressIntervalNanos) {
 		long eventsBytes = plan.bytes(MemoryShare.EVENTS) / 3;
-		return new WatchOptions(8_192, eventsBytes, 10_000, eventsBytes, 1_000, (int) eventsBytes / 2,
-				GRPC_MESSAGE_BYTES, 64 << 10, 1536 * 1024 + GRPC_OVERHEAD_BYTES, TimeUnit.MINUTES.toNanos(10),
-				plan.bytes(MemoryShare.OPEN) / 3 * 2, (int) Math.min(ResponseWriter.MAX_MESSAGE_BYTES,
-						Math.max(GRPC_MESSAGE_BYTES, plan.bytes(MemoryShare.RESPONSES) / 5)));
-	}
-
-	/** Changes the maximum request size, on which the size of fragments depends. */
-	public WatchOptions withMaxRequestBytes(int maxRequestBytes) {
 		// A revision that consists of a single put is never split.
+		long minWholeBytes = Math.max(GRPC_MESSAGE_BYTES, 2L * maxRequestBytes + GRPC_OVERHEAD_BYTES);
 		int wholeBytes = (int) Math.min(ResponseWriter.MAX_MESSAGE_BYTES,
-				Math.max(this.maxWholeBytes, 2L * maxRequestBytes + GRPC_OVERHEAD_BYTES));
-		return new WatchOptions(this.maxQueueRevisions, this.maxQueueBytes, this.maxHistoryEvents, this.maxHistoryBytes,
-				this.maxChunkRevisions, this.maxChunkBytes, this.maxResponseBytes, this.maxBatchBytes,
-				maxRequestBytes + GRPC_OVERHEAD_BYTES, this.progressIntervalNanos, this.maxWatchersBytes, wholeBytes);
-	}
-
-	/**
-	 * Changes the interval of progress notifications.
-	 * @param nanos the interval in nanoseconds
-	 * @return new options
-	 */
-	public WatchOptions withProgressInterval(long nanos) {
-		return new WatchOptions(this.maxQueueRevisions, this.maxQueueBytes, this.maxHistoryEvents, this.maxHistoryBytes,
-				this.maxChunkRevisions, this.maxChunkBytes, this.maxResponseBytes, this.maxBatchBytes,
-				this.fragmentBytes, nanos, this.maxWatchersBytes, this.maxWholeBytes);
+				Math.max(minWholeBytes, plan.bytes(MemoryShare.RESPONSES) / 5));
+		return new WatchOptions(8_192, eventsBytes, 10_000, eventsBytes, 1_000, (int) eventsBytes / 2,
+				GRPC_MESSAGE_BYTES, 64 << 10, maxRequestBytes + GRPC_OVERHEAD_BYTES, progressIntervalNanos,
+				plan.bytes(MemoryShare.OPEN) / 3 * 2, wholeBytes);
 	}
 
 }

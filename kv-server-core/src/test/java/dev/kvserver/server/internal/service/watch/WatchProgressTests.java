@@ -16,7 +16,7 @@ class WatchProgressTests {
 
 	private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-	private final WatchFixture fixture = new WatchFixture(Fixtures.WATCH_OPTIONS.withProgressInterval(10 * SECOND));
+	private final WatchFixture fixture = new WatchFixture(Fixtures.watchOptions(10 * SECOND));
 
 	private final Client client = this.fixture.client();
 
@@ -118,8 +118,7 @@ class WatchProgressTests {
 
 	@Test
 	void intervalHasAMinimumOfATenthOfASecond() {
-		assertThat(Fixtures.WATCH_OPTIONS.withProgressInterval(1).progressIntervalNanos())
-			.isEqualTo(TimeUnit.MILLISECONDS.toNanos(100));
+		assertThat(Fixtures.watchOptions(1).progressIntervalNanos()).isEqualTo(TimeUnit.MILLISECONDS.toNanos(100));
 	}
 
 	@Test

@@ -62,7 +62,7 @@ class MemoryPlanTests {
 	void limitsThatThePartsDeriveStayWithinTheirShares() {
 		for (long bytes = MemoryPlan.SMALL_BYTES; bytes < 1L << 40; bytes += bytes / 3) {
 			MemoryPlan plan = plan(member(true), bytes);
-			WatchOptions watches = WatchOptions.of(plan);
+			WatchOptions watches = WatchOptions.of(plan, 1536 * 1024, 0);
 			assertThat(watches.maxQueueBytes() + watches.maxHistoryBytes() + 2L * watches.maxChunkBytes())
 				.isLessThanOrEqualTo(plan.bytes(MemoryShare.EVENTS));
 			assertThat(watches.maxWatchersBytes()).isLessThan(plan.bytes(MemoryShare.OPEN));
