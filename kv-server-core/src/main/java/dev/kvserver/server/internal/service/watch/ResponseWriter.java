@@ -70,14 +70,9 @@ final class ResponseWriter {
 	 */
 	void control(WatchStream stream, WatchResponse response) {
 		ResponseBatch batch = this.outbox.batch(stream);
-		int size = response.getSerializedSize();
-		int at = batch.append(size);
-		try {
-			response.writeTo(CodedOutputStream.newInstance(batch.array(), at, size));
-		}
-		catch (IOException ex) {
-			throw new IllegalStateException("size: " + size, ex);
-		}
+		byte[] encoded = response.toByteArray();
+		int at = batch.append(encoded.length);
+		System.arraycopy(encoded, 0, batch.array(), at, encoded.length);
 		boolean endsWatcher = response.getCanceled() && response.getWatchId() != WatchRequests.NO_ID;
 		if (endsWatcher && response.getCompactRevision() != 0) {
 			batch.noteEvents(0);

@@ -2,7 +2,7 @@ package dev.kvserver.server.internal.service.watch.grpc;
 
 import java.util.function.Supplier;
 
-import io.grpc.Status;
+import com.google.common.base.CaseFormat;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
@@ -64,15 +64,8 @@ public final class CallWatchAuthorizer implements WatchAuthorizer {
 
 	/** The error in the format of the Go client. */
 	private static String text(EtcdError error) {
-		return "rpc error: code = " + goName(error.status().getCode()) + " desc = " + error.text();
-	}
-
-	private static String goName(Status.Code code) {
-		return switch (code) {
-			case INVALID_ARGUMENT -> "InvalidArgument";
-			case UNAUTHENTICATED -> "Unauthenticated";
-			default -> "PermissionDenied";
-		};
+		String code = CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, error.status().getCode().name());
+		return "rpc error: code = " + code + " desc = " + error.text();
 	}
 
 }
