@@ -1,18 +1,18 @@
 package dev.kvserver.server.internal.service.kv;
 
-import java.util.Arrays;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.server.internal.store.key.Bytes;
 
 /**
  * The keys that are put or deleted by one txn branch and its nested txns. A branch must
@@ -25,13 +25,9 @@ import dev.kvserver.server.internal.store.key.Bytes;
  */
 final class TxnKeys {
 
-	private final Set<ByteString> puts = new HashSet<>();
+	private final Set<String> puts = new HashSet<>();
 
-	/**
-	 * Maps the start of each deleted range to its exclusive end. The ranges do not
-	 * overlap.
-	 */
-	private final TreeMap<byte[], byte[]> deletes = new TreeMap<>(Arrays::compareUnsigned);
+	private final RangeSet<String> deletes = TreeRangeSet.create();
 
 	private TxnKeys() {
 	}
@@ -62,43 +58,33 @@ final class TxnKeys {
 		}
 		for (RequestOp op : ops) {
 			if (op.hasRequestPut()) {
-				keys.addPut(op.getRequestPut().getKey());
+				keys.addPut(text(op.getRequestPut().getKey()));
 			}
 		}
 		return keys;
 	}
 
-	private void addDelete(DeleteRangeRequest request) {
-		byte[] start = Bytes.of(request.getKey());
-		addDelete(start, request.getRangeEnd().isEmpty() ? Arrays.copyOf(start, start.length + 1)
-				: Bytes.of(request.getRangeEnd()));
+	/** Strings with one character for each byte have the order of the keys. */
+	private static String text(ByteString key) {
+		return key.toString(StandardCharsets.ISO_8859_1);
 	}
 
-	/** Merges the range with those that it overlaps or touches. */
-	private void addDelete(byte[] start, byte[] end) {
-		if (Arrays.compareUnsigned(start, end) >= 0) {
-			return;
+	private void addDelete(DeleteRangeRequest request) {
+		String start = text(request.getKey());
+		String end = request.getRangeEnd().isEmpty() ? start + '\0' : text(request.getRangeEnd());
+		if (start.compareTo(end) < 0) {
+			this.deletes.add(Range.closedOpen(start, end));
 		}
-		byte[] first = start;
-		byte[] last = end;
-		Map.Entry<byte[], byte[]> other = this.deletes.floorEntry(last);
-		while (other != null && Arrays.compareUnsigned(other.getValue(), first) >= 0) {
-			this.deletes.remove(other.getKey());
-			first = (Arrays.compareUnsigned(other.getKey(), first) < 0) ? other.getKey() : first;
-			last = (Arrays.compareUnsigned(other.getValue(), last) > 0) ? other.getValue() : last;
-			other = this.deletes.floorEntry(last);
-		}
-		this.deletes.put(first, last);
 	}
 
 	/**
 	 * Only one branch of a nested txn is executed, so both branches may put the same key.
 	 */
 	private void addNested(TxnKeys success, TxnKeys failure) {
-		for (ByteString key : success.puts) {
+		for (String key : success.puts) {
 			addPut(key);
 		}
-		for (ByteString key : failure.puts) {
+		for (String key : failure.puts) {
 			if (success.puts.contains(key)) {
 				requireNotDeleted(key);
 			}
@@ -106,21 +92,19 @@ final class TxnKeys {
 				addPut(key);
 			}
 		}
-		success.deletes.forEach(this::addDelete);
-		failure.deletes.forEach(this::addDelete);
+		this.deletes.addAll(success.deletes);
+		this.deletes.addAll(failure.deletes);
 	}
 
-	private void addPut(ByteString key) {
+	private void addPut(String key) {
 		requireNotDeleted(key);
 		if (!this.puts.add(key)) {
 			throw EtcdError.DUPLICATE_KEY.exception();
 		}
 	}
 
-	private void requireNotDeleted(ByteString key) {
-		byte[] bytes = Bytes.of(key);
-		Map.Entry<byte[], byte[]> range = this.deletes.floorEntry(bytes);
-		if (range != null && Arrays.compareUnsigned(bytes, range.getValue()) < 0) {
+	private void requireNotDeleted(String key) {
+		if (this.deletes.contains(key)) {
 			throw EtcdError.DUPLICATE_KEY.exception();
 		}
 	}
