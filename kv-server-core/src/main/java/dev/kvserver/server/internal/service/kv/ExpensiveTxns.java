@@ -88,12 +88,7 @@ final class ExpensiveTxns {
 		}
 
 		void begin() {
-			RequestStep.on(ExpensiveTxns.this.readers, this, () -> {
-				if (isAbandoned()) {
-					throw EtcdError.TIMEOUT.exception();
-				}
-				this.propose.accept(this);
-			});
+			RequestStep.unlessAbandoned(ExpensiveTxns.this.readers, this, () -> this.propose.accept(this));
 		}
 
 		@Override

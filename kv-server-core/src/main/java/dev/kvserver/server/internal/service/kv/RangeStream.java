@@ -117,13 +117,26 @@ final class RangeStream implements ReadBarrier.Reader {
 		this.waiter = this.shared.memory().whenFree(this.turnBytes, () -> {
 			count(this.turnBytes);
 			try {
-				this.shared.readers().execute(turn);
+				this.shared.readers().execute(() -> run(turn));
 			}
 			catch (RejectedExecutionException ex) {
 				failed(EtcdError.STOPPED.exception());
 				release();
 			}
 		});
+	}
+
+	/** Runs a task that sends chunks, and then lets the next one start. */
+	private void run(Runnable turn) {
+		try {
+			turn.run();
+		}
+		catch (Throwable ex) {
+			failed(ex);
+			return;
+		}
+		this.sending.set(false);
+		onReady();
 	}
 
 	/**
@@ -142,25 +155,17 @@ final class RangeStream implements ReadBarrier.Reader {
 	}
 
 	private void sendFirst() {
-		try {
-			if (this.request.getCountOnly()) {
-				RangeResponse counted = timed(
-						() -> this.shared.store().read((txn) -> txn.range(this.request, ResponseMemory.uncounted(0))))
-					.build();
-				send(RangeResponse.newBuilder()
-					.setHeader(this.shared.headers().complete(counted.getHeader().toBuilder()))
-					.setCount(counted.getCount()));
-				end();
-				return;
-			}
-			sendChunk(requireNonNull(this.pinned));
-		}
-		catch (Throwable ex) {
-			failed(ex);
+		if (this.request.getCountOnly()) {
+			RangeResponse counted = timed(
+					() -> this.shared.store().read((txn) -> txn.range(this.request, ResponseMemory.uncounted(0))))
+				.build();
+			send(RangeResponse.newBuilder()
+				.setHeader(this.shared.headers().complete(counted.getHeader().toBuilder()))
+				.setCount(counted.getCount()));
+			end();
 			return;
 		}
-		this.sending.set(false);
-		onReady();
+		sendChunk(requireNonNull(this.pinned));
 	}
 
 	void onCancel() {
@@ -184,18 +189,9 @@ final class RangeStream implements ReadBarrier.Reader {
 	}
 
 	private void sendWhileReady() {
-		StoreView view = this.pinned;
-		try {
-			while (view != null && !this.ended && this.observer.isReady()) {
-				sendChunk(view);
-			}
+		while (!this.ended && this.observer.isReady()) {
+			sendChunk(requireNonNull(this.pinned));
 		}
-		catch (Throwable ex) {
-			failed(ex);
-			return;
-		}
-		this.sending.set(false);
-		onReady();
 	}
 
 	private void sendChunk(StoreView view) {
