@@ -51,15 +51,9 @@ final class CampaignCall extends CoordinationCall<CampaignResponse> {
 			.setHeader(entered.getHeader())
 			.setLeader(LeaderKey.newBuilder().setName(this.request.getName()).setKey(key).setRev(own).setLease(lease))
 			.build();
-		return finish(position, await(position, CandidateUpdates.NOT_LEADER)).thenApply((header) -> response);
-	}
-
-	/**
-	 * As in etcd, a candidate whose call fails keeps its place in the queue for a retry.
-	 */
-	@Override
-	boolean leavesOnFailure() {
-		return false;
+		// As in etcd, a candidate whose call fails keeps its place in the queue for a
+		// retry.
+		return finish(position, await(position, CandidateUpdates.NOT_LEADER), false).thenApply((header) -> response);
 	}
 
 }

@@ -51,9 +51,6 @@ abstract class CoordinationCall<T> {
 
 	abstract CompletableFuture<T> run();
 
-	/** Whether a call that fails leaves the queue, as a cancelled call does. */
-	abstract boolean leavesOnFailure();
-
 	/**
 	 * Returns the given lease, or grants a new one. As in etcd, the new lease is not
 	 * renewed, so clients that may have to wait longer than its time to live must use
@@ -114,11 +111,14 @@ abstract class CoordinationCall<T> {
 	 * Leaves the queue if necessary, and then returns the outcome of the wait. A call
 	 * that has tried to leave the queue always fails. Its client may still be listening,
 	 * and must not conclude that it holds the lock or is the leader.
+	 * @param leavesOnFailure whether a call that fails leaves the queue, as a cancelled
+	 * call does
 	 */
-	final CompletableFuture<ResponseHeader> finish(QueuePosition position, CompletableFuture<ResponseHeader> outcome) {
+	final CompletableFuture<ResponseHeader> finish(QueuePosition position, CompletableFuture<ResponseHeader> outcome,
+			boolean leavesOnFailure) {
 		CompletableFuture<ResponseHeader> result = new CompletableFuture<>();
 		Futures.onDone(outcome, (header, failure) -> {
-			if (this.cancelled || (failure != null && leavesOnFailure())) {
+			if (this.cancelled || (failure != null && leavesOnFailure)) {
 				Throwable reason = (failure != null) ? failure : cancellation();
 				Futures.onDone(position.leave(this.store), (left, ignored) -> result.completeExceptionally(reason));
 			}

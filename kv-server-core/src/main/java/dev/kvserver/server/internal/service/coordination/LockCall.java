@@ -61,13 +61,8 @@ final class LockCall extends CoordinationCall<LockResponse> {
 		QueuePosition position = new QueuePosition(this.prefix, key, own, entered.getHeader().getRevision());
 		CompletableFuture<ResponseHeader> turn = (oldest.getCreateRevision() == own)
 				? CompletableFuture.completedFuture(entered.getHeader()) : await(position, "mutex: session is expired");
-		return finish(position, turn)
+		return finish(position, turn, true)
 			.thenApply((header) -> LockResponse.newBuilder().setHeader(header).setKey(key).build());
-	}
-
-	@Override
-	boolean leavesOnFailure() {
-		return true;
 	}
 
 }

@@ -11,7 +11,6 @@ import dev.kvserver.server.internal.replication.apply.ClusterVersion;
 import dev.kvserver.server.internal.replication.apply.MinorVersion;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.log.Completion;
-import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.service.rpc.RequestStep;
 import dev.kvserver.server.internal.service.rpc.ResponseHeaders;
 import dev.kvserver.server.internal.service.rpc.UnaryCompletion;
@@ -26,14 +25,11 @@ final class Downgrades {
 
 	private final Consensus consensus;
 
-	private final Proposer proposer;
-
 	private final ResponseHeaders headers;
 
-	Downgrades(ClusterVersion version, Consensus consensus, Proposer proposer, ResponseHeaders headers) {
+	Downgrades(ClusterVersion version, Consensus consensus, ResponseHeaders headers) {
 		this.version = version;
 		this.consensus = consensus;
-		this.proposer = proposer;
 		this.headers = headers;
 	}
 
@@ -80,8 +76,9 @@ final class Downgrades {
 	}
 
 	private void propose(DowngradeInfoSetRequest.Builder plan, Completion completion) {
-		this.proposer.propose(InternalRaftRequest.newBuilder().setDowngradeInfoSet(plan).build(),
-				UnaryCompletion.replacing(this::response, completion));
+		this.consensus.proposer()
+			.propose(InternalRaftRequest.newBuilder().setDowngradeInfoSet(plan).build(),
+					UnaryCompletion.replacing(this::response, completion));
 	}
 
 	private DowngradeResponse response() {

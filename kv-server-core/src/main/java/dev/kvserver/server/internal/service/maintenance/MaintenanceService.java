@@ -74,7 +74,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 		this.headers = headers;
 		this.jobs = jobs;
 		this.snapshots = snapshots;
-		this.downgrades = new Downgrades(state.membership().version(), state.consensus(), proposer, headers);
+		this.downgrades = new Downgrades(state.membership().version(), state.consensus(), headers);
 	}
 
 	@Override
