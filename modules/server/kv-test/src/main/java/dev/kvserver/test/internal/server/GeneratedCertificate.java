@@ -16,20 +16,11 @@ final class GeneratedCertificate {
 	/** The temporary directory with both files. */
 	private final Path directory;
 
-	GeneratedCertificate(Path directory) {
-		this.directory = directory;
-	}
-
-	Path directory() {
-		return this.directory;
-	}
-
-	static GeneratedCertificate create() throws IOException {
-		GeneratedCertificate created = new GeneratedCertificate(Files.createTempDirectory("kv-test-tls"));
+	GeneratedCertificate() throws IOException {
+		this.directory = Files.createTempDirectory("kv-test-tls");
 		// Cleans up after a server that is never closed.
-		Stream.of(created.directory(), created.file(), created.key()).forEach((path) -> path.toFile().deleteOnExit());
-		new SelfSigned(created.directory(), Set.of("localhost", "127.0.0.1", "::1")).load();
-		return created;
+		Stream.of(this.directory, file(), key()).forEach((path) -> path.toFile().deleteOnExit());
+		new SelfSigned(this.directory, Set.of("localhost", "127.0.0.1", "::1")).load();
 	}
 
 	Path file() {

@@ -44,7 +44,7 @@ public final class IsolatedServer implements ServerControls {
 	/** Starts the server. Called by the class loader. */
 	public IsolatedServer(TestServerSettings settings) throws IOException {
 		this.clock = new MovableClock(!settings.virtualClock());
-		this.certificate = settings.selfSigned() ? GeneratedCertificate.create() : null;
+		this.certificate = settings.selfSigned() ? new GeneratedCertificate() : null;
 		try {
 			this.server = KvServer.open(TestServerOptions.of(settings, this.certificate, this.clock));
 			resume();
