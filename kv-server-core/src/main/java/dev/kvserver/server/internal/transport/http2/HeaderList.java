@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.transport.http2;
 
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
@@ -9,9 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeaderList {
 
-	private HeaderField[] fields = new HeaderField[16];
-
-	private int count;
+	private final List<HeaderField> fields = new ArrayList<>();
 
 	private long sizeBytes;
 
@@ -27,7 +26,7 @@ final class HeaderList {
 	 * stored
 	 */
 	void begin(int maxBytes) {
-		this.count = 0;
+		this.fields.clear();
 		this.sizeBytes = 0;
 		this.maxSizeBytes = maxBytes;
 		this.valid = true;
@@ -44,23 +43,20 @@ final class HeaderList {
 			this.perRequest = field.value();
 			return;
 		}
-		if (this.count == this.fields.length) {
-			this.fields = Arrays.copyOf(this.fields, 2 * this.count);
-		}
-		this.fields[this.count++] = field;
+		this.fields.add(field);
 	}
 
 	/** All fields except {@link #perRequest()}. */
 	HeaderField[] toArray() {
-		return Arrays.copyOf(this.fields, this.count);
+		return this.fields.toArray(new HeaderField[count()]);
 	}
 
 	int count() {
-		return this.count;
+		return this.fields.size();
 	}
 
 	HeaderField get(int index) {
-		return this.fields[index];
+		return this.fields.get(index);
 	}
 
 	long sizeBytes() {
@@ -84,8 +80,8 @@ final class HeaderList {
 	/** Whether the fields are valid as trailers. */
 	boolean isTrailers() {
 		boolean trailers = this.valid;
-		for (int i = 0; i < this.count; i++) {
-			trailers &= !this.fields[i].isPseudo();
+		for (HeaderField field : this.fields) {
+			trailers &= !field.isPseudo();
 		}
 		return trailers;
 	}

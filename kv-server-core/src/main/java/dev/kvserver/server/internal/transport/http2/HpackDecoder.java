@@ -1,6 +1,8 @@
 package dev.kvserver.server.internal.transport.http2;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 
 import io.netty.handler.codec.http2.Http2Error;
 
@@ -14,16 +16,10 @@ final class HpackDecoder {
 	/** The default header table size in HTTP/2. This server does not change it. */
 	private static final int MAX_TABLE_BYTES = 4096;
 
-	private static final HeaderField[] NONE = {};
-
 	private static final byte[] NO_BYTES = {};
 
-	/** A ring buffer; the newest field is at {@link #newest}. */
-	private HeaderField[] table = NONE;
-
-	private int newest;
-
-	private int count;
+	/** The newest field is first. There is room for 128 fields at most. */
+	private final List<HeaderField> table = new ArrayList<>();
 
 	private int tableBytes;
 
@@ -109,10 +105,10 @@ final class HpackDecoder {
 			return StaticTable.get(index);
 		}
 		int age = index - StaticTable.SIZE - 1;
-		if (age < 0 || age >= this.count) {
+		if (age < 0 || age >= this.table.size()) {
 			throw malformed("invalid index");
 		}
-		return this.table[(this.newest - age) & (this.table.length - 1)];
+		return this.table.get(age);
 	}
 
 	/** Decodes an integer that starts in the last bits of the next byte. */
@@ -161,22 +157,8 @@ final class HpackDecoder {
 		if (bytes > this.maxTableBytes) {
 			return;
 		}
-		if (this.count == this.table.length) {
-			grow();
-		}
-		this.newest = (this.newest + 1) & (this.table.length - 1);
-		this.table[this.newest] = field;
-		this.count++;
+		this.table.addFirst(field);
 		this.tableBytes += bytes;
-	}
-
-	private void grow() {
-		HeaderField[] larger = new HeaderField[Math.max(8, 2 * this.table.length)];
-		for (int i = 0; i < this.count; i++) {
-			larger[i] = this.table[(this.newest - this.count + 1 + i) & (this.table.length - 1)];
-		}
-		this.table = larger;
-		this.newest = (this.count - 1) & (larger.length - 1);
 	}
 
 	private void resize(int maxBytes) {
@@ -187,13 +169,9 @@ final class HpackDecoder {
 		shrink(maxBytes);
 	}
 
-	@SuppressWarnings("NullAway") // unused elements are never read
 	private void shrink(int maxBytes) {
-		while (this.count > 0 && this.tableBytes > maxBytes) {
-			int oldest = (this.newest - this.count + 1) & (this.table.length - 1);
-			this.tableBytes -= this.table[oldest].sizeBytes();
-			this.table[oldest] = null;
-			this.count--;
+		while (!this.table.isEmpty() && this.tableBytes > maxBytes) {
+			this.tableBytes -= this.table.removeLast().sizeBytes();
 		}
 	}
 

@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.transport.http2;
 
+import java.util.ArrayDeque;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -57,9 +58,7 @@ public final class Http2Worker {
 
 	private byte @Nullable [] input;
 
-	private final byte[][] chunks = new byte[CHUNKS_KEPT][];
-
-	private int chunkCount;
+	private final ArrayDeque<byte[]> chunks = new ArrayDeque<>(CHUNKS_KEPT);
 
 	private boolean working;
 
@@ -242,12 +241,12 @@ public final class Http2Worker {
 
 	/** Borrows a buffer for output. */
 	byte[] takeChunk() {
-		return (this.chunkCount > 0) ? this.chunks[--this.chunkCount] : new byte[CHUNK_BYTES];
+		return this.chunks.isEmpty() ? new byte[CHUNK_BYTES] : this.chunks.pop();
 	}
 
 	void returnChunk(byte[] lent) {
-		if (this.chunkCount < CHUNKS_KEPT) {
-			this.chunks[this.chunkCount++] = lent;
+		if (this.chunks.size() < CHUNKS_KEPT) {
+			this.chunks.push(lent);
 		}
 	}
 

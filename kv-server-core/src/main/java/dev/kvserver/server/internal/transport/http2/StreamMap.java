@@ -2,128 +2,73 @@ package dev.kvserver.server.internal.transport.http2;
 
 import java.util.concurrent.ThreadLocalRandom;
 
+import io.netty.util.collection.IntObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection's open streams, keyed by id. Implemented as a hash table with linear
- * probing. Confined to the connection's event loop.
+ * A connection's open streams, keyed by id. Netty's map neither shrinks nor reports its
+ * capacity, so this class decides the capacity. Confined to the connection's event loop.
  */
 final class StreamMap {
 
 	private static final int MIN_CAPACITY = 8;
 
-	private @Nullable Http2Stream[] places = {};
+	private int capacity = MIN_CAPACITY;
 
-	private int size;
+	private IntObjectHashMap<Http2Stream> streams = new IntObjectHashMap<>(MIN_CAPACITY);
 
 	private final int seed = ThreadLocalRandom.current().nextInt();
 
 	int heapBytes() {
-		return Long.BYTES * this.places.length;
+		return Long.BYTES * this.capacity;
 	}
 
 	int size() {
-		return this.size;
+		return this.streams.size();
 	}
 
 	@Nullable Http2Stream get(int id) {
-		if (this.size == 0) {
-			return null;
-		}
-		int mask = this.places.length - 1;
-		int place = place(id, mask);
-		Http2Stream found = this.places[place];
-		while (found != null && found.id() != id) {
-			place = (place + 1) & mask;
-			found = this.places[place];
-		}
-		return found;
+		return this.streams.get(key(id));
 	}
 
 	/** Adds a stream with a new id. */
 	void add(Http2Stream stream) {
-		if (2 * (this.size + 1) > this.places.length) {
-			resize(Math.max(MIN_CAPACITY, 2 * this.places.length));
+		if (2 * (size() + 1) > this.capacity) {
+			resize(2 * this.capacity);
 		}
-		put(stream);
-		this.size++;
+		this.streams.put(key(stream.id()), stream);
 	}
 
-	private void put(Http2Stream stream) {
-		int mask = this.places.length - 1;
-		int place = place(stream.id(), mask);
-		while (this.places[place] != null) {
-			place = (place + 1) & mask;
-		}
-		this.places[place] = stream;
-	}
-
-	/**
-	 * Removes a stream, and shifts later entries into the gap so that lookups still find
-	 * them.
-	 * @param stream the stream
-	 * @return {@code false} if the stream is not in the map
-	 */
+	/** Removes a stream; returns {@code false} if it is not in the map. */
 	boolean remove(Http2Stream stream) {
-		if (this.size == 0) {
-			return false;
+		boolean removed = this.streams.remove(key(stream.id())) != null;
+		if (this.capacity > 16 * Math.max(MIN_CAPACITY, size())) {
+			resize(this.capacity / 4);
 		}
-		int mask = this.places.length - 1;
-		int gap = place(stream.id(), mask);
-		while (this.places[gap] != stream) {
-			if (this.places[gap] == null) {
-				return false;
-			}
-			gap = (gap + 1) & mask;
-		}
-		int place = (gap + 1) & mask;
-		for (Http2Stream next = this.places[place]; next != null; next = this.places[place]) {
-			int home = place(next.id(), mask);
-			if (((place - home) & mask) >= ((place - gap) & mask)) {
-				this.places[gap] = next;
-				gap = place;
-			}
-			place = (place + 1) & mask;
-		}
-		this.places[gap] = null;
-		this.size--;
-		if (this.places.length > 16 * Math.max(MIN_CAPACITY, this.size)) {
-			resize(this.places.length / 4);
-		}
-		return true;
+		return removed;
 	}
 
 	/** All streams, in no particular order. */
 	Http2Stream[] all() {
-		Http2Stream[] all = new Http2Stream[this.size];
-		int count = 0;
-		for (Http2Stream stream : this.places) {
-			if (stream != null) {
-				all[count++] = stream;
-			}
-		}
-		return all;
+		return this.streams.values().toArray(new Http2Stream[size()]);
 	}
 
-	private void resize(int capacity) {
-		@Nullable Http2Stream[] old = this.places;
-		this.places = new Http2Stream[capacity];
-		for (Http2Stream stream : old) {
-			if (stream != null) {
-				put(stream);
-			}
-		}
+	private void resize(int places) {
+		IntObjectHashMap<Http2Stream> resized = new IntObjectHashMap<>(places);
+		resized.putAll(this.streams);
+		this.streams = resized;
+		this.capacity = places;
 	}
 
 	/**
-	 * Hashes the id with a seed that the client cannot know. Otherwise a client could
+	 * Mixes the id with a seed that the client cannot know. Otherwise a client could
 	 * place its streams in adjacent slots, and a single frame could force a lookup or a
-	 * removal to visit all of them.
+	 * removal to visit all of them. Each step is reversible, so the keys are unique. The
+	 * last one moves the best-mixed bits to the low end, where they select the slot.
 	 */
-	private int place(int id, int mask) {
+	private int key(int id) {
 		int mixed = (id ^ this.seed) * 0x9e3779b1;
-		mixed = (mixed ^ (mixed >>> 16)) * 0x9e3779b1;
-		return mixed >>> Integer.numberOfLeadingZeros(mask);
+		return Integer.reverse((mixed ^ (mixed >>> 16)) * 0x9e3779b1);
 	}
 
 }
