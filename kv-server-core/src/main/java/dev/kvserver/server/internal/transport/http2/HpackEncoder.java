@@ -10,6 +10,7 @@ import java.util.Arrays;
  */
 public final class HpackEncoder {
 
+	/** The index of {@code :status 200} in the static table. */
 	private static final int STATUS = 8;
 
 	private static final RepeatedField[] REPEATED = RepeatedField.values();
@@ -77,16 +78,8 @@ public final class HpackEncoder {
 	 * @param status the HTTP status
 	 */
 	public void status(int status) {
-		int index = switch (status) {
-			case 200 -> STATUS;
-			case 204 -> STATUS + 1;
-			case 400 -> STATUS + 4;
-			case 404 -> STATUS + 5;
-			case 500 -> STATUS + 6;
-			default -> 0;
-		};
-		if (index != 0) {
-			put(0x80 | index);
+		if (status == 200) {
+			put(0x80 | STATUS);
 		}
 		else {
 			put(STATUS);

@@ -21,13 +21,13 @@ public final class Http2Head {
 
 	private final HeaderField[] fields;
 
-	private String method = "";
+	private final String method;
 
-	private String scheme = "";
+	private final String scheme;
 
-	private String path = "";
+	private final String path;
 
-	private String authority = "";
+	private final String authority;
 
 	private long contentLength = -1;
 
@@ -37,6 +37,20 @@ public final class Http2Head {
 
 	private Http2Head(HeaderField[] fields) {
 		this.fields = fields;
+		this.method = valueOf(":method");
+		this.scheme = valueOf(":scheme");
+		this.path = valueOf(":path");
+		this.authority = valueOf(":authority");
+	}
+
+	/** The value of the first field with a name, empty if there is none. */
+	private String valueOf(String name) {
+		for (HeaderField field : this.fields) {
+			if (field.name().equals(name)) {
+				return field.value();
+			}
+		}
+		return "";
 	}
 
 	/**
@@ -45,51 +59,21 @@ public final class Http2Head {
 	 * @return the head, or {@code null} if it is malformed (RFC 9113, section 8)
 	 */
 	static @Nullable Http2Head of(HeaderList list) {
-		HeaderField[] fields = new HeaderField[list.count()];
-		Http2Head head = new Http2Head(fields);
+		Http2Head head = new Http2Head(list.toArray());
+		// The pseudo-header fields that were found must fill the first places. If one
+		// comes later, then one is misplaced, unknown, empty or repeated.
+		int pseudoFields = count(head.method) + count(head.scheme) + count(head.path) + count(head.authority);
 		boolean valid = list.isValid();
-		boolean regular = false;
-		for (int i = 0; i < fields.length && valid; i++) {
-			HeaderField field = list.get(i);
-			fields[i] = field;
+		for (int i = 0; i < head.fields.length && valid; i++) {
+			HeaderField field = head.fields[i];
 			head.heapBytes += field.heapBytes();
-			if (field.isPseudo()) {
-				valid = !regular && head.setPseudo(field);
-			}
-			else {
-				regular = true;
-				valid = head.isAllowed(field);
-			}
+			valid = field.isPseudo() ? i < pseudoFields : head.isAllowed(field);
 		}
 		return (valid && head.isComplete()) ? head : null;
 	}
 
-	/** Each pseudo-header field must be unique and not empty. */
-	private boolean setPseudo(HeaderField field) {
-		String value = field.value();
-		String before;
-		switch (field.name()) {
-			case ":method" -> {
-				before = this.method;
-				this.method = value;
-			}
-			case ":scheme" -> {
-				before = this.scheme;
-				this.scheme = value;
-			}
-			case ":path" -> {
-				before = this.path;
-				this.path = value;
-			}
-			case ":authority" -> {
-				before = this.authority;
-				this.authority = value;
-			}
-			default -> {
-				return false;
-			}
-		}
-		return before.isEmpty() && !value.isEmpty();
+	private static int count(String value) {
+		return value.isEmpty() ? 0 : 1;
 	}
 
 	private boolean isAllowed(HeaderField field) {

@@ -17,7 +17,7 @@ final class RecentHeads {
 	 */
 	private static final int MAX_KEPT_BYTES = 4096;
 
-	private @Nullable Http2Head @Nullable [] heads;
+	private final @Nullable Http2Head[] heads = new Http2Head[KEPT];
 
 	private int next;
 
@@ -29,12 +29,9 @@ final class RecentHeads {
 	 * @return the head, or {@code null} if it is malformed
 	 */
 	@Nullable Http2Head of(HeaderList fields) {
-		@Nullable Http2Head[] known = this.heads;
-		if (known != null) {
-			for (Http2Head head : known) {
-				if (head != null && head.matches(fields)) {
-					return head;
-				}
+		for (Http2Head head : this.heads) {
+			if (head != null && head.matches(fields)) {
+				return head;
 			}
 		}
 		Http2Head made = Http2Head.of(fields);
@@ -45,9 +42,6 @@ final class RecentHeads {
 	}
 
 	private void keep(Http2Head head) {
-		if (this.heads == null) {
-			this.heads = new Http2Head[KEPT];
-		}
 		Http2Head replaced = this.heads[this.next];
 		this.heapBytes += head.heapBytes() - ((replaced != null) ? replaced.heapBytes() : 0);
 		this.heads[this.next] = head;

@@ -79,11 +79,9 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 		HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.valueOf(head.method()), target);
 		for (int i = 0; i < head.fieldCount(); i++) {
 			HeaderField field = head.field(i);
-			if (field.name().charAt(0) != ':' && !field.name().equals("host")) {
+			boolean replaced = field.name().equals("host") && !head.authority().isEmpty();
+			if (field.name().charAt(0) != ':' && !replaced) {
 				request.headers().add(field.name(), field.value());
-			}
-			else if (field.name().equals("host") && head.authority().isEmpty()) {
-				request.headers().add(HttpHeaderNames.HOST, field.value());
 			}
 		}
 		if (!head.authority().isEmpty()) {
