@@ -58,7 +58,7 @@ final class Deadlines {
 				continue;
 			}
 			if (stream.deadlineNanos - now <= 0) {
-				stream.fire(Http2Stream.Event.DEADLINE);
+				stream.fire(Http2Stream::onDeadline);
 				if (!stream.isOver()) {
 					this.streams.reset(stream, Http2Error.CANCEL);
 				}

@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.transport.http2;
 
+import java.util.function.Consumer;
+
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
@@ -110,16 +112,9 @@ public abstract class Http2Stream extends EventLoopTask implements MemoryAccount
 	 * All callbacks are called by these methods, so that a failure only ends one stream.
 	 */
 
-	final void fire(Event event) {
+	final void fire(Consumer<Http2Stream> callback) {
 		try {
-			switch (event) {
-				case OPEN -> onOpen();
-				case END -> onEnd();
-				case EVICTED -> onEvicted();
-				case FINISHED -> onFinished();
-				case DEADLINE -> onDeadline();
-				case CANCELLED -> onCancelled();
-			}
+			callback.accept(this);
 		}
 		catch (Throwable ex) {
 			abort(ex);
@@ -408,24 +403,6 @@ public abstract class Http2Stream extends EventLoopTask implements MemoryAccount
 	/** Sends a window update if more of the body can be processed. */
 	protected final void updateWindow() {
 		this.connection.streams().returnWindow(this);
-	}
-
-	/** The events of a stream, apart from data. */
-	enum Event {
-
-		/** The head has arrived. */
-		OPEN,
-		/** The request is complete. */
-		END,
-		/** The stream is evicted because its memory is needed elsewhere. */
-		EVICTED,
-		/** The response was sent. */
-		FINISHED,
-		/** The deadline has passed. */
-		DEADLINE,
-		/** The stream has ended before its response was complete. */
-		CANCELLED
-
 	}
 
 }

@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.transport.http2;
 
+import com.google.common.primitives.Ints;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2FrameTypes;
@@ -56,15 +57,11 @@ final class Http2Streams {
 	/** The last stream that is accepted during a graceful shutdown. */
 	private int lastIdAccepted = Integer.MAX_VALUE;
 
-	private int @Nullable [] abandoned;
-
-	private int abandonedNext;
-
 	/**
-	 * Whether more streams were reset than are remembered. If so, any closed stream may
-	 * have been reset by the server.
+	 * The ids of the streams that the server has reset. Once there are too many to
+	 * remember, any closed stream may be one of them.
 	 */
-	private boolean abandonedMany;
+	private int[] abandoned = {};
 
 	Http2Streams(Http2Connection connection, Http2Requests requests, Http2Limits limits) {
 		this.connection = connection;
@@ -160,7 +157,7 @@ final class Http2Streams {
 		stream.remoteEnded = end;
 		this.connection.guard().useful();
 		this.open.add(stream);
-		stream.fire(Http2Stream.Event.OPEN);
+		stream.fire(Http2Stream::onOpen);
 		if (end) {
 			end(stream);
 		}
@@ -288,7 +285,7 @@ final class Http2Streams {
 			forget(stream);
 		}
 		else {
-			stream.fire(Http2Stream.Event.END);
+			stream.fire(Http2Stream::onEnd);
 		}
 	}
 
@@ -315,7 +312,7 @@ final class Http2Streams {
 			return;
 		}
 		stream.remoteEnded = true;
-		cancel(stream);
+		remove(stream);
 		// Reset the ping count: Go proxies send a PING along with a RST_STREAM.
 		this.connection.pings().clear();
 		// Clients normally end a watch or a keep-alive by resetting it after a response,
@@ -375,7 +372,7 @@ final class Http2Streams {
 		else {
 			endRequest(stream);
 		}
-		stream.fire(Http2Stream.Event.FINISHED);
+		stream.fire(Http2Stream::onFinished);
 		this.connection.onStreamEnd();
 	}
 
@@ -405,12 +402,7 @@ final class Http2Streams {
 		if (!stream.remoteEnded) {
 			abandon(stream.id());
 		}
-		if (stream.isOver()) {
-			forget(stream);
-		}
-		else {
-			cancel(stream);
-		}
+		remove(stream);
 		if (isCausedByClient(error)) {
 			this.connection.guard().reset();
 		}
@@ -428,7 +420,7 @@ final class Http2Streams {
 	void evict(Http2Stream stream) {
 		this.connection.guard().evicted();
 		if (!stream.isOver() && stream.firstPayload == null) {
-			stream.fire(Http2Stream.Event.EVICTED);
+			stream.fire(Http2Stream::onEvicted);
 		}
 		if (this.open.get(stream.id()) == stream) {
 			reset(stream, stream.isOver() ? Http2Error.NO_ERROR : Http2Error.INTERNAL_ERROR);
@@ -443,10 +435,15 @@ final class Http2Streams {
 		return this.open.heapBytes() + this.heads.heapBytes();
 	}
 
-	private void cancel(Http2Stream stream) {
+	/** Removes a stream, and cancels it unless its response is complete. */
+	private void remove(Http2Stream stream) {
+		if (stream.isOver()) {
+			forget(stream);
+			return;
+		}
 		close(stream);
 		stream.account().close();
-		stream.fire(Http2Stream.Event.CANCELLED);
+		stream.fire(Http2Stream::onCancelled);
 		this.connection.onStreamEnd();
 	}
 
@@ -461,14 +458,7 @@ final class Http2Streams {
 	/** Cancels all streams when the connection ends. */
 	void cancelAll() {
 		for (Http2Stream stream : this.open.all()) {
-			if (stream.isOver()) {
-				forget(stream);
-			}
-			else {
-				close(stream);
-				stream.account().close();
-				stream.fire(Http2Stream.Event.CANCELLED);
-			}
+			remove(stream);
 		}
 	}
 
@@ -477,23 +467,13 @@ final class Http2Streams {
 	}
 
 	private void abandon(int id) {
-		if (this.abandoned == null) {
-			this.abandoned = new int[ABANDONED_KEPT];
+		if (this.abandoned.length <= ABANDONED_KEPT) {
+			this.abandoned = Ints.concat(this.abandoned, new int[] { id });
 		}
-		this.abandonedMany |= this.abandoned[this.abandonedNext] != 0;
-		this.abandoned[this.abandonedNext] = id;
-		this.abandonedNext = (this.abandonedNext + 1) % ABANDONED_KEPT;
 	}
 
 	private boolean isAbandoned(int id) {
-		if (this.abandoned != null) {
-			for (int each : this.abandoned) {
-				if (each == id) {
-					return true;
-				}
-			}
-		}
-		return this.abandonedMany;
+		return this.abandoned.length > ABANDONED_KEPT || Ints.contains(this.abandoned, id);
 	}
 
 }
