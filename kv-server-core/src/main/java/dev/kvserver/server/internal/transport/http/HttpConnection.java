@@ -7,8 +7,8 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
-import dev.kvserver.server.options.HttpAccess;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
@@ -77,8 +77,6 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 
 	private final long idleNanos;
 
-	private final HttpAccess access;
-
 	private final MemoryAccount account;
 
 	private final RequestDecoder decoder;
@@ -92,8 +90,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	/** Decoded messages that wait until the current response is written. */
 	private final ArrayDeque<HttpObject> queue = new ArrayDeque<>();
 
-	/** Set when the handler is added. */
-	private @Nullable RequestFilter filter;
+	private final RequestFilter filter;
 
 	/** The current request, {@code null} between two requests. */
 	private @Nullable Exchange exchange;
@@ -117,10 +114,10 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	/** Whether all further input is discarded. */
 	private boolean ended;
 
-	private HttpConnection(HttpRoutes routes, HttpOptions options, MemoryAccount account) {
+	private HttpConnection(Channel channel, HttpRoutes routes, HttpOptions options, MemoryAccount account) {
 		this.routes = routes;
 		this.idleNanos = options.idleTimeout().toNanos();
-		this.access = options.access();
+		this.filter = new RequestFilter(channel, routes, options.access());
 		this.account = account;
 		this.decoder = new RequestDecoder(options.maxHeadBytes());
 	}
@@ -135,14 +132,13 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	public static void addTo(ChannelPipeline pipeline, HttpRoutes routes, HttpOptions options, MemoryAccount account) {
 		pipeline.channel().config().setAutoRead(false);
 		pipeline.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-		HttpConnection connection = new HttpConnection(routes, options, account);
+		HttpConnection connection = new HttpConnection(pipeline.channel(), routes, options, account);
 		pipeline.addLast(new InputTurns(account), new UnreadResponses(options.memory(), account), connection.decoder,
 				new HttpResponseEncoder(), connection);
 	}
 
 	@Override
 	public void handlerAdded(ChannelHandlerContext context) {
-		this.filter = new RequestFilter(context.channel(), this.routes, this.access);
 		this.deadlineNanos = now(context) + this.idleNanos;
 		checkIdleLater(context, this.idleNanos);
 		context.read();
@@ -303,8 +299,8 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 		this.upgrade = null;
 		// The bytes after a CONNECT may be meant for the tunnel, and are no request.
 		boolean keepAlive = HttpUtil.isKeepAlive(head) && !head.method().equals(HttpMethod.CONNECT);
-		Exchange current = new Exchange(context.channel(), head, requireNonNull(this.filter),
-				this.account.openRequest(), new Response(context, keepAlive));
+		Exchange current = new Exchange(context.channel(), head, this.filter, this.account.openRequest(),
+				new Response(context, keepAlive));
 		this.exchange = current;
 		if (this.inputEnded) {
 			current.abandon();
@@ -319,7 +315,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	private HttpRoute route(ChannelHandlerContext context, HttpRequest head, RequestTarget target) {
 		HttpRoute webSocketRoute = WebSocketUpgrade.isRequested(head) ? this.routes.findForWebSocket(target) : null;
 		if (webSocketRoute == null) {
-			return requireNonNull(this.filter).route(head, target);
+			return this.filter.route(head, target);
 		}
 		WebSocketUpgrade request = new WebSocketUpgrade(head);
 		KvHttpResponse refused = request.refusal();

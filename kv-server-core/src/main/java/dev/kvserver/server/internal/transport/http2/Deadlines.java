@@ -3,7 +3,6 @@ package dev.kvserver.server.internal.transport.http2;
 import java.util.concurrent.TimeUnit;
 
 import io.netty.handler.codec.http2.Http2Error;
-import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
@@ -21,17 +20,14 @@ final class Deadlines {
 	 */
 	private static final long STREAM_NANOS = 2_000;
 
-	private final EventExecutor executor;
-
-	private final Http2Streams streams;
+	private final Http2Connection connection;
 
 	private @Nullable Future<?> timer;
 
 	private long timerNanos;
 
-	Deadlines(EventExecutor executor, Http2Streams streams) {
-		this.executor = executor;
-		this.streams = streams;
+	Deadlines(Http2Connection connection) {
+		this.connection = connection;
 	}
 
 	void add(long nanos) {
@@ -42,25 +38,25 @@ final class Deadlines {
 
 	private void set(long nanos) {
 		long now = System.nanoTime();
-		long delay = Math.max(nanos - now, STREAM_NANOS * this.streams.count());
+		long delay = Math.max(nanos - now, STREAM_NANOS * this.connection.streams().count());
 		if (this.timer == null || delay < this.timerNanos - now) {
 			close();
 			this.timerNanos = now + delay;
-			this.timer = this.executor.schedule(this::pass, delay, TimeUnit.NANOSECONDS);
+			this.timer = this.connection.context().executor().schedule(this::pass, delay, TimeUnit.NANOSECONDS);
 		}
 	}
 
 	private void pass() {
 		this.timer = null;
 		long now = System.nanoTime();
-		for (Http2Stream stream : this.streams.all()) {
+		for (Http2Stream stream : this.connection.streams().all()) {
 			if (stream.deadlineNanos == 0 || stream.isOver()) {
 				continue;
 			}
 			if (stream.deadlineNanos - now <= 0) {
 				stream.fire(Http2Stream::onDeadline);
 				if (!stream.isOver()) {
-					this.streams.reset(stream, Http2Error.CANCEL);
+					this.connection.streams().reset(stream, Http2Error.CANCEL);
 				}
 			}
 			else {

@@ -26,11 +26,4 @@ public abstract class EventLoopTask {
 	 */
 	protected abstract void abort(Throwable failure);
 
-	/**
-	 * Called, on any thread, if the event loop has terminated before the task could run.
-	 */
-	protected void onDropped() {
-		// Nothing to release.
-	}
-
 }

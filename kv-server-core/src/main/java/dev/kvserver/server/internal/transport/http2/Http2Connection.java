@@ -93,7 +93,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
 	private @Nullable Http2Output output;
 
-	private @Nullable Deadlines deadlines;
+	private final Deadlines deadlines = new Deadlines(this);
 
 	private final Watchdog watchdog;
 
@@ -173,13 +173,12 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		return this.output;
 	}
 
-	@SuppressWarnings("NullAway") // as above
 	Deadlines deadlines() {
 		return this.deadlines;
 	}
 
 	@SuppressWarnings("NullAway") // as above
-	private ChannelHandlerContext context() {
+	ChannelHandlerContext context() {
 		return this.context;
 	}
 
@@ -233,9 +232,8 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	public void handlerAdded(ChannelHandlerContext added) {
 		this.context = added;
 		this.output = new Http2Output(this, added, this.worker);
-		this.deadlines = new Deadlines(added.executor(), this.streams);
 		writeSettings();
-		this.watchdog.begin(added);
+		this.watchdog.begin();
 
 	}
 
@@ -525,21 +523,20 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
 	@Override
 	public void channelInactive(ChannelHandlerContext left) {
-		this.over = true;
 		close();
 	}
 
 	@Override
 	public void handlerRemoved(ChannelHandlerContext removed) {
-		this.over = true;
 		close();
 	}
 
 	private void close() {
+		this.over = true;
 		this.rest = NONE;
 		this.reader.close();
 		this.streams.cancelAll();
-		deadlines().close();
+		this.deadlines.close();
 		output().close();
 
 		this.watchdog.close();

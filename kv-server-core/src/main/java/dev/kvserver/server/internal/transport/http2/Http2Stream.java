@@ -274,7 +274,7 @@ public abstract class Http2Stream extends EventLoopTask implements MemoryAccount
 	}
 
 	/** Whether the calling thread is the connection's event loop. Thread-safe. */
-	protected final boolean inEventLoop() {
+	public final boolean inEventLoop() {
 		return this.connection.worker().inEventLoop();
 	}
 
@@ -283,7 +283,7 @@ public abstract class Http2Stream extends EventLoopTask implements MemoryAccount
 	 * @param task the task
 	 * @param bytes the memory that the task uses until it runs
 	 */
-	protected final void submit(EventLoopTask task, int bytes) {
+	public final void submit(EventLoopTask task, int bytes) {
 		this.connection.worker().submit(task, bytes);
 	}
 

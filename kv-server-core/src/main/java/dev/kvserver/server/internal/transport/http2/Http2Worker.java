@@ -128,7 +128,6 @@ public final class Http2Worker {
 			logger.debug("Tasks were dropped because the port is closed", ex);
 			EventLoopTask dropped = inOrder(this.newest.getAndSet(null));
 			while (dropped != null) {
-				dropped.onDropped();
 				this.memory.release(dropped.countedBytes);
 				dropped = dropped.next;
 			}

@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.internal.support.metrics.LogLimit;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,8 +46,6 @@ final class Watchdog {
 
 	private final Http2Limits limits;
 
-	private @Nullable ChannelHandlerContext context;
-
 	private @Nullable Future<?> handshake;
 
 	private @Nullable Future<?> keepAlive;
@@ -70,8 +67,7 @@ final class Watchdog {
 		this.limits = limits;
 	}
 
-	void begin(ChannelHandlerContext began) {
-		this.context = began;
+	void begin() {
 		this.receivedNanos = System.nanoTime();
 		this.handshake = later(this::checkHandshake, this.limits.handshakeNanos());
 		if (this.limits.keepAliveNanos() > 0) {
@@ -79,13 +75,8 @@ final class Watchdog {
 		}
 	}
 
-	@SuppressWarnings("NullAway") // set by begin()
-	private ChannelHandlerContext context() {
-		return this.context;
-	}
-
 	private Future<?> later(Runnable check, long nanos) {
-		return context().executor().schedule(check, nanos, TimeUnit.NANOSECONDS);
+		return this.connection.context().executor().schedule(check, nanos, TimeUnit.NANOSECONDS);
 	}
 
 	/** Schedules the next turn of the connection. */
@@ -109,15 +100,15 @@ final class Watchdog {
 
 	private void checkHandshake() {
 		if (!this.connection.hasSettings()) {
-			context().close();
+			this.connection.context().close();
 		}
 	}
 
 	private void checkKeepAlive() {
 		long silent = System.nanoTime() - this.receivedNanos;
 		if (this.pinged) {
-			logger.debug("Connection {} is closed: it does not respond to pings", context().channel());
-			context().close();
+			logger.debug("Connection {} is closed: it does not respond to pings", this.connection.channel());
+			this.connection.context().close();
 		}
 		else if (silent < this.limits.keepAliveNanos()) {
 			this.keepAlive = later(this::checkKeepAlive, this.limits.keepAliveNanos() - silent);
@@ -162,7 +153,7 @@ final class Watchdog {
 				if (WARNINGS.admit() >= 0) {
 					logger.warn(
 							"A call of connection {} is ended: its response is hardly read, and others need the memory",
-							context().channel());
+							this.connection.channel());
 				}
 				stream.evict();
 			}

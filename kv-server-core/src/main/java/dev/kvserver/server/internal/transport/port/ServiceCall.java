@@ -71,7 +71,7 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Call
 	@Override
 	public final void request(int messages) {
 		Runnable operation = () -> this.stream.request(messages);
-		if (this.stream.isOnEventLoop()) {
+		if (this.stream.inEventLoop()) {
 			// Run ahead of queued responses. Otherwise later calls on this connection
 			// would overtake this call's next message.
 			performNow(operation);
@@ -124,7 +124,7 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Call
 	 * @param bytes the memory that the operation uses while it waits
 	 */
 	final void perform(Runnable operation, int bytes) {
-		if (this.steps.get() == 0 && this.stream.isOnEventLoop()) {
+		if (this.steps.get() == 0 && this.stream.inEventLoop()) {
 			performNow(operation);
 		}
 		else {
@@ -141,7 +141,7 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Call
 	/** Performs an operation after the current task of the event loop. */
 	final void performLater(Runnable operation, int bytes) {
 		this.steps.incrementAndGet();
-		this.stream.handOver(new Step(operation), bytes);
+		this.stream.submit(new Step(operation), bytes);
 	}
 
 	/**

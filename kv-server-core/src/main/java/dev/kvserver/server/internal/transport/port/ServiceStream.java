@@ -24,7 +24,6 @@ import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.RequestMemory;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
-import dev.kvserver.server.internal.transport.http2.EventLoopTask;
 import dev.kvserver.server.internal.transport.http2.Http2Connection;
 import dev.kvserver.server.internal.transport.http2.Http2Memory;
 
@@ -614,11 +613,6 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 
 	/* Operations of the service. */
 
-	/** Whether the calling thread is the event loop. Thread-safe. */
-	boolean isOnEventLoop() {
-		return inEventLoop();
-	}
-
 	@Override
 	public long callBytes() {
 		return this.callBytes;
@@ -656,11 +650,6 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 			this.responded = true;
 			memory.release();
 		}
-	}
-
-	/** Runs a task on the event loop. Thread-safe. */
-	void handOver(EventLoopTask step, int bytes) {
-		submit(step, bytes);
 	}
 
 	/** Whether further operations by the service are ignored. */
