@@ -1,7 +1,7 @@
 package dev.kvserver.server.internal.transport.http2;
 
 /** Sizes and integers in the frames of HTTP/2 (RFC 9113). */
-final class Frames {
+public final class Frames {
 
 	/** The size of a frame header. */
 	static final int HEAD_BYTES = 9;
@@ -18,11 +18,13 @@ final class Frames {
 	private Frames() {
 	}
 
-	static int readInt(byte[] in, int at) {
+	/** Reads a big-endian integer. */
+	public static int readInt(byte[] in, int at) {
 		return (in[at] << 24) | ((in[at + 1] & 0xff) << 16) | ((in[at + 2] & 0xff) << 8) | (in[at + 3] & 0xff);
 	}
 
-	static void writeInt(byte[] out, int at, int value) {
+	/** Writes a big-endian integer. */
+	public static void writeInt(byte[] out, int at, int value) {
 		out[at] = (byte) (value >>> 24);
 		out[at + 1] = (byte) (value >>> 16);
 		out[at + 2] = (byte) (value >>> 8);

@@ -9,6 +9,7 @@ import com.google.common.escape.Escaper;
 import com.google.common.net.PercentEscaper;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
+import dev.kvserver.server.internal.transport.http2.Frames;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
@@ -153,10 +154,7 @@ abstract class GrpcStream extends Http2Stream {
 
 	static void writePrefix(boolean compressed, int bytes, byte[] target, int at) {
 		target[at] = (byte) (compressed ? 1 : 0);
-		target[at + 1] = (byte) (bytes >>> 24);
-		target[at + 2] = (byte) (bytes >>> 16);
-		target[at + 3] = (byte) (bytes >>> 8);
-		target[at + 4] = (byte) bytes;
+		Frames.writeInt(target, at + 1, bytes);
 	}
 
 	/**

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.zip.GZIPInputStream;
 
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
+import dev.kvserver.server.internal.transport.http2.Frames;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
@@ -54,8 +55,6 @@ final class MessageReader {
 	private int start;
 
 	private int length;
-
-	private @Nullable Status refusal;
 
 	/**
 	 * Creates a reader without data.
@@ -106,10 +105,7 @@ final class MessageReader {
 	}
 
 	private long size() {
-		byte[] in = this.bytes;
-		int at = this.from + 1;
-		return ((in[at] & 0xffL) << 24) | ((in[at + 1] & 0xff) << 16) | ((in[at + 2] & 0xff) << 8)
-				| (in[at + 3] & 0xff);
+		return Integer.toUnsignedLong(Frames.readInt(this.bytes, this.from + 1));
 	}
 
 	/**
@@ -182,13 +178,13 @@ final class MessageReader {
 	/**
 	 * Reads the next message, and makes it available through {@link #message()},
 	 * {@link #start()} and {@link #length()}.
-	 * @return {@code false} if the message has to be rejected; see {@link #refusal()}
+	 * @return why the message has to be rejected, or {@code null} if it is accepted
 	 */
-	boolean next() {
+	@Nullable Status next() {
 		long size = size();
 		if (size > this.maxBytes) {
-			return refuse(Status.RESOURCE_EXHAUSTED,
-					"grpc: received message larger than max (" + size + " vs. " + this.maxBytes + ")");
+			return Status.RESOURCE_EXHAUSTED
+				.withDescription("grpc: received message larger than max (" + size + " vs. " + this.maxBytes + ")");
 		}
 		int format = this.bytes[this.from];
 		this.message = this.bytes;
@@ -196,20 +192,20 @@ final class MessageReader {
 		this.length = (int) size;
 		this.from = this.start + this.length;
 		if (format == 0) {
-			return true;
+			return null;
 		}
 		if (format != 1) {
-			return refuse(Status.INTERNAL, "grpc: received unexpected payload format " + (format & 0xff));
+			return Status.INTERNAL.withDescription("grpc: received unexpected payload format " + (format & 0xff));
 		}
 		if (!this.compressed) {
-			return refuse(Status.INTERNAL, "grpc: compressed flag set with identity or empty encoding");
+			return Status.INTERNAL.withDescription("grpc: compressed flag set with identity or empty encoding");
 		}
 		return decompress();
 	}
 
-	private boolean decompress() {
+	private @Nullable Status decompress() {
 		if (this.length < GZIP_HEAD_BYTES) {
-			return refuse(Status.INTERNAL,
+			return Status.INTERNAL.withDescription(
 					"grpc: failed to decompress the message: " + ((this.length == 0) ? "EOF" : "unexpected EOF"));
 		}
 		GZIPInputStream plain;
@@ -217,8 +213,8 @@ final class MessageReader {
 			plain = new GZIPInputStream(new ByteArrayInputStream(this.message, this.start, this.length));
 		}
 		catch (IOException ex) {
-			return refuse(Status.INTERNAL,
-					"grpc: failed to decompress the message: " + reason(ex, "gzip: invalid header"));
+			return Status.INTERNAL
+				.withDescription("grpc: failed to decompress the message: " + reason(ex, "gzip: invalid header"));
 		}
 		boolean tooLarge;
 		try (plain) {
@@ -226,28 +222,17 @@ final class MessageReader {
 			tooLarge = plain.read() >= 0;
 		}
 		catch (IOException ex) {
-			return refuse(Status.INTERNAL,
-					"grpc: failed to read decompressed data: " + reason(ex, "gzip: invalid checksum"));
+			return Status.INTERNAL
+				.withDescription("grpc: failed to read decompressed data: " + reason(ex, "gzip: invalid checksum"));
 		}
 		this.start = 0;
 		this.length = this.message.length;
-		return !tooLarge || refuse(Status.RESOURCE_EXHAUSTED,
-				"grpc: received message after decompression larger than max " + this.maxBytes);
+		return tooLarge ? Status.RESOURCE_EXHAUSTED
+			.withDescription("grpc: received message after decompression larger than max " + this.maxBytes) : null;
 	}
 
 	private static String reason(IOException failure, String otherwise) {
 		return (failure instanceof EOFException) ? "unexpected EOF" : otherwise;
-	}
-
-	private boolean refuse(Status code, String text) {
-		this.refusal = code.withDescription(text);
-		return false;
-	}
-
-	/** Why the last message was rejected. */
-	@SuppressWarnings("NullAway") // only called after next() has returned false
-	Status refusal() {
-		return this.refusal;
 	}
 
 	byte[] message() {

@@ -1,6 +1,6 @@
 package dev.kvserver.server.internal.transport.port;
 
-import com.google.common.primitives.Ints;
+import dev.kvserver.server.internal.transport.http2.Frames;
 
 /** Several encoded messages with their prefixes. Each of them begins in a new frame. */
 final class MessagesPayload extends BytesPayload {
@@ -19,8 +19,7 @@ final class MessagesPayload extends BytesPayload {
 		if (at < this.messageEnd) {
 			return this.messageEnd - at;
 		}
-		return MessageReader.PREFIX_BYTES
-				+ Ints.fromBytes(this.bytes[at + 1], this.bytes[at + 2], this.bytes[at + 3], this.bytes[at + 4]);
+		return MessageReader.PREFIX_BYTES + Frames.readInt(this.bytes, at + 1);
 	}
 
 	@Override

@@ -456,8 +456,9 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		if (mayWait() && !hasMemory()) {
 			return false;
 		}
-		if (!this.reader.next()) {
-			refuse(this.reader.refusal());
+		Status unreadable = this.reader.next();
+		if (unreadable != null) {
+			refuse(unreadable);
 			return true;
 		}
 		long objectBytes = this.method.objectBytes(this.reader);

@@ -22,7 +22,7 @@ class MessageReaderTests {
 
 		assertThat(copies).isLessThan(100);
 		for (int i = 0; i < 20_000; i++) {
-			assertThat(reader.next()).isTrue();
+			assertThat(reader.next()).isNull();
 			assertThat(reader.message()[reader.start()]).isEqualTo((byte) i);
 		}
 		assertThat(reader.hasNext()).isFalse();
