@@ -80,7 +80,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 
 	private final ReceivedRequest query;
 
-	private final @Nullable MemoryAccount account;
+	private final MemoryAccount account;
 
 	/** The size of the body so far, if the method has a single request. */
 	private long requestBytes;
@@ -117,17 +117,14 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	 * Creates a call.
 	 * @param method the method
 	 * @param query the HTTP request
-	 * @param account counts the memory that is retained for the call, {@code null} for
-	 * none
+	 * @param account counts the memory that is retained for the call
 	 */
-	GatewayCall(GatewayMethod<Q, S> method, ReceivedRequest query, @Nullable MemoryAccount account) {
+	GatewayCall(GatewayMethod<Q, S> method, ReceivedRequest query, MemoryAccount account) {
 		this.method = method;
 		this.query = query;
 		this.account = account;
 		this.requests = method.requests(query, account);
-		this.context = ((account != null) ? Context.ROOT.withValue(CallMemoryTracker.CURRENT, new Tracker(account))
-				: Context.ROOT)
-			.withCancellation();
+		this.context = Context.ROOT.withValue(CallMemoryTracker.CURRENT, new Tracker()).withCancellation();
 	}
 
 	/**
@@ -237,12 +234,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	 */
 	final void releaseAfterHandoff(long bytes) {
 		MemoryBudget budget = jobs().memory();
-		if (this.account != null) {
-			this.account.afterSubmitted(() -> budget.release(bytes));
-		}
-		else {
-			budget.release(bytes);
-		}
+		this.account.afterSubmitted(() -> budget.release(bytes));
 	}
 
 	/** Completed when the call has ended. */
@@ -473,12 +465,6 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	/** Counts the memory of the call for its service. */
 	private final class Tracker implements CallMemoryTracker, CallMemory {
 
-		private final MemoryAccount account;
-
-		Tracker(MemoryAccount account) {
-			this.account = account;
-		}
-
 		@Override
 		public void hold(ResponseMemory taken) {
 			GatewayCall.this.response.set(taken);
@@ -490,7 +476,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 
 		@Override
 		public MemoryAccount account() {
-			return this.account;
+			return GatewayCall.this.account;
 		}
 
 		@Override

@@ -20,7 +20,6 @@ import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
-import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
@@ -106,7 +105,7 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 			}
 			query = sent.withoutBody();
 		}
-		MemoryAccount account = (sent.content() instanceof AccountedBody held) ? held.account() : null;
+		MemoryAccount account = ((AccountedBody) sent.content()).account();
 		GatewayCall<Q, S> call = isStreaming() ? new GatewayStream<>(this, query, account)
 				: new GatewayUnary<>(this, query, account);
 		return call.respond();
@@ -121,7 +120,7 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 	}
 
 	/** Creates the reader for the requests in a body. */
-	GatewayRequests requests(ReceivedRequest query, @Nullable MemoryAccount account) {
+	GatewayRequests requests(ReceivedRequest query, MemoryAccount account) {
 		var marshaller = (PrototypeMarshaller<Q>) this.definition.getMethodDescriptor().getRequestMarshaller();
 		Message prototype = (Message) requireNonNull(marshaller.getMessagePrototype());
 		return new GatewayRequests(query.content(), prototype, this.maxBodyBytes, this.descriptor.isClientStreaming(),

@@ -34,7 +34,7 @@ final class GatewayRequests {
 	/** Whether the rest of the body is ignored. */
 	private boolean ended;
 
-	private final @Nullable MemoryAccount account;
+	private final MemoryAccount account;
 
 	/**
 	 * The memory that is counted here. For a stream, this is the incomplete request. For
@@ -53,9 +53,9 @@ final class GatewayRequests {
 	 * @param prototype an empty request
 	 * @param maxBytes the maximum size of a request in JSON
 	 * @param stream whether the method has request streaming
-	 * @param account counts the memory of requests, {@code null} for none
+	 * @param account counts the memory of requests
 	 */
-	GatewayRequests(HttpBody body, Message prototype, int maxBytes, boolean stream, @Nullable MemoryAccount account) {
+	GatewayRequests(HttpBody body, Message prototype, int maxBytes, boolean stream, MemoryAccount account) {
 		this.body = body;
 		this.prototype = prototype;
 		this.splitter = new JsonSplitter(maxBytes);
@@ -113,7 +113,7 @@ final class GatewayRequests {
 	private void keep(long bytes) {
 		long more = bytes - this.keptBytes;
 		this.keptBytes = bytes;
-		if (this.account != null && more != 0) {
+		if (more != 0) {
 			this.account.keep(more);
 		}
 	}

@@ -67,7 +67,7 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 
 	private boolean closed;
 
-	GatewayStream(GatewayMethod<Q, S> method, ReceivedRequest request, @Nullable MemoryAccount account) {
+	GatewayStream(GatewayMethod<Q, S> method, ReceivedRequest request, MemoryAccount account) {
 		super(method, request, account);
 	}
 

@@ -21,7 +21,7 @@ class GatewayUnary<Q, S> extends GatewayCall<Q, S> {
 
 	private volatile @Nullable Message response;
 
-	GatewayUnary(GatewayMethod<Q, S> method, ReceivedRequest request, @Nullable MemoryAccount account) {
+	GatewayUnary(GatewayMethod<Q, S> method, ReceivedRequest request, MemoryAccount account) {
 		super(method, request, account);
 	}
 

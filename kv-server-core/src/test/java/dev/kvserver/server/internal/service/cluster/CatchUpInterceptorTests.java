@@ -23,7 +23,6 @@ import dev.kvserver.server.internal.service.auth.AuthInterceptor;
 import dev.kvserver.server.internal.service.auth.Authorizer;
 import dev.kvserver.server.internal.service.rpc.LocalServer;
 import dev.kvserver.server.internal.service.rpc.Statuses;
-import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.SimpleTokens;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
@@ -31,6 +30,7 @@ import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.gateway.GatewayJobs;
 import dev.kvserver.server.internal.transport.gateway.GatewayRoutes;
+import dev.kvserver.server.internal.transport.gateway.TestRequests;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -106,7 +106,7 @@ class CatchUpInterceptorTests {
 				new GatewayJobs(Runnable::run, new MemoryBudget(100), 1 << 30, 1 << 20))
 			.find("POST", "/v3/kv/range")
 			.handler()
-			.handle(new ReceivedRequest("POST", "/v3/kv/range", Map.of(),
+			.handle(TestRequests.post("/v3/kv/range",
 					Map.of("authorization", List.of("abcdefghijklmnop." + (APPLIED + 1))), ByteString.EMPTY));
 		assertThat(reply).isNotDone();
 		waiting.get(0).ready();

@@ -25,6 +25,7 @@ import dev.kvserver.proto.v3electionpb.LeaderResponse;
 import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.transport.http.AccountedBody;
 import dev.kvserver.server.internal.transport.http.HttpHandler;
 import dev.kvserver.testing.Waiting;
 import io.grpc.BindableService;
@@ -70,8 +71,7 @@ class GatewayCallTests {
 				new GatewayJobs(Runnable::run, new MemoryBudget(80_000), 1 << 30, 30_000))
 			.find("POST", "/v3/kv/put")
 			.handler();
-		ReceivedRequest query = new ReceivedRequest("POST", "/v3/kv/put", Map.of(),
-				Map.of("grpc-timeout", List.of("20m")),
+		ReceivedRequest query = TestRequests.post("/v3/kv/put", Map.of("grpc-timeout", List.of("20m")),
 				ByteString.copyFromUtf8("{\"key\":\"" + "A".repeat(20_000) + "\"}"));
 
 		Waiting.await("a refusal")
@@ -107,8 +107,8 @@ class GatewayCallTests {
 
 	private static WeakReference<ByteString> sendAndDisconnect(GatewayMethod<?, ?> method) {
 		ByteString body = ByteString.copyFromUtf8("{\"key\":\"" + "YWFh".repeat(20_000) + "\"}");
-		GatewayCall<?, ?> call = new GatewayUnary<>(method,
-				new ReceivedRequest("POST", "/v3/kv/put", Map.of(), Map.of(), body), null);
+		ReceivedRequest query = TestRequests.post("/v3/kv/put", Map.of(), body);
+		GatewayCall<?, ?> call = new GatewayUnary<>(method, query, ((AccountedBody) query.content()).account());
 		CompletionStage<KvHttpResponse> reply = call.respond();
 		call.disconnect();
 		assertThat(reply).isDone();
@@ -200,7 +200,7 @@ class GatewayCallTests {
 				1 << 20, new GatewayJobs(jobs, new MemoryBudget(1 << 30), 1 << 30, 1 << 20));
 		return routes.find("POST", path)
 			.handler()
-			.handle(new ReceivedRequest("POST", path, Map.of(), Map.of(), ByteString.copyFromUtf8(body)))
+			.handle(TestRequests.post(path, Map.of(), ByteString.copyFromUtf8(body)))
 			.toCompletableFuture()
 			.get(60, TimeUnit.SECONDS);
 	}
