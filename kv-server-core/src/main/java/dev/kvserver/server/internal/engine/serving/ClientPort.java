@@ -27,13 +27,11 @@ import dev.kvserver.server.internal.support.metrics.MetricRegistry;
 import dev.kvserver.server.internal.transport.gateway.ApiRoutes;
 import dev.kvserver.server.internal.transport.gateway.GatewayJobs;
 import dev.kvserver.server.internal.transport.gateway.GatewayRoutes;
-import dev.kvserver.server.internal.transport.gateway.PageApiRoutes;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.http.HttpTree;
 import dev.kvserver.server.internal.transport.http.WebPages;
 import dev.kvserver.server.internal.transport.http2.Http2Memory;
-import dev.kvserver.server.internal.transport.port.CallMetricsInterceptor;
 import dev.kvserver.server.internal.transport.port.GrpcHealth;
 import dev.kvserver.server.internal.transport.port.InProcessPort;
 import dev.kvserver.server.internal.transport.port.KvPort;
@@ -157,15 +155,14 @@ public final class ClientPort implements AutoCloseable {
 		List<HttpRoute> routes = this.backend.routes(() -> !this.complete);
 		List<HttpTree> trees = new ArrayList<>(this.apis);
 		if (this.options.endpoints().gateway()) {
-			trees.add(gateway(services, interceptors));
+			trees.add(gateway(GatewayRoutes.PREFIX,
+					() -> InProcessPort.guard(services, interceptors, this.backend.calls())));
 		}
 		return new HttpRoutes(routes, trees, this.backend::requiresLogin, (ui != null) ? pages(ui) : null);
 	}
 
-	private GatewayRoutes gateway(List<ServerServiceDefinition> services, List<ServerInterceptor> interceptors) {
-		List<ServerInterceptor> counted = new ArrayList<>(interceptors);
-		counted.add(0, new CallMetricsInterceptor(this.backend.calls()));
-		return new GatewayRoutes(services, counted, maxBodyBytes(2), this.backend.workers().gateway());
+	private GatewayRoutes gateway(String prefix, Supplier<List<ServerServiceDefinition>> services) {
+		return new GatewayRoutes(prefix, services, maxBodyBytes(2), this.backend.workers().gateway());
 	}
 
 	private ApiRoutes apiRoutes(KvHttpApi api, List<ServerInterceptor> interceptors, long requestBytes) {
@@ -186,11 +183,11 @@ public final class ClientPort implements AutoCloseable {
 
 	private WebPages pages(KvWebUi ui) {
 		HttpTree files = new ExtensionRoutes(List.of(ui.files()), this.backend.workers()).trees().get(0);
-		return new WebPages(files, new PageApiRoutes(files.prefix() + "api/", () -> {
+		return new WebPages(files, gateway(files.prefix() + "api/", () -> {
 			List<ServerServiceDefinition> services = Stream.concat(this.own.stream(), Stream.of(this.backend.inspect()))
 				.map((service) -> only(ui.methods(), service))
 				.toList();
-			return gateway(services, this.backend.interceptors(ui.interceptors()));
+			return InProcessPort.guard(services, this.backend.interceptors(ui.interceptors()), this.backend.calls());
 		}));
 	}
 

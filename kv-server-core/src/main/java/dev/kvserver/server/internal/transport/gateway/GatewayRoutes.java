@@ -10,8 +10,6 @@ import com.google.api.HttpRule;
 import com.google.common.base.Suppliers;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.internal.transport.http.HttpTree;
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 
@@ -22,35 +20,38 @@ import io.grpc.Status;
  */
 public final class GatewayRoutes implements HttpTree {
 
-	private static final String PREFIX = "/v3/";
+	/** The prefix of etcd's gateway, and of the paths in the options. */
+	public static final String PREFIX = "/v3/";
 
 	/** The response of Go's gateway, which does not name the method. */
 	static final Status NO_METHOD = Status.UNIMPLEMENTED.withDescription("Method Not Allowed");
 
 	private static final Status NO_PATH = Status.NOT_FOUND.withDescription("Not Found");
 
+	private final String prefix;
+
 	private final Supplier<Map<String, HttpRoute>> routes;
 
 	/**
 	 * Creates the routes.
-	 * @param services the services; methods without the option have no route
-	 * @param interceptors called in this order for every call
+	 * @param prefix {@link #PREFIX}, or what replaces it in a gateway for web pages,
+	 * which has no WebSocket
+	 * @param services supplies the services with their interceptors for the first
+	 * request; methods without the option have no route
 	 * @param maxBodyBytes the maximum size of a body; a larger one is rejected with
 	 * status 413
 	 * @param jobs runs long tasks
 	 */
-	public GatewayRoutes(List<ServerServiceDefinition> services, List<ServerInterceptor> interceptors, int maxBodyBytes,
+	public GatewayRoutes(String prefix, Supplier<List<ServerServiceDefinition>> services, int maxBodyBytes,
 			GatewayJobs jobs) {
-		this.routes = Suppliers.memoize(() -> routes(services, interceptors, maxBodyBytes, jobs))::get;
+		this.prefix = prefix;
+		this.routes = Suppliers.memoize(() -> routes(services.get(), maxBodyBytes, jobs))::get;
 	}
 
-	private static Map<String, HttpRoute> routes(List<ServerServiceDefinition> services,
-			List<ServerInterceptor> interceptors, int maxBodyBytes, GatewayJobs jobs) {
+	private static Map<String, HttpRoute> routes(List<ServerServiceDefinition> services, int maxBodyBytes,
+			GatewayJobs jobs) {
 		Map<String, HttpRoute> routes = new HashMap<>();
-		List<ServerServiceDefinition> intercepted = services.stream()
-			.map((service) -> ServerInterceptors.interceptForward(service, interceptors))
-			.toList();
-		for (GatewayMethod<?, ?> method : GatewayMethod.of(intercepted, maxBodyBytes, jobs)) {
+		for (GatewayMethod<?, ?> method : GatewayMethod.of(services, maxBodyBytes, jobs)) {
 			if (method.descriptor().getOptions().hasExtension(AnnotationsProto.http)) {
 				HttpRule rule = method.descriptor().getOptions().getExtension(AnnotationsProto.http);
 				add(routes, rule.getPost(), method);
@@ -68,17 +69,17 @@ public final class GatewayRoutes implements HttpTree {
 
 	@Override
 	public String prefix() {
-		return PREFIX;
+		return this.prefix;
 	}
 
 	@Override
 	public boolean supportsWebSocket() {
-		return true;
+		return this.prefix.equals(PREFIX);
 	}
 
 	@Override
 	public HttpRoute find(String method, String path) {
-		HttpRoute route = this.routes.get().get(path);
+		HttpRoute route = this.routes.get().get(PREFIX + path.substring(this.prefix.length()));
 		if (route == null) {
 			return HttpRoute.always(GatewayReplies.error(NO_PATH));
 		}

@@ -9,10 +9,10 @@
  * JsonFormat} accepts but etcd does not.
  * <p>
  * A {@code KvWebUi}, such as the console, gets a second gateway below its path, with only
- * its methods ({@code PageApiRoutes}). It is built at the first request. It has the same
- * interceptor chain, with the UI's interceptors after the application's, so the audit log
- * records the calls that the UI's interceptors reject. {@code AccessCheck} is stricter
- * for everything below that path ({@code WebPages}).
+ * its methods. It is built at the first request. It has the same interceptor chain, with
+ * the UI's interceptors after the application's, so the audit log records the calls that
+ * the UI's interceptors reject. {@code AccessCheck} is stricter for everything below that
+ * path ({@code WebPages}).
  * <p>
  * A {@code KvHttpApi}, such as the v2 API, gets {@code ServiceCalls}: gateway calls that
  * exchange protobuf messages instead of JSON. {@code ApiCalls} counts the memory of these

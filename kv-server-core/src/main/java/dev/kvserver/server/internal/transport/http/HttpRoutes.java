@@ -87,12 +87,8 @@ public final class HttpRoutes {
 		this.authEnabled = authEnabled;
 		this.forBrowsers = forBrowsers;
 		this.pages = pages;
-		List<HttpTree> allTrees = new ArrayList<>(trees);
-		if (pages != null) {
-			pages.checkOthers(routes, trees);
-			allTrees.addAll(List.of(pages.files(), pages.api()));
-		}
-		this.table = Table.of(routes, allTrees);
+		this.table = Table.of(List.of(), (pages != null) ? List.of(pages.files(), pages.api()) : List.of());
+		complete(routes, trees);
 	}
 
 	/** Sets the check that marks an account as authenticated if a token is valid. */

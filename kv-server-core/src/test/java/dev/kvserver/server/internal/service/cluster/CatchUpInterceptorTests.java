@@ -102,7 +102,8 @@ class CatchUpInterceptorTests {
 		CatchUpInterceptor tokens = new CatchUpInterceptor(
 				new StartGate(new Leadership(1, 1), ReadBarrier.Reader::ready), this.auth,
 				new ReadBarrier(waiting::add), () -> APPLIED);
-		CompletionStage<KvHttpResponse> reply = new GatewayRoutes(List.of(service), List.of(tokens), 100,
+		CompletionStage<KvHttpResponse> reply = new GatewayRoutes(GatewayRoutes.PREFIX,
+				() -> List.of(ServerInterceptors.intercept(service, tokens)), 100,
 				new GatewayJobs(Runnable::run, new MemoryBudget(100), 1 << 30, 1 << 20))
 			.find("POST", "/v3/kv/range")
 			.handler()

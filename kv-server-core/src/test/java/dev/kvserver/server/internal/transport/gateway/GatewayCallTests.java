@@ -67,7 +67,7 @@ class GatewayCallTests {
 				waiting.add(observer);
 			}
 		};
-		HttpHandler put = new GatewayRoutes(List.of(slow.bindService()), List.of(), 1 << 20,
+		HttpHandler put = new GatewayRoutes(GatewayRoutes.PREFIX, () -> List.of(slow.bindService()), 1 << 20,
 				new GatewayJobs(Runnable::run, new MemoryBudget(80_000), 1 << 30, 30_000))
 			.find("POST", "/v3/kv/put")
 			.handler();
@@ -90,7 +90,7 @@ class GatewayCallTests {
 	void aLargeRequestThatWaitsToBeParsedIsDroppedWhenItsClientDisconnects() {
 		Queue<Runnable> jobs = new ConcurrentLinkedQueue<>();
 		MemoryBudget memory = new MemoryBudget(1 << 30);
-		HttpHandler put = new GatewayRoutes(List.of(new FailingKv().bindService()), List.of(), 1 << 20,
+		HttpHandler put = new GatewayRoutes(GatewayRoutes.PREFIX, () -> List.of(new FailingKv().bindService()), 1 << 20,
 				new GatewayJobs(jobs::add, memory, 1 << 30, 1 << 20))
 			.find("POST", "/v3/kv/put")
 			.handler();
@@ -196,8 +196,9 @@ class GatewayCallTests {
 
 	private static KvHttpResponse send(BindableService lease, String path, String body, Executor jobs)
 			throws Exception {
-		GatewayRoutes routes = new GatewayRoutes(List.of(new FailingKv().bindService(), lease.bindService()), List.of(),
-				1 << 20, new GatewayJobs(jobs, new MemoryBudget(1 << 30), 1 << 30, 1 << 20));
+		GatewayRoutes routes = new GatewayRoutes(GatewayRoutes.PREFIX,
+				() -> List.of(new FailingKv().bindService(), lease.bindService()), 1 << 20,
+				new GatewayJobs(jobs, new MemoryBudget(1 << 30), 1 << 30, 1 << 20));
 		return routes.find("POST", path)
 			.handler()
 			.handle(TestRequests.post(path, Map.of(), ByteString.copyFromUtf8(body)))

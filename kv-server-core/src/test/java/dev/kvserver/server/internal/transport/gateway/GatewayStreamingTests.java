@@ -141,7 +141,7 @@ class GatewayStreamingTests {
 	void aDisconnectWithinTheBodyCancelsTheCall() throws Exception {
 		SilentLease lease = new SilentLease();
 		ExecutorService jobs = Executors.newSingleThreadExecutor();
-		GatewayRoutes routes = new GatewayRoutes(List.of(lease.bindService()), List.of(), 1 << 20,
+		GatewayRoutes routes = new GatewayRoutes(GatewayRoutes.PREFIX, () -> List.of(lease.bindService()), 1 << 20,
 				new GatewayJobs(jobs, new MemoryBudget(1 << 30), 1 << 30, 1 << 20));
 		try (KvPort port = Fixtures.port(Loopback.PORT, List.of(),
 				new HttpRoutes(List.of(), List.of(routes), () -> false, null), List.of())) {

@@ -96,7 +96,8 @@ class ClientMemoryPortTests {
 		List<ServerInterceptor> interceptors = new ArrayList<>(
 				Services.interceptors(this.engine, List.of(), null, false));
 		interceptors.add(0, new LargeCalls());
-		GatewayRoutes gateway = new GatewayRoutes(services, interceptors, 2 << 20, this.engine.workers().gateway());
+		GatewayRoutes gateway = new GatewayRoutes(GatewayRoutes.PREFIX, () -> KvPort.intercept(services, interceptors),
+				2 << 20, this.engine.workers().gateway());
 		KvPort opened = new KvPort(Loopback.PORT, new HttpRoutes(List.of(), List.of(gateway), () -> false, null),
 				KvPort.intercept(services, interceptors), new CallMetrics(false),
 				Http2Memory.ofClients(MemoryPlan.of(this.options), this.engine.memory()), this.memoryLimiter);
