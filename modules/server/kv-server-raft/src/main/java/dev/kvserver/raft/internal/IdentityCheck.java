@@ -25,8 +25,6 @@ final class IdentityCheck implements Agent {
 
 	private final long memberId;
 
-	private final long process;
-
 	private final StateMachine state;
 
 	private final Leadership leadership;
@@ -46,17 +44,15 @@ final class IdentityCheck implements Agent {
 	/**
 	 * Creates the agent.
 	 * @param memberId the id of this member
-	 * @param process the number of this process
 	 * @param state knows the members
 	 * @param leadership the leadership
 	 * @param peers the connections to the members
 	 * @param intervalNanos the time between two checks
 	 * @param leave called if this member must stop; must not block
 	 */
-	IdentityCheck(long memberId, long process, StateMachine state, Leadership leadership, Peers peers,
-			long intervalNanos, Consumer<RuntimeException> leave) {
+	IdentityCheck(long memberId, StateMachine state, Leadership leadership, Peers peers, long intervalNanos,
+			Consumer<RuntimeException> leave) {
 		this.memberId = memberId;
-		this.process = process;
 		this.state = state;
 		this.leadership = leadership;
 		this.peers = peers;
@@ -98,7 +94,7 @@ final class IdentityCheck implements Agent {
 		if (this.removed && !this.leadership.hasLeader()) {
 			leave(MembershipException.ofRemoved());
 		}
-		else if (this.peers.isDuplicated(this.process)) {
+		else if (this.peers.isDuplicated()) {
 			leave(duplicate());
 		}
 		return 0;

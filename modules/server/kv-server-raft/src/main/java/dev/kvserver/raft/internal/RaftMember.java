@@ -164,7 +164,7 @@ final class RaftMember implements RaftConsensus {
 				timeoutNanos, ELECTIONS * electionNanos, metrics);
 		this.voters = new Voters(this.node, this.memberId, state, this.leadership, this.peers, this::membersChanged);
 		this.transfers = new LeadershipTransfers(jraft, this.leadership, member.clock(), timeoutNanos);
-		this.receiver = new PeerReceiver(member.identity(), this.version, this.incarnation, state::isRemoved,
+		this.receiver = new PeerReceiver(state::isRemoved,
 				new PeerRequests(this.node::running, files.votes()::storedTerm, new RequestsToLeader(), blocking),
 				files.upload(), this.peers);
 		this.receivers = receivers.andThen(this.peers::serve);
@@ -175,8 +175,8 @@ final class RaftMember implements RaftConsensus {
 				List.of(this.log.progress(), this.voting, machine.progress()), blocking,
 				this.options.electionTimeout());
 		this.firstStart = newFirstStart();
-		this.identityCheck = new IdentityCheck(this.memberId, this.incarnation, state, this.leadership, this.peers,
-				electionNanos, this::leave);
+		this.identityCheck = new IdentityCheck(this.memberId, state, this.leadership, this.peers, electionNanos,
+				this::leave);
 		this.loop = new LoopThread("kv-raft", retrying(whileRunning(() -> reportAppliedTerm(machine)), this.proposals,
 				this.peers, this.firstStart, this.identityCheck, this.reads, this.transfers, whileRunning(this.voters),
 				whileRunning(snapshotTrigger), whileRunning(this::resetLastLeaderTime), this::updateCommittedIndex),

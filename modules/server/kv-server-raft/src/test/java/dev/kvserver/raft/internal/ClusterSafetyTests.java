@@ -266,7 +266,7 @@ class ClusterSafetyTests {
 				(id) -> List.of(), (id) -> {
 				}, (id, reason) -> {
 				}, new ClusterMetrics(1));
-		PeerReceiver receiver = new PeerReceiver(identity, "3.7.0", 1, (id) -> false,
+		PeerReceiver receiver = new PeerReceiver((id) -> false,
 				new PeerRequests(() -> null, () -> 0, new NoLeader(), Runnable::run), (sink) -> {
 				}, peers);
 		PeerService service = new PeerService(() -> receiver, Runnable::run);

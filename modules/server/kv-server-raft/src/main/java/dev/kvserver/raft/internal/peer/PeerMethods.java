@@ -80,15 +80,6 @@ final class PeerMethods {
 		return headers;
 	}
 
-	/** Returns the response headers with which a member accepts a call. */
-	static Metadata accepted(PeerReceiver receiver) {
-		Metadata headers = new Metadata();
-		headers.put(VERSION, receiver.version());
-		headers.put(BUILD, receiver.peers().format().build().encode());
-		headers.put(PROCESS, Long.toHexString(receiver.process()));
-		return headers;
-	}
-
 	private static Metadata.Key<String> key(String name) {
 		return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
 	}

@@ -7,7 +7,6 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.google.protobuf.Empty;
-import dev.kvserver.server.internal.store.storage.MemberIdentity;
 
 /**
  * The handlers for requests of other members.
@@ -16,13 +15,6 @@ public final class PeerReceiver {
 
 	private static final ErrorResponse ONE_WAY = PeerRequests
 		.error(new Status(RaftError.EHOSTDOWN, "this member cannot send requests to the sender"));
-
-	private final MemberIdentity self;
-
-	private final String version;
-
-	/** A random number that no other process has. */
-	private final long process;
 
 	/** Whether the member with an id was removed from the cluster. */
 	private final LongPredicate removed;
@@ -36,42 +28,26 @@ public final class PeerReceiver {
 	/** The connections of this member to the others. */
 	private final Peers peers;
 
-	public PeerReceiver(MemberIdentity self, String version, long process, LongPredicate removed, PeerRequests requests,
-			Consumer<SnapshotSink> snapshots, Peers peers) {
-		this.self = self;
-		this.version = version;
-		this.process = process;
+	public PeerReceiver(LongPredicate removed, PeerRequests requests, Consumer<SnapshotSink> snapshots, Peers peers) {
 		this.removed = removed;
 		this.requests = requests;
 		this.snapshots = snapshots;
 		this.peers = peers;
 	}
 
-	public MemberIdentity self() {
-		return this.self;
-	}
-
-	public String version() {
-		return this.version;
-	}
-
-	public long process() {
-		return this.process;
-	}
-
-	public LongPredicate removed() {
+	LongPredicate removed() {
 		return this.removed;
 	}
 
-	public PeerRequests requests() {
+	PeerRequests requests() {
 		return this.requests;
 	}
 
-	public Consumer<SnapshotSink> snapshots() {
+	Consumer<SnapshotSink> snapshots() {
 		return this.snapshots;
 	}
 
-	public Peers peers() {
+	Peers peers() {
 		return this.peers;
 	}
 

@@ -79,7 +79,7 @@ public final class PeerService {
 		return ServerServiceDefinition.builder(PeerMethods.SERVICE)
 			.addMethod(PeerMethods.MESSAGES, (call, headers) -> start(call, headers, (receiver) -> {
 				// The headers signal that the call is accepted.
-				call.sendHeaders(PeerMethods.accepted(receiver));
+				call.sendHeaders(receiver.peers().accepted());
 				return new PeerInbox(call, this.current, sender(headers),
 						String.valueOf(headers.get(PeerMethods.PROCESS)),
 						receiver.peers().metrics().peer(sender(headers)));
@@ -105,7 +105,7 @@ public final class PeerService {
 		if (receiver == null) {
 			return reject(call, Status.UNAVAILABLE.withDescription("this member is not running"));
 		}
-		if (isMisdirectedSelfCall(receiver.self(), headers)) {
+		if (isMisdirectedSelfCall(receiver.peers().self(), headers)) {
 			return reject(call, Status.UNAVAILABLE.withDescription("its address is that of this member"));
 		}
 		PeerRefusal refusal = refusal(receiver, headers);
@@ -143,7 +143,7 @@ public final class PeerService {
 		if (!this.snapshots.tryAcquire()) {
 			return reject(call, Status.UNAVAILABLE.withDescription("too many snapshots are being sent"));
 		}
-		call.sendHeaders(PeerMethods.accepted(receiver));
+		call.sendHeaders(receiver.peers().accepted());
 		SnapshotResponse sink = new SnapshotResponse(call, sender);
 		this.executor.execute(() -> {
 			try {
@@ -192,7 +192,7 @@ public final class PeerService {
 	}
 
 	private static @Nullable PeerRefusal refusal(PeerReceiver receiver, Metadata headers) {
-		MemberIdentity self = receiver.self();
+		MemberIdentity self = receiver.peers().self();
 		if (!Long.toHexString(self.clusterId()).equals(headers.get(PeerMethods.CLUSTER))) {
 			// Member IDs depend on the cluster token, but not on the member list.
 			String reason = OTHER_CLUSTER + ": set the same "

@@ -27,6 +27,7 @@ import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.options.PeerOptions;
+import io.grpc.Metadata;
 
 /**
  * The connections to all other members. Thread-safe except for the methods of the agent.
@@ -171,6 +172,19 @@ public final class Peers implements Agent, AutoCloseable {
 		this.receiver = handlers;
 	}
 
+	MemberIdentity self() {
+		return this.self;
+	}
+
+	/** Returns the response headers with which this member accepts a call. */
+	Metadata accepted() {
+		Metadata headers = new Metadata();
+		headers.put(PeerMethods.VERSION, this.version);
+		headers.put(PeerMethods.BUILD, this.format.build().encode());
+		headers.put(PeerMethods.PROCESS, Long.toHexString(this.process));
+		return headers;
+	}
+
 	/** The longest recent round trip to another member, at most an election timeout. */
 	int roundTripMillis() {
 		long nanos = 0;
@@ -265,13 +279,12 @@ public final class Peers implements Agent, AutoCloseable {
 	/**
 	 * Whether another process has the identity of this member, and is reached at its
 	 * address. Connects to this address.
-	 * @param process the number of this process
 	 * @return {@code true} for a duplicate; {@code false} if there is none or that is not
 	 * known yet
 	 */
-	public boolean isDuplicated(long process) {
+	public boolean isDuplicated() {
 		PeerLink own = link(this.self.memberId());
-		return own.isReachable() && !own.process().equals(Long.toHexString(process));
+		return own.isReachable() && !own.process().equals(Long.toHexString(this.process));
 	}
 
 	/**

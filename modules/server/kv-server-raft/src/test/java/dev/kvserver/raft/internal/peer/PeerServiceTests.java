@@ -53,7 +53,7 @@ class PeerServiceTests {
 
 	private final Set<Long> removed = ConcurrentHashMap.newKeySet();
 
-	private final PeerReceiver receiver = new PeerReceiver(SELF, "3.7.0", 1, this.removed::contains,
+	private final PeerReceiver receiver = new PeerReceiver(this.removed::contains,
 			new PeerRequests(() -> null, () -> 0, new NotLeading(), Runnable::run), (sink) -> sink.end(null),
 			this.peers);
 
