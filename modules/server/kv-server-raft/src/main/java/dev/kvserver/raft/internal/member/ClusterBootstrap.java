@@ -8,14 +8,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Pattern;
 
 import javax.net.ssl.SSLSocketFactory;
 
-import com.google.protobuf.ListValue;
-import com.google.protobuf.Struct;
-import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.etcdserverpb.MemberListResponse;
+import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.server.internal.shared.failure.JvmShutdown;
 import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.internal.shared.flags.HostNames;
@@ -53,12 +52,6 @@ public final class ClusterBootstrap {
 	private static final int JOIN_ATTEMPTS_RUNNING = 120;
 
 	private static final long JOIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
-	/**
-	 * Matches member IDs, which are quoted before parsing, since {@link JsonFormat} would
-	 * lose precision if it read them as numbers.
-	 */
-	private static final Pattern ID = Pattern.compile("\"id\":(\\d+)");
 
 	private final String name;
 
@@ -168,19 +161,19 @@ public final class ClusterBootstrap {
 			.flatMap((response) -> response.members.stream().map((member) -> new Listed(response.clusterId, member)))
 			.distinct()
 			.toList();
-		Listed self = HostNames.find(this.options.peerUrls(), listed, (each) -> peerUrls(each.member))
+		Listed self = HostNames.find(this.options.peerUrls(), listed, (each) -> each.member.getPeerURLsList())
 			.orElseThrow(() -> new MembershipException(
 					"no member of the existing cluster has a member with the peer URLs " + this.options.peerUrls()
 							+ " in its list. Responses: " + ofOthers(responses),
 					MembershipException.JOIN + ". If all members have lost their data, set the state to 'new' "
 							+ "and restore a backup"));
-		requireUnused(id(self.member), responses);
+		requireUnused(self.member.getID(), responses);
 		requireNew(self.member);
-		return new MemberIdentity(self.clusterId, id(self.member));
+		return new MemberIdentity(self.clusterId, self.member.getID());
 	}
 
-	private boolean isSelf(Struct member) {
-		return Set.copyOf(peerUrls(member)).equals(Set.copyOf(this.options.peerUrls()));
+	private boolean isSelf(Member member) {
+		return Set.copyOf(member.getPeerURLsList()).equals(Set.copyOf(this.options.peerUrls()));
 	}
 
 	private MemberIdentity begin(List<MemberList> responses) {
@@ -195,8 +188,8 @@ public final class ClusterBootstrap {
 			throw otherCluster(foreign.get(0));
 		}
 		for (MemberList response : others) {
-			for (Struct member : response.members) {
-				if (id(member) == self.memberId()) {
+			for (Member member : response.members) {
+				if (member.getID() == self.memberId()) {
 					requireNew(member);
 				}
 			}
@@ -211,7 +204,8 @@ public final class ClusterBootstrap {
 	 */
 	private MembershipException otherCluster(MemberList cluster) {
 		boolean sameToken = cluster.members.stream()
-			.anyMatch((member) -> id(member) == MemberIdentity.ofFirstMember(peerUrls(member), this.options.token()));
+			.anyMatch((member) -> member.getID() == MemberIdentity.ofFirstMember(member.getPeerURLsList(),
+					this.options.token()));
 		if (sameToken || cluster.members.stream().noneMatch(this::isSelf)) {
 			return new MembershipException("the member at %s belongs to the cluster %x, and not to a new one"
 				.formatted(cluster.url, cluster.clusterId), MembershipException.JOIN);
@@ -232,27 +226,14 @@ public final class ClusterBootstrap {
 		}
 	}
 
-	private static void requireNew(Struct member) {
-		if (member.containsFields("name")) {
-			throw MembershipException.ofLostData(id(member));
+	private static void requireNew(Member member) {
+		if (MemberLists.hasRun(member)) {
+			throw MembershipException.ofLostData(member.getID());
 		}
 	}
 
-	private static long id(Struct member) {
-		return Long.parseUnsignedLong(member.getFieldsOrThrow("id").getStringValue());
-	}
-
-	private static List<String> peerUrls(Struct member) {
-		return member.getFieldsOrDefault("peerURLs", Value.getDefaultInstance())
-			.getListValue()
-			.getValuesList()
-			.stream()
-			.map(Value::getStringValue)
-			.toList();
-	}
-
 	/** A member in the list of a cluster. */
-	private record Listed(long clusterId, Struct member) {
+	private record Listed(long clusterId, Member member) {
 	}
 
 	/**
@@ -264,7 +245,7 @@ public final class ClusterBootstrap {
 	 * @param clusterId the id of its cluster
 	 * @param members the members of its cluster; empty if the request failed
 	 */
-	private record MemberList(String url, String failure, String memberId, long clusterId, List<Struct> members) {
+	private record MemberList(String url, String failure, String memberId, long clusterId, List<Member> members) {
 
 		static MemberList of(String url, PeerResponse response, Throwable failure) {
 			if (failure != null) {
@@ -276,17 +257,25 @@ public final class ClusterBootstrap {
 				return new MemberList(url, "status " + response.statusCode(), member, 0, List.of());
 			}
 			try {
-				ListValue.Builder members = ListValue.newBuilder();
-				JsonFormat.parser().merge(ID.matcher(response.body()).replaceAll("\"id\":\"$1\""), members);
-				List<Struct> found = members.getValuesList().stream().map(Value::getStructValue).toList();
-				// Validate the IDs, since the response may not come from an etcd server.
-				found.forEach(ClusterBootstrap::id);
 				return new MemberList(url, "this member is not in its list", member,
-						Long.parseUnsignedLong(cluster, 16), found);
+						Long.parseUnsignedLong(cluster, 16), parse(response.body()));
 			}
 			catch (IOException | IllegalArgumentException ex) {
 				return new MemberList(url, ex.toString(), member, 0, List.of());
 			}
+		}
+
+		/** Parses etcd's array of members, which only spells {@code ID} differently. */
+		private static List<Member> parse(String array) throws IOException {
+			MemberListResponse.Builder list = MemberListResponse.newBuilder();
+			JsonFormat.parser()
+				.ignoringUnknownFields()
+				.merge("{\"members\":" + array.replace("\"id\":", "\"ID\":") + "}", list);
+			// The response may not come from an etcd server.
+			if (list.getMembersList().stream().anyMatch((member) -> member.getID() == 0)) {
+				throw new IOException("a member has no id");
+			}
+			return list.getMembersList();
 		}
 
 		@Override
