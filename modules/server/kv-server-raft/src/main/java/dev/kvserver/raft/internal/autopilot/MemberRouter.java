@@ -82,32 +82,18 @@ public final class MemberRouter {
 	 * executing it.
 	 */
 	public <A> CompletableFuture<A> send(long memberId, MemberCall<?, A> call) {
-		CompletableFuture<A> result = new CompletableFuture<>();
-		attempt(memberId, call, deadlineNanos(), result);
-		return result;
+		return send(memberId, call, deadlineNanos());
 	}
 
-	@SuppressWarnings("FutureReturnValueIgnored") // each attempt completes the result
-	private <A> void attempt(long memberId, MemberCall<?, A> call, long deadlineNanos, CompletableFuture<A> result) {
-		await(memberId, deadlineNanos).thenCompose((route) -> sendOn(route, call)).whenComplete((response, failure) -> {
-			if (failure == null) {
-				result.complete(response);
-			}
-			else if (wasRefused(failure)) {
-				attempt(memberId, call, deadlineNanos, result);
-			}
-			else {
-				result.completeExceptionally(failure.getCause());
-			}
-		});
-	}
-
-	private static <A> CompletableFuture<A> sendOn(Route route, MemberCall<?, A> call) {
-		return call.send(route.link().channel()).whenComplete((response, failure) -> {
-			if (failure != null && wasRefused(failure)) {
+	private <A> CompletableFuture<A> send(long memberId, MemberCall<?, A> call, long deadlineNanos) {
+		return await(memberId, deadlineNanos)
+			.thenCompose((route) -> call.send(route.link().channel()).exceptionallyCompose((failure) -> {
+				if (!wasRefused(failure)) {
+					return CompletableFuture.failedFuture(failure);
+				}
 				route.avoid();
-			}
-		});
+				return send(memberId, call, deadlineNanos);
+			}));
 	}
 
 	/** Whether a call has certainly not been executed, and can be sent elsewhere. */
