@@ -20,6 +20,7 @@ import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.raft.internal.RaftProvider;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
+import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
 import dev.kvserver.server.internal.shared.backup.BackupDriver;
 import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.internal.shared.flags.EtcdUrl;
@@ -70,7 +71,7 @@ public final class Autopilot implements AutoCloseable {
 	/** The polling interval while the cluster is changing. */
 	private static final long SHORT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-	private final Server server;
+	private final CurrentEngine current;
 
 	private final MemberLifecycle lifecycle;
 
@@ -112,27 +113,29 @@ public final class Autopilot implements AutoCloseable {
 	private volatile boolean targetHasSpace;
 
 	/** Blocks on the disk. */
-	public Autopilot(Server server, DataOpener opener) {
-		PeerOptions peers = requireNonNull(server.options().cluster().peers());
+	public Autopilot(CurrentEngine current, RaftProvider raft) {
+		PeerOptions peers = requireNonNull(current.options().cluster().peers());
 		// Slightly longer than the request timeout of a member.
 		Duration timeout = peers.electionTimeout().multipliedBy(2).plusSeconds(6);
-		this.server = server;
-		KvServerOptions options = server.options();
+		this.current = current;
+		DataOpener opener = current.opener();
+		KvServerOptions options = current.options();
 		this.responses = new MemoryBudget(MemoryPlan.of(options).bytes(MemoryShare.RESPONSES));
 		BackupFetch backup = new BackupFetch(
 				() -> BackupDriver.of(requireNonNull(options.store().backup())).fetch(DataOpener.backupOwner(options)),
 				Clock.system(), DataOpener.FETCHING);
 		MemberData files = opener.files(options);
-		this.lifecycle = new MemberLifecycle(server, (files != null) ? RaftProvider.directory(files) : null,
-				opener.location(options), backup, Clock.system());
-		this.own = new ReplicaStateService(server, this.lifecycle, opener.build());
+		this.lifecycle = new MemberLifecycle(new PilotedEngine(current, raft),
+				(files != null) ? RaftProvider.directory(files) : null, opener.location(options), backup,
+				Clock.system());
+		this.own = new ReplicaStateService(current, this.lifecycle);
 		this.poller = new ReplicaPoller((url) -> {
-			TlsOptions tls = server.options().cluster().port().tls();
+			TlsOptions tls = current.options().cluster().port().tls();
 			return new ReplicaClient(url, tls, (tried, address) -> new ReplicaLink(tried, address,
-					server.options().cluster().port().tls(), timeout));
+					current.options().cluster().port().tls(), timeout));
 		}, peers.electionTimeout().plusSeconds(1), peers.existing());
 		this.routes = new MemberRouter(timeout.minusSeconds(1));
-		this.routed = new RoutedKvStore(server::engine, this.routes);
+		this.routed = new RoutedKvStore(current::get, this.routes);
 		ClusterReport report = new ClusterReport(new ClusterView(List.of(this.own.get()), Map.of(), false));
 		this.status = report.status(report.clusterWarnings(List.of()));
 		this.formats = report.formats();
@@ -247,7 +250,7 @@ public final class Autopilot implements AutoCloseable {
 		if (local() != null) {
 			return false;
 		}
-		Engine engine = this.server.engine();
+		Engine engine = this.current.get();
 		return engine == null || engine.membership().isLearner() || this.routes.find(MemberRouter.ANY) != null;
 	}
 
@@ -270,7 +273,7 @@ public final class Autopilot implements AutoCloseable {
 
 	/** Returns the budget that all responses to the clients of this replica share now. */
 	public MemoryBudget responses() {
-		Engine engine = this.server.engine();
+		Engine engine = this.current.get();
 		return (engine != null) ? engine.memory() : this.responses;
 	}
 
@@ -328,17 +331,6 @@ public final class Autopilot implements AutoCloseable {
 		this.poller.close();
 	}
 
-	/** The server of the replica. */
-	public interface Server extends MemberLifecycle.Host {
-
-		/** Returns the engine, even if it has failed; null if there is none. */
-		@Nullable Engine engine();
-
-		/** Makes the thread that replaces engines call {@link Autopilot#act()}. */
-		void wakeUp();
-
-	}
-
 	/** The polling loop of the autopilot thread. */
 	private final class Rounds implements Agent {
 
@@ -364,9 +356,9 @@ public final class Autopilot implements AutoCloseable {
 			try {
 				ClusterView view = poll(false);
 				Autopilot.this.unseen.set(view);
-				Autopilot.this.server.wakeUp();
-				boolean lowOnSpace = SpaceRule.enforce(view, Autopilot.this.server.engine());
-				this.leadership.enforce(view, Autopilot.this.server.engine());
+				Autopilot.this.current.wakeUp();
+				boolean lowOnSpace = SpaceRule.enforce(view, Autopilot.this.current.get());
+				this.leadership.enforce(view, Autopilot.this.current.get());
 				changing = lead(view) || lowOnSpace || view.leader() == null
 						|| Autopilot.this.status.role() == KvClusterStatus.Role.JOINING
 						|| (ClusterView.leads(view.self()) && !this.settled);
@@ -402,7 +394,7 @@ public final class Autopilot implements AutoCloseable {
 			List<ClusterWarning> own = new ArrayList<>(Autopilot.this.lifecycle.clusterWarnings());
 			own.add(ClusterWarning.warning(this.refusal));
 			own.add(ClusterWarning.warning(SpaceRule.warning(view)));
-			Engine engine = Autopilot.this.server.engine();
+			Engine engine = Autopilot.this.current.get();
 			if (engine != null) {
 				own.add(new ClusterWarning(engine.isRefused() ? Level.ERROR : Level.WARN, engine.heldBack()));
 			}
@@ -419,7 +411,7 @@ public final class Autopilot implements AutoCloseable {
 			self.getMembersList().forEach((member) -> urls.addAll(member.getPeerURLsList()));
 			self.getVotersList().forEach((place) -> urls.addAll(place.getPeerUrlsList()));
 			if (withSpares) {
-				PeerOptions peers = requireNonNull(Autopilot.this.server.options().cluster().peers());
+				PeerOptions peers = requireNonNull(Autopilot.this.current.options().cluster().peers());
 				peers.initialMembers().values().forEach((each) -> urls.addAll(EtcdUrl.ofMember(each)));
 				requireNonNull(peers.autopilot()).spares()
 					.values()
@@ -470,7 +462,7 @@ public final class Autopilot implements AutoCloseable {
 
 		/** Takes the next step if this member leads. Returns whether there was one. */
 		private boolean lead(ClusterView view) {
-			Engine engine = Autopilot.this.server.engine();
+			Engine engine = Autopilot.this.current.get();
 			this.refusal = "";
 			if (engine == null || !ClusterView.leads(view.self())) {
 				return false;

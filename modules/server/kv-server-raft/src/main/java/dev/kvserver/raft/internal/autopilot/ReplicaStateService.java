@@ -7,7 +7,6 @@ import java.util.Map;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.replicapb.DescribeRequest;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaGrpc;
@@ -15,6 +14,7 @@ import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.raft.internal.RaftConsensus;
 import dev.kvserver.raft.internal.files.MemberProgress;
 import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import dev.kvserver.server.options.KvServerOptions;
@@ -27,7 +27,7 @@ import static java.util.Objects.requireNonNull;
  */
 final class ReplicaStateService extends ReplicaGrpc.ReplicaImplBase {
 
-	private final Autopilot.Server server;
+	private final CurrentEngine current;
 
 	private final MemberLifecycle lifecycle;
 
@@ -45,11 +45,11 @@ final class ReplicaStateService extends ReplicaGrpc.ReplicaImplBase {
 	/** The committed index of the leader in the last round, 0 if it had none. */
 	private long committedIndex;
 
-	ReplicaStateService(Autopilot.Server server, MemberLifecycle lifecycle, Build build) {
-		this.server = server;
+	ReplicaStateService(CurrentEngine current, MemberLifecycle lifecycle) {
+		this.current = current;
 		this.lifecycle = lifecycle;
-		this.configured = configured(server.options(), new SecureRandom().nextLong()).toBuilder()
-			.setBuild(build.encode())
+		this.configured = configured(current.options(), new SecureRandom().nextLong()).toBuilder()
+			.setBuild(current.opener().build().encode())
 			.build();
 	}
 
@@ -89,7 +89,7 @@ final class ReplicaStateService extends ReplicaGrpc.ReplicaImplBase {
 	ReplicaState get() {
 		ReplicaState.Builder state = this.configured.toBuilder();
 		this.lifecycle.describe(state);
-		Engine engine = this.server.engine();
+		Engine engine = this.current.get();
 		if (engine != null) {
 			state.setClusterId(engine.data().clusterId())
 				.setMemberId(engine.data().memberId())
@@ -143,7 +143,7 @@ final class ReplicaStateService extends ReplicaGrpc.ReplicaImplBase {
 
 	/** Returns the engine if it can serve calls without a delay. */
 	@Nullable Engine serving() {
-		Engine engine = this.server.engine();
+		Engine engine = this.current.get();
 		return (engine != null && isCurrent(engine) && !engine.membership().isLearner()) ? engine : null;
 	}
 
@@ -172,7 +172,7 @@ final class ReplicaStateService extends ReplicaGrpc.ReplicaImplBase {
 	}
 
 	private boolean hasLeader() {
-		Engine engine = this.server.engine();
+		Engine engine = this.current.get();
 		return engine != null && engine.consensus().leadership().hasLeader();
 	}
 

@@ -85,7 +85,7 @@ public final class RaftServerProvider implements ServerProvider {
 	/** Starts the autopilot, and wraps each part of the local server. */
 	private static StartedServer startReplica(ServerContext context, RaftProvider raft, PeerPort port) {
 		CurrentEngine engine = context.engine();
-		Autopilot autopilot = context.closer().add(new Autopilot(new PilotedEngine(engine, raft), engine.opener()));
+		Autopilot autopilot = context.closer().add(new Autopilot(engine, raft));
 		AttachedServices forReplicas = ReplicaServices.of(context.options(), context.ports()::clientUrls,
 				autopilot::status);
 		engine.addListener(Engine::endWatchesOnFailure);

@@ -1,12 +1,10 @@
-package dev.kvserver.raft.internal.server;
+package dev.kvserver.raft.internal.autopilot;
 
 import java.util.List;
 import java.util.Map;
 
 import dev.kvserver.raft.internal.RaftProvider;
-import dev.kvserver.raft.internal.autopilot.Autopilot;
 import dev.kvserver.raft.internal.member.RaftLogProvider;
-import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.startup.DataStart;
 import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
 import dev.kvserver.server.options.KvServerOptions;
@@ -16,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 /** Opens and closes the member of a replica as the {@link Autopilot} decides. */
-final class PilotedEngine implements Autopilot.Server {
+final class PilotedEngine implements MemberLifecycle.Host {
 
 	private final CurrentEngine engine;
 
@@ -33,11 +31,6 @@ final class PilotedEngine implements Autopilot.Server {
 	}
 
 	@Override
-	public @Nullable Engine engine() {
-		return this.engine.get();
-	}
-
-	@Override
 	public void open(DataStart start, @Nullable Map<String, List<String>> existing) {
 		PeerOptions peers = requireNonNull(options().cluster().peers());
 		this.engine.open(new RaftLogProvider(this.raft, (existing != null) ? peers.joining(existing) : peers), start);
@@ -46,11 +39,6 @@ final class PilotedEngine implements Autopilot.Server {
 	@Override
 	public void leave() {
 		this.engine.leave();
-	}
-
-	@Override
-	public void wakeUp() {
-		this.engine.wakeUp();
 	}
 
 }
