@@ -68,6 +68,8 @@ public final class Forwarder implements AutoCloseable {
 
 	private final Supplier<MemoryBudget> memory;
 
+	private final List<ServerInterceptor> added;
+
 	private final RemoteAuth auth;
 
 	/** A separate pool, since interceptors here can block while waiting for a member. */
@@ -98,11 +100,12 @@ public final class Forwarder implements AutoCloseable {
 			List<ServerInterceptor> added, @Nullable KvAuthenticator authenticator) {
 		this.autopilot = autopilot;
 		this.memory = memory;
+		this.added = added;
 		this.auth = new RemoteAuth((call) -> call.getAttributes().get(KvPort.COMMON_NAME),
 				(call, headers) -> (authenticator != null) ? authenticator.user(call, headers) : null, this::identify);
 		this.hasAuthenticator = authenticator != null;
 		this.slowCalls = new SlowCallLogger(options.slowCall());
-		this.chain = interceptor(added);
+		this.chain = interceptor(List.of());
 	}
 
 	private CompletableFuture<String> identify(ReportedCaller caller) {
@@ -120,14 +123,15 @@ public final class Forwarder implements AutoCloseable {
 
 	/**
 	 * Returns a composite of the interceptors that precede {@link #forward}.
-	 * @param added the application's interceptors, which are included
+	 * @param more interceptors that follow those of the application
 	 */
-	ServerInterceptor interceptor(List<ServerInterceptor> added) {
+	ServerInterceptor interceptor(List<ServerInterceptor> more) {
+		List<ServerInterceptor> all = Stream.concat(this.added.stream(), more.stream()).toList();
 		List<ServerInterceptor> interceptors = new ArrayList<>();
-		if (!added.isEmpty() || this.hasAuthenticator) {
+		if (!all.isEmpty() || this.hasAuthenticator) {
 			interceptors.add(this.auth.first());
 			interceptors.add(new LeaseLookup(this::leaseKeys));
-			interceptors.addAll(this.threads.around(WatchMessages.around(ResponseContext.after(added))));
+			interceptors.addAll(this.threads.around(WatchMessages.around(ResponseContext.after(all))));
 			interceptors.add(new ClosedCallInterceptor());
 		}
 		interceptors.add(this.slowCalls);
@@ -138,15 +142,15 @@ public final class Forwarder implements AutoCloseable {
 	 * Returns the engine's interceptors, preceded by an interceptor that forwards the
 	 * calls that the engine cannot serve. Member-specific calls, such as Status, are not
 	 * forwarded.
-	 * @param added the interceptors of the application
+	 * @param more interceptors that follow those of the application
 	 * @param engineInterceptors the interceptors of the engine
 	 */
-	List<ServerInterceptor> before(List<ServerInterceptor> added, List<ServerInterceptor> engineInterceptors) {
-		return Stream.concat(Stream.of(diverting(added)), engineInterceptors.stream()).toList();
+	List<ServerInterceptor> before(List<ServerInterceptor> more, List<ServerInterceptor> engineInterceptors) {
+		return Stream.concat(Stream.of(diverting(more)), engineInterceptors.stream()).toList();
 	}
 
-	private ServerInterceptor diverting(List<ServerInterceptor> added) {
-		ServerInterceptor before = interceptor(added);
+	private ServerInterceptor diverting(List<ServerInterceptor> more) {
+		ServerInterceptor before = interceptor(more);
 		return new ServerInterceptor() {
 
 			@Override

@@ -23,8 +23,8 @@ public final class ForwardingServices extends AttachedServices {
 
 	public ForwardingServices(KvServerOptions options, Forwarder forwarder, List<ServerInterceptor> added,
 			@Nullable KvAuthenticator authenticator, boolean onCallerThread, Supplier<List<String>> clientUrls) {
-		super(options, (engine) -> Services.forClients(options, engine, clientUrls), (engine) -> forwarder.before(added,
-				Services.interceptors(engine, added, authenticator, onCallerThread)));
+		super(options, (engine) -> Services.forClients(options, engine, clientUrls), (engine) -> forwarder
+			.before(List.of(), Services.interceptors(engine, added, authenticator, onCallerThread)));
 		this.forwarder = forwarder;
 	}
 

@@ -3,7 +3,6 @@ package dev.kvserver.raft.internal.forwarding;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 import io.grpc.ServerInterceptor;
 
@@ -25,8 +24,6 @@ public final class MemberBackend extends EngineBackend {
 
 	private final Autopilot autopilot;
 
-	private final List<ServerInterceptor> added;
-
 	private final Forwarder forwarder;
 
 	public MemberBackend(KvServerOptions options, Engine engine, Autopilot autopilot, KvServerExtensions added,
@@ -34,8 +31,7 @@ public final class MemberBackend extends EngineBackend {
 		super(options, engine, added, clientUrls);
 		this.options = options;
 		this.autopilot = autopilot;
-		this.added = added.interceptors();
-		this.forwarder = new Forwarder(options, autopilot, engine::memory, this.added, added.authenticator());
+		this.forwarder = new Forwarder(options, autopilot, engine::memory, added.interceptors(), added.authenticator());
 	}
 
 	@Override
@@ -50,8 +46,7 @@ public final class MemberBackend extends EngineBackend {
 
 	@Override
 	public List<ServerInterceptor> interceptors(List<ServerInterceptor> more) {
-		return this.forwarder.before(Stream.concat(this.added.stream(), more.stream()).toList(),
-				super.interceptors(more));
+		return this.forwarder.before(more, super.interceptors(more));
 	}
 
 	@Override

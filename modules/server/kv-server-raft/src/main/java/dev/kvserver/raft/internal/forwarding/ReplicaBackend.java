@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
@@ -79,8 +78,6 @@ public final class ReplicaBackend implements PortBackend {
 
 	private final Forwarder forwarder;
 
-	private final List<ServerInterceptor> added;
-
 	public ReplicaBackend(KvServerOptions options, Autopilot autopilot, KvServerExtensions added) {
 		this.options = options;
 		this.autopilot = autopilot;
@@ -90,7 +87,6 @@ public final class ReplicaBackend implements PortBackend {
 		ServerMetrics.register(this.metrics, this.calls, this.checks, this.scrapes);
 		autopilot.register(this.metrics);
 		FormatMetrics.register(this.metrics, autopilot::formats);
-		this.added = added.interceptors();
 		this.forwarder = new Forwarder(options, autopilot, autopilot::responses, added.interceptors(),
 				added.authenticator());
 	}
@@ -113,7 +109,7 @@ public final class ReplicaBackend implements PortBackend {
 
 	@Override
 	public List<ServerInterceptor> interceptors(List<ServerInterceptor> more) {
-		return List.of(this.forwarder.interceptor(Stream.concat(this.added.stream(), more.stream()).toList()));
+		return List.of(this.forwarder.interceptor(more));
 	}
 
 	@Override
