@@ -200,26 +200,22 @@ public final class RaftLog implements LogStorage {
 				throw new StorageException("the log of the cluster has a record that cannot be read", null);
 			case ENTRY, VOTERS_ENTRY -> {
 				boolean known = !this.positions.isEmpty() || this.positions.lastIndex() > 0;
-				LogEntry entry = (known && content.hasEntry()) ? null : decode(content);
-				long index = known ? this.positions.lastIndex() + 1 : entry(entry).getId().getIndex();
+				long index = known ? this.positions.lastIndex() + 1 : decode(content).getId().getIndex();
 				this.positions.add(index, record);
-				if (entry != null && content.hasVotersEntry()) {
-					this.voters.put(index, entry);
+				if (content.hasVotersEntry()) {
+					this.voters.put(index, decode(content));
 				}
 			}
 		}
 	}
 
-	private static LogEntry entry(@Nullable LogEntry decoded) {
-		if (decoded == null) {
+	private static LogEntry decode(RaftLogChange content) {
+		LogEntry entry = CODEC.decoder()
+			.decode((content.hasEntry() ? content.getEntry() : content.getVotersEntry()).toByteArray());
+		if (entry == null) {
 			throw new StorageException("the log of the cluster has an entry that cannot be read", null);
 		}
-		return decoded;
-	}
-
-	private static LogEntry decode(RaftLogChange content) {
-		return entry(CODEC.decoder()
-			.decode((content.hasEntry() ? content.getEntry() : content.getVotersEntry()).toByteArray()));
+		return entry;
 	}
 
 	/**
