@@ -103,7 +103,7 @@ class StallTests {
 
 	/** It cannot hand over. Nothing but the end of its heartbeats causes an election. */
 	@Test
-	void leaderWhoseNodeIsLockedGivesWay() throws IllegalAccessException {
+	void leaderWhoseNodeIsLockedGivesWay() {
 		ToyMember leader = this.cluster.leader();
 		Lock lock = leader.lock();
 		lock.lock();

@@ -234,7 +234,7 @@ final class ToyMember implements AutoCloseable {
 	}
 
 	/** The lock that its Raft node holds while it changes its state. */
-	Lock lock() throws IllegalAccessException {
+	Lock lock() {
 		return (Lock) JRaftFields.resolve(NodeImpl.class, "writeLock", Lock.class).get(node().jraft());
 	}
 

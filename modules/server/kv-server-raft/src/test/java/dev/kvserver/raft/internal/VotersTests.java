@@ -118,7 +118,7 @@ class VotersTests {
 
 	/** The other one may already lead alone, and have further writes. */
 	@Test
-	void leaderDoesNotConfirmReadsWhileItRemovesItself() throws IllegalAccessException {
+	void leaderDoesNotConfirmReadsWhileItRemovesItself() {
 		try (ToyCluster two = new ToyCluster(this.directory.resolve("two"), 2)) {
 			ToyMember leader = two.leader();
 			ToyMember other = two.follower();
