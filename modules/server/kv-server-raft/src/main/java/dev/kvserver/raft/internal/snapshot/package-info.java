@@ -8,7 +8,7 @@
  * the engine runs. Both members verify all checksums first ({@code ReceivedState}).
  * <p>
  * Entries are sent several times as fast as files, so the leader keeps its log for a
- * member that is away, up to 500,000 entries or 8 files of 64 MB ({@code
+ * member that is away, up to 500,000 entries or 4 files of 64 MB ({@code
  * SnapshotTrigger}). If the leader changes in the meantime, the new one does not know
  * which entries the member has, and does not keep them. After the leader has sent files,
  * it keeps its whole log until that member has caught up, for up to 10 minutes plus five
