@@ -19,33 +19,17 @@ import org.jspecify.annotations.Nullable;
  * Write.of(txn).idempotent()
  * Write.expiring(deadline, this::txnWithLease).atMostOnce(evidence).within(budget, cost)
  * </pre>
+ *
+ * @param transaction the content
+ * @param delivery how a lost response is handled
+ * @param evidence what the history can tell about an at-most-once write
+ * @param budget the budget that has to admit the write, if any
+ * @param cost what the write takes of that budget
+ * @param budgetDeadlineNanos until when the write waits for room in that budget
+ * @param usesReserve whether the write may use the reserve of a full store
  */
-public final class Write {
-
-	private final Transaction transaction;
-
-	private final Delivery delivery;
-
-	private final WriteEvidence evidence;
-
-	private final @Nullable Budget budget;
-
-	private final WriteCost cost;
-
-	private final long budgetDeadlineNanos;
-
-	private final boolean usesReserve;
-
-	private Write(Transaction transaction, Delivery delivery, WriteEvidence evidence, @Nullable Budget budget,
-			WriteCost cost, long budgetDeadlineNanos, boolean usesReserve) {
-		this.transaction = transaction;
-		this.delivery = delivery;
-		this.evidence = evidence;
-		this.budget = budget;
-		this.cost = cost;
-		this.budgetDeadlineNanos = budgetDeadlineNanos;
-		this.usesReserve = usesReserve;
-	}
+public record Write(Transaction transaction, Delivery delivery, WriteEvidence evidence, @Nullable Budget budget,
+		WriteCost cost, long budgetDeadlineNanos, boolean usesReserve) {
 
 	/** Begins a write that needs no new lease. */
 	public static Transaction of(TxnRequest request) {
@@ -101,36 +85,8 @@ public final class Write {
 				this.budgetDeadlineNanos, true);
 	}
 
-	List<Instant> deadlines() {
-		return this.transaction.deadlines;
-	}
-
 	TxnRequest request(List<Long> leases) {
-		return this.transaction.request.apply(leases.iterator()::next);
-	}
-
-	Delivery delivery() {
-		return this.delivery;
-	}
-
-	WriteEvidence evidence() {
-		return this.evidence;
-	}
-
-	@Nullable Budget budget() {
-		return this.budget;
-	}
-
-	WriteCost cost() {
-		return this.cost;
-	}
-
-	long budgetDeadlineNanos() {
-		return this.budgetDeadlineNanos;
-	}
-
-	boolean usesReserve() {
-		return this.usesReserve;
+		return this.transaction.request().apply(leases.iterator()::next);
 	}
 
 	/**
@@ -146,17 +102,11 @@ public final class Write {
 	/**
 	 * The content of a write. Each method creates a {@link Write} with a different
 	 * delivery guarantee.
+	 *
+	 * @param deadlines the deadlines for which the write needs leases
+	 * @param request builds the request from the ids of those leases, in their order
 	 */
-	public static final class Transaction {
-
-		private final List<Instant> deadlines;
-
-		private final Function<LongSupplier, TxnRequest> request;
-
-		private Transaction(List<Instant> deadlines, Function<LongSupplier, TxnRequest> request) {
-			this.deadlines = deadlines;
-			this.request = request;
-		}
+	public record Transaction(List<Instant> deadlines, Function<LongSupplier, TxnRequest> request) {
 
 		/**
 		 * Declares that the transaction can safely be applied twice, even after the call

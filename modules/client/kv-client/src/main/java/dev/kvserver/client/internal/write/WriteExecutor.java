@@ -72,7 +72,7 @@ public final class WriteExecutor implements StoreWriter {
 	}
 
 	private ExpiringLeases.Taken leasesOf(Write write) {
-		return this.expiring.take(write.deadlines(), write.cost().bytes());
+		return this.expiring.take(write.transaction().deadlines(), write.cost().bytes());
 	}
 
 	private CompletableFuture<TxnResponse> send(Write write, ExpiringLeases.Taken leases) {
