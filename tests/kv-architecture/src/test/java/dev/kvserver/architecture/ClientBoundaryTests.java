@@ -16,7 +16,7 @@ import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.WriteCost;
 import dev.kvserver.client.internal.parts.ClientParts;
-import dev.kvserver.client.internal.read.DirectReader;
+import dev.kvserver.client.internal.read.StoreReader;
 import dev.kvserver.client.internal.read.StoreWatcher;
 import dev.kvserver.client.internal.update.KeyQueues;
 import dev.kvserver.client.internal.write.Expiry;
@@ -54,7 +54,7 @@ class ClientBoundaryTests {
 	 * All but the executor, the stores, and what passes the application's requests on.
 	 */
 	private static final DescribedPredicate<JavaClass> FEATURES = not(
-			EXECUTOR.or(assignableTo(KvStore.class)).or(belongToAnyOf(KvClient.class, DirectReader.class)));
+			EXECUTOR.or(assignableTo(KvStore.class)).or(belongToAnyOf(KvClient.class, StoreReader.class)));
 
 	/** A method that is not listed here counts as a write, also a new one. */
 	private static final Set<String> READS = Set.of("range", "get", "getAsync", "getAll", "getAllAsync", "watch",
@@ -102,7 +102,7 @@ class ClientBoundaryTests {
 
 	@Test
 	void nobodyCreatesFurtherQueuesReadersOrWatchers() {
-		DescribedPredicate<JavaClass> parts = belongToAnyOf(KeyQueues.class, DirectReader.class, StoreWatcher.class);
+		DescribedPredicate<JavaClass> parts = belongToAnyOf(KeyQueues.class, StoreReader.class, StoreWatcher.class);
 		noClasses().that(not(parts.or(belongToAnyOf(ClientParts.class))))
 			.should()
 			.callConstructorWhere(describe("that of a part", (call) -> parts.test(call.getTargetOwner())))

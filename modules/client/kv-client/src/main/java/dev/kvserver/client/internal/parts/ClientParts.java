@@ -5,7 +5,6 @@ import java.util.List;
 import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
-import dev.kvserver.client.internal.read.DirectReader;
 import dev.kvserver.client.internal.read.StoreReader;
 import dev.kvserver.client.internal.read.StoreWatcher;
 import dev.kvserver.client.internal.runtime.ClientLifecycle;
@@ -60,7 +59,7 @@ public final class ClientParts {
 		this.encryption = encryption;
 		this.onClose = List.copyOf(onClose);
 		this.lifecycle = new ClientLifecycle(scheduler);
-		this.reader = new DirectReader(store, timeouts);
+		this.reader = new StoreReader(store, timeouts);
 		WriteExecutor executor = new WriteExecutor(store, timeouts, scheduler.timer());
 		this.writer = executor;
 		this.leases = new Leases(executor, scheduler);
