@@ -1,4 +1,4 @@
-/** Internal: timeouts, failures and retries of calls. */
+/** Internal: timeouts, failures and retries of calls, and wrappers of listeners. */
 @NullMarked
 package dev.kvserver.client.internal.call;
 

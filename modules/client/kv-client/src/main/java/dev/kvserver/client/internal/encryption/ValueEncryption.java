@@ -20,6 +20,7 @@ import dev.kvserver.api.internal.SavedText;
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.call.ForwardingListener;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchListener;
@@ -246,7 +247,7 @@ public final class ValueEncryption {
 
 	/** Returns a listener that decrypts events, and skips puts that are not authentic. */
 	public KvWatchListener decrypting(KvWatchListener listener) {
-		return new DecryptingListener(this, listener);
+		return new DecryptingListener(listener);
 	}
 
 	/** Whether the secret is being changed, so that a value may need a previous one. */
@@ -269,20 +270,15 @@ public final class ValueEncryption {
 		}
 	}
 
-	private static final class DecryptingListener implements KvWatchListener {
+	private final class DecryptingListener extends ForwardingListener {
 
-		private final ValueEncryption encryption;
-
-		private final KvWatchListener listener;
-
-		DecryptingListener(ValueEncryption encryption, KvWatchListener listener) {
-			this.encryption = encryption;
-			this.listener = listener;
+		DecryptingListener(KvWatchListener listener) {
+			super(listener);
 		}
 
 		@Override
 		public void onEvents(List<KvEvent> events) {
-			SecretGate gate = this.encryption.gate;
+			SecretGate gate = ValueEncryption.this.gate;
 			if (gate != null) {
 				// Wait without a timeout, since a timeout would drop the events.
 				Futures.await(gate.verdict().copy());
@@ -308,27 +304,12 @@ public final class ValueEncryption {
 		 */
 		private @Nullable KvEntry decryptOrLog(@Nullable KvEntry entry) {
 			try {
-				return this.encryption.decrypt(entry);
+				return decrypt(entry);
 			}
 			catch (UnsupportedFormatException ex) {
 				logger.error("A listener does not receive a value. {}", ex.getMessage());
 				return null;
 			}
-		}
-
-		@Override
-		public boolean acceptsPartialRevisions() {
-			return this.listener.acceptsPartialRevisions();
-		}
-
-		@Override
-		public long onCompacted(long compactRevision) {
-			return this.listener.onCompacted(compactRevision);
-		}
-
-		@Override
-		public void onFailed(RuntimeException cause) {
-			this.listener.onFailed(cause);
 		}
 
 	}

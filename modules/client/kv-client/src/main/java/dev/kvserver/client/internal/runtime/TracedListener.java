@@ -5,6 +5,7 @@ import java.util.List;
 import io.grpc.Context;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.client.internal.call.ForwardingListener;
 import dev.kvserver.client.spi.KvTracer;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchListener;
@@ -15,19 +16,17 @@ import dev.kvserver.client.watch.KvWatchListener;
  * trace while the trace is running. A watch can outlive the trace by days, so later calls
  * start new traces.
  */
-final class TracedListener implements KvWatchListener {
+final class TracedListener extends ForwardingListener {
 
 	private final KvTracer tracer;
-
-	private final KvWatchListener listener;
 
 	private final String name;
 
 	private final KvTracer.@Nullable Context opener;
 
 	TracedListener(KvTracer tracer, KvWatchListener listener) {
+		super(listener);
 		this.tracer = tracer;
-		this.listener = listener;
 		this.name = name(listener.getClass());
 		this.opener = tracer.current();
 	}
@@ -49,23 +48,8 @@ final class TracedListener implements KvWatchListener {
 		});
 	}
 
-	@Override
-	public boolean acceptsPartialRevisions() {
-		return this.listener.acceptsPartialRevisions();
-	}
-
 	private KvTracer.Span start(List<KvEvent> events) {
 		return this.tracer.listener(this.name, events);
-	}
-
-	@Override
-	public long onCompacted(long compactRevision) {
-		return this.listener.onCompacted(compactRevision);
-	}
-
-	@Override
-	public void onFailed(RuntimeException cause) {
-		this.listener.onFailed(cause);
 	}
 
 }
