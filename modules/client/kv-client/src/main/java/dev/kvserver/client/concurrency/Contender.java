@@ -687,7 +687,12 @@ final class Contender {
 		NONE, LIMITED, UNLIMITED,
 
 		/** Without a limit, and the application attaches its stages to the outcome. */
-		ASYNC
+		ASYNC;
+
+		/** Returns the wait of a blocking request; {@code null} means no limit. */
+		static Wait of(@Nullable Duration limit) {
+			return (limit == null) ? UNLIMITED : limit.isPositive() ? LIMITED : NONE;
+		}
 
 	}
 

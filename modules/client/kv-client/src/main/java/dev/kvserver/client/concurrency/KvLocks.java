@@ -355,7 +355,7 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	@Nullable KvOwnership tryAcquire(LockSpec spec) {
-		return inScope(spec, () -> requestIfFree(spec));
+		return inScope(spec, () -> requestUninterruptibly(spec, Duration.ZERO));
 	}
 
 	@Nullable KvOwnership tryAcquire(LockSpec spec, Duration wait) throws InterruptedException {
@@ -393,26 +393,29 @@ public final class KvLocks implements AutoCloseable {
 		return hold;
 	}
 
-	@Nullable KvOwnership requestIfFree(LockSpec spec) {
-		return awaitUninterruptibly(contender(spec, Wait.NONE), this::join);
-	}
-
 	/**
 	 * Requests a lock without regard to the scope. A wait of {@code null} has no limit.
 	 */
 	@Nullable KvOwnership request(LockSpec spec, @Nullable Duration wait) throws InterruptedException {
-		if (wait == null) {
-			return await(contender(spec, Wait.UNLIMITED), this::join);
-		}
-		if (wait.isNegative() || wait.isZero()) {
-			return await(contender(spec, Wait.NONE), this::join);
-		}
-		return await(contender(spec, Wait.LIMITED), (contender) -> join(contender, wait));
+		return await(contender(spec, Wait.of(wait)), (contender) -> join(contender, wait));
 	}
 
-	private CompletableFuture<KvOwnership> join(Contender contender, Duration wait) {
+	/** Like {@link #request}, but does not react to interrupts. */
+	@Nullable KvOwnership requestUninterruptibly(LockSpec spec, @Nullable Duration wait) {
+		Contender contender = contender(spec, Wait.of(wait));
+		try {
+			return BlockingCall.drive(() -> join(contender, wait)).join();
+		}
+		catch (CompletionException ex) {
+			return nullIfTimedOut(ex);
+		}
+	}
+
+	private CompletableFuture<KvOwnership> join(Contender contender, @Nullable Duration wait) {
 		CompletableFuture<KvOwnership> outcome = join(contender);
-		contender.expireAfter(wait);
+		if (wait != null && wait.isPositive()) {
+			contender.expireAfter(wait);
+		}
 		return outcome;
 	}
 
@@ -423,7 +426,7 @@ public final class KvLocks implements AutoCloseable {
 	 * time
 	 */
 	List<OwnedKey> acquireInTime(List<LockSpec> specs, Duration wait) throws InterruptedException {
-		Contender first = contender(specs.getFirst(), wait.isPositive() ? Wait.LIMITED : Wait.NONE);
+		Contender first = contender(specs.getFirst(), Wait.of(wait));
 		first.offer(() -> unrequested(specs.subList(1, specs.size())));
 		OwnedKey lock = (OwnedKey) (wait.isPositive() ? awaitInTime(first, wait) : await(first, this::join));
 		if (lock == null) {
@@ -675,22 +678,6 @@ public final class KvLocks implements AutoCloseable {
 		}
 		contender.left().complete(null);
 		startNext(name, null);
-	}
-
-	/** Like {@link #request}, but does not react to interrupts. */
-	@Nullable KvOwnership acquireUninterruptibly(String name, @Nullable Duration wait) {
-		return (wait == null) ? awaitUninterruptibly(contender(lockOf(name), Wait.UNLIMITED), this::join)
-				: awaitUninterruptibly(contender(lockOf(name), Wait.LIMITED), (contender) -> join(contender, wait));
-	}
-
-	private static @Nullable KvOwnership awaitUninterruptibly(Contender contender,
-			Function<Contender, CompletableFuture<KvOwnership>> join) {
-		try {
-			return BlockingCall.drive(() -> join.apply(contender)).join();
-		}
-		catch (CompletionException ex) {
-			return nullIfTimedOut(ex);
-		}
 	}
 
 	private static @Nullable KvOwnership await(Contender contender,

@@ -56,6 +56,10 @@ final class ThreadBoundLock implements ExpiringLock {
 		return true;
 	}
 
+	private LockSpec spec() {
+		return this.locks.lockOf(this.name);
+	}
+
 	private ThreadEntries entry() {
 		return new ThreadEntries(this.locks, this.owners).add(this.name);
 	}
@@ -67,8 +71,7 @@ final class ThreadBoundLock implements ExpiringLock {
 	@Override
 	public void lock() {
 		LockScope limit = limit();
-		if (!enterInScope(
-				() -> this.locks.acquireUninterruptibly(this.name, (limit != null) ? limit.maxWait() : null))) {
+		if (!enterInScope(() -> this.locks.requestUninterruptibly(spec(), (limit != null) ? limit.maxWait() : null))) {
 			throw requireNonNull(limit).timeout(this.name);
 		}
 	}
@@ -77,8 +80,7 @@ final class ThreadBoundLock implements ExpiringLock {
 	public void lockInterruptibly() throws InterruptedException {
 		checkInterrupt();
 		LockScope limit = limit();
-		if (!enterInScope(
-				() -> this.locks.request(this.locks.lockOf(this.name), (limit != null) ? limit.maxWait() : null))) {
+		if (!enterInScope(() -> this.locks.request(spec(), (limit != null) ? limit.maxWait() : null))) {
 			throw requireNonNull(limit).timeout(this.name);
 		}
 	}
@@ -90,15 +92,14 @@ final class ThreadBoundLock implements ExpiringLock {
 
 	@Override
 	public boolean tryLock() {
-		return enterInScope(() -> this.locks.requestIfFree(this.locks.lockOf(this.name)));
+		return enterInScope(() -> this.locks.requestUninterruptibly(spec(), Duration.ZERO));
 	}
 
 	@Override
 	public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
 		checkInterrupt();
 		return enterInScope(() -> {
-			List<OwnedKey> acquired = this.locks.acquireInTime(List.of(this.locks.lockOf(this.name)),
-					Duration.ofNanos(unit.toNanos(time)));
+			List<OwnedKey> acquired = this.locks.acquireInTime(List.of(spec()), Duration.ofNanos(unit.toNanos(time)));
 			return acquired.isEmpty() ? null : acquired.getFirst();
 		});
 	}
