@@ -26,9 +26,7 @@ public final class DaemonThreads {
 
 	/** Returns a thread that is not started yet. */
 	public static Thread create(String name, Runnable task) {
-		Thread thread = new Thread(task, name);
-		thread.setDaemon(true);
-		return thread;
+		return Thread.ofPlatform().name(name).daemon().unstarted(task);
 	}
 
 	/** Returns a pool that has a thread for each running task. */

@@ -1,9 +1,8 @@
 package dev.kvserver.api.internal;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 
 /** Quotes users' text for logs and exceptions. */
@@ -66,14 +65,8 @@ public final class Text {
 	}
 
 	private static String hash(ByteString bytes) {
-		try {
-			MessageDigest digest = MessageDigest.getInstance("SHA-256");
-			digest.update(bytes.asReadOnlyByteBuffer());
-			return HexFormat.of().formatHex(digest.digest(), 0, HASH_BYTES);
-		}
-		catch (NoSuchAlgorithmException ex) {
-			throw new IllegalStateException("Every JDK has SHA-256", ex);
-		}
+		byte[] hash = Hashing.sha256().hashBytes(bytes.asReadOnlyByteBuffer()).asBytes();
+		return HexFormat.of().formatHex(hash, 0, HASH_BYTES);
 	}
 
 }

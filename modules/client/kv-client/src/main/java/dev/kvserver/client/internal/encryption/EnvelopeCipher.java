@@ -11,12 +11,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.KDF;
-import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.kvserver.client.internal.key.KeyFormats;
@@ -56,8 +56,6 @@ final class EnvelopeCipher {
 
 	private static final String GCM = "AES/GCM/NoPadding";
 
-	private static final String HMAC = "HmacSHA256";
-
 	private static final String HKDF = "HKDF-SHA256";
 
 	private static final GCMParameterSpec NONCE = new GCMParameterSpec(TAG_BYTES * Byte.SIZE, new byte[12]);
@@ -91,7 +89,7 @@ final class EnvelopeCipher {
 	/** Returns 128 bits for each secret. The purpose must be shorter than a header. */
 	List<String> derive(String purpose) {
 		return this.masterKeys.stream()
-			.map((key) -> hmac(key).doFinal(purpose.getBytes(StandardCharsets.UTF_8)))
+			.map((key) -> Hashing.hmacSha256(key).hashString(purpose, StandardCharsets.UTF_8).asBytes())
 			.map((hash) -> HexFormat.of().formatHex(hash, 0, TAG_BYTES))
 			.toList();
 	}
@@ -195,17 +193,6 @@ final class EnvelopeCipher {
 			throws GeneralSecurityException {
 		byte[] info = ByteString.copyFrom(header, 0, HEADER_BYTES).concat(name).toByteArray();
 		return hkdf.deriveKey("AES", HKDFParameterSpec.expandOnly(this.masterKeys.get(secret), info, KEY_BYTES));
-	}
-
-	private static Mac hmac(SecretKey key) {
-		try {
-			Mac mac = Mac.getInstance(HMAC);
-			mac.init(key);
-			return mac;
-		}
-		catch (GeneralSecurityException ex) {
-			throw new IllegalStateException(ex);
-		}
 	}
 
 	/**

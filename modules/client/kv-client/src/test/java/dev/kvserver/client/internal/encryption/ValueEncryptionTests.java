@@ -45,6 +45,16 @@ class ValueEncryptionTests {
 			.isEqualTo(TEXT);
 	}
 
+	/**
+	 * Stored keys depend on both. The expected values come from Python's {@code hmac}.
+	 */
+	@Test
+	void fingerprintAndSecretOfRateLimitsNeverChange() {
+		ValueEncryption encryption = new ValueEncryption("", () -> List.of(OLD));
+		assertThat(encryption.fingerprints()).containsExactly("3523c2e3faba5899ec9ae367df2bdae2");
+		assertThat(encryption.rateLimitSecrets()).containsExactly("021594162a2168a38e2ee24dbc3ac6c9");
+	}
+
 	@Test
 	void secretDoesNotDependOnLineEndsMarkOrSpacing() {
 		for (String saved : SavedFiles.variants(OLD + SavedFiles.SPACING)) {

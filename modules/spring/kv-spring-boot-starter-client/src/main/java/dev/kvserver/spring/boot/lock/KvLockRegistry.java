@@ -1,14 +1,13 @@
 package dev.kvserver.spring.boot.lock;
 
-import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
-import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
+import com.google.common.collect.MapMaker;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.Text;
@@ -41,11 +40,8 @@ public class KvLockRegistry implements ExpirableLockRegistry<DistributedLock>, R
 
 	private final KvLocks locks;
 
-	/**
-	 * The keys are weak. An entry stays while its lock is in use, since the lock refers
-	 * to the key. Guarded by itself.
-	 */
-	private final Map<String, WeakReference<RegistryLock>> obtained = new WeakHashMap<>();
+	/** An entry stays while its lock is in use. */
+	private final Map<String, RegistryLock> obtained = new MapMaker().weakValues().makeMap();
 
 	private volatile boolean alwaysRenewed;
 
@@ -66,18 +62,7 @@ public class KvLockRegistry implements ExpirableLockRegistry<DistributedLock>, R
 	 */
 	@Override
 	public DistributedLock obtain(Object lockKey) {
-		String name = name(lockKey);
-		synchronized (this.obtained) {
-			WeakReference<RegistryLock> known = this.obtained.get(name);
-			RegistryLock lock = (known != null) ? known.get() : null;
-			if (lock == null) {
-				lock = new RegistryLock(name);
-				// A put alone would keep the former key object.
-				this.obtained.remove(name);
-				this.obtained.put(name, new WeakReference<>(lock));
-			}
-			return lock;
-		}
+		return this.obtained.computeIfAbsent(name(lockKey), RegistryLock::new);
 	}
 
 	/** An empty key becomes "%", which escaping never produces for another key. */
