@@ -35,8 +35,8 @@ class ShedLockFixtureTests {
 	void storedLockIsHeldUntilItsEnd() throws Exception {
 		try (KvServer server = KvServer.open(KvServerOptions.builder().build());
 				KvClient client = KvClient.builder(server.store()).build()) {
-			assertThat(new ShedLockProvider(client, "locks/", "shop@first").lock(jobAt(TAKEN))).isPresent();
-			ShedLockProvider other = new ShedLockProvider(client, "locks/", "shop@second");
+			assertThat(new KvLockProvider(client, "locks/", "shop@first").lock(jobAt(TAKEN))).isPresent();
+			KvLockProvider other = new KvLockProvider(client, "locks/", "shop@second");
 			FormatFixtures.checkKeys("shedlock", client.store(),
 					(entry) -> entry.getKey().toStringUtf8().replace(Long.toHexString(entry.getLease()), "LEASE") + " "
 							+ entry.getValue().toStringUtf8(),
@@ -44,6 +44,8 @@ class ShedLockFixtureTests {
 						assertThat(other.lock(jobAt(TAKEN.plusSeconds(599)))).isEmpty();
 						assertThat(other.lock(jobAt(TAKEN.plus(Duration.ofHours(1))))).isPresent();
 					});
+			// Closing the client would wait for a lock that has not expired.
+			ClockProvider.setClock(Clock.fixed(TAKEN.plus(Duration.ofDays(1)), ZoneOffset.UTC));
 		}
 	}
 

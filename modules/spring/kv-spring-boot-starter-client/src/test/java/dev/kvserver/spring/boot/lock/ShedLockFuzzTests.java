@@ -19,7 +19,7 @@ class ShedLockFuzzTests extends DecoderFuzzing {
 
 	@Override
 	protected void decode(ByteString value) {
-		ShedLockProvider.hasEnded(KeyValue.newBuilder().setValue(value).build());
+		KvLockProvider.hasEnded(KeyValue.newBuilder().setValue(value).build());
 	}
 
 }

@@ -13,6 +13,7 @@ import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvClaim;
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.KvServer;
@@ -66,13 +67,15 @@ class ShedLockProviderTests extends AbstractExtensibleLockProviderIntegrationTes
 
 	@AfterEach
 	void close() {
+		// Each provider would wait for the locks that a test has left.
+		ClientInternals.of(this.client).lifecycle().closeActions().clear();
 		this.client.close();
 		this.server.close();
 	}
 
 	@Override
 	protected ExtensibleLockProvider getLockProvider() {
-		return new ShedLockProvider(this.client, this.prefix, "me");
+		return new KvLockProvider(this.client, this.prefix, "me");
 	}
 
 	@Override
@@ -178,7 +181,7 @@ class ShedLockProviderTests extends AbstractExtensibleLockProviderIntegrationTes
 
 	@Test
 	void unavailableServerIsReportedAsAFailure() {
-		ExtensibleLockProvider provider = new ShedLockProvider(KvClient.builder(this.server.store()).build(), "locks/",
+		ExtensibleLockProvider provider = new KvLockProvider(KvClient.builder(this.server.store()).build(), "locks/",
 				"me");
 		this.server.close();
 		assertThatExceptionOfType(LockException.class).isThrownBy(() -> provider.lock(lockConfig("job")));
@@ -219,7 +222,7 @@ class ShedLockProviderTests extends AbstractExtensibleLockProviderIntegrationTes
 				(proxy, method, arguments) -> failing.get()
 						? CompletableFuture.failedFuture(new KvTimeoutException("expected"))
 						: method.invoke(this.client.store(), arguments));
-		ExtensibleLockProvider provider = new ShedLockProvider(KvClient.builder(store).build(), this.prefix, "me");
+		ExtensibleLockProvider provider = new KvLockProvider(KvClient.builder(store).build(), this.prefix, "me");
 		SimpleLock lock = provider.lock(lockConfig("job", Duration.ofHours(12), Duration.ZERO)).orElseThrow();
 		failing.set(true);
 		assertThatExceptionOfType(LockException.class).isThrownBy(lock::unlock);
@@ -240,7 +243,7 @@ class ShedLockProviderTests extends AbstractExtensibleLockProviderIntegrationTes
 							? CompletableFuture.failedFuture(new KvUnavailableException("expected", null))
 							: method.invoke(this.client.store(), arguments);
 				});
-		ExtensibleLockProvider provider = new ShedLockProvider(KvClient.builder(store).build(), this.prefix, "me");
+		ExtensibleLockProvider provider = new KvLockProvider(KvClient.builder(store).build(), this.prefix, "me");
 		Duration time = Duration.ofMinutes(14);
 		SimpleLock lock = provider.lock(lockConfig("job", time, time)).orElseThrow();
 		long first = this.client.getAll(this.prefix).get(0).lease();
@@ -261,7 +264,7 @@ class ShedLockProviderTests extends AbstractExtensibleLockProviderIntegrationTes
 									(lost) -> CompletableFuture.failedFuture(new KvTimeoutException("expected")))
 							: response;
 				});
-		ExtensibleLockProvider provider = new ShedLockProvider(KvClient.builder(store).build(), this.prefix, "me");
+		ExtensibleLockProvider provider = new KvLockProvider(KvClient.builder(store).build(), this.prefix, "me");
 		SimpleLock lock = provider.lock(lockConfig("job", Duration.ofMinutes(5), Duration.ZERO)).orElseThrow();
 		losing.set(true);
 		assertThatExceptionOfType(LockException.class)
