@@ -122,8 +122,9 @@ public final class KvCoordinationAutoConfiguration {
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 	@ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
-	static KvLeaderOnlyBeanPostProcessor kvLeaderOnlyBeanPostProcessor(Environment environment) {
-		return new KvLeaderOnlyBeanPostProcessor(applicationName(environment));
+	static KvLeaderOnlyBeanPostProcessor kvLeaderOnlyBeanPostProcessor(ConfigurableListableBeanFactory beans,
+			Environment environment) {
+		return new KvLeaderOnlyBeanPostProcessor(beans, applicationName(environment));
 	}
 
 	/**

@@ -45,8 +45,8 @@ public final class KvListenerAutoConfiguration {
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 	@ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
-	static KvListenerBeanPostProcessor kvListenerBeanPostProcessor() {
-		return new KvListenerBeanPostProcessor();
+	static KvListenerBeanPostProcessor kvListenerBeanPostProcessor(ConfigurableBeanFactory beans) {
+		return new KvListenerBeanPostProcessor(beans);
 	}
 
 	/** Creates beans with listeners even with {@code spring.main.lazy-initialization}. */

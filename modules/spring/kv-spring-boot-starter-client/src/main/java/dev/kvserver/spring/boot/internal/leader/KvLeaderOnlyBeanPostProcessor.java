@@ -15,16 +15,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.Assert;
-
-import static java.util.Objects.requireNonNull;
 
 /**
  * Creates proxies for beans with methods that are annotated with {@link KvLeaderOnly}.
@@ -41,10 +37,6 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 
 	private final transient ScheduledJobs jobs = new ScheduledJobs(this::leadership, this::hasLazyBeans);
 
-	private transient @Nullable ObjectProvider<LeadershipLifecycle> leadership;
-
-	private transient @Nullable ConfigurableListableBeanFactory beans;
-
 	private transient volatile @Nullable LeadershipLifecycle found;
 
 	private transient Runnable onDestroy = () -> {
@@ -52,20 +44,19 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 
 	/**
 	 * Creates the post-processor.
+	 * @param beans the bean factory that it belongs to
 	 * @param defaultRole the role to use if an annotation names none, not empty
 	 */
-	public KvLeaderOnlyBeanPostProcessor(String defaultRole) {
+	public KvLeaderOnlyBeanPostProcessor(ConfigurableListableBeanFactory beans, String defaultRole) {
 		// Run before other advisors, so that a skipped call neither takes a lock nor
 		// starts a transaction. The @Async advisor still runs first, so that the
 		// leadership is checked on the thread that runs the method.
-		super(KvLeaderOnly.class, "would run in every instance", HIGHEST_PRECEDENCE + 2);
+		super(beans, KvLeaderOnly.class, "would run in every instance", HIGHEST_PRECEDENCE + 2);
 		this.defaultRole = defaultRole;
 	}
 
 	@Override
-	protected MethodInterceptor interceptor(BeanFactory beans) {
-		this.beans = (ConfigurableListableBeanFactory) beans;
-		this.leadership = beans.getBeanProvider(LeadershipLifecycle.class);
+	protected MethodInterceptor interceptor() {
 		return new LeaderOnlyInterceptor((method) -> leadership().role(role(method)));
 	}
 
@@ -85,15 +76,14 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 
 	/** The objects of a prototype have one name, so they cannot have a record each. */
 	private boolean hasUniqueName(String beanName) {
-		return this.beans != null && this.beans.containsBeanDefinition(beanName)
+		return this.beans.containsBeanDefinition(beanName)
 				&& !this.beans.getMergedBeanDefinition(beanName).isPrototype();
 	}
 
 	private boolean hasLazyBeans() {
-		ConfigurableListableBeanFactory factory = requireNonNull(this.beans);
-		return Stream.of(factory.getBeanDefinitionNames())
-			.filter((name) -> !factory.containsSingleton(name))
-			.flatMap((name) -> Stream.ofNullable(factory.getType(name, false)))
+		return Stream.of(this.beans.getBeanDefinitionNames())
+			.filter((name) -> !this.beans.containsSingleton(name))
+			.flatMap((name) -> Stream.ofNullable(this.beans.getType(name, false)))
 			.anyMatch((type) -> !annotatedMethods(type).isEmpty());
 	}
 
@@ -101,7 +91,7 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 	private LeadershipLifecycle leadership() {
 		LeadershipLifecycle known = this.found;
 		if (known == null) {
-			known = requireNonNull(this.leadership).getObject();
+			known = this.beans.getBean(LeadershipLifecycle.class);
 			this.found = known;
 		}
 		return known;
@@ -116,9 +106,9 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 	public void afterSingletonsInstantiated() {
 		// A singleton follows all bean definitions, so this configurer sees the scheduler
 		// that the other configurers have chosen.
-		requireNonNull(this.beans).registerSingleton("kvScheduledJobs", this.jobs);
-		if (this.leadership != null && !this.roles.isEmpty()) {
-			this.leadership.ifAvailable((known) -> {
+		this.beans.registerSingleton("kvScheduledJobs", this.jobs);
+		if (!this.roles.isEmpty()) {
+			this.beans.getBeanProvider(LeadershipLifecycle.class).ifAvailable((known) -> {
 				if (known.isRunning()) {
 					Set<String> used = roles();
 					known.use(used);

@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.internal.listener;
 
 import java.lang.reflect.Method;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -9,12 +10,9 @@ import java.util.function.Consumer;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.spring.boot.internal.support.AnnotatedMethods;
 import dev.kvserver.spring.boot.listener.KvListener;
-import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
@@ -23,17 +21,16 @@ import org.springframework.beans.factory.config.EmbeddedValueResolver;
  * Finds bean methods that are annotated with {@link KvListener}. It does not depend on
  * the client, so that it also processes the beans that the client depends on.
  */
-public final class KvListenerBeanPostProcessor implements BeanPostProcessor, BeanFactoryAware {
+public final class KvListenerBeanPostProcessor implements BeanPostProcessor {
 
 	private final Set<Class<?>> withoutListeners = ConcurrentHashMap.newKeySet();
 
 	private final ListenerRegistry registry = new ListenerRegistry();
 
-	private @Nullable ConfigurableBeanFactory beanFactory;
+	private final ConfigurableBeanFactory beans;
 
-	@Override
-	public void setBeanFactory(BeanFactory factory) {
-		this.beanFactory = (factory instanceof ConfigurableBeanFactory configurable) ? configurable : null;
+	public KvListenerBeanPostProcessor(ConfigurableBeanFactory beans) {
+		this.beans = beans;
 	}
 
 	@Override
@@ -63,8 +60,7 @@ public final class KvListenerBeanPostProcessor implements BeanPostProcessor, Bea
 	}
 
 	private Method callable(Object bean, String beanName, Method method) {
-		ConfigurableBeanFactory factory = this.beanFactory;
-		if (factory != null && factory.containsBean(beanName) && !factory.isSingleton(beanName)) {
+		if (this.beans.containsBean(beanName) && !this.beans.isSingleton(beanName)) {
 			throw new IllegalStateException("@KvListener method '" + method.toGenericString() + "' of bean '" + beanName
 					+ "' would never be removed: the bean must be a singleton");
 		}
@@ -91,9 +87,7 @@ public final class KvListenerBeanPostProcessor implements BeanPostProcessor, Bea
 	}
 
 	private String resolve(String value) {
-		ConfigurableBeanFactory factory = this.beanFactory;
-		String resolved = (factory != null) ? new EmbeddedValueResolver(factory).resolveStringValue(value) : value;
-		return (resolved != null) ? resolved : "";
+		return Objects.requireNonNullElse(new EmbeddedValueResolver(this.beans).resolveStringValue(value), "");
 	}
 
 	/**

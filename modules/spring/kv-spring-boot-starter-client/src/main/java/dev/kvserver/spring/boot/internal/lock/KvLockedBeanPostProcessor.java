@@ -25,7 +25,6 @@ import org.springframework.aop.Advisor;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.KotlinDetector;
@@ -47,8 +46,6 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 
 	private static final Set<String> KOTLIN_RESULTS = Set.of("kotlinx.coroutines.flow.Flow", "kotlinx.coroutines.Job");
 
-	private final transient ConfigurableListableBeanFactory beans;
-
 	private final transient Map<Method, Settings> methods = new ConcurrentHashMap<>();
 
 	private final transient List<LaggingCopies> copies = new CopyOnWriteArrayList<>();
@@ -58,18 +55,17 @@ public final class KvLockedBeanPostProcessor extends MethodAdvisingPostProcessor
 	public KvLockedBeanPostProcessor(ConfigurableListableBeanFactory beans) {
 		// The post-processors of @KvLeaderOnly, @Retryable and @Async run later, so their
 		// advice runs first.
-		super(KvLocked.class, "cannot be locked", HIGHEST_PRECEDENCE + 1);
-		this.beans = beans;
+		super(beans, KvLocked.class, "cannot be locked", HIGHEST_PRECEDENCE + 1);
 	}
 
 	@Override
-	protected MethodInterceptor interceptor(BeanFactory factory) {
+	protected MethodInterceptor interceptor() {
 		// Cache the bean, since a method can still be called while its context closes.
-		Supplier<KvLocks> locks = SingletonSupplier.of(() -> factory.getBean(KvLocks.class));
+		Supplier<KvLocks> locks = SingletonSupplier.of(() -> this.beans.getBean(KvLocks.class));
 		return (invocation) -> {
 			Method method = targetMethod(invocation);
 			Settings settings = settings(method);
-			Collection<String> names = settings.name().evaluate(invocation, factory);
+			Collection<String> names = settings.name().evaluate(invocation, this.beans);
 			Consumer<String> check = (name) -> {
 				if (!settings.allowEarlierReads()) {
 					CurrentRows.refuseEarlierReads(name, this.entities.findWithId(invocation.getArguments()));

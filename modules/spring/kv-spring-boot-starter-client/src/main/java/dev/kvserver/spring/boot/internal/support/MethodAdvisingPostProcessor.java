@@ -4,17 +4,17 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.util.Objects;
 
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
-import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
  * Creates proxies for beans whose methods have an annotation, and fails the creation of a
@@ -29,14 +29,16 @@ public abstract class MethodAdvisingPostProcessor extends AbstractBeanFactoryAwa
 
 	private final String problem;
 
-	private transient @Nullable ConfigurableBeanFactory factory;
+	protected final transient ConfigurableListableBeanFactory beans;
 
 	/**
 	 * Creates the post-processor.
 	 * @param problem says of an unsupported method what is wrong, such as "cannot be
 	 * locked"
 	 */
-	protected MethodAdvisingPostProcessor(Class<? extends Annotation> annotation, String problem, int order) {
+	protected MethodAdvisingPostProcessor(ConfigurableListableBeanFactory beans, Class<? extends Annotation> annotation,
+			String problem, int order) {
+		this.beans = beans;
 		this.annotation = annotation;
 		this.problem = problem;
 		setProxyTargetClass(true);
@@ -45,7 +47,7 @@ public abstract class MethodAdvisingPostProcessor extends AbstractBeanFactoryAwa
 	}
 
 	/** Creates the advice. Called once, and must not create beans. */
-	protected abstract MethodInterceptor interceptor(BeanFactory beans);
+	protected abstract MethodInterceptor interceptor();
 
 	/**
 	 * Called for each annotated method of a new bean.
@@ -56,9 +58,8 @@ public abstract class MethodAdvisingPostProcessor extends AbstractBeanFactoryAwa
 	@Override
 	public void setBeanFactory(BeanFactory beanFactory) {
 		super.setBeanFactory(beanFactory);
-		this.factory = (beanFactory instanceof ConfigurableBeanFactory configurable) ? configurable : null;
 		this.advisor = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, this.annotation, true),
-				interceptor(beanFactory));
+				interceptor());
 	}
 
 	@Override
@@ -101,8 +102,7 @@ public abstract class MethodAdvisingPostProcessor extends AbstractBeanFactoryAwa
 
 	/** Resolves the placeholders in an attribute of the annotation. */
 	protected final String resolve(String value) {
-		String resolved = (this.factory != null) ? this.factory.resolveEmbeddedValue(value) : value;
-		return (resolved != null) ? resolved : "";
+		return Objects.requireNonNullElse(this.beans.resolveEmbeddedValue(value), "");
 	}
 
 	/** Returns the method of the bean's class that a call will reach. */

@@ -256,7 +256,7 @@ class KvLeaderOnlyTests {
 			};
 			LeadershipLifecycle leadership = new LeadershipLifecycle(blue, client,
 					new LeadershipLifecycle.Settings("other/", Duration.ofSeconds(10), "blue", Duration.ofSeconds(1)),
-					new KvLeaderOnlyBeanPostProcessor("shop"));
+					new KvLeaderOnlyBeanPostProcessor(blue.getBeanFactory(), "shop"));
 			created.set(leadership);
 			leadership.leadership("a");
 			leadership.start();
