@@ -2,8 +2,6 @@ package dev.kvserver.spring.cache;
 
 import java.lang.reflect.Method;
 import java.util.Collection;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -22,9 +20,6 @@ import org.springframework.cache.interceptor.SimpleCacheResolver;
  */
 @SuppressWarnings("serial")
 final class CoherentInterceptor extends CacheInterceptor {
-
-	/** The caches of the operations for which each call would get the same ones. */
-	private final Map<CacheOperation, Cache[]> resolved = new ConcurrentHashMap<>();
 
 	private volatile boolean active;
 
@@ -56,17 +51,14 @@ final class CoherentInterceptor extends CacheInterceptor {
 	}
 
 	private Cache[] resolve(CacheOperationInvocationContext<CacheOperation> context, CacheResolver resolver) {
-		Cache[] caches = this.resolved.get(context.getOperation());
-		if (caches == null) {
-			caches = super.getCaches(context, resolver).toArray(Cache[]::new);
-			// Any other resolver or manager may choose by the call, such as by its
-			// tenant.
-			if (resolver.getClass() == SimpleCacheResolver.class
-					&& ((SimpleCacheResolver) resolver).getCacheManager() instanceof KvCacheManager) {
-				this.resolved.put(context.getOperation(), caches);
-			}
+		// Any other resolver or manager may choose by the call, such as by its tenant.
+		// Spring rejects an operation that names no cache.
+		if (resolver.getClass() == SimpleCacheResolver.class
+				&& ((SimpleCacheResolver) resolver).getCacheManager() instanceof KvCacheManager manager
+				&& !context.getOperation().getCacheNames().isEmpty()) {
+			return manager.cachesOf(context.getOperation());
 		}
-		return caches;
+		return super.getCaches(context, resolver).toArray(Cache[]::new);
 	}
 
 	@Override

@@ -34,6 +34,7 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheErrorHandler;
+import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
@@ -87,6 +88,9 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	private final @Nullable CacheTransactions transactions;
 
 	private final Map<String, Cache> caches = new ConcurrentHashMap<>();
+
+	/** The caches of each annotation, since looking them up would slow down each hit. */
+	private final Map<CacheOperation, Cache[]> byOperation = new ConcurrentHashMap<>();
 
 	private volatile Supplier<CacheErrorHandler> errorHandler = SimpleCacheErrorHandler::new;
 
@@ -195,6 +199,13 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	public Cache getCache(String name) {
 		Cache cache = this.caches.get(name);
 		return (cache != null) ? cache : this.caches.computeIfAbsent(name, this::create);
+	}
+
+	/** Returns the caches that an operation names. The array must not be modified. */
+	Cache[] cachesOf(CacheOperation operation) {
+		Cache[] known = this.byOperation.get(operation);
+		return (known != null) ? known : this.byOperation.computeIfAbsent(operation,
+				(absent) -> operation.getCacheNames().stream().map(this::getCache).toArray(Cache[]::new));
 	}
 
 	private Cache create(String name) {

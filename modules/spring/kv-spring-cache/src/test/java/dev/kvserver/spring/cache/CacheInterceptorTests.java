@@ -128,6 +128,23 @@ class CacheInterceptorTests {
 		assertThat(shop.findOwn(1, "loaded again")).isEqualTo("of a");
 	}
 
+	@Test
+	void callsFollowTheResolverToAnotherManager() {
+		SimpleCacheResolver resolver = new SimpleCacheResolver(this.one.manager());
+		CacheInterceptor interceptor = new CacheInterceptor();
+		interceptor.setCacheResolver(resolver);
+		Shop shop = shop(interceptor);
+		ProxyFactory plain = new ProxyFactory(new Shop());
+		plain.addAdvice(interceptor);
+		interceptor.afterSingletonsInstantiated();
+		Shop control = (Shop) plain.getProxy();
+		assertThat(shop.findOwn(1, "cached")).isEqualTo("cached");
+		assertThat(control.findOwn(1, "loaded")).isEqualTo("cached");
+		resolver.setCacheManager(new NoOpCacheManager());
+		assertThat(control.findOwn(1, "loaded")).isEqualTo("loaded");
+		assertThat(shop.findOwn(1, "loaded")).isEqualTo("loaded");
+	}
+
 	private Shop shop(CacheInterceptor interceptor) {
 		interceptor.setCacheOperationSource(new AnnotationCacheOperationSource(false));
 		this.context.registerBean(CacheInterceptor.class, () -> interceptor);
