@@ -96,11 +96,6 @@ final class CacheLoads {
 				: CacheKeys.formsOfNumber(key).stream().filter((form) -> !form.equals(key)).map(CacheKeys::id).toList();
 	}
 
-	/** Called for a lookup that cannot wait for the store to confirm the copy. */
-	void keepConfirmed() {
-		this.feed.keepConfirmed();
-	}
-
 	/**
 	 * Checks that the local copy is current, and then begins a lookup, even if the check
 	 * has failed.

@@ -101,7 +101,7 @@ final class CoherentCache implements Cache {
 		this.blocking = blocking;
 		this.transactional = transactional;
 		this.transactions = transactional ? parts.transactions() : null;
-		this.beginEpoch = (caller == Caller.CACHEABLE && !blocking) ? this.copy.epoch() : null;
+		this.beginEpoch = (caller == Caller.CACHEABLE && !blocking) ? parts.feed().epoch() : null;
 		this.beginRevision = (this.beginEpoch != null) ? this.beginEpoch.revision() : 0;
 		this.callersTransaction = blocking ? null : threadsTransaction();
 		this.callersObjects = blocking ? null : threadsObjects();
@@ -275,7 +275,7 @@ final class CoherentCache implements Cache {
 	 * cached for the next lookup.
 	 */
 	private LookupResult findNow(Object key, EntryId id) {
-		this.parts.loads().keepConfirmed();
+		this.parts.feed().keepConfirmed();
 		LookupResult late = LookupResult.nothing(this.parts.loads().beginLocally(key, id));
 		return find(key, id).getNow(late);
 	}

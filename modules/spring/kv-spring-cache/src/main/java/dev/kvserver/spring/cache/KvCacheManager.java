@@ -3,10 +3,8 @@ package dev.kvserver.spring.cache;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -87,14 +85,12 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	/** Is {@code null} without {@code spring-tx}. */
 	private final @Nullable CacheTransactions transactions;
 
-	private final Map<String, Cache> caches = new ConcurrentHashMap<>();
+	private final Map<String, CoherentCache> caches = new ConcurrentHashMap<>();
 
 	/** The caches of each annotation, since looking them up would slow down each hit. */
 	private final Map<CacheOperation, Cache[]> byOperation = new ConcurrentHashMap<>();
 
 	private volatile Supplier<CacheErrorHandler> errorHandler = SimpleCacheErrorHandler::new;
-
-	private final List<CacheWriter> writers = new CopyOnWriteArrayList<>();
 
 	private final Map<String, KvCodec<Object>> codecs = new ConcurrentHashMap<>();
 
@@ -208,7 +204,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 				(absent) -> operation.getCacheNames().stream().map(this::getCache).toArray(Cache[]::new));
 	}
 
-	private Cache create(String name) {
+	private CoherentCache create(String name) {
 		Settings settings = this.properties.settingsOf(name);
 		Duration timeToLive = requireNonNullElse(settings.getTimeToLive(), this.properties.getTimeToLive());
 		long maxEntries = requireNonNullElse(settings.getMaxEntries(), this.properties.getMaxEntries());
@@ -225,7 +221,6 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		CacheLoads loads = new CacheLoads(storedName, timer, this.feed, copy, writer, shared, this.locks);
 		this.feed.register(storedName, copy);
 		this.features.add(FeatureRegistry.Kind.CACHES, this.properties.getPrefix(), storedName);
-		this.writers.add(writer);
 		return new CoherentCache(name, new CoherentCache.Parts(format.with(codec, copies), copy, loads, writer, timer,
 				new CoherentCache.Counts(), new ThreadLocal<>(), new BoundedWait(this.properties.getMaxStaleness()),
 				() -> this.errorHandler.get(), this.feed, this.transactions, new AtomicInteger()),
@@ -242,7 +237,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 
 	@Override
 	public void discardLocalState() {
-		this.writers.forEach(CacheWriter::forget);
+		this.caches.values().forEach((cache) -> cache.parts().writer().forget());
 		this.feed.reset();
 	}
 

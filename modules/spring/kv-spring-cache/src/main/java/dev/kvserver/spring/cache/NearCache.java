@@ -109,11 +109,6 @@ final class NearCache {
 		return (entry != null && epoch != null && entry.epoch == epoch && !entry.isExpired(nowNanos)) ? entry : null;
 	}
 
-	/** The current epoch, even if it is not confirmed. */
-	@Nullable FeedEpoch epoch() {
-		return this.feed.epoch();
-	}
-
 	/** Called before a value is loaded. */
 	synchronized CacheMiss miss(Object key, EntryId id, @Nullable FeedEpoch epoch) {
 		long revision = (epoch != null) ? epoch.revision() : 0;

@@ -109,7 +109,7 @@ final class TransactionCache {
 	 * {@linkplain #evicted evicted}.
 	 */
 	synchronized void put(Object key, EntryId id, @Nullable Object kept) {
-		keep(new Value(this.parts.copy().miss(key, id, this.parts.copy().epoch()), kept, false));
+		keep(new Value(this.parts.copy().miss(key, id, this.parts.feed().epoch()), kept, false));
 	}
 
 	private void keep(Value value) {
