@@ -2,14 +2,13 @@ package dev.kvserver.spring.cache;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeModel;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.reflect.Modifier;
+import java.lang.runtime.ObjectMethods;
 
-import org.jspecify.annotations.Nullable;
-import org.springframework.asm.ClassReader;
-import org.springframework.asm.ClassVisitor;
-import org.springframework.asm.Handle;
-import org.springframework.asm.MethodVisitor;
-import org.springframework.asm.SpringAsmInfo;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -17,7 +16,7 @@ import org.springframework.util.ClassUtils;
  * class file shows this reliably. If the class file is unavailable, as in a native image,
  * a final {@code equals} is assumed to be generated.
  */
-final class RecordEquality extends ClassVisitor {
+final class RecordEquality {
 
 	private static final ClassValue<Boolean> IMPLICIT = new ClassValue<>() {
 
@@ -27,9 +26,12 @@ final class RecordEquality extends ClassVisitor {
 				if (file == null) {
 					return Modifier.isFinal(type.getMethod("equals", Object.class).getModifiers());
 				}
-				RecordEquality visitor = new RecordEquality();
-				new ClassReader(file).accept(visitor, ClassReader.SKIP_DEBUG);
-				return visitor.generated;
+				return ClassFile.of()
+					.parse(file.readAllBytes())
+					.methods()
+					.stream()
+					.flatMap((method) -> method.code().stream().flatMap(CodeModel::elementStream))
+					.anyMatch(RecordEquality::isGeneratedEquals);
 			}
 			catch (IOException | NoSuchMethodException ex) {
 				return false;
@@ -38,29 +40,16 @@ final class RecordEquality extends ClassVisitor {
 
 	};
 
-	private boolean generated;
-
 	private RecordEquality() {
-		super(SpringAsmInfo.ASM_VERSION);
 	}
 
 	static boolean isImplicit(Class<?> type) {
 		return IMPLICIT.get(type);
 	}
 
-	@Override
-	public MethodVisitor visitMethod(int access, String method, String descriptor, @Nullable String signature,
-			String @Nullable [] exceptions) {
-		return new MethodVisitor(SpringAsmInfo.ASM_VERSION) {
-
-			@Override
-			public void visitInvokeDynamicInsn(String name, String type, Handle bootstrap, Object... arguments) {
-				if (name.equals("equals") && bootstrap.getOwner().equals("java/lang/runtime/ObjectMethods")) {
-					RecordEquality.this.generated = true;
-				}
-			}
-
-		};
+	private static boolean isGeneratedEquals(CodeElement code) {
+		return code instanceof InvokeDynamicInstruction call && call.name().equalsString("equals")
+				&& call.bootstrapMethod().owner().descriptorString().equals(ObjectMethods.class.descriptorString());
 	}
 
 }
