@@ -36,6 +36,19 @@ public final class Futures {
 		}
 	}
 
+	/**
+	 * Like {@link CompletableFuture#join}, which ignores interrupts, but throws an
+	 * unchecked exception without its wrapper.
+	 */
+	public static <T extends @Nullable Object> T join(CompletableFuture<T> future) {
+		try {
+			return future.join();
+		}
+		catch (CompletionException ex) {
+			throw (ex.getCause() instanceof RuntimeException cause) ? cause : ex;
+		}
+	}
+
 	/** Passes the outcome of a future to a callback, which must not throw. */
 	@SuppressWarnings("FutureReturnValueIgnored") // the receiver handles both outcomes
 	public static <T> void onDone(CompletableFuture<T> future, BiConsumer<@Nullable T, @Nullable Throwable> receiver) {

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.spring.cache.CacheLoads.Load;
 import dev.kvserver.spring.cache.CacheLoads.Loaded;
@@ -554,7 +555,7 @@ final class CoherentCache implements Cache {
 		if (this.parts.writer().isShared(id) && !isChangedInTransaction(key)) {
 			Assert.state(!NonBlockingThreads.isCurrent(),
 					"putIfAbsent on a shared cache waits for the store. Call it on a thread that may block");
-			Object found = join(this.parts.writer().putIfAbsent(key, id, this.parts.format().encode(value)));
+			Object found = Futures.join(this.parts.writer().putIfAbsent(key, id, this.parts.format().encode(value)));
 			TransactionCache transaction = transaction();
 			if (found == null && transaction != null) {
 				transaction.evictUnlessCommitted(id, (ex) -> errorHandler().handleCacheEvictError(ex, this, key));
@@ -659,7 +660,7 @@ final class CoherentCache implements Cache {
 	 */
 	private @Nullable Object finish(CompletableFuture<?> request, Consumer<RuntimeException> report) {
 		if (waits()) {
-			return join(request);
+			return Futures.join(request);
 		}
 		reportLater(request, report);
 		return null;
@@ -672,15 +673,6 @@ final class CoherentCache implements Cache {
 			report.accept(unwrap(failure));
 			return null;
 		}, ForkJoinPool.commonPool()::execute);
-	}
-
-	static @Nullable Object join(CompletableFuture<?> request) {
-		try {
-			return request.join();
-		}
-		catch (CompletionException ex) {
-			throw unwrap(ex);
-		}
 	}
 
 	private static RuntimeException unwrap(Throwable wrapper) {

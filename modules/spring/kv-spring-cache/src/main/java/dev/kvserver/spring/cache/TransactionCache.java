@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
+import dev.kvserver.api.internal.Futures;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cache.Cache.ValueWrapper;
@@ -223,7 +224,7 @@ final class TransactionCache {
 			}
 			this.running.add(() -> {
 				try {
-					CoherentCache.join(request);
+					Futures.join(request);
 				}
 				catch (RuntimeException ex) {
 					TransactionCache.this.failing = true;

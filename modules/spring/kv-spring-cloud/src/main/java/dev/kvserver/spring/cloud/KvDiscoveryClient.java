@@ -1,9 +1,8 @@
 package dev.kvserver.spring.cloud;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
+import dev.kvserver.api.internal.Futures;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
@@ -26,22 +25,12 @@ class KvDiscoveryClient implements DiscoveryClient {
 
 	@Override
 	public List<ServiceInstance> getInstances(String serviceId) {
-		return await(this.services.instances(serviceId));
+		return Futures.join(this.services.instances(serviceId));
 	}
 
 	@Override
 	public List<String> getServices() {
-		return await(this.services.names());
-	}
-
-	/** Waits for a response. The client has a timeout for all requests. */
-	private static <T> T await(CompletableFuture<T> response) {
-		try {
-			return response.join();
-		}
-		catch (CompletionException ex) {
-			throw (ex.getCause() instanceof RuntimeException cause) ? cause : ex;
-		}
+		return Futures.join(this.services.names());
 	}
 
 }

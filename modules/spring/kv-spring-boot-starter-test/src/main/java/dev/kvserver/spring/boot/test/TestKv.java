@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -19,6 +18,7 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
@@ -495,15 +495,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	}
 
 	static <T> T await(CompletableFuture<T> future) {
-		try {
-			return future.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
-		}
-		catch (CompletionException ex) {
-			if (ex.getCause() instanceof RuntimeException failure) {
-				throw failure;
-			}
-			throw ex;
-		}
+		return Futures.join(future.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
 	}
 
 }
