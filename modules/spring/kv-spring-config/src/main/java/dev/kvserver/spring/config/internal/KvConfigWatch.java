@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -60,7 +59,8 @@ public final class KvConfigWatch extends PhasedLifecycle implements ConfigImport
 
 	private volatile List<KvWatch> watches = List.of();
 
-	private volatile ScheduledThreadPoolExecutor thread = thread();
+	/** Discards tasks after a stop. Each start replaces it. */
+	private volatile ScheduledThreadPoolExecutor thread = DaemonThreads.timer("kv-config");
 
 	/**
 	 * Creates the lifecycle.
@@ -78,13 +78,9 @@ public final class KvConfigWatch extends PhasedLifecycle implements ConfigImport
 		this.format = properties.getFormat().name().toLowerCase(Locale.ROOT).replace('_', '-');
 	}
 
-	private static ScheduledThreadPoolExecutor thread() {
-		return new ScheduledThreadPoolExecutor(1, (task) -> DaemonThreads.create("kv-config", task));
-	}
-
 	@Override
 	public void start() {
-		this.thread = thread();
+		this.thread = DaemonThreads.timer("kv-config");
 		this.changed.set(false);
 		setRunning(true);
 		if (this.config != null && this.watching) {
@@ -150,12 +146,7 @@ public final class KvConfigWatch extends PhasedLifecycle implements ConfigImport
 
 	@SuppressWarnings("FutureReturnValueIgnored") // failures are handled
 	private void schedule(Duration delay, Runnable task) {
-		try {
-			this.thread.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
-		}
-		catch (RejectedExecutionException ex) {
-			logger.debug("Not reloaded, since the application is stopping", ex);
-		}
+		this.thread.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
 	}
 
 	/**
