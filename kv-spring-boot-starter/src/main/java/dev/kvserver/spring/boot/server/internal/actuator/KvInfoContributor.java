@@ -6,6 +6,7 @@ import java.util.Map;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerStatus;
+import dev.kvserver.spring.boot.server.internal.lifecycle.ManagedServer;
 import org.springframework.boot.actuate.info.Info;
 import org.springframework.boot.actuate.info.InfoContributor;
 
@@ -26,17 +27,14 @@ public final class KvInfoContributor implements InfoContributor {
 		Map<String, Object> details = new LinkedHashMap<>();
 		details.put("version", this.server.options().version());
 		KvClusterStatus cluster = this.server.cluster();
-		try {
-			KvServerStatus status = this.server.status();
+		KvServerStatus status = ManagedServer.statusOf(this.server);
+		if (status != null) {
 			details.put("clusterId", Long.toHexString(status.clusterId()));
 			details.put("memberId", Long.toHexString(status.memberId()));
 			details.put("member", status.name());
 		}
-		catch (IllegalStateException ex) {
-			// This instance is not a member.
-			if (cluster != null && cluster.clusterId() != 0) {
-				details.put("clusterId", Long.toHexString(cluster.clusterId()));
-			}
+		else if (cluster != null && cluster.clusterId() != 0) {
+			details.put("clusterId", Long.toHexString(cluster.clusterId()));
 		}
 		builder.withDetail("kv", details);
 	}

@@ -14,8 +14,8 @@ import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.spring.boot.internal.actuator.KvClientEndpoint;
 import dev.kvserver.spring.boot.server.internal.actuator.KvReport.Application;
+import dev.kvserver.spring.boot.server.internal.lifecycle.ManagedServer;
 import dev.kvserver.spring.boot.server.internal.ports.ServedAddress;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -57,22 +57,12 @@ public final class KvServerEndpoint {
 	public KvReport kv() throws InterruptedException {
 		KvServerHealth health = this.server.health();
 		KvClusterStatus cluster = this.server.cluster();
-		KvServerStatus status = health.readable() ? status() : null;
+		KvServerStatus status = health.readable() ? ManagedServer.statusOf(this.server) : null;
 		KvClientEndpoint.ClientReport own = this.client.kv();
 		Application application = new Application(own.coordination(), own.refusedConfiguration(),
 				this.interceptors.get(), this.addresses.get().stream().map(KvReport.Address::of).toList());
 		return (status != null) ? KvReport.of(status, health, cluster, slowest(), this.server, application)
 				: KvReport.withoutData(this.server, health, cluster, application);
-	}
-
-	/** Returns {@code null} if this instance is not a member. */
-	private @Nullable KvServerStatus status() {
-		try {
-			return this.server.status();
-		}
-		catch (IllegalStateException ex) {
-			return null;
-		}
 	}
 
 	/** Returns an empty list if the watch thread does not respond in time. */

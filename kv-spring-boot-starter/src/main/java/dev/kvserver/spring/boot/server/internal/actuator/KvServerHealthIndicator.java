@@ -12,6 +12,7 @@ import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.spring.boot.internal.actuator.KvRemoteHealthIndicator;
 import dev.kvserver.spring.boot.internal.secret.SecretCheck;
+import dev.kvserver.spring.boot.server.internal.lifecycle.ManagedServer;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
@@ -55,17 +56,12 @@ public final class KvServerHealthIndicator extends AbstractHealthIndicator {
 		if (backup != null && !backup.problems().isEmpty()) {
 			builder.withDetail("backupProblems", backup.problems());
 		}
-		try {
-			if (health.readable()) {
-				KvServerStatus status = this.server.status();
-				describe(builder, status);
-				if (database != null) {
-					builder.withDetail("instances", status.members().size());
-				}
+		KvServerStatus status = health.readable() ? ManagedServer.statusOf(this.server) : null;
+		if (status != null) {
+			describe(builder, status);
+			if (database != null) {
+				builder.withDetail("instances", status.members().size());
 			}
-		}
-		catch (IllegalStateException ex) {
-			// This instance is not a member.
 		}
 		KvRemoteHealthIndicator.addSecretCheck(builder, this.secrets);
 	}

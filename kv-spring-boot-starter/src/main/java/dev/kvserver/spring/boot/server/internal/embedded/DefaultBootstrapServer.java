@@ -378,16 +378,11 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 
 	/** Logs the leader again, since Spring Boot discards early log messages. */
 	private static void logLeader(KvServer server) {
-		try {
-			KvServerStatus status = server.status();
-			if (status.members().size() > 1 && status.leaderId() != 0) {
-				logger.info("The cluster has the leader " + Long.toHexString(status.leaderId())
-						+ ", and this is member " + Long.toHexString(status.memberId()));
-			}
-		}
-		catch (IllegalStateException ex) {
-			// Either the server is not a member, or it is being reopened and will log its
-			// leader itself.
+		// A server that is being reopened will log its leader itself.
+		KvServerStatus status = ManagedServer.statusOf(server);
+		if (status != null && status.members().size() > 1 && status.leaderId() != 0) {
+			logger.info("The cluster has the leader " + Long.toHexString(status.leaderId()) + ", and this is member "
+					+ Long.toHexString(status.memberId()));
 		}
 	}
 

@@ -94,20 +94,18 @@ public final class ClusterLeaderPublisher implements SmartLifecycle {
 		}
 
 		private KvClusterLeaderEvent event() {
-			try {
-				KvServerStatus status = ClusterLeaderPublisher.this.server.status();
-				long leader = status.leaderId();
-				String name = status.members()
-					.stream()
-					.filter((member) -> member.getID() == leader)
-					.findFirst()
-					.map(Member::getName)
-					.orElse("");
-				return KvClusterLeaderEvent.of(leader, name, leader == status.memberId());
-			}
-			catch (IllegalStateException ex) {
+			KvServerStatus status = ManagedServer.statusOf(ClusterLeaderPublisher.this.server);
+			if (status == null) {
 				return eventWithoutMember(ClusterLeaderPublisher.this.server.cluster());
 			}
+			long leader = status.leaderId();
+			String name = status.members()
+				.stream()
+				.filter((member) -> member.getID() == leader)
+				.findFirst()
+				.map(Member::getName)
+				.orElse("");
+			return KvClusterLeaderEvent.of(leader, name, leader == status.memberId());
 		}
 
 		private KvClusterLeaderEvent eventWithoutMember(@Nullable KvClusterStatus cluster) {

@@ -2,8 +2,10 @@ package dev.kvserver.spring.boot.server.internal.lifecycle;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.spring.boot.server.KvServerFactory;
 import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Opens the server with a factory, and closes it with the same factory. Both the
@@ -26,6 +28,19 @@ public final class ManagedServer implements AutoCloseable {
 
 	public KvServer server() {
 		return this.server;
+	}
+
+	/**
+	 * Returns the status of a server, or {@code null} if it is closed, is being reopened
+	 * or is not a member.
+	 */
+	public static @Nullable KvServerStatus statusOf(KvServer server) {
+		try {
+			return server.status();
+		}
+		catch (IllegalStateException ex) {
+			return null;
+		}
 	}
 
 	@Override

@@ -34,6 +34,7 @@ import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.KvServerStatus;
+import dev.kvserver.spring.boot.server.internal.lifecycle.ManagedServer;
 import dev.kvserver.spring.boot.server.internal.testing.ApplicationRecovery;
 import org.springframework.util.FileSystemUtils;
 
@@ -217,12 +218,7 @@ public final class KvTestCluster implements AutoCloseable {
 	 * member, and while it has not caught up with a leader.
 	 */
 	private static @Nullable KvServerStatus status(KvServer server) {
-		try {
-			return server.health().reason().isEmpty() ? server.status() : null;
-		}
-		catch (IllegalStateException ex) {
-			return null;
-		}
+		return server.health().reason().isEmpty() ? ManagedServer.statusOf(server) : null;
 	}
 
 	/**
