@@ -38,13 +38,10 @@ final class TlsOptionsMapper {
 
 	private final TlsOptions.Builder options;
 
-	private final boolean verifiesKeys;
-
-	private TlsOptionsMapper(String prefix, TlsProperties properties, TlsSource source, boolean verifiesKeys) {
+	private TlsOptionsMapper(String prefix, TlsProperties properties, TlsSource source) {
 		this.prefix = prefix;
 		this.properties = properties;
 		this.options = TlsOptions.builder(source);
-		this.verifiesKeys = verifiesKeys;
 	}
 
 	/**
@@ -84,23 +81,19 @@ final class TlsOptionsMapper {
 			return null;
 		}
 		if (bundle != null && properties.isAuto()) {
-			MutuallyExclusiveConfigurationPropertiesException.throwIfMultipleNonNullValuesIn((entries) -> {
-				entries.put(prefix + "bundle", bundle);
-				entries.put(prefix + "auto", true);
-			});
+			List<String> names = List.of(prefix + "bundle", prefix + "auto");
+			throw new MutuallyExclusiveConfigurationPropertiesException(names, names);
 		}
 		if (bundle != null) {
 			if (bundles == null) {
 				throw invalid(prefix + "bundle", bundle, "The application has no SSL bundles");
 			}
-			return new TlsOptionsMapper(prefix, properties, new SslBundleTlsSource(bundles, bundle), true).options();
+			return new TlsOptionsMapper(prefix, properties, new SslBundleTlsSource(bundles, bundle)).options();
 		}
 		if (!properties.isAuto()) {
 			throw invalid(prefix + "enabled", true, "TLS requires '" + prefix + "bundle' or '" + prefix + "auto'");
 		}
-		// Do not verify the keys here, since that would generate the certificate before
-		// all properties are validated.
-		return new TlsOptionsMapper(prefix, properties, selfSigned.get(), false).options();
+		return new TlsOptionsMapper(prefix, properties, selfSigned.get()).options();
 	}
 
 	private static @Nullable Path fixtures(@Nullable Path dataDirectory, String name) {
@@ -151,7 +144,9 @@ final class TlsOptionsMapper {
 		try {
 			option.accept(value);
 			TlsOptions built = this.options.build();
-			if (this.verifiesKeys) {
+			// Verifying a self-signed source would generate its certificate before all
+			// properties are validated.
+			if (built.source() instanceof SslBundleTlsSource) {
 				ServerInternals.verifyKeys(built);
 			}
 		}
