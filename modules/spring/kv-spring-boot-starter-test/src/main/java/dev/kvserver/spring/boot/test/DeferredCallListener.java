@@ -23,7 +23,8 @@ final class DeferredCallListener<Q> extends DeferredListener<Q> {
 
 	static <Q> Listener<Q> of(Fault.Hold hold, Supplier<Listener<Q>> start, Supplier<Listener<Q>> abort) {
 		DeferredCallListener<Q> listener = new DeferredCallListener<>();
-		var unused = hold.released()
+		var unused = hold.call()
+			.arrive()
 			.whenComplete((nothing, aborted) -> listener.start((aborted != null) ? abort : start));
 		return listener;
 	}

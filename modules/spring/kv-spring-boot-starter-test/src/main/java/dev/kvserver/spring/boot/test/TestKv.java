@@ -11,16 +11,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.KvClientBuilder;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
@@ -101,9 +106,17 @@ public final class TestKv implements AssertProvider<KvAssert> {
 		return this.store;
 	}
 
-	/** Returns the configuration for clients of that store. */
-	TestClients clients() {
-		return new TestClients(this.scopes, this.clock);
+	/**
+	 * Makes a client run each listener in the scope of the test that has registered it.
+	 */
+	void setThreads(KvClientBuilder client) {
+		ExecutorService threads = DaemonThreads.cachedPool("kv-test-listener");
+		client.executor((task) -> threads.execute(this.scopes.keep(task))).onClose(threads::shutdown);
+	}
+
+	/** Makes a client renew its leases by the clock of the server. */
+	void setTime(KvClientBuilder client) {
+		ClientInternals.withTimer(client, new TestTimer(this.clock, this.scopes));
 	}
 
 	/** Returns the interceptor for calls over the network. */
@@ -401,10 +414,8 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	 * @return the call
 	 */
 	public HeldCall delay(KvMethod method) {
-		HeldCall call = new HeldCall(method);
-		this.heldCalls.add(call);
-		this.scopes.current().faults().add(method, new Fault.Hold(call, call::arrive));
-		return call;
+		return hold(method, (call) -> {
+		});
 	}
 
 	/**
@@ -417,9 +428,13 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	 */
 	public HeldCall delay(KvMethod method, Duration time) {
 		VirtualClock virtual = virtualClock();
-		HeldCall call = new HeldCall(method);
+		return hold(method, (call) -> virtual.schedule(time, call::release));
+	}
+
+	private HeldCall hold(KvMethod method, Consumer<HeldCall> onArrival) {
+		HeldCall call = new HeldCall(method, onArrival);
 		this.heldCalls.add(call);
-		this.scopes.current().faults().add(method, new Fault.Hold(call, () -> call.arrive(virtual, time)));
+		this.scopes.current().faults().add(method, new Fault.Hold(call));
 		return call;
 	}
 

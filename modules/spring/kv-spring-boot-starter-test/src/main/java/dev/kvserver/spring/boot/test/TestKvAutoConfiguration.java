@@ -76,13 +76,13 @@ public final class TestKvAutoConfiguration {
 	@Bean
 	@Order(Ordered.HIGHEST_PRECEDENCE)
 	KvClientCustomizer testKvThreads(TestKv kv) {
-		return kv.clients()::setThreads;
+		return kv::setThreads;
 	}
 
 	@Bean
 	@Order(Ordered.LOWEST_PRECEDENCE)
 	KvClientCustomizer testKvTime(TestKv kv) {
-		return kv.clients()::setTime;
+		return kv::setTime;
 	}
 
 }

@@ -68,7 +68,8 @@ final class VirtualClock implements Clock {
 	/**
 	 * Schedules a task.
 	 * @param time the delay
-	 * @param action the task, which is run by the thread that advances the clock
+	 * @param action the task, which is run by the thread that advances the clock. It
+	 * identifies the alarm, so each call needs a task of its own
 	 * @return cancels the task
 	 */
 	synchronized Runnable schedule(Duration time, Runnable action) {
@@ -81,22 +82,7 @@ final class VirtualClock implements Clock {
 		this.alarms.remove(alarm);
 	}
 
-	/** Not a record, since alarms with the same time and action are different. */
-	private static final class Alarm {
-
-		private final long nanos;
-
-		private final Runnable action;
-
-		Alarm(long nanos, Runnable action) {
-			this.nanos = nanos;
-			this.action = action;
-		}
-
-		long nanos() {
-			return this.nanos;
-		}
-
+	private record Alarm(long nanos, Runnable action) {
 	}
 
 }
