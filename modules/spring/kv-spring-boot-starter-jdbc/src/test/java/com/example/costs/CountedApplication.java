@@ -25,8 +25,8 @@ import org.springframework.core.Ordered;
 
 /**
  * A web application with its store in PostgreSQL, which counts what its operations cost.
- * All test classes share it, and their nested components become its beans. The caches
- * {@code shared} and {@code shared2} are shared, and all others are local.
+ * All test classes share it. The components of this package, such as {@link Titles}, are
+ * its beans. The cache {@code shared} is shared, and all others are local.
  * <p>
  * Time stands still, so nothing happens in the background unless a test calls
  * {@link #advance}. An operation must therefore not wait for a timeout or a backoff.
@@ -43,7 +43,7 @@ final class CountedApplication implements AutoCloseable {
 			"--spring.datasource.url=" + this.postgres.url(this.database),
 			"--spring.datasource.username=" + Postgres.USER, "--spring.datasource.password=" + Postgres.PASSWORD,
 			"--kv.encryption.secret=q3Jx0m7Zp1vK8sT2yWb5Hn9cR4eLd6UfGa0iOoXkVMY=", "--kv.client.request-timeout=60s",
-			"--kv.cache.caches.shared.shared=true", "--kv.cache.caches.shared2.shared=true");
+			"--kv.cache.caches.shared.shared=true");
 
 	private final Activity activity = bean(Application.class).activity;
 
