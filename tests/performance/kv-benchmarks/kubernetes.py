@@ -28,7 +28,7 @@ class ControlPlane:
         self.cluster, self.api, self.key = cluster, None, key
         self.store, self.files = self.cluster.members[0], self.cluster.directory
         self.port, self.token = free_port(), os.urandom(16).hex()
-        self.certificate('ca')
+        self.certificate('ca', '-addext', 'keyUsage=keyCertSign')
         self.certificate('tls', '-CA', f'{self.files}/ca.crt', '-CAkey', f'{self.files}/ca.key',
                          '-addext', 'subjectAltName=IP:127.0.0.1', '-addext', 'basicConstraints=CA:FALSE')
         self.context = ssl.create_default_context(cafile=f'{self.files}/ca.crt')
