@@ -25,7 +25,7 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
  */
 final class TxnKeys {
 
-	private final Set<String> puts = new HashSet<>();
+	private final Set<ByteString> puts = new HashSet<>();
 
 	private final RangeSet<String> deletes = TreeRangeSet.create();
 
@@ -58,7 +58,7 @@ final class TxnKeys {
 		}
 		for (RequestOp op : ops) {
 			if (op.hasRequestPut()) {
-				keys.addPut(text(op.getRequestPut().getKey()));
+				keys.addPut(op.getRequestPut().getKey());
 			}
 		}
 		return keys;
@@ -81,10 +81,10 @@ final class TxnKeys {
 	 * Only one branch of a nested txn is executed, so both branches may put the same key.
 	 */
 	private void addNested(TxnKeys success, TxnKeys failure) {
-		for (String key : success.puts) {
+		for (ByteString key : success.puts) {
 			addPut(key);
 		}
-		for (String key : failure.puts) {
+		for (ByteString key : failure.puts) {
 			if (success.puts.contains(key)) {
 				requireNotDeleted(key);
 			}
@@ -96,15 +96,15 @@ final class TxnKeys {
 		this.deletes.addAll(failure.deletes);
 	}
 
-	private void addPut(String key) {
+	private void addPut(ByteString key) {
 		requireNotDeleted(key);
 		if (!this.puts.add(key)) {
 			throw EtcdError.DUPLICATE_KEY.exception();
 		}
 	}
 
-	private void requireNotDeleted(String key) {
-		if (this.deletes.contains(key)) {
+	private void requireNotDeleted(ByteString key) {
+		if (!this.deletes.isEmpty() && this.deletes.contains(text(key))) {
 			throw EtcdError.DUPLICATE_KEY.exception();
 		}
 	}
