@@ -31,9 +31,13 @@ import dev.kvserver.server.internal.store.storage.MemberIdentity;
  * ones: <pre>
  *   0000000000000001-000000000000a1b2.wal     number of the file, index of its first entry
  *   length (8 bytes) { type, checksum, data } padding to 8 bytes | ... | zeros
- * </pre> An entry replaces the previous one with the same index and all entries after
- * that. The last record of the last file may be incomplete. Its write was interrupted, so
- * it was never acknowledged.
+ * </pre> The length is little-endian. Its low 56 bits are the size of the record, and if
+ * there is padding, its top byte is {@code 0x80} plus the size of the padding. Records of
+ * type 5 refer to etcd's snapshots, and only count for the checksum.
+ * <p>
+ * An entry replaces the previous one with the same index and all entries after that. The
+ * last record of the last file may be incomplete. Its write was interrupted, so it was
+ * never acknowledged.
  */
 final class EtcdLog {
 
