@@ -1,23 +1,23 @@
 package dev.kvserver.spring.session;
 
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Supplier;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.spring.boot.internal.support.GaugeSample;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * The session meters. Each instance reports values for the whole application, except that
@@ -26,15 +26,22 @@ import org.springframework.util.function.SingletonSupplier;
  */
 final class SessionMeters implements MeterBinder, AutoCloseable {
 
+	private static final Logger logger = LoggerFactory.getLogger(SessionMeters.class);
+
+	private static final long PERIOD_SECONDS = 10;
+
 	private final ScheduledExecutorService reader = DaemonThreads.timer("kv-session-meters");
 
-	/** Begins to read when the first registry is bound. */
-	private final Supplier<GaugeSample<Long>> active = SingletonSupplier
-		.of(() -> new GaugeSample<>(this.reader, Duration.ZERO, this::count));
+	private final AtomicBoolean bound = new AtomicBoolean();
+
+	private final AtomicBoolean readRequested = new AtomicBoolean();
 
 	private final SessionStore store;
 
 	private final SessionCounts events;
+
+	/** NaN before the first read, and after one that has failed. */
+	private volatile double active = Double.NaN;
 
 	SessionMeters(SessionStore store, SessionCounts events) {
 		this.store = store;
@@ -43,7 +50,11 @@ final class SessionMeters implements MeterBinder, AutoCloseable {
 
 	@Override
 	public void bindTo(MeterRegistry registry) {
-		Gauge.builder("kv.session.active", this.active.get(), (last) -> last.get(Long::doubleValue))
+		if (this.bound.compareAndSet(false, true)) {
+			var unused = this.reader.scheduleWithFixedDelay(this::read, PERIOD_SECONDS, PERIOD_SECONDS,
+					TimeUnit.SECONDS);
+		}
+		Gauge.builder("kv.session.active", this, SessionMeters::scrape)
 			.description("Sessions in the store")
 			.register(registry);
 		FunctionCounter.builder("kv.session.evicted.logins", this.store.cleanup(), SessionCleanup::evictedLogins)
@@ -60,10 +71,24 @@ final class SessionMeters implements MeterBinder, AutoCloseable {
 			.register(registry));
 	}
 
-	/** The data key of a former id is no session, but remains for a moment. */
-	private long count() {
+	private double scrape() {
+		if (this.readRequested.compareAndSet(false, true)) {
+			this.reader.execute(this::read);
+		}
+		return this.active;
+	}
+
+	private void read() {
 		SessionKeys keys = this.store.keys();
-		return Math.max(0, count(keys.dataPrefix()) - count(keys.formerPrefix()));
+		try {
+			// The data key of a former id is no session, but remains for a moment.
+			this.active = (double) Math.max(0, count(keys.dataPrefix()) - count(keys.formerPrefix()));
+		}
+		catch (RuntimeException ex) {
+			this.active = Double.NaN;
+			logger.debug("Failed to count the sessions", ex);
+		}
+		this.readRequested.set(false);
 	}
 
 	private long count(String prefix) {
