@@ -16,7 +16,6 @@ import dev.kvserver.spring.boot.internal.lock.KvLockedBeanPostProcessor;
 import dev.kvserver.spring.boot.internal.lock.LockName;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
-import dev.kvserver.spring.boot.leader.KvLeadership;
 import dev.kvserver.spring.boot.lock.KvLocked;
 import dev.kvserver.spring.boot.properties.KvLeaderProperties;
 import dev.kvserver.spring.boot.properties.KvLockProperties;
@@ -65,24 +64,6 @@ public final class KvCoordinationAutoConfiguration {
 	@RegisterReflection(classes = LockName.Root.class, memberCategories = MemberCategory.INVOKE_PUBLIC_METHODS)
 	static KvLockedBeanPostProcessor kvLockedBeanPostProcessor(ConfigurableListableBeanFactory beans) {
 		return new KvLockedBeanPostProcessor(beans);
-	}
-
-	@Bean
-	@ConditionalOnMissingBean(name = "kvLocksFeature")
-	static SharedFeature kvLocksFeature() {
-		return new SharedFeature("KvLocks", (beans) -> beans.applicationInjects(KvLocks.class));
-	}
-
-	@Bean
-	@ConditionalOnMissingBean(name = "kvCountersFeature")
-	static SharedFeature kvCountersFeature() {
-		return new SharedFeature("KvCounters", (beans) -> beans.applicationInjects(KvCounters.class));
-	}
-
-	@Bean
-	@ConditionalOnMissingBean(name = "kvLeadershipFeature")
-	static SharedFeature kvLeadershipFeature() {
-		return new SharedFeature("KvLeadership", (beans) -> beans.applicationInjects(KvLeadership.class));
 	}
 
 	@Bean

@@ -42,12 +42,6 @@ public final class KvServiceAutoConfiguration {
 	}
 
 	@Bean
-	@ConditionalOnMissingBean(name = "kvServicesFeature")
-	static SharedFeature kvServicesFeature() {
-		return new SharedFeature("KvServices", (beans) -> beans.applicationInjects(KvServices.class));
-	}
-
-	@Bean
 	@ConditionalOnMissingBean(name = "kvRegistrationFeature")
 	static SharedFeature kvRegistrationFeature() {
 		return new SharedFeature("service registration", (beans) -> beans.has(ApplicationRegistration.class));

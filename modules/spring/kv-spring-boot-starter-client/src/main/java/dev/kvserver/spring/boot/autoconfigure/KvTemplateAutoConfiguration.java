@@ -3,7 +3,6 @@ package dev.kvserver.spring.boot.autoconfigure;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.internal.codec.JsonCodec;
-import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import dev.kvserver.spring.boot.properties.KvJsonProperties;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -20,12 +19,6 @@ import tools.jackson.databind.json.JsonMapper;
 @AutoConfiguration(after = KvClientAutoConfiguration.class)
 @ConditionalOnBean(KvClient.class)
 public final class KvTemplateAutoConfiguration {
-
-	@Bean
-	@ConditionalOnMissingBean(name = "kvTemplateFeature")
-	static SharedFeature kvTemplateFeature() {
-		return new SharedFeature("KvTemplate", (beans) -> beans.applicationInjects(KvTemplate.class));
-	}
 
 	/** Without Jackson, the template only supports text and bytes. */
 	@Bean

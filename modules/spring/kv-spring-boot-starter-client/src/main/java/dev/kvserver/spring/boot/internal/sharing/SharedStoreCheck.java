@@ -3,15 +3,21 @@ package dev.kvserver.spring.boot.internal.sharing;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvCounters;
+import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.access.ClientInternals;
+import dev.kvserver.client.naming.KvServices;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
+import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.internal.support.ServerMode;
 import dev.kvserver.spring.boot.internal.support.TrainingRun;
+import dev.kvserver.spring.boot.leader.KvLeadership;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -21,9 +27,9 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Refuses features that need a shared store if the store is private, unless the mode is
- * {@code standalone}. Declaring a {@link SharedFeature} causes startup to fail, and a
- * feature that no bean reveals fails when it is used. Only a training run is exempt,
- * since it ends before it serves anyone.
+ * {@code standalone}. Injecting the API of a feature, or declaring a
+ * {@link SharedFeature}, causes startup to fail, and a feature that no bean reveals fails
+ * when it is used. Only a training run is exempt, since it ends before it serves anyone.
  * <p>
  * The check runs when all beans exist, but before requests and jobs are accepted. By
  * then, a single server has written its data directory, and the replicas could no longer
@@ -31,6 +37,10 @@ import org.springframework.util.ClassUtils;
  * fails early if the bean definitions alone reveal the problem.
  */
 public final class SharedStoreCheck implements SmartInitializingSingleton {
+
+	/** An application that injects one of these beans needs a shared store. */
+	private static final List<Class<?>> SHARED_APIS = List.of(KvTemplate.class, KvLocks.class, KvCounters.class,
+			KvLeadership.class, KvServices.class);
 
 	private static final Pattern LOOPBACK = Pattern
 		.compile("(?i)(\\w+://)?(localhost|127(\\.\\d+){3}|0\\.0\\.0\\.0|\\[[0:]+1?])([:/].*)?");
@@ -111,12 +121,12 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 	}
 
 	private String declaredFeatures() {
-		return this.factory.getBeanProvider(SharedFeature.class)
+		Stream<String> injected = SHARED_APIS.stream().filter(this.beans::applicationInjects).map(Class::getSimpleName);
+		Stream<String> declared = this.factory.getBeanProvider(SharedFeature.class)
 			.stream()
 			.filter((feature) -> feature.declared().test(this.beans))
-			.map(SharedFeature::name)
-			.sorted()
-			.collect(Collectors.joining(", "));
+			.map(SharedFeature::name);
+		return Stream.concat(injected, declared).sorted().collect(Collectors.joining(", "));
 	}
 
 	private static void reject(String features) {
