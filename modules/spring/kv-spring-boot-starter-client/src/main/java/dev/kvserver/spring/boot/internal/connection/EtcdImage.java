@@ -5,30 +5,32 @@ import java.util.Map;
 
 import org.jspecify.annotations.Nullable;
 
-/** Names, port and environment variables of container images of etcd. */
-final class EtcdImage {
+import dev.kvserver.spring.boot.connection.KvConnectionDetails;
+
+/** What the connection details of all containers with an image of etcd have in common. */
+interface EtcdImage extends KvConnectionDetails {
 
 	/** The names of the images, without registry and tag. */
-	static final List<String> NAMES = List.of("coreos/etcd", "etcd-development/etcd", "bitnami/etcd", "etcd");
+	List<String> NAMES = List.of("coreos/etcd", "etcd-development/etcd", "bitnami/etcd", "etcd");
 
-	static final int PORT = 2379;
+	int PORT = 2379;
 
-	/** Enables authentication in Bitnami's image. */
-	private static final String ROOT_PASSWORD = "ETCD_ROOT_PASSWORD";
-
-	private EtcdImage() {
-	}
+	/** Returns the environment variables of the container. */
+	Map<String, String> environment();
 
 	static String endpoint(String host, int port) {
 		return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
 	}
 
-	static @Nullable String username(Map<String, String> environment) {
-		return (password(environment) != null) ? "root" : null;
+	@Override
+	default @Nullable String getUsername() {
+		return (getPassword() != null) ? "root" : null;
 	}
 
-	static @Nullable String password(Map<String, String> environment) {
-		String password = environment.get(ROOT_PASSWORD);
+	/** The variable enables authentication in Bitnami's image. */
+	@Override
+	default @Nullable String getPassword() {
+		String password = environment().get("ETCD_ROOT_PASSWORD");
 		return (password == null || password.isEmpty()) ? null : password;
 	}
 

@@ -30,7 +30,7 @@ class KvContainerConnectionDetailsFactory extends ContainerConnectionDetailsFact
 
 	/** Reads the container on demand, since it may not have been started yet. */
 	private static final class Details extends ContainerConnectionDetails<Container<?>>
-			implements KvConnectionDetails, DefaultSecret {
+			implements EtcdImage, DefaultSecret {
 
 		Details(ContainerConnectionSource<Container<?>> source) {
 			super(source);
@@ -39,16 +39,6 @@ class KvContainerConnectionDetailsFactory extends ContainerConnectionDetailsFact
 		@Override
 		public List<String> getEndpoints() {
 			return List.of(EtcdImage.endpoint(getContainer().getHost(), getContainer().getMappedPort(EtcdImage.PORT)));
-		}
-
-		@Override
-		public @Nullable String getUsername() {
-			return EtcdImage.username(environment());
-		}
-
-		@Override
-		public @Nullable String getPassword() {
-			return EtcdImage.password(environment());
 		}
 
 		@Override
@@ -61,7 +51,8 @@ class KvContainerConnectionDetailsFactory extends ContainerConnectionDetailsFact
 			return super.getSslBundle();
 		}
 
-		private Map<String, String> environment() {
+		@Override
+		public Map<String, String> environment() {
 			return getContainer().getEnvMap();
 		}
 

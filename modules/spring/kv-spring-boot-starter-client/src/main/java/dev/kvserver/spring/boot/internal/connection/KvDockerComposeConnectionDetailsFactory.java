@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.internal.connection;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -47,8 +48,7 @@ class KvDockerComposeConnectionDetailsFactory extends DockerComposeConnectionDet
 		return new Details(source.getRunningService());
 	}
 
-	private static final class Details extends DockerComposeConnectionDetails
-			implements KvConnectionDetails, DefaultSecret {
+	private static final class Details extends DockerComposeConnectionDetails implements EtcdImage, DefaultSecret {
 
 		private final RunningService service;
 
@@ -67,13 +67,8 @@ class KvDockerComposeConnectionDetailsFactory extends DockerComposeConnectionDet
 		}
 
 		@Override
-		public @Nullable String getUsername() {
-			return EtcdImage.username(this.service.env());
-		}
-
-		@Override
-		public @Nullable String getPassword() {
-			return EtcdImage.password(this.service.env());
+		public Map<String, String> environment() {
+			return this.service.env();
 		}
 
 		@Override

@@ -41,11 +41,11 @@ class EtcdImageTests {
 
 	@Test
 	void passwordOfTheImageIsThatOfRoot() {
-		Map<String, String> environment = Map.of("ETCD_ROOT_PASSWORD", "secret");
-		assertThat(EtcdImage.username(environment)).isEqualTo("root");
-		assertThat(EtcdImage.password(environment)).isEqualTo("secret");
-		assertThat(EtcdImage.username(Map.of())).isNull();
-		assertThat(EtcdImage.password(Map.of("ETCD_ROOT_PASSWORD", ""))).isNull();
+		EtcdImage image = new Image(Map.of("ETCD_ROOT_PASSWORD", "secret"));
+		assertThat(image.getUsername()).isEqualTo("root");
+		assertThat(image.getPassword()).isEqualTo("secret");
+		assertThat(new Image(Map.of()).getUsername()).isNull();
+		assertThat(new Image(Map.of("ETCD_ROOT_PASSWORD", "")).getPassword()).isNull();
 	}
 
 	@ParameterizedTest
@@ -217,6 +217,15 @@ class EtcdImageTests {
 		@Override
 		public List<Integer> getAll(@Nullable String protocol) {
 			return getAll();
+		}
+
+	}
+
+	private record Image(Map<String, String> environment) implements EtcdImage {
+
+		@Override
+		public List<String> getEndpoints() {
+			return List.of();
 		}
 
 	}
