@@ -7,6 +7,7 @@ import java.util.function.LongSupplier;
 
 import javax.net.ssl.SSLException;
 
+import dev.kvserver.api.internal.Causes;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
@@ -22,8 +23,6 @@ import org.slf4j.LoggerFactory;
 public final class RejectedConnections {
 
 	private static final int MAX_REASON_CHARS = 200;
-
-	private static final int MAX_CAUSES = 20;
 
 	private final String endpoint;
 
@@ -55,8 +54,7 @@ public final class RejectedConnections {
 	static String reason(Throwable failure) {
 		String first = "";
 		String last = "";
-		Throwable cause = failure;
-		for (int i = 0; cause != null && i < MAX_CAUSES; i++) {
+		for (Throwable cause : Causes.of(failure)) {
 			String known = known(cause);
 			if (known != null) {
 				return known;
@@ -65,7 +63,6 @@ public final class RejectedConnections {
 				last = String.valueOf(cause.getMessage());
 				first = first.isEmpty() ? last : first;
 			}
-			cause = cause.getCause();
 		}
 		if (first.isEmpty()) {
 			return failure.getClass().getSimpleName();

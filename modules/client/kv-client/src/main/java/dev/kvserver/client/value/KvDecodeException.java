@@ -5,6 +5,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Causes;
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.data.KvEntry;
 import io.grpc.Status;
@@ -16,9 +17,6 @@ import io.grpc.Status;
 public final class KvDecodeException extends KvException {
 
 	private static final long serialVersionUID = 1L;
-
-	/** Ends a cycle of causes. */
-	private static final int MAX_CAUSES = 100;
 
 	private final String key;
 
@@ -50,8 +48,8 @@ public final class KvDecodeException extends KvException {
 
 	/** A log shows the messages of all causes as they are. */
 	private static boolean isPrintable(Throwable cause) {
-		return Stream.iterate(cause, Objects::nonNull, Throwable::getCause)
-			.limit(MAX_CAUSES)
+		return Causes.of(cause)
+			.stream()
 			.map(KvDecodeException::messageOf)
 			.allMatch((message) -> escape(message).equals(message));
 	}

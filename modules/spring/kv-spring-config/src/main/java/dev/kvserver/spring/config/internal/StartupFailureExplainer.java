@@ -1,7 +1,5 @@
 package dev.kvserver.spring.config.internal;
 
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -10,6 +8,7 @@ import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
+import dev.kvserver.api.internal.Causes;
 import org.springframework.beans.TypeMismatchException;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.validation.BindValidationException;
@@ -38,7 +37,7 @@ final class StartupFailureExplainer {
 	 * cause, so they keep their report, and the suggested action is logged.
 	 */
 	static void explain(Throwable failure, List<ImportedProperty> imported) {
-		List<Throwable> causes = causes(failure);
+		List<Throwable> causes = Causes.of(failure);
 		if (imported.isEmpty() || causes.stream().anyMatch(KvConfigException.class::isInstance)) {
 			return;
 		}
@@ -58,15 +57,6 @@ final class StartupFailureExplainer {
 		}
 		failure.addSuppressed(new KvConfigException("The application cannot use the value of " + suspects + ": "
 				+ NestedExceptionUtils.getMostSpecificCause(failure), KvConfigException.WAY_OUT, null));
-	}
-
-	private static List<Throwable> causes(Throwable failure) {
-		Set<Throwable> causes = Collections.newSetFromMap(new IdentityHashMap<>());
-		Throwable cause = failure;
-		while (cause != null && causes.add(cause)) {
-			cause = cause.getCause();
-		}
-		return List.copyOf(causes);
 	}
 
 	private static Stream<Object> rejectedValues(Throwable cause) {

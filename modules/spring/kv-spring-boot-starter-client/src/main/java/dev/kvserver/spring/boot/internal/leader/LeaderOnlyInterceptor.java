@@ -3,15 +3,13 @@ package dev.kvserver.spring.boot.internal.leader;
 import java.io.InterruptedIOException;
 import java.lang.reflect.Method;
 import java.nio.channels.ClosedByInterruptException;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
+import dev.kvserver.api.internal.Causes;
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.spring.boot.internal.leader.JobRecord.Outcome;
 import dev.kvserver.spring.boot.internal.support.MethodAdvisingPostProcessor;
@@ -115,8 +113,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 
 	/** Blocking calls of the client report an interruption as a cancellation. */
 	private static boolean isInterruption(Throwable failure) {
-		Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-		for (Throwable cause = failure; cause != null && seen.add(cause); cause = cause.getCause()) {
+		for (Throwable cause : Causes.of(failure)) {
 			if (cause.getSuppressed().length > 0) {
 				// Something else has failed as well, such as a rollback.
 				return false;

@@ -6,6 +6,7 @@ import java.util.Map;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
+import dev.kvserver.api.internal.Causes;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.spring.boot.lock.KvLockTimeoutException;
@@ -25,9 +26,6 @@ final class UnavailableRequests {
 
 	private static final Log logger = LogFactory.getLog(UnavailableRequests.class);
 
-	/** Limits the search, since an exception's causes can form a cycle. */
-	private static final int MAX_CAUSES = 20;
-
 	private final Throttle warnings = new Throttle(Duration.ofSeconds(10));
 
 	/**
@@ -35,13 +33,11 @@ final class UnavailableRequests {
 	 * and logs it if so.
 	 */
 	boolean report(Throwable failure) {
-		Throwable cause = failure;
-		for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
+		for (Throwable cause : Causes.of(failure)) {
 			if (CallFailures.isUnavailableOrFull(cause) || cause instanceof KvLockTimeoutException) {
 				log(cause);
 				return true;
 			}
-			cause = cause.getCause();
 		}
 		return false;
 	}
