@@ -81,6 +81,14 @@ public final class Futures {
 		}
 	}
 
+	/**
+	 * Returns the failure that a {@link CompletionException} wraps, and any other failure
+	 * as it is. Unlike {@link #unwrap}, it keeps checked exceptions and errors.
+	 */
+	public static Throwable cause(Throwable failure) {
+		return (failure instanceof CompletionException && failure.getCause() != null) ? failure.getCause() : failure;
+	}
+
 	/** Removes the wrappers that futures add. */
 	public static RuntimeException unwrap(Throwable failure) {
 		Throwable cause = failure;

@@ -2,7 +2,6 @@ package dev.kvserver.server.internal.service.coordination;
 
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
@@ -28,8 +27,7 @@ final class CoordinationStatuses {
 	}
 
 	static StatusRuntimeException status(Throwable failure) {
-		Throwable cause = (failure instanceof CompletionException && failure.getCause() != null) ? failure.getCause()
-				: failure;
+		Throwable cause = Futures.cause(failure);
 		if (cause instanceof EtcdException refusal) {
 			return ((refusal.error() == EtcdError.STOPPED) ? EtcdError.STOPPED.status()
 					: Status.UNKNOWN.withDescription(refusal.getMessage()))

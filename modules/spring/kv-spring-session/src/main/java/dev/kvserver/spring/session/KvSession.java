@@ -8,11 +8,11 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.BlockingCall;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.spring.session.SessionRecord.Assigned;
 import org.jspecify.annotations.Nullable;
@@ -420,7 +420,7 @@ public final class KvSession implements Session {
 		}
 
 		Saved after(Throwable failure, Assigned set) {
-			Throwable cause = (failure instanceof CompletionException) ? failure.getCause() : failure;
+			Throwable cause = Futures.cause(failure);
 			return new Saved(this.content, this.stored,
 					(cause instanceof KvException ex && ex.isOutcomeUnknown()) ? ex : this.unknown,
 					this.unsaved.and(set));

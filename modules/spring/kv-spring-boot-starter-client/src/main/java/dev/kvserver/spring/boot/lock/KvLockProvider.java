@@ -259,13 +259,8 @@ public class KvLockProvider implements ExtensibleLockProvider, AutoCloseable {
 			return response.join();
 		}
 		catch (CompletionException | CancellationException ex) {
-			throw new LockException(problem, cause(ex));
+			throw new LockException(problem, Futures.cause(ex));
 		}
-	}
-
-	private static Throwable cause(Throwable failure) {
-		Throwable cause = failure.getCause();
-		return (failure instanceof CompletionException && cause != null) ? cause : failure;
 	}
 
 	private CompletableFuture<Long> grant(Instant until) {

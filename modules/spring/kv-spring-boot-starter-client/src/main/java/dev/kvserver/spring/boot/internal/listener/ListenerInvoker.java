@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
@@ -116,7 +115,7 @@ public final class ListenerInvoker {
 
 	private static @Nullable Throwable failureOf(CompletableFuture<?> future) {
 		Throwable failure = future.handle((any, ex) -> ex).join();
-		return (failure instanceof CompletionException && failure.getCause() != null) ? failure.getCause() : failure;
+		return (failure != null) ? Futures.cause(failure) : null;
 	}
 
 	/**

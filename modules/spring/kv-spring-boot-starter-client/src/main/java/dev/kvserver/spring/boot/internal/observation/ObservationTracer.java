@@ -1,11 +1,11 @@
 package dev.kvserver.spring.boot.internal.observation;
 
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 import com.google.protobuf.Message;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.spi.KvTracer;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.spring.boot.observation.DefaultKvClientObservationConvention;
@@ -132,8 +132,7 @@ public final class ObservationTracer implements KvTracer, SmartInitializingSingl
 
 		@Override
 		public void end(@Nullable Object result, @Nullable Throwable failure) {
-			Throwable cause = (failure instanceof CompletionException && failure.getCause() != null)
-					? failure.getCause() : failure;
+			Throwable cause = (failure != null) ? Futures.cause(failure) : null;
 			if (this.outcome.test(result, cause) && cause != null) {
 				this.observation.error(cause);
 			}
