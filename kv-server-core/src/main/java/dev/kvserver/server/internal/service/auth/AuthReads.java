@@ -1,7 +1,7 @@
 package dev.kvserver.server.internal.service.auth;
 
-import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.proto.authpb.Permission;
 import dev.kvserver.proto.authpb.Role;
 import dev.kvserver.proto.authpb.User;
@@ -21,7 +21,7 @@ final class AuthReads {
 	/** The permission of the role {@code root}, regardless of what was granted to it. */
 	private static final Permission EVERYTHING = Permission.newBuilder()
 		.setPermType(Permission.Type.READWRITE)
-		.setRangeEnd(ByteString.copyFrom(new byte[1]))
+		.setRangeEnd(Keys.OPEN_END)
 		.build();
 
 	private AuthReads() {

@@ -11,6 +11,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.proto.replicapb.LeaseKeys;
 import dev.kvserver.server.extension.KvEffect;
 import dev.kvserver.server.extension.KvEffect.Operation;
@@ -23,8 +24,6 @@ import static java.util.Objects.requireNonNull;
 
 /** Describes the requests of one call. Created in the context of the call. */
 final class CallEffects {
-
-	private static final ByteString SUCCESSOR = ByteString.copyFrom(new byte[1]);
 
 	/**
 	 * A transaction can name many leases. If their keys exceed this number of ranges, the
@@ -85,7 +84,7 @@ final class CallEffects {
 		if (access.operation() == Operation.DELETE && this.condition != null) {
 			this.condition.expect(found);
 		}
-		return found.getAbridged() ? List.of(new KvKeyRange(found.getKeys(0), found.getKeys(1).concat(SUCCESSOR)))
+		return found.getAbridged() ? List.of(new KvKeyRange(found.getKeys(0), Keys.after(found.getKeys(1))))
 				: found.getKeysList().stream().map(MethodEffects::single).toList();
 	}
 

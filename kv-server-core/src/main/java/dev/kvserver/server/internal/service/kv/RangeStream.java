@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RangeStreamResponse;
@@ -39,8 +40,6 @@ final class RangeStream implements ReadBarrier.Reader {
 	private static final long MAX_CHUNK_KEYS = 1 << 30;
 
 	private static final int FIRST_CHUNK_KEYS = 10;
-
-	private static final ByteString ZERO = ByteString.copyFrom(new byte[] { 0 });
 
 	private final RangeStreams shared;
 
@@ -212,7 +211,7 @@ final class RangeStream implements ReadBarrier.Reader {
 		}
 		else {
 			response.clearMore();
-			this.position = response.getKvs(response.getKvsCount() - 1).getKey().concat(ZERO);
+			this.position = Keys.after(response.getKvs(response.getKvsCount() - 1).getKey());
 		}
 		int size = send(response);
 		if (last) {

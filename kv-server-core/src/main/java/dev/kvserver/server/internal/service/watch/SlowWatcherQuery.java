@@ -7,6 +7,7 @@ import java.util.List;
 import com.google.common.collect.FluentIterable;
 import com.google.common.collect.Ordering;
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.proto.inspectpb.WatcherState;
 import dev.kvserver.server.internal.shared.report.SlowWatcher;
 import dev.kvserver.server.internal.store.key.Bytes;
@@ -15,8 +16,6 @@ import dev.kvserver.server.internal.store.mvcc.view.StoreView;
 
 /** Finds and describes the watchers that are furthest behind. Loop thread. */
 final class SlowWatcherQuery {
-
-	private static final ByteString NO_END = ByteString.copyFrom(new byte[1]);
 
 	private static final int MAX_KEY_BYTES = 256;
 
@@ -71,7 +70,7 @@ final class SlowWatcherQuery {
 			return ByteString.EMPTY;
 		}
 		byte[] end = range.end();
-		return (end != null) ? Bytes.wrap(end) : NO_END;
+		return (end != null) ? Bytes.wrap(end) : Keys.OPEN_END;
 	}
 
 	private static ByteString cut(ByteString key) {

@@ -223,7 +223,7 @@ final class SessionCleanup {
 	}
 
 	private static ByteString after(List<Candidate> page) {
-		return page.get(page.size() - 1).idHash().concat(ByteString.copyFrom(new byte[1]));
+		return Keys.after(page.getLast().idHash());
 	}
 
 	/**
