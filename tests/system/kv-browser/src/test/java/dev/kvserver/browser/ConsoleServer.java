@@ -41,7 +41,7 @@ final class ConsoleServer implements AutoCloseable {
 	ConsoleServer(KvServerOptions.Builder options, boolean readOnly, int port) {
 		InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
 		this.server = KvServer.open(options.port(PortOptions.builder().addresses(List.of(address)).build()).build());
-		ServerInternals.of(this.server).setHttpModules(new HttpModules(KvConsole.of(readOnly).webUi(), List.of()));
+		ServerInternals.of(this.server).setHttpModules(new HttpModules(new KvConsole(readOnly).webUi(), List.of()));
 		this.server.listen();
 		this.client = KvClient.builder(this.server.store()).build();
 	}
@@ -65,7 +65,7 @@ final class ConsoleServer implements AutoCloseable {
 	/** Adds the console to a server that is listening, and returns its URL. */
 	static String addConsole(KvServer server) {
 		server.stopListening();
-		ServerInternals.of(server).setHttpModules(new HttpModules(KvConsole.of(false).webUi(), List.of()));
+		ServerInternals.of(server).setHttpModules(new HttpModules(new KvConsole(false).webUi(), List.of()));
 		server.listen();
 		return url(server);
 	}

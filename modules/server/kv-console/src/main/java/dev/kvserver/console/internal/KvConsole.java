@@ -16,8 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The console in the browser, at {@value #PATH} on the client port. Immutable.
+ *
+ * @param readOnly whether the server refuses changes that are made in the console. This
+ * prevents accidents; gRPC and the JSON gateway still accept changes
  */
-public final class KvConsole {
+public record KvConsole(boolean readOnly) {
 
 	public static final String PATH = "/console/";
 
@@ -32,17 +35,6 @@ public final class KvConsole {
 			"etcdserverpb.Cluster/MemberRemove", "etcdserverpb.Cluster/MemberPromote", "etcdserverpb.Maintenance/Alarm",
 			"etcdserverpb.Maintenance/Defragment", "etcdserverpb.Maintenance/Snapshot",
 			"etcdserverpb.Maintenance/MoveLeader", "inspectpb.Inspect/*");
-
-	private final boolean readOnly;
-
-	private KvConsole(boolean readOnly) {
-		this.readOnly = readOnly;
-	}
-
-	/** Returns a console that is {@link #readOnly()} or not. */
-	public static KvConsole of(boolean readOnly) {
-		return new KvConsole(readOnly);
-	}
 
 	/**
 	 * Applies the defaults to what the user has set. A server is local if it serves HTTP
@@ -67,14 +59,6 @@ public final class KvConsole {
 			throw new IllegalArgumentException("The console needs an address that serves HTTP");
 		}
 		return new KvConsole((readOnly != null) ? readOnly : !local);
-	}
-
-	/**
-	 * Whether the server refuses changes that are made in the console. This prevents
-	 * accidents; gRPC and the JSON gateway still accept changes.
-	 */
-	public boolean readOnly() {
-		return this.readOnly;
 	}
 
 	private static boolean isLocal(PortAddress address) {

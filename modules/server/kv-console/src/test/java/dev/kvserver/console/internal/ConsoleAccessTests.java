@@ -149,7 +149,7 @@ class ConsoleAccessTests {
 				assertThat(console.call("kv/range", KEY, console.login("alice")).status()).isEqualTo(200);
 				assertThat(console.call("auth/user/list", "{}", console.login("alice")).status()).isEqualTo(403);
 			}
-			assertThat(KvConsole.of(false).announcement(opened.server()))
+			assertThat(new KvConsole(false).announcement(opened.server()))
 				.isEqualTo("KV console at https://localhost:" + opened.server().port() + "/console/");
 		}
 	}

@@ -138,7 +138,7 @@ class ConsoleRoutesTests {
 
 	@Test
 	void everyMethodOfTheConsoleHasACaseAndNoOtherHasARoute() throws Exception {
-		Set<String> listed = KvConsole.of(false).webUi().methods();
+		Set<String> listed = new KvConsole(false).webUi().methods();
 		assertThat(methods().flatMap((method) -> names(method).stream())).containsAll(listed);
 		for (MethodDescriptor method : methods().toList()) {
 			boolean isListed = names(method).stream().anyMatch(listed::contains);

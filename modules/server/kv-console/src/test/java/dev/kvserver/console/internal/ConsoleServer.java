@@ -59,7 +59,7 @@ record ConsoleServer(KvServer server, HttpClient http) implements AutoCloseable 
 
 	static ConsoleServer open(KvServerOptions.Builder options, boolean readOnly, KvServerExtensions added) {
 		KvServer server = KvServer.open(options.build());
-		ServerInternals.of(server).setHttpModules(new HttpModules(KvConsole.of(readOnly).webUi(), List.of()));
+		ServerInternals.of(server).setHttpModules(new HttpModules(new KvConsole(readOnly).webUi(), List.of()));
 		server.listen(added);
 		return new ConsoleServer(server, PLAIN);
 	}

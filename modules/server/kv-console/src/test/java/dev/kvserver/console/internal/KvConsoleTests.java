@@ -63,7 +63,7 @@ class KvConsoleTests {
 		try (KvServer server = KvServer
 			.open(KvServerOptions.builder().port(port("ALL=127.0.0.1 HTTP=localhost").build()).build())) {
 			server.listen();
-			assertThat(KvConsole.of(true).announcement(server)).isEqualTo("KV console at http://localhost:"
+			assertThat(new KvConsole(true).announcement(server)).isEqualTo("KV console at http://localhost:"
 					+ server.httpAddresses().get(0).getPort() + "/console/ (read-only)");
 		}
 	}
@@ -71,7 +71,7 @@ class KvConsoleTests {
 	@Test
 	void announcementNamesTheUnixSocketIfThereIsNoOtherAddress() {
 		try (KvServer server = KvServer.open(KvServerOptions.builder().port(port("ALL=unix").build()).build())) {
-			assertThat(KvConsole.of(false).announcement(server))
+			assertThat(new KvConsole(false).announcement(server))
 				.isEqualTo("KV console at /console/ on the unix socket kv.sock");
 		}
 	}

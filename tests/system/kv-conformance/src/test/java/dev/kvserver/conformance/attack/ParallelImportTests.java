@@ -135,7 +135,7 @@ class ParallelImportTests {
 			.build());
 		KvV2Api v2 = KvV2Api.start(server, KvV2Api.DEFAULT_PREFIX);
 		this.started.addAll(List.of(v2, server));
-		ServerInternals.of(server).setHttpModules(new HttpModules(KvConsole.of(false).webUi(), List.of(v2)));
+		ServerInternals.of(server).setHttpModules(new HttpModules(new KvConsole(false).webUi(), List.of(v2)));
 		server.listen();
 		return server;
 	}

@@ -89,7 +89,7 @@ final class OursMain {
 		KvServer server = KvServer.open(options.build());
 		if (Boolean.parseBoolean(args[7])) {
 			ServerInternals.of(server)
-				.setHttpModules(new HttpModules(KvConsole.of(false).webUi(),
+				.setHttpModules(new HttpModules(new KvConsole(false).webUi(),
 						List.of(KvV2Api.start(server, KvV2Api.DEFAULT_PREFIX))));
 		}
 		server.listen(KvServerExtensions.builder()
