@@ -68,7 +68,7 @@ class CacheBudgetTests {
 				KvClient client = KvClient.builder(strict.store()).build()) {
 			IntStream.range(0, 32).forEach((key) -> client.put("values/a/" + key, ""));
 			ClientParts parts = ClientInternals.of(client);
-			Budget.Shortage shortage = new Budget.Shortage(SpaceLimit.getDefaultInstance(), QUOTA_BYTES, 32, true);
+			Budget.Shortage shortage = new Budget.Shortage(SpaceLimit.getDefaultInstance(), QUOTA_BYTES, true);
 			assertThat(new CacheEvictor(parts.reader(), parts.writer(), "").evict(shortage).join()).isEqualTo(4);
 		}
 	}

@@ -193,7 +193,7 @@ class SessionAccessTests {
 			String id = create(sessions, true, 10);
 			this.server.kv().advance(Duration.ofSeconds(1));
 			Budget.Shortage shortage = new Budget.Shortage(
-					SpaceLimit.newBuilder().setHoldsValues(true).setRangeBytes(100).build(), 100, 3, true);
+					SpaceLimit.newBuilder().setHoldsValues(true).setRangeBytes(100).build(), 100, true);
 			HeldCall deletion = this.server.kv().delay(KvMethod.TXN);
 			CompletableFuture<Long> evicted = store.cleanup().evict(shortage);
 			deletion.awaitArrival();
@@ -212,7 +212,7 @@ class SessionAccessTests {
 			SpaceLimit used = SpaceLimit.newBuilder().setHoldsValues(true).setRangeBytes(2_000_000).build();
 			for (int round = 0; round < 8; round++) {
 				String large = create(sessions, false, 500_000);
-				assertThat(store.cleanup().evict(new Budget.Shortage(used, 2_000_000, 7_502, true)).join()).isOne();
+				assertThat(store.cleanup().evict(new Budget.Shortage(used, 2_000_000, true)).join()).isOne();
 				assertThat(sessions.findById(large)).isNull();
 			}
 		}

@@ -122,7 +122,7 @@ public final class Budget {
 		this.kind = kind;
 		this.prefix = prefix;
 		this.gauge = new SpaceGauge(reader.background(), prefix, limit);
-		this.usage = new Usage(List.of(SpaceGauge.quota(INITIAL_CAPACITY_BYTES).build()), 0, limit);
+		this.usage = new Usage(List.of(SpaceGauge.quota(INITIAL_CAPACITY_BYTES).build()), limit);
 		this.staleNanos = System.nanoTime();
 	}
 
@@ -359,14 +359,13 @@ public final class Budget {
 			return CompletableFuture.completedFuture(0L);
 		}
 		boolean urgent = now.overLimit(largest) != null || !now.isDisplacedByOtherData(resource);
-		return feature.evict(new Shortage(resource, now.limitBytes(resource), now.keys(), urgent))
-			.thenApply((evicted) -> {
-				this.evictions.add(evicted);
-				if (evicted > 0 && this.warnings.tryAcquire()) {
-					logger.warn("The least valuable {} are evicted. {}", name(), now.describe(this.kind, resource));
-				}
-				return evicted;
-			});
+		return feature.evict(new Shortage(resource, now.limitBytes(resource), urgent)).thenApply((evicted) -> {
+			this.evictions.add(evicted);
+			if (evicted > 0 && this.warnings.tryAcquire()) {
+				logger.warn("The least valuable {} are evicted. {}", name(), now.describe(this.kind, resource));
+			}
+			return evicted;
+		});
 	}
 
 	/**
@@ -406,11 +405,10 @@ public final class Budget {
 	 *
 	 * @param resource the resource in which the feature has reached its limit
 	 * @param limitBytes that limit
-	 * @param keys the number of all keys with the feature's prefix
 	 * @param urgent {@code false} if no write waits, and the shortage only exists because
 	 * other data has slightly lowered the limit
 	 */
-	public record Shortage(SpaceLimit resource, long limitBytes, long keys, boolean urgent) {
+	public record Shortage(SpaceLimit resource, long limitBytes, boolean urgent) {
 
 		/**
 		 * The number of bytes to free. A batch ends at the latest with the entry that

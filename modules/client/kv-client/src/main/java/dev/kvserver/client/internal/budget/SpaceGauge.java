@@ -131,7 +131,7 @@ final class SpaceGauge {
 			CompletableFuture<List<SpaceLimit>> resources = reported.isEmpty()
 					? status().thenCompose((known) -> corrected(known, bytes))
 					: CompletableFuture.completedFuture(reported);
-			return resources.thenApply((all) -> new Usage(all, counted.getCount(), this.limit));
+			return resources.thenApply((all) -> new Usage(all, this.limit));
 		});
 	}
 

@@ -17,10 +17,9 @@ import dev.kvserver.proto.extensionpb.SpaceLimit;
  * sessions to be evicted.
  *
  * @param resources what limits the store, at least the heap or the quota
- * @param keys the number of the feature's keys
  * @param limit returns the limit of the feature in a resource
  */
-record Usage(List<SpaceLimit> resources, long keys, ToLongFunction<SpaceLimit> limit) {
+record Usage(List<SpaceLimit> resources, ToLongFunction<SpaceLimit> limit) {
 
 	/**
 	 * Eviction starts at this fraction of the limit. The rest is headroom for the writes
