@@ -103,11 +103,9 @@ public final class Leadership {
 	/**
 	 * Adds a listener for changes.
 	 * @param listener called after each change by the thread that made it; must not block
-	 * @return a callback that removes the listener
 	 */
-	public Runnable onChange(Runnable listener) {
+	public void onChange(Runnable listener) {
 		this.listeners.add(listener);
-		return () -> this.listeners.remove(listener);
 	}
 
 	/**

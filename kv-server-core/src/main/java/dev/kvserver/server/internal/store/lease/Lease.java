@@ -186,10 +186,8 @@ public final class Lease {
 		this.keys = this.stagedKeys;
 	}
 
-	/** Revokes the lease and returns its keys in ascending order. */
-	List<byte[]> revoke() {
+	void revoke() {
 		this.revoked = true;
-		return this.stagedKeys.toList();
 	}
 
 	List<byte[]> stagedKeys() {

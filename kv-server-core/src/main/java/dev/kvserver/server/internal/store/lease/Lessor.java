@@ -188,10 +188,9 @@ public final class Lessor {
 	 * Revokes a lease. Apply thread; the caller deletes the keys.
 	 * @param id the id
 	 * @param batch deletes the stored lease
-	 * @return the keys of the lease, in ascending order
 	 * @throws dev.kvserver.api.EtcdException {@code LEASE_NOT_FOUND}
 	 */
-	public List<byte[]> revoke(long id, WriteBatch batch) {
+	public void revoke(long id, WriteBatch batch) {
 		Lease lease = current(id);
 		if (lease == null) {
 			throw EtcdError.LEASE_NOT_FOUND.exception();
@@ -199,7 +198,7 @@ public final class Lessor {
 		batch.delete(Bucket.LEASE, storedKey(id));
 		this.revoked.add(lease);
 		this.metrics.revoked().increment();
-		return lease.revoke();
+		lease.revoke();
 	}
 
 	/**

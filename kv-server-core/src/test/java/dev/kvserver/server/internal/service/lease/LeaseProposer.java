@@ -68,7 +68,9 @@ final class LeaseProposer implements Proposer {
 		List<Long> ids = request.hasLeaseRevoke() ? List.of(request.getLeaseRevoke().getID())
 				: request.getLeaseExpire().getIDsList();
 		for (long id : ids) {
-			if (!this.lessor.revoke(id, batch).isEmpty()) {
+			boolean hasKeys = !this.lessor.attachedKeys(id).isEmpty();
+			this.lessor.revoke(id, batch);
+			if (hasKeys) {
 				this.revision.incrementAndGet();
 			}
 		}

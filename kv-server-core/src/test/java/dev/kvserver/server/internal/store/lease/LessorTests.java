@@ -75,7 +75,7 @@ class LessorTests {
 	}
 
 	@Test
-	void revokeReturnsTheAttachedKeysInOrderAndRemovesTheLease() {
+	void attachedKeysAreInOrderAndRevokeRemovesTheLease() {
 		this.lessor.grant(7, 10, this.batch);
 		for (String key : List.of("b", "c", "a", "ab", "d")) {
 			this.lessor.attach(7, key(key));
@@ -83,7 +83,8 @@ class LessorTests {
 		this.lessor.attach(7, key("a"));
 		this.lessor.detach(7, key("d"));
 		this.lessor.detach(7, key("never attached"));
-		assertThat(this.lessor.revoke(7, this.batch)).containsExactly(key("a"), key("ab"), key("b"), key("c"));
+		assertThat(this.lessor.attachedKeys(7)).containsExactly(key("a"), key("ab"), key("b"), key("c"));
+		this.lessor.revoke(7, this.batch);
 		this.storage.write(this.batch);
 		assertThat(this.lessor.exists(7)).isFalse();
 		assertThat(this.storage.scan(Bucket.LEASE, new byte[0], null).next()).isFalse();
