@@ -77,10 +77,6 @@ final class EventHistory {
 		return (sub < all.size() && Arrays.equals(all.get((int) sub).key(), key)) ? all.get((int) sub) : null;
 	}
 
-	int eventCount() {
-		return this.events;
-	}
-
 	private void drop(long revision) {
 		RevisionEvents gone = at(revision);
 		this.ring[place(revision)] = null;

@@ -46,8 +46,6 @@ final class ResponseWriter {
 
 	private ResponseHeader headerPrototype = ResponseHeader.getDefaultInstance();
 
-	private long responses;
-
 	private long events;
 
 	ResponseWriter(Supplier<ResponseHeader> prototype, WatchOptions options, EventEncoder encoder, Outbox outbox,
@@ -172,7 +170,6 @@ final class ResponseWriter {
 		int count = copy(watcher, events, 0, part.bytes(), at, view);
 		int completed = part.isLast() ? 1 : 0;
 		this.metrics.sent(Histogram.begin() - begin, completed, count);
-		this.responses += completed;
 		watcher.noteSent();
 	}
 
@@ -275,7 +272,6 @@ final class ResponseWriter {
 	}
 
 	private void finish(WatchStream stream, ResponseBatch batch) {
-		this.responses++;
 		this.outbox.written(stream, batch);
 	}
 
@@ -308,11 +304,6 @@ final class ResponseWriter {
 			throw new IllegalStateException("size: " + size, ex);
 		}
 		return at + size;
-	}
-
-	/** The number of responses written. */
-	long responseCount() {
-		return this.responses;
 	}
 
 	/** The number of events written, counted for each watcher. */

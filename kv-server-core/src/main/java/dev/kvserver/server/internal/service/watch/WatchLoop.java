@@ -581,7 +581,7 @@ public final class WatchLoop implements Agent, EventSink {
 
 	private void publishStats() {
 		this.stats = new WatchStats(this.streams.size(), this.group.size(), this.behind, this.writer.eventCount(),
-				this.writer.responseCount(), this.gapRevisions, this.position);
+				this.gapRevisions, this.position);
 	}
 
 	/** The number of events whose previous values are kept for further watchers. */

@@ -9,15 +9,14 @@ import dev.kvserver.server.report.KvServerStatus;
  * @param watchers the number of watchers
  * @param slowWatchers the number of watchers that are behind
  * @param eventsSent the number of events sent since startup, counted for each watcher
- * @param responsesSent the number of responses sent since startup, with or without events
  * @param gapRevisions the number of revisions since startup that were read from the store
  * because the watch thread was too far behind
  * @param position the last revision that was processed by the watch thread
  */
-public record WatchStats(int streams, int watchers, int slowWatchers, long eventsSent, long responsesSent,
-		long gapRevisions, long position) implements KvServerStatus.Watches {
+public record WatchStats(int streams, int watchers, int slowWatchers, long eventsSent, long gapRevisions,
+		long position) implements KvServerStatus.Watches {
 
 	/** The statistics at startup. */
-	public static final WatchStats NONE = new WatchStats(0, 0, 0, 0, 0, 0, 0);
+	public static final WatchStats NONE = new WatchStats(0, 0, 0, 0, 0, 0);
 
 }

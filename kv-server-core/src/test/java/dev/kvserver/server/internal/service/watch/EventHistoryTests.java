@@ -35,9 +35,10 @@ class EventHistoryTests {
 		history.append(revision(3, 100));
 		assertThat(history.contains(2)).isFalse();
 		assertThat(revisions(history, 3)).containsExactly(3L);
-		assertThat(history.eventCount()).isEqualTo(100);
+		assertThat(history.at(3).events()).hasSize(100);
 		history.append(revision(4, 1));
-		assertThat(history.eventCount()).isOne();
+		assertThat(history.contains(3)).isFalse();
+		assertThat(revisions(history, 4)).containsExactly(4L);
 		history.append(revision(5, 1_000));
 		assertThat(history.contains(5)).isFalse();
 		history.append(revision(6, 1));

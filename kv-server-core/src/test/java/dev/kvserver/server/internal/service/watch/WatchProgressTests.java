@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.service.watch;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.Fixtures;
@@ -123,13 +124,10 @@ class WatchProgressTests {
 
 	@Test
 	void allStreamsWithTheSameDeadlineAreNotified() {
-		for (int i = 0; i < 100; i++) {
-			this.fixture.client().create(watch("a").setProgressNotify(true));
-		}
-		this.client.create(watch("a").setProgressNotify(true));
+		List<Client> clients = Stream.generate(this.fixture::client).limit(101).toList();
+		clients.forEach((each) -> each.create(watch("a").setProgressNotify(true)));
 		this.fixture.pass(11 * SECOND);
-		assertThat(this.client.run()).containsExactly(progress(0, 1));
-		assertThat(this.fixture.loop.stats().responsesSent()).isEqualTo(202);
+		assertThat(clients).allSatisfy((each) -> assertThat(each.run()).containsExactly(progress(0, 1)));
 	}
 
 	private static WatchResponse progress(long id, long revision) {
