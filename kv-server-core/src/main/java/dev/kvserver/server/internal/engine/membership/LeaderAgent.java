@@ -44,7 +44,8 @@ public final class LeaderAgent implements Agent {
 		this.expiry = new LeaseExpiry(state.lessor(), options.clock(), new ProposingLeaseRevoker(this.term));
 		this.extensionNanos = options.cluster().electionTimeout().toNanos();
 		this.checkpoints = new LeaseCheckpoints(state.lessor(), options.clock(),
-				new ProposingLeaseCheckpointer(this.term), options.leaseCheckpoint() || consensus.logsRenewals());
+				new ProposingLeaseCheckpointer(this.term), options.leaseCheckpoint() || consensus.logsRenewals(),
+				LeaseCheckpoints.INTERVAL_SECONDS);
 		this.alwaysCounting = consensus.logsRenewals();
 		List<Agent> agents = new ArrayList<>(
 				List.of(this.expiry, this.checkpoints, new TokenExpiry(state.auth(), options.clock())));

@@ -117,7 +117,7 @@ public final class SnapshotStreams {
 	}
 
 	SnapshotFile open(SnapshotMember saved, SnapshotStream stream) {
-		SnapshotFile file = SnapshotFile.open(this.storage, saved, stream::isEnded);
+		SnapshotFile file = SnapshotFile.open(this.storage.pin(), saved, stream::isEnded);
 		if (!reserve(stream, file.heapBytes())) {
 			file.close();
 			throw EtcdError.TOO_MANY_REQUESTS.exception();

@@ -73,17 +73,6 @@ public final class LeaseCheckpoints implements Agent {
 	private volatile boolean inFlight;
 
 	/**
-	 * Creates the agent with etcd's interval of five minutes.
-	 * @param lessor the leases
-	 * @param clock the clock for leases
-	 * @param log logs the checkpoints
-	 * @param wanted whether to create checkpoints
-	 */
-	public LeaseCheckpoints(Lessor lessor, Clock clock, LeaseCheckpointer log, boolean wanted) {
-		this(lessor, clock, log, wanted, INTERVAL_SECONDS);
-	}
-
-	/**
 	 * Creates the agent.
 	 * @param lessor the leases
 	 * @param clock the clock for leases

@@ -50,20 +50,12 @@ public final class SnapshotFile implements AutoCloseable {
 	}
 
 	/**
-	 * Pins the state of the store and reads all of it to determine the size of the file.
-	 * @param storage the store
+	 * Reads all of a pinned state to determine the size of the file.
+	 * @param pin the state, which is released when the file is closed or cannot be opened
 	 * @param member the member that the store belongs to
 	 * @param stopped checked regularly; {@code true} cancels the operation
 	 * @return the file, to be closed before the store
 	 * @throws CancellationException if the operation was canceled
-	 */
-	public static SnapshotFile open(Storage storage, SnapshotMember member, BooleanSupplier stopped) {
-		return open(storage.pin(), member, stopped);
-	}
-
-	/**
-	 * Opens the file for a state that is pinned already. Closing the file releases the
-	 * pin.
 	 */
 	public static SnapshotFile open(Storage.Pinned pin, SnapshotMember member, BooleanSupplier stopped) {
 		try {

@@ -247,7 +247,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	 * complete.
 	 */
 	final CompletionStage<KvHttpResponse> respond() {
-		PendingReply pending = new PendingReply(() -> cancel(DISCONNECTED));
+		PendingReply pending = new PendingReply(() -> cancel(DISCONNECTED), false);
 		this.reply = pending;
 		start();
 		return pending;

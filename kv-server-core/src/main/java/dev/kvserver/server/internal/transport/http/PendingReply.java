@@ -17,12 +17,8 @@ public final class PendingReply extends CompletableFuture<KvHttpResponse> {
 	 * Creates a response that is completed later.
 	 * @param onAbandoned called on an event loop when the client has disconnected,
 	 * possibly more than once
+	 * @param finite whether a client that has only half-closed still gets the response
 	 */
-	public PendingReply(Runnable onAbandoned) {
-		this(onAbandoned, false);
-	}
-
-	/** A finite reply is not abandoned if the client has only half-closed. */
 	public PendingReply(Runnable onAbandoned, boolean finite) {
 		this.onAbandoned = onAbandoned;
 		this.finite = finite;

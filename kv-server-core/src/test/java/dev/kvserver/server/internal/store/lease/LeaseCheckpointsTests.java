@@ -42,7 +42,8 @@ class LeaseCheckpointsTests {
 
 	private LeaseCheckpoints start(boolean wanted) {
 		return new LeaseCheckpoints(this.lessor, this.clock,
-				(ids, seconds, outcome) -> this.log.add(new Entry(ids, seconds.clone(), outcome)), wanted);
+				(ids, seconds, outcome) -> this.log.add(new Entry(ids, seconds.clone(), outcome)), wanted,
+				LeaseCheckpoints.INTERVAL_SECONDS);
 	}
 
 	@Test

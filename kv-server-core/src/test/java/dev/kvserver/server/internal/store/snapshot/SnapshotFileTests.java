@@ -32,7 +32,7 @@ class SnapshotFileTests {
 		}
 		Path path = this.directory.resolve("snapshot");
 		SnapshotMember member = new SnapshotMember(1, "name", List.of(), List.of(), "3.7.0", Build.CURRENT);
-		try (SnapshotFile file = SnapshotFile.open(storage, member, () -> false)) {
+		try (SnapshotFile file = SnapshotFile.open(storage.pin(), member, () -> false)) {
 			for (byte[] part = file.read(); part.length > 0; part = file.read()) {
 				Files.write(path, part, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
 			}

@@ -47,7 +47,7 @@ class WebSocketConnectionTests {
 			return new HttpRoute(method, path, 1 << 20, true, (query) -> {
 				read(query.content());
 				return new PendingReply(() -> {
-				});
+				}, false);
 			});
 		}
 
