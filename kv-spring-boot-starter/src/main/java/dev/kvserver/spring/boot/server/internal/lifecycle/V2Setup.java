@@ -14,15 +14,26 @@ import org.springframework.util.ClassUtils;
 /**
  * The v2 API of a server. This class does not expose types of the module {@code kv-v2},
  * since an application can exclude that module.
- *
- * @param apis the APIs that the server should serve; empty if the v2 API is disabled
- * @param onClose stops these APIs
  */
-public record V2Setup(List<KvHttpApi> apis, Runnable onClose) implements AutoCloseable {
+public final class V2Setup implements AutoCloseable {
 
 	public static final String API_CLASS = "dev.kvserver.v2.internal.KvV2Api";
 
 	private static final String ENABLED = "kv.server.v2.enabled";
+
+	/** The APIs that the server should serve; empty if the v2 API is disabled. */
+	private final List<KvHttpApi> apis;
+
+	private final Runnable onClose;
+
+	public V2Setup(List<KvHttpApi> apis, Runnable onClose) {
+		this.apis = apis;
+		this.onClose = onClose;
+	}
+
+	public List<KvHttpApi> apis() {
+		return this.apis;
+	}
 
 	/** Creates the v2 API if the properties enable it. */
 	public static V2Setup of(V2Properties properties, KvServer server, @Nullable ClassLoader loader) {

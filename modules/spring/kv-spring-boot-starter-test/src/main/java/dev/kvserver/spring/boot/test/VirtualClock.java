@@ -68,8 +68,7 @@ final class VirtualClock implements Clock {
 	/**
 	 * Schedules a task.
 	 * @param time the delay
-	 * @param action the task, which is run by the thread that advances the clock. It
-	 * identifies the alarm, so each call needs a task of its own
+	 * @param action the task, which is run by the thread that advances the clock
 	 * @return cancels the task
 	 */
 	synchronized Runnable schedule(Duration time, Runnable action) {
@@ -82,7 +81,22 @@ final class VirtualClock implements Clock {
 		this.alarms.remove(alarm);
 	}
 
-	private record Alarm(long nanos, Runnable action) {
+	/** Not a record, since alarms with the same time and action are different. */
+	private static final class Alarm {
+
+		private final long nanos;
+
+		private final Runnable action;
+
+		Alarm(long nanos, Runnable action) {
+			this.nanos = nanos;
+			this.action = action;
+		}
+
+		long nanos() {
+			return this.nanos;
+		}
+
 	}
 
 }
