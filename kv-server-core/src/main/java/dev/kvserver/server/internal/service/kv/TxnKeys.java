@@ -25,7 +25,11 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
  */
 final class TxnKeys {
 
-	private final Set<ByteString> puts = new HashSet<>();
+	/**
+	 * Strings are comparable, so that keys with the same hash code are searched in a
+	 * tree. With {@code ByteString}, such keys would take quadratic time.
+	 */
+	private final Set<String> puts = new HashSet<>();
 
 	private final RangeSet<String> deletes = TreeRangeSet.create();
 
@@ -58,7 +62,7 @@ final class TxnKeys {
 		}
 		for (RequestOp op : ops) {
 			if (op.hasRequestPut()) {
-				keys.addPut(op.getRequestPut().getKey());
+				keys.addPut(text(op.getRequestPut().getKey()));
 			}
 		}
 		return keys;
@@ -81,10 +85,10 @@ final class TxnKeys {
 	 * Only one branch of a nested txn is executed, so both branches may put the same key.
 	 */
 	private void addNested(TxnKeys success, TxnKeys failure) {
-		for (ByteString key : success.puts) {
+		for (String key : success.puts) {
 			addPut(key);
 		}
-		for (ByteString key : failure.puts) {
+		for (String key : failure.puts) {
 			if (success.puts.contains(key)) {
 				requireNotDeleted(key);
 			}
@@ -96,15 +100,15 @@ final class TxnKeys {
 		this.deletes.addAll(failure.deletes);
 	}
 
-	private void addPut(ByteString key) {
+	private void addPut(String key) {
 		requireNotDeleted(key);
 		if (!this.puts.add(key)) {
 			throw EtcdError.DUPLICATE_KEY.exception();
 		}
 	}
 
-	private void requireNotDeleted(ByteString key) {
-		if (!this.deletes.isEmpty() && this.deletes.contains(text(key))) {
+	private void requireNotDeleted(String key) {
+		if (this.deletes.contains(key)) {
 			throw EtcdError.DUPLICATE_KEY.exception();
 		}
 	}

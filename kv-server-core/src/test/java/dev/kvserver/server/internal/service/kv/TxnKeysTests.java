@@ -64,6 +64,18 @@ class TxnKeysTests {
 		assertThat(isDuplicate(List.of(delete("a", "\0"), put("b")))).isFalse();
 	}
 
+	/** Nested txns allow this many keys, and a quadratic search would take minutes. */
+	@Test
+	void manyKeysWithTheSameHashCodeAreDistinguished() {
+		List<RequestOp> ops = new ArrayList<>();
+		for (int i = 1 << 16; i < 1 << 17; i++) {
+			ops.add(put(Integer.toBinaryString(i).replace("0", "Aa").replace("1", "BB")));
+		}
+		assertThat(isDuplicate(ops)).isFalse();
+		ops.add(ops.getFirst());
+		assertThat(isDuplicate(ops)).isTrue();
+	}
+
 	private static boolean isDuplicate(List<RequestOp> ops) {
 		try {
 			TxnKeys.check(TxnRequest.newBuilder().addAllSuccess(ops).build());
