@@ -12,6 +12,7 @@
 	<description>Tests of the console in Chromium and Firefox</description>
 
 	<properties>
+		<playwright.version>1.66.1</playwright.version>
 		<maven.deploy.skip>true</maven.deploy.skip>
 	</properties>
 
@@ -25,7 +26,7 @@
 		<dependency>
 			<groupId>com.microsoft.playwright</groupId>
 			<artifactId>playwright</artifactId>
-			<version>1.66.1</version>
+			<version>${playwright.version}</version>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
