@@ -38,7 +38,10 @@ final class ReadIndexBatcher implements Agent {
 
 	private final Clock clock;
 
-	/** Whether SOFAJRaft can provide the committed index now. */
+	/**
+	 * Whether SOFAJRaft can provide the committed index now. It takes the node's lock,
+	 * under which the node completes rounds, so it must not be called under this monitor.
+	 */
 	private final BooleanSupplier available;
 
 	/** Whether the state machine has applied all entries of SOFAJRaft. */
@@ -102,12 +105,16 @@ final class ReadIndexBatcher implements Agent {
 	private void begin() {
 		Round round;
 		synchronized (this) {
-			if (this.running != null || this.next.isEmpty() || !this.available.getAsBoolean()) {
+			if (this.running != null || this.next.isEmpty()) {
 				return;
 			}
 			round = new Round(this.next, this.clock.nanoTime());
 			this.running = round;
 			this.next = new ArrayDeque<>();
+		}
+		if (!this.available.getAsBoolean()) {
+			end(round, false);
+			return;
 		}
 		try {
 			this.node.readIndex(ReadOnlyOption.ReadOnlySafe, NOTHING, round);
