@@ -48,8 +48,12 @@ class ReadIndexBatcherTests {
 
 	private boolean askNode() {
 		this.nodeLock.lock();
-		this.nodeLock.unlock();
-		return true;
+		try {
+			return true;
+		}
+		finally {
+			this.nodeLock.unlock();
+		}
 	}
 
 	/**
