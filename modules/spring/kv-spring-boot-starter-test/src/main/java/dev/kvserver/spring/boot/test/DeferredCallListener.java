@@ -23,8 +23,7 @@ final class DeferredCallListener<Q> extends DeferredListener<Q> {
 
 	static <Q> Listener<Q> of(Fault.Hold hold, Supplier<Listener<Q>> start, Supplier<Listener<Q>> abort) {
 		DeferredCallListener<Q> listener = new DeferredCallListener<>();
-		var unused = hold.call()
-			.arrive()
+		var unused = hold.released()
 			.whenComplete((nothing, aborted) -> listener.start((aborted != null) ? abort : start));
 		return listener;
 	}

@@ -1,5 +1,7 @@
 package dev.kvserver.spring.boot.test;
 
+import java.util.concurrent.CompletableFuture;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
@@ -34,8 +36,15 @@ sealed interface Fault {
 	 * The call is held before it is processed.
 	 *
 	 * @param call the handle of the test
+	 * @param arrival called when the call arrives
 	 */
-	record Hold(HeldCall call) implements Fault {
+	record Hold(HeldCall call, Runnable arrival) implements Fault {
+
+		CompletableFuture<Void> released() {
+			this.arrival.run();
+			return this.call.released();
+		}
+
 	}
 
 }

@@ -1,10 +1,10 @@
 package dev.kvserver.spring.boot.test;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 
 import dev.kvserver.api.KvException;
 import io.grpc.Status;
@@ -21,15 +21,12 @@ public final class HeldCall implements AutoCloseable {
 
 	private final KvMethod method;
 
-	private final Consumer<HeldCall> onArrival;
-
 	private final CompletableFuture<Void> arrived = new CompletableFuture<>();
 
 	private final CompletableFuture<Void> released = new CompletableFuture<>();
 
-	HeldCall(KvMethod method, Consumer<HeldCall> onArrival) {
+	HeldCall(KvMethod method) {
 		this.method = method;
-		this.onArrival = onArrival;
 	}
 
 	/**
@@ -67,6 +64,12 @@ public final class HeldCall implements AutoCloseable {
 		release();
 	}
 
+	/** Called when the call arrives, which is then released after some time. */
+	void arrive(VirtualClock clock, Duration time) {
+		Runnable unused = clock.schedule(time, this::release);
+		arrive();
+	}
+
 	/**
 	 * Fails the call. A watch is released instead, since it may belong to one of the
 	 * application's listeners.
@@ -84,11 +87,11 @@ public final class HeldCall implements AutoCloseable {
 		return this.arrived.isDone() && !this.released.isDone();
 	}
 
-	/** Called when the call arrives. Returns a future that completes at its release. */
-	CompletableFuture<Void> arrive() {
-		// The test may advance the clock as soon as it has seen the arrival.
-		this.onArrival.accept(this);
+	void arrive() {
 		this.arrived.complete(null);
+	}
+
+	CompletableFuture<Void> released() {
 		return this.released;
 	}
 

@@ -40,7 +40,7 @@ final class ScopedKvStore extends ForwardingKvStore {
 			return CompletableFuture.failedFuture(failure.exception());
 		}
 		if (fault instanceof Fault.Hold hold) {
-			return this.scopes.keep(hold.call().arrive().thenCompose((unused) -> call.get()));
+			return this.scopes.keep(hold.released().thenCompose((unused) -> call.get()));
 		}
 		return this.scopes.keep(call.get());
 	}
@@ -80,7 +80,7 @@ final class ScopedKvStore extends ForwardingKvStore {
 			watch.fail(failure);
 		}
 		else if (fault instanceof Fault.Hold hold) {
-			var unused = hold.call().arrive().thenRun(() -> watch.open(scope.store(), request));
+			var unused = hold.released().thenRun(() -> watch.open(scope.store(), request));
 		}
 		else {
 			watch.open(scope.store(), request);

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.Clock;
@@ -414,8 +413,10 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	 * @return the call
 	 */
 	public HeldCall delay(KvMethod method) {
-		return hold(method, (call) -> {
-		});
+		HeldCall call = new HeldCall(method);
+		this.heldCalls.add(call);
+		this.scopes.current().faults().add(method, new Fault.Hold(call, call::arrive));
+		return call;
 	}
 
 	/**
@@ -428,13 +429,9 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	 */
 	public HeldCall delay(KvMethod method, Duration time) {
 		VirtualClock virtual = virtualClock();
-		return hold(method, (call) -> virtual.schedule(time, call::release));
-	}
-
-	private HeldCall hold(KvMethod method, Consumer<HeldCall> onArrival) {
-		HeldCall call = new HeldCall(method, onArrival);
+		HeldCall call = new HeldCall(method);
 		this.heldCalls.add(call);
-		this.scopes.current().faults().add(method, new Fault.Hold(call));
+		this.scopes.current().faults().add(method, new Fault.Hold(call, () -> call.arrive(virtual, time)));
 		return call;
 	}
 
