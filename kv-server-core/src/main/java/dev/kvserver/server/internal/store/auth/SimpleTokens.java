@@ -112,6 +112,11 @@ public final class SimpleTokens implements TokenProvider {
 		this.tokens.values().removeIf((token) -> next - token.usedAt > this.ttlTicks);
 	}
 
+	/** How many tokens are valid. */
+	int count() {
+		return this.tokens.size();
+	}
+
 	private static final class Token {
 
 		private final String user;

@@ -32,6 +32,7 @@ class SimpleTokensTests {
 		assertThat(this.tokens.find(token, AuthState.EMPTY)).isNotNull();
 		ticks(6);
 		assertThat(this.tokens.find(token, AuthState.EMPTY)).isNull();
+		assertThat(this.tokens.count()).isZero();
 	}
 
 	@Test
@@ -65,9 +66,8 @@ class SimpleTokensTests {
 			login("alice", "a", i);
 		}
 		assertThat(this.tokens.find(first, AuthState.EMPTY)).isNull();
-		for (int i = 2; i <= 101; i++) {
-			assertThat(this.tokens.find("a." + i, AuthState.EMPTY)).isNotNull();
-		}
+		assertThat(this.tokens.find("a.2", AuthState.EMPTY)).isNotNull();
+		assertThat(this.tokens.count()).isEqualTo(100);
 	}
 
 	private String login(String user, String random, long index) {
