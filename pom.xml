@@ -89,8 +89,9 @@
 		<prometheus-scraper.version>0.23.0.Final</prometheus-scraper.version>
 		<protobuf-maven-plugin.version>5.1.14</protobuf-maven-plugin.version>
 		<rocksdb.version>11.14.0</rocksdb.version>
-		<shedlock.version>7.12.0</shedlock.version>
-		<!-- The last published version. It works with later versions of ShedLock. -->
+		<shedlock.version>7.13.0</shedlock.version>
+		<!-- The last available versions of what only the tests use. They work with later versions of ShedLock's core. -->
+		<shedlock-spring.version>7.12.0</shedlock-spring.version>
 		<shedlock-test-support.version>6.6.1</shedlock-test-support.version>
 		<spring-javaformat.version>0.0.48</spring-javaformat.version>
 		<tink.version>1.24.0</tink.version>
@@ -278,7 +279,7 @@
 			<dependency>
 				<groupId>net.javacrumbs.shedlock</groupId>
 				<artifactId>shedlock-spring</artifactId>
-				<version>${shedlock.version}</version>
+				<version>${shedlock-spring.version}</version>
 			</dependency>
 			<dependency>
 				<groupId>net.javacrumbs.shedlock</groupId>

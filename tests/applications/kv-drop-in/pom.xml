@@ -79,7 +79,7 @@
 		<dependency>
 			<groupId>net.javacrumbs.shedlock</groupId>
 			<artifactId>shedlock-provider-jdbc-template</artifactId>
-			<version>${shedlock.version}</version>
+			<version>${shedlock-spring.version}</version>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
