@@ -129,8 +129,7 @@ public final class DatabaseConnection {
 					unlessDone(done, 1_000L * this.timeoutSeconds, () -> abort(connection));
 				}
 			}
-			if (dialect() == Dialect.MYSQL) {
-				// The MariaDB driver's own timeout does not end the wait for a replica.
+			if (!dialect().timeoutEndsWaitForStandby()) {
 				unlessDone(done, 1_000L * this.timeoutSeconds - 750,
 						() -> DaemonThreads.ASYNC.execute(() -> cancel(statement)));
 			}
@@ -277,7 +276,7 @@ public final class DatabaseConnection {
 		}
 		if (this.dialect == null) {
 			Dialect found = Dialect.of(connection.getMetaData().getDatabaseProductName());
-			this.dirtyReads = found == Dialect.MYSQL
+			this.dirtyReads = found.hasDirtyReads()
 					&& connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED;
 			this.dialect = found;
 		}

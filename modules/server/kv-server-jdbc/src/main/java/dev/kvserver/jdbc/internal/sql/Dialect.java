@@ -1,10 +1,13 @@
 package dev.kvserver.jdbc.internal.sql;
 
+import java.math.RoundingMode;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Set;
+
+import com.google.common.math.LongMath;
 
 /** What differs between the databases. In all SQL, {@code kv_} stands for the prefix. */
 enum Dialect {
@@ -53,6 +56,30 @@ enum Dialect {
 			return "CURRENT_TIMESTAMP";
 		}
 
+		@Override
+		String millisSince(String column) {
+			return "(EXTRACT(EPOCH FROM %s - %s) * 1000)::BIGINT".formatted(now(), column);
+		}
+
+		@Override
+		boolean timeoutEndsWaitForStandby() {
+			return true;
+		}
+
+		@Override
+		boolean hasDirtyReads() {
+			return false;
+		}
+
+		@Override
+		boolean appendsWithQuery() {
+			return true;
+		}
+
+		@Override
+		void checkSettings(DatabaseConnection connection, long maxRowBytes) {
+		}
+
 		/** The tool pg_restore adds the primary keys last. */
 		@Override
 		String restoring() {
@@ -96,6 +123,42 @@ enum Dialect {
 		@Override
 		String now() {
 			return "UTC_TIMESTAMP()";
+		}
+
+		@Override
+		String millisSince(String column) {
+			return "TIMESTAMPDIFF(SECOND, %s, %s) * 1000".formatted(column, now());
+		}
+
+		/** The timeout of the MariaDB driver does not. */
+		@Override
+		boolean timeoutEndsWaitForStandby() {
+			return false;
+		}
+
+		@Override
+		boolean hasDirtyReads() {
+			return true;
+		}
+
+		@Override
+		boolean appendsWithQuery() {
+			return false;
+		}
+
+		@Override
+		void checkSettings(DatabaseConnection connection, long maxRowBytes) throws SQLException {
+			// Drivers send a byte as up to two characters.
+			long needed = 2 * maxRowBytes;
+			long allowed = connection.number("SELECT @@max_allowed_packet");
+			if (allowed < needed) {
+				throw new SQLException("Its max_allowed_packet is %d bytes, which is too small for the largest write. "
+					.formatted(allowed) + "Set it to at least " + LongMath.divide(needed, 1 << 20, RoundingMode.UP)
+						+ "M");
+			}
+			if (connection.holds("@@log_bin AND @@binlog_format = 'STATEMENT'")) {
+				throw new SQLException("Its binlog_format is STATEMENT, so replicas would miss writes. Set it to ROW");
+			}
 		}
 
 		/** InnoDB fetches each column that a query names, before any condition. */
@@ -177,6 +240,27 @@ enum Dialect {
 
 	/** Returns an expression for the time, whatever the zone of the session. */
 	abstract String now();
+
+	/** Returns an expression for the milliseconds since the time in a column. */
+	abstract String millisSince(String column);
+
+	/**
+	 * Whether the driver's query timeout ends a commit that waits for a standby.
+	 * Otherwise, the statement has to be cancelled.
+	 */
+	abstract boolean timeoutEndsWaitForStandby();
+
+	/** Whether the isolation level READ UNCOMMITTED really shows uncommitted rows. */
+	abstract boolean hasDirtyReads();
+
+	/** Whether {@link #append()} and the query after it can be sent as one statement. */
+	abstract boolean appendsWithQuery();
+
+	/**
+	 * Fails for settings with which a row of the given size would never be written, or
+	 * would not reach the replicas.
+	 */
+	abstract void checkSettings(DatabaseConnection connection, long maxRowBytes) throws SQLException;
 
 	/**
 	 * Returns the SQL that appends a row and commits, without waiting for the client in

@@ -50,7 +50,7 @@ public final class LogTable implements SharedLog {
 		List<Object> values = List.of(id, (long) payload.length, payload, expected);
 		Dialect dialect = this.connection.dialect();
 		return this.connection.together(() -> {
-			if (dialect == Dialect.POSTGRESQL) {
+			if (dialect.appendsWithQuery()) {
 				return page(known, own, select(dialect.append() + "; ", values, id, known));
 			}
 			int inserted = this.connection.execute(dialect.append(), values.toArray());

@@ -166,10 +166,7 @@ public final class SnapshotTable {
 	 * timestamp in the time zone of the JVM or the URL, in which that time may not exist.
 	 */
 	private String ageMillis() throws SQLException {
-		Dialect dialect = this.connection.dialect();
-		return ((dialect == Dialect.POSTGRESQL) ? "(EXTRACT(EPOCH FROM %s - created) * 1000)::BIGINT"
-				: "TIMESTAMPDIFF(SECOND, created, %s) * 1000")
-			.formatted(dialect.now());
+		return this.connection.dialect().millisSince("created");
 	}
 
 	private static Duration age(ResultSet row, int column) throws SQLException {

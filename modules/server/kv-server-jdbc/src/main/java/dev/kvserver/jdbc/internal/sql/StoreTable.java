@@ -3,14 +3,12 @@ package dev.kvserver.jdbc.internal.sql;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-import com.google.common.math.LongMath;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -163,25 +161,12 @@ public final class StoreTable {
 	}
 
 	/**
-	 * Fails for settings of MySQL with which a write would never succeed, or would not
-	 * reach the replicas.
+	 * Fails for settings with which a write would never succeed, or would not reach the
+	 * replicas.
 	 * @param maxRequestBytes the size of the largest request
 	 */
 	public void checkSettings(long maxRequestBytes) throws SQLException {
-		if (this.connection.dialect() != Dialect.MYSQL) {
-			return;
-		}
-		// Drivers send a byte as up to two characters.
-		long needed = 2 * (maxRequestBytes + ROW_BYTES_EXTRA);
-		long allowed = this.connection.number("SELECT @@max_allowed_packet");
-		if (allowed < needed) {
-			throw new SQLException(
-					"Its max_allowed_packet is %d bytes, which is too small for the largest write. ".formatted(allowed)
-							+ "Set it to at least " + LongMath.divide(needed, 1 << 20, RoundingMode.UP) + "M");
-		}
-		if (this.connection.holds("@@log_bin AND @@binlog_format = 'STATEMENT'")) {
-			throw new SQLException("Its binlog_format is STATEMENT, so replicas would miss writes. Set it to ROW");
-		}
+		this.connection.dialect().checkSettings(this.connection, maxRequestBytes + ROW_BYTES_EXTRA);
 	}
 
 	private List<String> script() throws SQLException {
