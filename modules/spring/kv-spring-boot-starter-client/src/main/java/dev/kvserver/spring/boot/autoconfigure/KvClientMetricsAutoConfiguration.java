@@ -7,6 +7,7 @@ import dev.kvserver.spring.boot.internal.actuator.ClientMeters;
 import dev.kvserver.spring.boot.internal.actuator.CoordinationMeters;
 import dev.kvserver.spring.boot.internal.actuator.EncryptionMeters;
 import dev.kvserver.spring.boot.internal.actuator.ListenerMeters;
+import dev.kvserver.spring.boot.internal.job.JobRegistry;
 import dev.kvserver.spring.boot.internal.listener.KvListenerBeanPostProcessor;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -37,8 +38,9 @@ public final class KvClientMetricsAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	CoordinationMeters kvCoordinationMeters(ObjectProvider<KvLeadership> leadership, ObjectProvider<KvLocks> locks) {
-		return new CoordinationMeters(leadership, locks);
+	CoordinationMeters kvCoordinationMeters(ObjectProvider<KvLeadership> leadership, ObjectProvider<KvLocks> locks,
+			ObjectProvider<JobRegistry> jobs) {
+		return new CoordinationMeters(leadership, locks, jobs);
 	}
 
 	@Bean

@@ -10,6 +10,8 @@ import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.runtime.ProcessIdentity;
 import dev.kvserver.spring.boot.internal.coordination.ExecutorsFirst;
 import dev.kvserver.spring.boot.internal.coordination.LockLifecycle;
+import dev.kvserver.spring.boot.internal.job.JobRegistry;
+import dev.kvserver.spring.boot.internal.job.ScheduledJobs;
 import dev.kvserver.spring.boot.internal.leader.KvLeaderOnlyBeanPostProcessor;
 import dev.kvserver.spring.boot.internal.leader.LeadershipLifecycle;
 import dev.kvserver.spring.boot.internal.lock.KvLockedBeanPostProcessor;
@@ -129,6 +131,20 @@ public final class KvCoordinationAutoConfiguration {
 				properties.getTimeToLive(), identity(properties, context.getEnvironment()),
 				properties.getHandOverTimeout());
 		return new LeadershipLifecycle(context, clients::getObject, settings, methods);
+	}
+
+	@Bean
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	@ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
+	static ScheduledJobs kvScheduledJobs(ConfigurableListableBeanFactory beans) {
+		return new ScheduledJobs(beans);
+	}
+
+	@Bean
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	@ConditionalOnMissingBean
+	JobRegistry kvJobRegistry() {
+		return new JobRegistry();
 	}
 
 	/** Calls all listeners of the application. */

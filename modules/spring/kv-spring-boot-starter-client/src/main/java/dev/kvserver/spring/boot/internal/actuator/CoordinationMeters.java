@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 
 import dev.kvserver.client.concurrency.KvLockListener;
 import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.spring.boot.internal.leader.JobReport;
-import dev.kvserver.spring.boot.internal.leader.LeadershipLifecycle;
+import dev.kvserver.spring.boot.internal.job.JobRegistry;
+import dev.kvserver.spring.boot.internal.job.JobReport;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import dev.kvserver.spring.boot.leader.KvLeadershipGrantedEvent;
 import io.micrometer.core.instrument.Counter;
@@ -37,13 +37,17 @@ public final class CoordinationMeters implements MeterBinder, KvLockListener {
 
 	private final ObjectProvider<KvLocks> locks;
 
+	private final ObjectProvider<JobRegistry> jobs;
+
 	private final List<Bound> bound = new CopyOnWriteArrayList<>();
 
 	private volatile List<KvLocks> knownLocks = List.of();
 
-	public CoordinationMeters(ObjectProvider<KvLeadership> leadership, ObjectProvider<KvLocks> locks) {
+	public CoordinationMeters(ObjectProvider<KvLeadership> leadership, ObjectProvider<KvLocks> locks,
+			ObjectProvider<JobRegistry> jobs) {
 		this.leadership = leadership;
 		this.locks = locks;
+		this.jobs = jobs;
 	}
 
 	@Override
@@ -98,21 +102,20 @@ public final class CoordinationMeters implements MeterBinder, KvLockListener {
 						(all) -> (all.leadership(role) != null) ? 1 : 0));
 			}
 			this.bound.forEach((meters) -> meters.leads().register(rows));
-			if (known instanceof LeadershipLifecycle lifecycle) {
-				lifecycle.onNewJob(this::updateRoles);
-				for (Bound meters : this.bound) {
-					meters.successes().register(times(lifecycle, JobReport::lastSuccess));
-					meters.unfinished().register(times(lifecycle, JobReport::lastUnfinished));
-				}
+		});
+		this.jobs.ifAvailable((known) -> {
+			known.onNewJob(this::updateRoles);
+			for (Bound meters : this.bound) {
+				meters.successes().register(times(known, JobReport::lastSuccess));
+				meters.unfinished().register(times(known, JobReport::lastUnfinished));
 			}
 		});
 	}
 
 	/** The tag is not called "job", since Prometheus has a label with that name. */
-	private static List<MultiGauge.Row<?>> times(LeadershipLifecycle lifecycle,
-			Function<JobReport, @Nullable Instant> time) {
+	private static List<MultiGauge.Row<?>> times(JobRegistry jobs, Function<JobReport, @Nullable Instant> time) {
 		List<MultiGauge.Row<?>> rows = new ArrayList<>();
-		for (Supplier<JobReport> job : lifecycle.jobs()) {
+		for (Supplier<JobReport> job : jobs.jobs()) {
 			JobReport first = job.get();
 			rows.add(MultiGauge.Row.of(Tags.of("role", first.role(), "name", first.name()), () -> {
 				Instant value = time.apply(job.get());

@@ -7,8 +7,8 @@ import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.spring.boot.internal.discovery.ApplicationRegistration;
 import dev.kvserver.spring.boot.internal.discovery.ApplicationRegistration.Service;
-import dev.kvserver.spring.boot.internal.leader.JobReport;
-import dev.kvserver.spring.boot.internal.leader.LeadershipLifecycle;
+import dev.kvserver.spring.boot.internal.job.JobRegistry;
+import dev.kvserver.spring.boot.internal.job.JobReport;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -32,10 +32,10 @@ public record CoordinationReport(String identity, List<Role> roles, List<JobRepo
 			return null;
 		}
 		ApplicationRegistration registration = beans.getBeanProvider(ApplicationRegistration.class).getIfAvailable();
+		JobRegistry jobs = beans.getBeanProvider(JobRegistry.class).getIfAvailable();
 		return new CoordinationReport(leadership.identity(),
 				leadership.roles().stream().sorted().map((role) -> Role.of(leadership, role)).toList(),
-				(leadership instanceof LeadershipLifecycle lifecycle)
-						? lifecycle.jobs().stream().map(Supplier::get).toList() : List.of(),
+				(jobs != null) ? jobs.jobs().stream().map(Supplier::get).toList() : List.of(),
 				locks.held().stream().map((hold) -> new Lock(hold.name(), hold.token())).toList(),
 				(registration != null) ? registration.services() : List.of());
 	}

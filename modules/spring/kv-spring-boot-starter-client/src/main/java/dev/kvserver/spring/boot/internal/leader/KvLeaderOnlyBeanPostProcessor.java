@@ -4,7 +4,6 @@ import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
 import dev.kvserver.spring.boot.internal.support.AnnotatedMethods;
 import dev.kvserver.spring.boot.internal.support.MethodAdvisingPostProcessor;
@@ -12,14 +11,10 @@ import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.aop.framework.Advised;
-import org.springframework.aop.framework.AopInfrastructureBean;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.Assert;
 
 /**
@@ -34,8 +29,6 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 
 	/** The role of each annotated bean method. */
 	private final transient Map<Method, String> roles = new ConcurrentHashMap<>();
-
-	private final transient ScheduledJobs jobs = new ScheduledJobs(this::leadership, this::hasLazyBeans);
 
 	private transient volatile @Nullable LeadershipLifecycle found;
 
@@ -60,33 +53,6 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 		return new LeaderOnlyInterceptor((method) -> leadership().role(role(method)));
 	}
 
-	@Override
-	public Object postProcessAfterInitialization(Object bean, String beanName) {
-		Object proxy = super.postProcessAfterInitialization(bean, beanName);
-		if (proxy instanceof Advised && !(bean instanceof AopInfrastructureBean) && hasUniqueName(beanName)) {
-			AnnotatedMethods.find(AopUtils.getTargetClass(bean), KvLeaderOnly.class).forEach((method, annotation) -> {
-				if (!AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class).isEmpty()) {
-					this.jobs.add(new JobMethod(beanName + "." + method.getName(), role(method),
-							annotation.repeatable(), proxy, method));
-				}
-			});
-		}
-		return proxy;
-	}
-
-	/** The objects of a prototype have one name, so they cannot have a record each. */
-	private boolean hasUniqueName(String beanName) {
-		return this.beans.containsBeanDefinition(beanName)
-				&& !this.beans.getMergedBeanDefinition(beanName).isPrototype();
-	}
-
-	private boolean hasLazyBeans() {
-		return Stream.of(this.beans.getBeanDefinitionNames())
-			.filter((name) -> !this.beans.containsSingleton(name))
-			.flatMap((name) -> Stream.ofNullable(this.beans.getType(name, false)))
-			.anyMatch((type) -> !annotatedMethods(type).isEmpty());
-	}
-
 	/** Caches the bean, since a job can still be called while its context closes. */
 	private LeadershipLifecycle leadership() {
 		LeadershipLifecycle known = this.found;
@@ -104,9 +70,6 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 	 */
 	@Override
 	public void afterSingletonsInstantiated() {
-		// A singleton follows all bean definitions, so this configurer sees the scheduler
-		// that the other configurers have chosen.
-		this.beans.registerSingleton("kvScheduledJobs", this.jobs);
 		if (!this.roles.isEmpty()) {
 			this.beans.getBeanProvider(LeadershipLifecycle.class).ifAvailable((known) -> {
 				if (known.isRunning()) {
@@ -125,7 +88,6 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 	@Override
 	public void destroy() {
 		this.onDestroy.run();
-		this.jobs.close();
 	}
 
 	@Override
@@ -140,7 +102,8 @@ public final class KvLeaderOnlyBeanPostProcessor extends MethodAdvisingPostProce
 		return AnnotatedMethods.find(type, KvLeaderOnly.class).keySet();
 	}
 
-	private String role(Method method) {
+	/** Returns the role of an annotated method. */
+	public String role(Method method) {
 		return this.roles.computeIfAbsent(method, (any) -> {
 			KvLeaderOnly annotation = AnnotatedElementUtils.findMergedAnnotation(method, KvLeaderOnly.class);
 			String role = (annotation != null) ? resolve(annotation.value()) : "";

@@ -11,7 +11,7 @@ import java.util.function.Function;
 
 import dev.kvserver.api.internal.Causes;
 import dev.kvserver.api.internal.Text;
-import dev.kvserver.spring.boot.internal.leader.JobRecord.Outcome;
+import dev.kvserver.spring.boot.internal.leader.Turn.Outcome;
 import dev.kvserver.spring.boot.internal.support.MethodAdvisingPostProcessor;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;

@@ -15,7 +15,7 @@ import reactor.core.publisher.Flux;
 
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Text;
-import dev.kvserver.spring.boot.internal.leader.JobRecord.Outcome;
+import dev.kvserver.spring.boot.internal.leader.Turn.Outcome;
 
 import static java.util.Objects.requireNonNull;
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 
 /** The candidacy of this instance for a role, and the work that depends on it. */
-final class LeaderRole implements KvElectionListener {
+public final class LeaderRole implements KvElectionListener {
 
 	private static final Log logger = LogFactory.getLog(LeaderRole.class);
 
@@ -32,7 +32,7 @@ final class LeaderRole implements KvElectionListener {
 
 	private final LeaderTasks work = new LeaderTasks();
 
-	private final Set<JobRunner> jobs = ConcurrentHashMap.newKeySet();
+	private final Set<Follower> jobs = ConcurrentHashMap.newKeySet();
 
 	private volatile @Nullable KvElection election;
 
@@ -69,7 +69,7 @@ final class LeaderRole implements KvElectionListener {
 		return joined;
 	}
 
-	String name() {
+	public String name() {
 		return this.name;
 	}
 
@@ -78,7 +78,7 @@ final class LeaderRole implements KvElectionListener {
 	}
 
 	/** Returns the modifiable set of this role's jobs that have a record. */
-	Set<JobRunner> jobs() {
+	public Set<Follower> jobs() {
 		return this.jobs;
 	}
 
@@ -86,13 +86,13 @@ final class LeaderRole implements KvElectionListener {
 		return this.election;
 	}
 
-	@Nullable KvOwnership leadership() {
+	public @Nullable KvOwnership leadership() {
 		KvElection joined = this.election;
 		return (joined != null) ? joined.leadership() : null;
 	}
 
 	/** Returns the token of the last known leader, or 0. */
-	long leaderToken() {
+	public long leaderToken() {
 		KvElection joined = this.election;
 		return (joined != null) ? joined.leaderToken() : 0;
 	}
@@ -106,7 +106,7 @@ final class LeaderRole implements KvElectionListener {
 	public void onGranted(KvOwnership leadership) {
 		logger.info("This instance is the leader of " + Text.quote(this.name));
 		leadership.onLost(this.work::interrupt);
-		this.jobs.forEach(JobRunner::check);
+		this.jobs.forEach(Follower::check);
 		this.events.publishEvent(KvLeadershipGrantedEvent.of(this.name, leadership));
 	}
 
@@ -116,7 +116,7 @@ final class LeaderRole implements KvElectionListener {
 	 */
 	@Override
 	public void onRevoked(KvOwnership leadership) {
-		this.jobs.forEach(JobRunner::cancelWakeUp);
+		this.jobs.forEach(Follower::cancelWakeUp);
 		if (leadership.isHeld()) {
 			this.work.awaitEnd(this.settings.handOverTimeout());
 			this.work.interrupt();
@@ -124,6 +124,17 @@ final class LeaderRole implements KvElectionListener {
 		}
 		logger.info("This instance is no longer the leader of " + Text.quote(this.name));
 		this.events.publishEvent(KvLeadershipRevokedEvent.of(this.name, leadership));
+	}
+
+	/** A job, which follows the leadership. */
+	public interface Follower {
+
+		/** Called when this instance has become the leader. May block. */
+		void check();
+
+		/** Called when the leadership ends. */
+		void cancelWakeUp();
+
 	}
 
 }

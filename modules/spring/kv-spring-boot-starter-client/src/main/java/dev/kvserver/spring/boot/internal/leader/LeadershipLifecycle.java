@@ -1,7 +1,6 @@
 package dev.kvserver.spring.boot.internal.leader;
 
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextClosedEvent;
-import org.springframework.scheduling.TaskScheduler;
 
 /** Takes part in the elections while the application context runs. Thread-safe. */
 public final class LeadershipLifecycle extends PhasedLifecycle
@@ -42,9 +40,6 @@ public final class LeadershipLifecycle extends PhasedLifecycle
 
 	/** The number of child contexts that use each role. Guarded by this. */
 	private final Map<String, Integer> users = new HashMap<>();
-
-	private volatile Runnable onNewJob = () -> {
-	};
 
 	/**
 	 * Settings of all elections.
@@ -122,33 +117,12 @@ public final class LeadershipLifecycle extends PhasedLifecycle
 		return Set.copyOf(this.roles.keySet());
 	}
 
-	/** Returns a source of current reports for each job, by role and name. */
-	public synchronized List<Supplier<JobReport>> jobs() {
-		return this.roles.values()
-			.stream()
-			.flatMap((role) -> role.jobs().stream().sorted(Comparator.comparing(JobRunner::toString)))
-			.<Supplier<JobReport>>map((job) -> job::report)
-			.toList();
-	}
-
-	/** Sets the action that runs whenever a job was added to {@link #jobs()}. */
-	public void onNewJob(Runnable action) {
-		this.onNewJob = action;
-	}
-
-	JobRunner newRunner(JobMethod method, TaskScheduler scheduler) {
-		LeaderRole role = role(method.role());
-		JobRunner runner = new JobRunner(method, role, this.client.get(), this.settings, scheduler);
-		role.jobs().add(runner);
-		this.onNewJob.run();
-		return runner;
-	}
-
-	Settings settings() {
+	public Settings settings() {
 		return this.settings;
 	}
 
-	LeaderRole role(String name) {
+	/** Returns a role, and makes this instance a candidate for it. */
+	public LeaderRole role(String name) {
 		Checks.require(!name.isEmpty(), "role", "''", "not empty");
 		LeaderRole role;
 		synchronized (this) {

@@ -1,5 +1,6 @@
 package dev.kvserver.spring.boot.internal.leader;
 
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 import org.aopalliance.intercept.MethodInterceptor;
@@ -12,7 +13,7 @@ import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 /**
  * Tells the turn of a job from a call by the application, which has no record.
  */
-final class ScheduledCall {
+public final class ScheduledCall {
 
 	private static final ScopedValue<ScheduledCall> CURRENT = ScopedValue.newInstance();
 
@@ -27,7 +28,7 @@ final class ScheduledCall {
 
 	private final Object bean;
 
-	private final Job job;
+	private final Function<Boolean, @Nullable Turn> job;
 
 	private boolean arrived;
 
@@ -35,13 +36,13 @@ final class ScheduledCall {
 
 	private volatile boolean begun;
 
-	private ScheduledCall(Object bean, Job job) {
+	private ScheduledCall(Object bean, Function<Boolean, @Nullable Turn> job) {
 		this.bean = bean;
 		this.job = job;
 	}
 
 	/** Lets a proxy with {@code @Async} pass its turns on to the executor's threads. */
-	static void prepare(Advised proxy) {
+	public static void prepare(Advised proxy) {
 		if (proxy.indexOf(BEFORE_ASYNC) < 0
 				&& Stream.of(proxy.getAdvisors()).anyMatch(AsyncAnnotationAdvisor.class::isInstance)) {
 			proxy.addAdvice(0, BEFORE_ASYNC);
@@ -52,7 +53,7 @@ final class ScheduledCall {
 	 * Runs a task for a job. If the task belongs to another bean, its call is skipped.
 	 * @return whether the task has called the job's bean
 	 */
-	static boolean run(Runnable task, Object bean, Job job) {
+	public static boolean run(Runnable task, Object bean, Function<Boolean, @Nullable Turn> job) {
 		ScheduledCall call = new ScheduledCall(bean, job);
 		ScopedValue.where(CURRENT, call).run(task);
 		return call.matched;
@@ -81,7 +82,7 @@ final class ScheduledCall {
 
 	/** Each further attempt, such as one by {@code @Retryable}, is a turn of its own. */
 	private @Nullable Turn begin() {
-		Turn turn = this.job.begin(this.begun);
+		Turn turn = this.job.apply(this.begun);
 		this.begun = turn != null;
 		return turn;
 	}

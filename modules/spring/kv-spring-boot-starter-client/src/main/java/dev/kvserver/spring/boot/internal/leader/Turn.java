@@ -1,13 +1,13 @@
 package dev.kvserver.spring.boot.internal.leader;
 
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
-import dev.kvserver.spring.boot.internal.leader.JobRecord.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /** A call of a leader's method that has begun. */
 @FunctionalInterface
-interface Turn {
+public interface Turn {
 
 	/** A call that has no record. */
 	Turn UNRECORDED = (outcome) -> CompletableFuture.completedFuture(null);
@@ -17,6 +17,17 @@ interface Turn {
 	 * @return completes normally when the leadership can be handed over
 	 */
 	CompletableFuture<?> end(Outcome outcome);
+
+	/** The state of a turn. */
+	enum Outcome {
+
+		NONE, RUNNING, SUCCEEDED, FAILED, UNFINISHED;
+
+		public String text() {
+			return name().toLowerCase(Locale.ROOT);
+		}
+
+	}
 
 	/** Decides whether a call on the leader takes place. */
 	@FunctionalInterface

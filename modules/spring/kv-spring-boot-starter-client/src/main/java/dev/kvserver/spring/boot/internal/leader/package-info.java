@@ -1,6 +1,6 @@
 /**
  * Internal: runs elections and the methods of the leader. Start with
- * {@code LeaderOnlyInterceptor}, and with {@code Job} for scheduled methods.
+ * {@code LeaderOnlyInterceptor}.
  */
 @NullMarked
 package dev.kvserver.spring.boot.internal.leader;

@@ -1,4 +1,4 @@
-package dev.kvserver.spring.boot.internal.leader;
+package dev.kvserver.spring.boot.internal.job;
 
 import java.time.Clock;
 import java.time.Duration;
@@ -12,6 +12,9 @@ import java.util.concurrent.RejectedExecutionException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.spring.boot.internal.leader.LeaderRole;
+import dev.kvserver.spring.boot.internal.leader.LeadershipLifecycle;
+import dev.kvserver.spring.boot.internal.leader.ScheduledCall;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +26,7 @@ import org.springframework.scheduling.TaskScheduler;
  * Runs the turns of a {@link Job}. A turn runs Spring's own task on Spring's scheduler,
  * so it has the observation and the error handling of any scheduled method. Thread-safe.
  */
-final class JobRunner implements Job.Host, SchedulingAwareRunnable {
+final class JobRunner implements Job.Host, LeaderRole.Follower, SchedulingAwareRunnable {
 
 	private static final Log logger = LogFactory.getLog(JobRunner.class);
 
@@ -93,7 +96,8 @@ final class JobRunner implements Job.Host, SchedulingAwareRunnable {
 	 * On the leader, updates the record and schedules the next turn. Blocks, but does not
 	 * wait for the scheduler, whose only thread may be busy with another job.
 	 */
-	void check() {
+	@Override
+	public void check() {
 		if (this.job.isDue()) {
 			wakeAt(now());
 		}
@@ -105,7 +109,7 @@ final class JobRunner implements Job.Host, SchedulingAwareRunnable {
 			return;
 		}
 		for (JobTask task : this.tasks) {
-			if (!task.isCancelled() && ScheduledCall.run(task.runnable(), this.method.bean(), this.job)) {
+			if (!task.isCancelled() && ScheduledCall.run(task.runnable(), this.method.bean(), this.job::begin)) {
 				return;
 			}
 		}
@@ -123,7 +127,7 @@ final class JobRunner implements Job.Host, SchedulingAwareRunnable {
 
 	@Override
 	public @Nullable KvOwnership leadership() {
-		return (this.role.jobs().contains(this) && !this.tasks.isEmpty()) ? this.role.leadership() : null;
+		return (isOpen() && !this.tasks.isEmpty()) ? this.role.leadership() : null;
 	}
 
 	@Override
@@ -150,10 +154,15 @@ final class JobRunner implements Job.Host, SchedulingAwareRunnable {
 	}
 
 	/** A scheduler can be set to wait for its delayed tasks when it shuts down. */
-	synchronized void cancelWakeUp() {
+	@Override
+	public synchronized void cancelWakeUp() {
 		if (this.wakeUp != null) {
 			this.wakeUp.cancel(false);
 		}
+	}
+
+	boolean isOpen() {
+		return this.role.jobs().contains(this);
 	}
 
 	void close() {

@@ -1,4 +1,4 @@
-package dev.kvserver.spring.boot.internal.leader;
+package dev.kvserver.spring.boot.internal.job;
 
 import java.time.Clock;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.kvserver.spring.boot.internal.leader;
+package dev.kvserver.spring.boot.internal.job;
 
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import reactor.core.publisher.Mono;

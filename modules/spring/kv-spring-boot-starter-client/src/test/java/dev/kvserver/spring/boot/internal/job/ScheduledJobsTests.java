@@ -1,4 +1,4 @@
-package dev.kvserver.spring.boot.internal.leader;
+package dev.kvserver.spring.boot.internal.job;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -22,19 +22,21 @@ import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.fixture.RemoteServer;
 import dev.kvserver.spring.boot.internal.actuator.CoordinationMeters;
 import dev.kvserver.spring.boot.internal.actuator.KvClientEndpoint;
-import dev.kvserver.spring.boot.internal.leader.SampleJobs.Asynchronous;
-import dev.kvserver.spring.boot.internal.leader.SampleJobs.AtStart;
-import dev.kvserver.spring.boot.internal.leader.SampleJobs.Berlin;
-import dev.kvserver.spring.boot.internal.leader.SampleJobs.Daily;
-import dev.kvserver.spring.boot.internal.leader.SampleJobs.DailyDelay;
-import dev.kvserver.spring.boot.internal.leader.SampleJobs.Frequent;
-import dev.kvserver.spring.boot.internal.leader.SampleJobs.Hourly;
-import dev.kvserver.spring.boot.internal.leader.SampleJobs.Reactive;
-import dev.kvserver.spring.boot.internal.leader.SampleJobs.Repeatable;
-import dev.kvserver.spring.boot.internal.leader.SampleJobs.Retried;
-import dev.kvserver.spring.boot.internal.leader.SampleJobs.RetriedAsynchronously;
-import dev.kvserver.spring.boot.internal.leader.SampleJobs.Step;
-import dev.kvserver.spring.boot.internal.leader.SampleJobs.Twice;
+import dev.kvserver.spring.boot.internal.job.SampleJobs.Asynchronous;
+import dev.kvserver.spring.boot.internal.job.SampleJobs.AtStart;
+import dev.kvserver.spring.boot.internal.job.SampleJobs.Berlin;
+import dev.kvserver.spring.boot.internal.job.SampleJobs.Daily;
+import dev.kvserver.spring.boot.internal.job.SampleJobs.DailyDelay;
+import dev.kvserver.spring.boot.internal.job.SampleJobs.Frequent;
+import dev.kvserver.spring.boot.internal.job.SampleJobs.Hourly;
+import dev.kvserver.spring.boot.internal.job.SampleJobs.Reactive;
+import dev.kvserver.spring.boot.internal.job.SampleJobs.Repeatable;
+import dev.kvserver.spring.boot.internal.job.SampleJobs.Retried;
+import dev.kvserver.spring.boot.internal.job.SampleJobs.RetriedAsynchronously;
+import dev.kvserver.spring.boot.internal.job.SampleJobs.Step;
+import dev.kvserver.spring.boot.internal.job.SampleJobs.Twice;
+import dev.kvserver.spring.boot.internal.leader.LeaderRole;
+import dev.kvserver.spring.boot.internal.leader.LeadershipLifecycle;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import dev.kvserver.testing.KeyLayoutPage;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -469,7 +471,7 @@ class ScheduledJobsTests {
 			await("the leadership").until(() -> role.leadership() != null);
 			await("the record").until(() -> stored().contains(" leader=" + role.leaderToken() + " "));
 			this.scheduler.runDue();
-			role.jobs().forEach(JobRunner::run);
+			role.jobs().forEach((job) -> ((JobRunner) job).run());
 			return this;
 		}
 

@@ -1,4 +1,4 @@
-package dev.kvserver.spring.boot.internal.leader;
+package dev.kvserver.spring.boot.internal.job;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -13,8 +13,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import dev.kvserver.api.internal.Text;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.lease.KvOwnership;
-import dev.kvserver.spring.boot.internal.leader.JobRecord.Leaders;
-import dev.kvserver.spring.boot.internal.leader.JobRecord.Outcome;
+import dev.kvserver.spring.boot.internal.job.JobRecord.Leaders;
+import dev.kvserver.spring.boot.internal.leader.Turn;
+import dev.kvserver.spring.boot.internal.leader.Turn.Outcome;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;

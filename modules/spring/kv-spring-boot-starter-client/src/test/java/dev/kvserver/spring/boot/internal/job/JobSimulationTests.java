@@ -1,4 +1,4 @@
-package dev.kvserver.spring.boot.internal.leader;
+package dev.kvserver.spring.boot.internal.job;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +17,8 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.Compare;
-import dev.kvserver.spring.boot.internal.leader.JobRecord.Outcome;
+import dev.kvserver.spring.boot.internal.leader.Turn;
+import dev.kvserver.spring.boot.internal.leader.Turn.Outcome;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

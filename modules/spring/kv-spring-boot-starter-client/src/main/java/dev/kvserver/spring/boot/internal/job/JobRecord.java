@@ -1,4 +1,4 @@
-package dev.kvserver.spring.boot.internal.leader;
+package dev.kvserver.spring.boot.internal.job;
 
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
+import dev.kvserver.spring.boot.internal.leader.Turn.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,17 +96,6 @@ record JobRecord(Instant turn, Outcome outcome, String instance, Instant ended, 
 	private static Instant time(Map<String, String> fields, String name) {
 		String text = fields.get(name);
 		return (text != null) ? Instant.parse(text) : NEVER;
-	}
-
-	/** The state of the last turn. */
-	enum Outcome {
-
-		NONE, RUNNING, SUCCEEDED, FAILED, UNFINISHED;
-
-		String text() {
-			return name().toLowerCase(Locale.ROOT);
-		}
-
 	}
 
 	/**
